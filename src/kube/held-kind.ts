@@ -93,6 +93,8 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
     looked = true;
     onProgress();
   };
+  // the caller keeps the object that it wrote; it cannot change a frozen one
+  const copyOf = (object: KubeObject) => (trim === undefined && Object.isFrozen(object) ? object : structuredClone(object));
   const source = tellingOfFailures(kube, failed);
   const reflector = createReflector({
     kube: source,
@@ -114,7 +116,7 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
       return synced && isWithin && reflector.trouble()?.isForbidden !== true ? store : undefined;
     },
     // the watch never reports the deletion of an object that it does not select
-    wrote: (object) => (isSelected(object, { labels }) ? cache.wrote(structuredClone(object)) : undefined),
+    wrote: (object) => (isSelected(object, { labels }) ? cache.wrote(copyOf(object)) : undefined),
     removed: (key, uid) => cache.removed(key, uid),
     isSynced: () => synced,
     hasLooked: () => looked,

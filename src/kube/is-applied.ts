@@ -161,10 +161,13 @@ function agreeOnList(
   return actual.every((item) => !owns(elementOf(item, keys)) || desired.some((other) => isOne(item, other)));
 }
 
-/** Whether two items, such as variables of a container, have the same fields with the same plain values, whoever owns them. */
+/** Whether two items, such as variables of a container, are equal and contain no list. Such items agree, whoever owns their fields. */
 function isIdentical(item: unknown, other: unknown): boolean {
   if (!isRecord(item) || !isRecord(other)) return false;
-  for (const name in item) if (typeof item[name] === "object" || item[name] !== other[name]) return false;
+  for (const name in item) {
+    const value = item[name];
+    if (typeof value === "object" ? !isIdentical(value, other[name]) : value !== other[name]) return false;
+  }
   for (const name in other) if (item[name] === undefined) return false;
   return true;
 }

@@ -48,7 +48,7 @@ export function createScopedKube(options: ScopedKubeOptions): CachedKube {
     ...options,
     onChange: (kind, change) => {
       // first, so that a reconciler triggered by this change waits for the home
-      if (idOf(kind) === idOf(home)) homes.note(change);
+      if (isSameKind(kind, home)) homes.note(change);
       onChange(kind, change);
     },
   });
@@ -103,7 +103,7 @@ interface Homes {
 
 function createHomes({ inHomes, onRecovered, ...options }: ScopedKubeOptions): Homes {
   const homes = new Map<string, Home>();
-  const held = new Set(inHomes("").map(({ kind }) => idOf(kind)));
+  const held = inHomes("").map(({ kind }) => kind);
 
   const follow = (namespace: string): Home => {
     const kinds = inHomes(namespace).map((each) => ({ ...each, namespace }));
@@ -125,7 +125,7 @@ function createHomes({ inHomes, onRecovered, ...options }: ScopedKubeOptions): H
       known?.names.delete(name);
       if (known?.names.size === 0) forget(namespace, known);
     },
-    holder: (kind, namespace) => (held.has(idOf(kind)) ? homes.get(namespace ?? "")?.cache : undefined),
+    holder: (kind, namespace) => (held.some((each) => isSameKind(each, kind)) ? homes.get(namespace ?? "")?.cache : undefined),
     looked: () => Promise.all([...homes.values()].map(({ cache }) => cache.looked())),
     health: () => [...homes.values()].flatMap(({ cache }) => cache.health().kinds),
     end: () => {
@@ -143,6 +143,6 @@ async function tellRecovery({ cache }: Home, tell: () => void): Promise<void> {
   });
 }
 
-function idOf({ apiVersion, plural }: Kind): string {
-  return `${apiVersion}/${plural}`;
+function isSameKind(one: Kind, other: Kind): boolean {
+  return one.plural === other.plural && one.apiVersion === other.apiVersion;
 }

@@ -62,6 +62,8 @@ demo: dist/main.mjs ## runs the operator on a simulated cluster, with nothing bu
 	@exec node dist/main.mjs demo $(ARGS)
 
 crash_sources = $(wildcard test/crash/*.ts test/crash/workloads/*.ts test/crash/*.mjs)
+# each plan discards its world, and every core has a worker: few, uninterrupted collections cost half as much as V8's defaults
+crash_heap = --single-threaded-gc --max-semi-space-size=64 --heap-growing-percent=400 --no-allocation-site-pretenuring --no-incremental-marking --no-flush-bytecode
 
 build/crash.mjs build/properties.mjs build/write-golden.mjs: build/%.mjs: dist/main.mjs $(crash_sources)
 	@node test/support/bundle.mjs test/crash/$*.ts $@
@@ -78,7 +80,7 @@ record-release: ## records the objects of this release, for the tests of later o
 
 .PHONY: crash
 crash: build/crash.mjs build/properties.mjs ## runs every crash plan, then properties; ARGS="create-3-mons write:kill:17" runs one plan, SHARE=4 one in four (TURN=1, 2 and 3 the others), EVERY=1 every fault at each answer and each change
-	@node --single-threaded-gc --max-semi-space-size=64 --enable-source-maps build/crash.mjs $(ARGS) $(if $(EVERY),--every=$(EVERY)) $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN))
+	@node $(crash_heap) --enable-source-maps build/crash.mjs $(ARGS) $(if $(EVERY),--every=$(EVERY)) $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN))
 	@$(if $(ARGS),,node --enable-source-maps build/properties.mjs --runs 150 --seed 20261123)
 
 .PHONY: properties

@@ -138,5 +138,5 @@ export function sameDaemon(before: SimObject, after: SimObject): boolean {
     const { spec } = object as unknown as Deployment;
     return JSON.stringify([spec?.template, spec?.replicas ?? 1]);
   };
-  return of(before) === of(after);
+  return before["spec"] === after["spec"] || of(before) === of(after);
 }

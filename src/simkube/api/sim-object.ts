@@ -10,7 +10,20 @@ export function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
 
 /** A deep copy, like one received over the network. */
 export function wireCopy<T>(value: T): T {
-  return value === undefined ? value : (JSON.parse(JSON.stringify(value)) as T);
+  return copyOf(value) as T;
+}
+
+/** Like `JSON.parse` after `JSON.stringify`, but it shares strings: the scripts in Pods are long, and comparing shared strings costs nothing. */
+function copyOf(value: unknown): unknown {
+  if (typeof value === "string" || typeof value === "boolean" || value === undefined || value === null) return value;
+  if (Array.isArray(value)) return Array.from(value, (item) => copyOf(item) ?? null);
+  if (typeof value !== "object" || "toJSON" in value || Object.hasOwn(value, "__proto__")) return JSON.parse(JSON.stringify(value));
+  const copy: Record<string, unknown> = {};
+  for (const name in value) {
+    const field = (value as Record<string, unknown>)[name];
+    if (field !== undefined) copy[name] = copyOf(field);
+  }
+  return copy;
 }
 
 /** Formats milliseconds since 1970 as RFC 3339 in whole seconds. */

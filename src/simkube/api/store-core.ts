@@ -32,6 +32,8 @@ export interface StoreCore {
   /** The version of the newest change. */
   version: number;
   webhook: Webhook | undefined;
+  /** `resourceId`, computed once for each kind: every request needs it. */
+  readonly idOfKind: (kind: Kind) => string;
   collectionOf(resource: SimResource): Collection;
   /** By `resourceId`; undefined before the first request for the resource. */
   collectionAt(id: string): Collection | undefined;
@@ -57,6 +59,7 @@ export function entryOf(resource: SimResource, metadata: ObjectMeta): string {
 export function createStoreCore(options: KubeStoreOptions): StoreCore {
   const { now = Date.now, uid = randomUUID, strict = false, keepChanges = 10_000, ipFamilies = ["IPv4"], from } = options;
   const collections = new Map<string, Collection>();
+  const ids = new WeakMap<Kind, string>();
   const isTaken = (clusterIp: string): boolean =>
     [...(collections.get("v1/services")?.objects.values() ?? [])].some(({ object }) => fieldsOf(object["spec"])["clusterIP"] === clusterIp);
   const core: StoreCore = {
@@ -75,8 +78,15 @@ export function createStoreCore(options: KubeStoreOptions): StoreCore {
     listeners: new Set(),
     version: 100,
     webhook: from?.webhook,
+    idOfKind: (kind) => {
+      const known = ids.get(kind);
+      if (known !== undefined) return known;
+      const id = resourceId(kind);
+      ids.set(kind, id);
+      return id;
+    },
     collectionOf: (resource) => {
-      const id = resourceId(resource);
+      const id = core.idOfKind(resource);
       const known = collections.get(id);
       if (known !== undefined) return known;
       const made: Collection = { objects: new Map(), log: createChangeLog(keepChanges), sorted: undefined };
@@ -119,8 +129,8 @@ export function findStored(core: StoreCore, resource: SimResource, key: ObjectKe
  *
  * @throws KubeError `notFound` if strict and unknown
  */
-export function servedAs({ resources, strict }: StoreCore, kind: Kind): SimResource {
-  const known = resources.get(resourceId(kind));
+export function servedAs({ resources, strict, idOfKind }: StoreCore, kind: Kind): SimResource {
+  const known = resources.get(idOfKind(kind));
   if (known !== undefined) return known;
   if (strict) throw new KubeError("notFound", "the server could not find the requested resource", { httpStatus: 404 });
   const made = undescribed(kind);

@@ -10,7 +10,8 @@ import { ReplicaSet, type TypedStore } from "./sim-kinds.ts";
  * their Deployments. An evicted Pod that still exists does not count as healthy.
  */
 export function reconcileBudget(store: TypedStore, budget: PodDisruptionBudget, pods: readonly Pod[]): void {
-  const selected = pods.filter((pod) => specSelector(budget.spec?.selector)(pod as unknown as SimObject));
+  const selects = specSelector(budget.spec?.selector);
+  const selected = pods.filter((pod) => selects(pod as unknown as SimObject));
   const evicted = Object.fromEntries(
     Object.entries(budget.status?.disruptedPods ?? {}).filter(([name]) =>
       selected.some((pod) => pod.metadata.name === name && isStaying(pod)),

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { PodTemplateSpec } from "../../kube/kinds.ts";
 import { defineKind, type Kind, type KubeObject, type ObjectKey } from "../../kube/object.ts";
 import type { SimObject } from "../api/sim-object.ts";
@@ -40,7 +41,7 @@ export interface TypedStore {
   create<T extends KubeObject>(kind: Kind<T>, object: T): T;
   /** Changes the main object. */
   change<T extends KubeObject>(kind: Kind<T>, object: T, change: (current: T) => T): T;
-  /** Replaces the status. */
+  /** Replaces the status, if it differs. */
   setStatus<T extends KubeObject>(kind: Kind<T>, object: T, status: unknown): void;
   /** Deletes an object: immediately with `now`, else after its grace period, if any. */
   remove<T extends KubeObject>(kind: Kind<T>, object: T, now?: boolean): void;
@@ -56,8 +57,11 @@ export function typedStore(store: KubeStore): TypedStore {
     create: (kind, object) => store.create(store.resource(kind), object as unknown as SimObject) as never,
     change: (kind, object, change) =>
       store.patch(store.resource(kind), keyOf(object), (current) => change(current as never) as unknown as SimObject) as never,
-    setStatus: (kind, object, status) =>
-      void store.patch(store.resource(kind), keyOf(object), (current) => ({ ...current, status }), { subresource: "status" }),
+    setStatus: (kind, object, status) => {
+      const [resource, key] = [store.resource(kind), keyOf(object)];
+      if (isDeepStrictEqual(store.get(resource, key)?.["status"], status)) return;
+      store.patch(resource, key, (current) => ({ ...current, status }), { subresource: "status" });
+    },
     remove: (kind, object, now = false) =>
       void store.delete(store.resource(kind), keyOf(object), {
         uid: object.metadata.uid,

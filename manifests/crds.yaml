@@ -66,6 +66,9 @@ spec:
             spec:
               type: object
               description: Desired state of the cluster. The status lists fields that this operator does not support yet.
+              x-kubernetes-validations:
+                - rule: "!has(oldSelf.dataDirHostPath) || oldSelf.dataDirHostPath == '' || has(self.dataDirHostPath)"
+                  message: dataDirHostPath cannot be removed, because existing data depends on it; keep its value
               properties:
                 cephVersion:
                   type: object
@@ -3074,7 +3077,7 @@ spec:
                   description: Secret in which the key is stored. Defaults to `rook-ceph-client-` and the name of the CephClient.
                   x-kubernetes-validations:
                     - rule: self == oldSelf
-                      message: secretName cannot be changed
+                      message: secretName cannot be changed in one step; remove it first, then set the new name
                 removeSecret:
                   type: boolean
                   description: "Do not create a Secret: the key is then available only from Ceph."
@@ -3247,6 +3250,9 @@ spec:
             spec:
               type: object
               description: Desired state of the pool.
+              x-kubernetes-validations:
+                - rule: "!has(oldSelf.name) || oldSelf.name == '' || has(self.name)"
+                  message: name cannot be removed, because existing data depends on it; keep its value
               properties:
                 name:
                   type: string
@@ -3256,6 +3262,9 @@ spec:
                     - .nfs
                     - .mgr
                     - .nvmeof
+                  x-kubernetes-validations:
+                    - rule: self == oldSelf
+                      message: name cannot be changed
                 failureDomain:
                   type: string
                   description: "CRUSH bucket type over which copies or chunks are spread: osd, host, rack, zone … Defaults to host."
@@ -3593,6 +3602,11 @@ spec:
               description: Desired state of the RADOS namespace.
               required:
                 - blockPoolName
+              x-kubernetes-validations:
+                - rule: "!has(oldSelf.name) || oldSelf.name == '' || has(self.name)"
+                  message: name cannot be removed, because existing data depends on it; keep its value
+                - rule: "!has(oldSelf.clusterID) || oldSelf.clusterID == '' || has(self.clusterID)"
+                  message: clusterID cannot be removed, because existing data depends on it; keep its value
               properties:
                 blockPoolName:
                   type: string
@@ -5115,6 +5129,13 @@ spec:
               description: Desired state of the group.
               required:
                 - filesystemName
+              x-kubernetes-validations:
+                - rule: "!has(oldSelf.name) || oldSelf.name == '' || has(self.name)"
+                  message: name cannot be removed, because existing data depends on it; keep its value
+                - rule: "!has(oldSelf.clusterID) || oldSelf.clusterID == '' || has(self.clusterID)"
+                  message: clusterID cannot be removed, because existing data depends on it; keep its value
+                - rule: "!has(oldSelf.csiMetadataRadosNamespace) || oldSelf.csiMetadataRadosNamespace == '' || has(self.csiMetadataRadosNamespace)"
+                  message: csiMetadataRadosNamespace cannot be removed, because existing data depends on it; keep its value
               properties:
                 filesystemName:
                   type: string

@@ -1,13 +1,10 @@
 import { z } from "zod";
-import { rules, text } from "../../schema/ceph-cluster/fields.ts";
+import { text } from "../../schema/ceph-cluster/fields.ts";
 import { childStatusFields } from "../../schema/conditions-schema.ts";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../../schema/crd.ts";
+import { fixed, neverRemoved } from "../../schema/fixed.ts";
 import { keptStatusFields } from "../../schema/kept-status-schema.ts";
 import { schedule } from "../../schema/pool-schema.ts";
-
-/** An immutable string. */
-const fixed = (field: string, limits: { readonly minLength?: number; readonly maxLength?: number; readonly pattern?: string } = {}) =>
-  z.string().meta({ ...limits, ...rules({ rule: "self == oldSelf", message: `${field} cannot be changed` }) });
 
 const mirroring = z
   .object({
@@ -32,6 +29,7 @@ export const namespaceSpec = z
       .optional(),
     mirroring,
   })
+  .meta(neverRemoved("name", "clusterID"))
   .describe("Desired state of the RADOS namespace.");
 
 const { mirroringStatus, mirroringInfo, snapshotScheduleStatus } = keptStatusFields;

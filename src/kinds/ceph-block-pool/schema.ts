@@ -1,16 +1,21 @@
 import { z } from "zod";
-import { oneOf } from "../../schema/ceph-cluster/fields.ts";
 import { childStatusFields } from "../../schema/conditions-schema.ts";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../../schema/crd.ts";
+import { neverChanged, neverRemoved } from "../../schema/fixed.ts";
 import { keptStatusFields } from "../../schema/kept-status-schema.ts";
 import { poolFields } from "../../schema/pool-schema.ts";
 
 /** The spec of a CephBlockPool, with Rook's field names. */
 export const blockPoolSpec = z
   .object({
-    name: oneOf([".rgw.root", ".nfs", ".mgr", ".nvmeof"], "Name of a built-in Ceph pool. Defaults to the name of the CephBlockPool."),
+    name: z
+      .enum([".rgw.root", ".nfs", ".mgr", ".nvmeof"])
+      .meta(neverChanged("name"))
+      .describe("Name of a built-in Ceph pool. Defaults to the name of the CephBlockPool.")
+      .optional(),
     ...poolFields,
   })
+  .meta(neverRemoved("name"))
   .describe("Desired state of the pool.");
 
 /** The status of a CephBlockPool; only the operator writes it. */

@@ -17,7 +17,7 @@ export const clientSpec = z
     name: text("Name of the Ceph user without `client.`. Defaults to the name of the CephClient."),
     secretName: z
       .string()
-      .meta(rules({ rule: "self == oldSelf", message: "secretName cannot be changed" }))
+      .meta(rules({ rule: "self == oldSelf", message: "secretName cannot be changed in one step; remove it first, then set the new name" }))
       .describe("Secret in which the key is stored. Defaults to `rook-ceph-client-` and the name of the CephClient.")
       .optional(),
     removeSecret: flag("Do not create a Secret: the key is then available only from Ceph."),

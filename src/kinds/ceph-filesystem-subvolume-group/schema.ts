@@ -3,10 +3,7 @@ import { quantity } from "../../schema/ceph-cluster/common.ts";
 import { rules, text } from "../../schema/ceph-cluster/fields.ts";
 import { childStatusFields } from "../../schema/conditions-schema.ts";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../../schema/crd.ts";
-
-/** An immutable string. */
-const fixed = (field: string, limits: { readonly minLength?: number; readonly maxLength?: number; readonly pattern?: string } = {}) =>
-  z.string().meta({ ...limits, ...rules({ rule: "self == oldSelf", message: `${field} cannot be changed` }) });
+import { fixed, neverRemoved } from "../../schema/fixed.ts";
 
 const onePin = {
   rule: "(has(self.export) ? 1 : 0) + (has(self.distributed) ? 1 : 0) + (has(self.random) ? 1 : 0) <= 1",
@@ -56,6 +53,7 @@ export const groupSpec = z
     dataPoolName: text("Ceph name of the data pool for the group's files. Defaults to the first data pool of the file system."),
     pinning,
   })
+  .meta(neverRemoved("name", "clusterID", "csiMetadataRadosNamespace"))
   .describe("Desired state of the group.");
 
 /** The status of a CephFilesystemSubVolumeGroup; only the operator writes it. */

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { neverRemoved } from "../fixed.ts";
 import { configFields } from "./config.ts";
 import { daemonsFields } from "./daemons.ts";
 import { healthCheckFields } from "./health-check.ts";
@@ -22,4 +23,5 @@ export const clusterSpec = z
     ...securityFields,
     ...podsFields,
   })
+  .meta(neverRemoved("dataDirHostPath"))
   .describe("Desired state of the cluster. The status lists fields that this operator does not support yet.");

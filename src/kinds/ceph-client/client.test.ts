@@ -74,6 +74,26 @@ describe("a CephClient", () => {
     expect((await world.kube.get(CephClient, { namespace, name: "images" }))?.status?.info).toBeUndefined();
   });
 
+  test("reports the Secret of a former secretName, and deletes it with removeSecret", async () => {
+    const set = async (spec: object) => {
+      await world.kube.mergePatch(CephClient, { namespace, name: "images" }, { spec });
+      await world.settle();
+    };
+    await set({ secretName: "mine" });
+    expect(await ready("images")).toMatchObject({
+      status: "True",
+      message: expect.stringContaining("Secret rook-ceph-client-images still contains a key"),
+    });
+    await set({ secretName: null });
+    expect(await ready("images")).toMatchObject({ status: "True", message: expect.stringContaining("Secret mine still contains a key") });
+    expect(text(await secretOf("mine"), "userKey")).toBe(entity("client.images")?.key);
+
+    await set({ removeSecret: true });
+
+    expect([await secretOf("mine"), await secretOf("rook-ceph-client-images")]).toEqual([undefined, undefined]);
+    expect(await ready("images")).toMatchObject({ status: "True", message: "Everything matches the spec" });
+  });
+
   test("never changes the Secret of another owner, and reports that", async () => {
     const identity = await secretOf("rook-ceph-mon");
     await world.kube.create(CephClient, clientOf("greedy", { secretName: "rook-ceph-mon" }));

@@ -16,6 +16,8 @@ export type ClientFact =
   | { readonly type: "otherKeyType"; readonly user: string; readonly is: CephxKeyType }
   /** The Secret belongs to another object. */
   | { readonly type: "secretTaken"; readonly secret: string }
+  /** The CephClient owns a Secret that its spec no longer names. */
+  | { readonly type: "formerSecret"; readonly secret: string }
   /** Another client has just created it. */
   | { readonly type: "secretMadeByOthers"; readonly secret: string };
 
@@ -30,6 +32,8 @@ export function explainClient(fact: ClientFact): string {
       return `the key of client.${fact.user} keeps its type ${fact.is}, because security.cephx.keyType applies only to new users; to create a new key, run ceph auth rm client.${fact.user}`;
     case "secretTaken":
       return `Secret ${fact.secret} exists and does not belong to this CephClient; set spec.secretName to another name, or delete that Secret`;
+    case "formerSecret":
+      return `Secret ${fact.secret} still contains a key of this user, but spec.secretName no longer names it; delete it when no application uses it`;
     case "secretMadeByOthers":
       return `Another client has just created Secret ${fact.secret}`;
   }

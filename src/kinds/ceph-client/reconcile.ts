@@ -15,6 +15,8 @@ import { newKeyType } from "./new-key-type.ts";
 
 type Pass = ChildPass<CephClient>;
 
+const secretType = "kubernetes.io/rook";
+
 /** Runs all steps in order: the user in Ceph, then its Secret. */
 export async function reconcileClient(pass: Pass): Promise<ChildFindings<NonNullable<CephClient["status"]>>> {
   const { object, deps, namespace } = pass;
@@ -23,10 +25,29 @@ export async function reconcileClient(pass: Pass): Promise<ChildFindings<NonNull
   const found = await user(pass);
   if ("refused" in found) return { outcomes: [found.refused], status: {} };
   const { key } = found;
+  const owned = await ownSecrets(pass);
+  if (object.spec.removeSecret === true)
+    return { outcomes: [await removeSecrets(pass, owned)], status: {}, remarks: otherKeyType(object, key) };
   const secretName = secretNameOf(object);
   const outcome = await secret(pass, secretName, key);
-  const isThere = object.spec.removeSecret !== true && outcome.state === "done";
-  return { outcomes: [outcome], status: isThere ? { info: { secretName } } : {}, remarks: otherKeyType(object, key) };
+  const remarks = [...otherKeyType(object, key), ...formerSecrets(owned, secretName)];
+  return { outcomes: [outcome], status: outcome.state === "done" ? { info: { secretName } } : {}, remarks };
+}
+
+/** The Secrets that an operator created for the CephClient. Users may make it the owner of other Secrets, for garbage collection. */
+async function ownSecrets({ deps, namespace, owner }: Pass): Promise<Secret[]> {
+  return (await deps.kube.list(Secret, { namespace, ownerUid: owner.uid })).filter(({ type }) => type === secretType);
+}
+
+/** Deletes the CephClient's Secrets, including those under former names. */
+async function removeSecrets({ deps, namespace }: Pass, owned: readonly Secret[]): Promise<StepOutcome<never>> {
+  for (const { name = "", uid = "" } of owned.map(({ metadata }) => metadata)) await deps.kube.delete(Secret, { namespace, name }, { uid });
+  return done;
+}
+
+/** Reports Secrets under former names. They stay, because applications may still mount them. */
+function formerSecrets(owned: readonly Secret[], current: string): string[] {
+  return owned.flatMap(({ metadata: { name = "" } }) => (name === current ? [] : [explainClient({ type: "formerSecret", secret: name })]));
 }
 
 /** Two CephClients for one user would overwrite each other's capabilities again and again. */
@@ -62,15 +83,11 @@ async function user({ ceph, object }: Pass): Promise<{ key: string } | { refused
   return { key: found.key };
 }
 
-/** Creates or updates the Secret, if the spec asks for one. It never changes a Secret of another owner. */
+/** Creates or updates the Secret. It never changes a Secret of another owner. */
 async function secret(pass: Pass, name: string, key: string): Promise<StepOutcome<"SecretTaken">> {
   const { namespace, owner, object } = pass;
   const found = await pass.deps.kube.get(Secret, { namespace, name });
   const isOurs = isOwnedBy(found, owner.uid);
-  if (object.spec.removeSecret === true) {
-    if (isOurs && found?.metadata.uid !== undefined) await pass.deps.kube.delete(Secret, { namespace, name }, { uid: found.metadata.uid });
-    return done;
-  }
   // the cache may be behind: a Secret that it does not contain may exist, so the API server is asked
   const actual = found ?? (await pass.deps.live.get(Secret, { namespace, name }));
   if (actual !== undefined && !isOurs && !(await isAbandoned(pass, actual)))
@@ -86,7 +103,7 @@ async function secret(pass: Pass, name: string, key: string): Promise<StepOutcom
 /** After a CephClient was deleted and restored, its Secret has no owner, or an owner that no longer exists. */
 async function isAbandoned({ deps, namespace }: Pass, { type, metadata }: Secret): Promise<boolean> {
   const { ownerReferences = [] } = metadata;
-  if (type !== "kubernetes.io/rook" || ownerReferences.some(({ kind }) => kind !== CephClient.kind)) return false;
+  if (type !== secretType || ownerReferences.some(({ kind }) => kind !== CephClient.kind)) return false;
   const living = new Set((await deps.live.list(CephClient, { namespace })).map(({ metadata: { uid } }) => uid));
   return !ownerReferences.some(({ uid }) => living.has(uid));
 }

@@ -1,9 +1,12 @@
 import { CephConnection } from "../../../src/csi/ceph-connection.ts";
 import { ClientProfile } from "../../../src/csi/client-profile.ts";
+import { CephBlockPool } from "../../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPoolRadosNamespace } from "../../../src/kinds/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { CephFilesystem } from "../../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup } from "../../../src/kinds/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { Node, Secret, Service } from "../../../src/kube/kinds.ts";
 import { CephCluster } from "../../../src/schema/ceph-cluster.ts";
+import { poolOf, radosNamespaceOf } from "../children.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";
 import { installCsiOperator, mustGet, removeObject, setClusterSpec } from "../user-acts.ts";
@@ -47,6 +50,15 @@ function createGroup(world: CrashWorld): void {
     ...{ apiVersion, kind: "CephFilesystemSubVolumeGroup", metadata: { namespace, name: group } },
     spec: { filesystemName: "myfs", clusterID: group },
   });
+}
+
+const tenant = "tenant";
+const profileOfTenant = (world: CrashWorld) => world.user.list(ClientProfile).find(({ spec }) => spec.rbd?.radosNamespace === tenant);
+const createTenant = (world: CrashWorld): void => void world.user.create(CephBlockPoolRadosNamespace, radosNamespaceOf(tenant));
+
+function installWithPool(world: CrashWorld): void {
+  installCsiOperator(world);
+  world.user.create(CephBlockPool, poolOf("images", { replicated: { size: 1, requireSafeReplicaSize: false } }));
 }
 
 /** ceph-csi-operator holds each ClientProfile, and releases it 20 s after its deletion. */
@@ -137,5 +149,26 @@ export const csiWorkloads: readonly Workload[] = [
     },
     act: (world) => removeObject(world, CephFilesystemSubVolumeGroup, group),
     wants: (world) => (profileOfGroup(world) === undefined ? isConnected(world) : "the ClientProfile is still there"),
+  },
+  {
+    name: "create-radosnamespace-with-csi",
+    nodes: 1,
+    from: smallCluster(),
+    before: installWithPool,
+    act: createTenant,
+    wants: (world) =>
+      notReady(world, CephBlockPoolRadosNamespace, tenant) ??
+      (profileOfTenant(world) === undefined ? "the RADOS namespace has no ClientProfile" : undefined),
+  },
+  {
+    name: "delete-radosnamespace-with-csi",
+    nodes: 1,
+    from: smallCluster(),
+    before: (world) => {
+      installWithPool(world);
+      createTenant(world);
+    },
+    act: (world) => removeObject(world, CephBlockPoolRadosNamespace, tenant),
+    wants: (world) => (profileOfTenant(world) === undefined ? isConnected(world) : "the ClientProfile is still there"),
   },
 ];

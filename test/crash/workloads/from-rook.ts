@@ -72,7 +72,10 @@ const exited = ({ user }: CrashWorld): string | undefined =>
     .filter(({ status }) => status?.containerStatuses?.some(({ restartCount }) => restartCount > 0) === true)
     .map(({ metadata }) => `${metadata.generateName ?? ""} has exited`)[0];
 
-/** A cluster goes from Rook to the operator, back, and to the operator again. */
+/**
+ * A cluster goes from Rook to the operator, back, and to the operator again. These plans are the longest, so only kills interrupt them;
+ * `take-over-what-rook-made` has all faults.
+ */
 export const fromRookWorkloads: readonly Workload[] = [
   {
     name: "take-over-a-cluster-from-rook-twice",

@@ -119,10 +119,13 @@ describe("the ClientProfile of an object", () => {
     expect((await ensureClientProfile(clients, wanted)).outcome).toMatchObject({ state: "waiting", recheckAfterMs: 1000 });
   });
 
-  test("names the Secret that a user annotated, else the usual one", async () => {
-    const of = async () => (await chosenSecret(kube, "rook-ceph", "cephfsProvisioner")).controllerPublishSecret;
-    expect(await of()).toEqual({ name: "rook-csi-cephfs-provisioner", namespace: "rook-ceph" });
-    const annotations = { "csi.rook.io/CephFSProvisionerSecret": "true" };
+  test.each([
+    ["cephfsProvisioner", "rook-csi-cephfs-provisioner", "csi.rook.io/CephFSProvisionerSecret"],
+    ["rbdProvisioner", "rook-csi-rbd-provisioner", "csi.rook.io/RBDProvisionerSecret"],
+  ] as const)("names the Secret that a user annotated as %s, else the usual one", async (which, usual, annotation) => {
+    const of = async () => (await chosenSecret(kube, "rook-ceph", which)).controllerPublishSecret;
+    expect(await of()).toEqual({ name: usual, namespace: "rook-ceph" });
+    const annotations = { [annotation]: "true" };
     await kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: { namespace: "rook-ceph", name: "restricted", annotations } });
     expect(await of()).toEqual({ name: "restricted", namespace: "rook-ceph" });
   });

@@ -117,6 +117,9 @@ const richFilesystem: CephFilesystem = {
 
 const tolerant = { hostname: "node1", nodeName: "node1", image, tolerations: [{ key: "of-an-mds", operator: "Exists" as const }] };
 
+/** Arguments of the builders of Pods, for tests that vary the spec. */
+export const builderInputs = { image, mon, osd, prepare, cleanup, agent: tolerant };
+
 const inCsi = (kind: Kind, name: string, clusterId = "rook-ceph") => ({
   owner: { kind, namespace: "rook-ceph", name },
   namespace: "rook-operator",

@@ -8,6 +8,15 @@ import { renderChart } from "./support/helm.ts";
 import { run } from "./support/run.ts";
 import { testCluster, top } from "./support/test-cluster.ts";
 
+interface Binding extends KubeObject {
+  readonly subjects: readonly { readonly name: string; readonly namespace?: string }[];
+  readonly roleRef: { readonly kind: string; readonly name: string };
+}
+
+interface Role extends KubeObject {
+  readonly rules: readonly { readonly verbs: readonly string[]; readonly resources?: readonly string[] }[];
+}
+
 const objectsIn = (text: string) => parseAllDocuments(text).map((document) => document.toJS() as KubeObject);
 const objectsOf = (path: string) => objectsIn(readFileSync(join(top, path), "utf8"));
 const nameOf = ({ kind, metadata: { name = "" } }: KubeObject) => `${kind} ${name}`;
@@ -102,6 +111,63 @@ describe("the objects of the chart rook-ceph-cluster", () => {
     expect(await kindsOf("rook-ceph-cluster", ...known)).toEqual([]);
     expect(await kindsOf("rook-ceph", ...drivers)).toEqual(["Driver", "Driver"]);
     expect(await kindsOf("rook-ceph", ...drivers, ...known)).toEqual([]);
+  });
+});
+
+describe("the CSI objects of the chart rook-ceph", () => {
+  let objects: Record<string, KubeObject>;
+  const ofKind = (wanted: string) => Object.values(objects).filter(({ kind }) => kind === wanted);
+
+  /** The rules of all roles that the chart binds to a service account. */
+  const rulesOf = (account: string) =>
+    ([...ofKind("ClusterRoleBinding"), ...ofKind("RoleBinding")] as Binding[])
+      .filter(({ subjects }) => subjects.some(({ name, namespace }) => name === account && namespace === "rook-ceph"))
+      .flatMap(({ roleRef }) => (objects[`${roleRef.kind} ${roleRef.name}`] as Role).rules);
+
+  beforeAll(async () => {
+    const image = "ceph-csi-operator.controllerManager.manager.image";
+    objects = byName(
+      await renderChart("rook-ceph", "--set", `csi.drivers.enabled=true,${image}.repository=example.com/csi,${image}.tag=v9`),
+    );
+  });
+
+  test("run ceph-csi-operator with the image of the values, and with the selector of Rook's subchart", () => {
+    expect(objects["Deployment ceph-csi-controller-manager"]).toMatchObject({
+      spec: {
+        selector: { matchLabels: { "control-plane": "ceph-csi-op-controller-manager" } },
+        template: { spec: { serviceAccountName: "ceph-csi", containers: [{ image: "example.com/csi:v9", command: ["/manager"] }] } },
+      },
+    });
+  });
+
+  test.each(["rbd", "cephfs"])("give the %s driver its service accounts and its images", (type) => {
+    expect(objects[`Driver rook-ceph.${type}.csi.ceph.com`]).toMatchObject({
+      spec: {
+        controllerPlugin: { serviceAccountName: `rook-ceph-csi-${type}-ctrlplugin` },
+        nodePlugin: { serviceAccountName: `rook-ceph-csi-${type}-nodeplugin` },
+      },
+    });
+    const name = "rook-csi-operator-image-set-configmap";
+    expect(ofKind("OperatorConfig")).toMatchObject([{ spec: { driverSpecDefaults: { imageSet: { name } } } }]);
+    expect(objects[`ConfigMap ${name}`]).toMatchObject({ data: { plugin: expect.stringContaining("cephcsi") } });
+  });
+
+  test.each([
+    [
+      "ceph-csi",
+      ["watch drivers", "watch clientprofiles", "create daemonsets", "create deployments", "create csidrivers", "update leases"],
+    ],
+    ["rook-ceph-csi-rbd-ctrlplugin", ["get secrets", "create persistentvolumes", "patch volumeattachments/status", "update leases"]],
+    ["rook-ceph-csi-cephfs-ctrlplugin", ["get secrets", "create persistentvolumes", "patch volumesnapshotcontents", "update leases"]],
+    ["rook-ceph-csi-rbd-nodeplugin", ["get secrets", "get nodes", "list volumeattachments"]],
+    ["rook-ceph-csi-cephfs-nodeplugin", ["get secrets", "get nodes"]],
+  ])("include the service account %s with its permissions", (account, needed) => {
+    const granted = rulesOf(account).flatMap(({ verbs, resources = [] }) =>
+      verbs.flatMap((verb) => resources.map((each) => `${verb} ${each}`)),
+    );
+
+    expect(ofKind("ServiceAccount").map(nameOf)).toContain(`ServiceAccount ${account}`);
+    expect(granted).toEqual(expect.arrayContaining(needed));
   });
 });
 

@@ -48,6 +48,18 @@ describe("fields of a running cluster", () => {
 
   afterAll(() => testCluster.down());
 
+  test("dashboard: with ssl it answers over TLS, at port 8443", async () => {
+    await eventually(
+      "the dashboard answers",
+      async () => {
+        // its certificate is self-signed
+        const page = await toolbox(["curl", "--silent", "--insecure", `https://rook-ceph-mgr-dashboard.${namespace}:8443/`]);
+        expect(page).toContain("<title>Ceph</title>");
+      },
+      { seconds: 60 },
+    );
+  });
+
   test("dashboard: its URL is what a browser opens, and its graphs come from the Prometheus in the spec", async () => {
     const dashboard = { ssl: false, port: 7777, urlPrefix: "/storage", prometheusEndpoint: "http://prometheus.example:9090" };
     await set({ dashboard });
@@ -103,7 +115,7 @@ describe("fields of a running cluster", () => {
     expect(ratios.map((ratio) => ratio?.toFixed(2))).toEqual(["0.70", "0.80", "0.90"]);
   });
 
-  test("mgr.modules, prometheusEndpointSSLVerify, muteHealthWarning, annotations and placement have their effects", async () => {
+  test("mgr.modules, prometheusEndpointSSLVerify, muteHealthWarning, annotations, placement and priority have their effects", async () => {
     await kubectl(["label", "node", "node1", "example.com/role=storage", "--overwrite"]);
     const matchExpressions = [{ key: "example.com/role", operator: "In", values: ["storage"] }];
     const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] } };
@@ -119,6 +131,7 @@ describe("fields of a running cluster", () => {
       healthCheck: { muteHealthWarning: { TOO_FEW_OSDS: { policy: "mute" } } },
       annotations: { mgr: { "example.com/team": "storage" } },
       placement: { mgr: { nodeAffinity } },
+      priorityClassNames: { mgr: "system-cluster-critical" },
     });
 
     await eventually("the modules of the new mgr follow", async () => {
@@ -130,6 +143,7 @@ describe("fields of a running cluster", () => {
     await eventually("the warning is muted", async () => expect(await isMuted()).toBe(true));
     const [mgr] = await listObjects<Pod>(namespace, "pods", "app=rook-ceph-mgr");
     expect(mgr).toMatchObject({ metadata: { annotations: { "example.com/team": "storage" } }, spec: { affinity: { nodeAffinity } } });
+    expect(mgr?.spec).toMatchObject({ priorityClassName: "system-cluster-critical", priority: 2_000_000_000 });
 
     await set({ healthCheck: { muteHealthWarning: { TOO_FEW_OSDS: { policy: "unmute" } } } });
     await eventually("it is not muted any more", async () => expect(await isMuted()).toBe(false));

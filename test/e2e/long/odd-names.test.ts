@@ -55,6 +55,7 @@ describe("a cluster with names as users choose them", () => {
     const label = (node: string, ...labels: string[]) => kubectl(["label", "node", node, "--overwrite", ...labels]);
     await label("node1", "kubernetes.io/hostname=node.x", "topology.kubernetes.io/zone=EU_West.0");
     await label("node2", "kubernetes.io/hostname=node-x");
+    for (const node of ["node2", "node3"]) await label(node, "topology.rook.io/rack=r1");
     await kubectl(["taint", "node", "node4", "example.com/files=only:NoSchedule"]);
     const devices = {
       "node.x": [await testCluster.addDisk(1)],
@@ -69,13 +70,14 @@ describe("a cluster with names as users choose them", () => {
 
   afterAll(() => testCluster.down());
 
-  test("hosts node.x and node-x, and zone EU_West.0, have buckets of their own in CRUSH", async () => {
+  test("hosts node.x and node-x, zone EU_West.0, and racks r1 of two zones have buckets of their own in CRUSH", async () => {
     const { nodes } = await ceph<OsdTree>("osd", "tree");
     /** The names of the buckets of a type, each with the number of buckets or OSDs in it. */
     const ofType = (wanted: string) =>
       nodes.flatMap(({ type, name, children = [] }) => (type === wanted ? `${name}: ${children.length}` : [])).sort();
 
     expect(ofType("zone")).toEqual(["EU_West-0: 1", "zone2: 1", "zone3: 1"]);
+    expect(ofType("rack")).toEqual([expect.stringMatching(/r1.*: 1$/), expect.stringMatching(/r1.*: 1$/)]);
     expect(ofType("host")).toEqual([expect.stringMatching(/^node-x-[0-9a-f]{8}: 1$/), "node-x: 1", "node3: 1"]);
   });
 

@@ -1,12 +1,24 @@
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import { parseAllDocuments } from "yaml";
 import type { MgrMap } from "../../../src/ceph/commands/mgr.ts";
 import type { Deployment, Pod, PodTemplateSpec } from "../../../src/kube/kinds.ts";
+import type { KubeObject } from "../../../src/kube/object.ts";
 import { apiRequests, describeRequest, isWrite, operatorUser } from "../support/audit.ts";
-import { ceph, cephCluster, clusterName, deployToolbox, readCephCluster, waitForReady } from "../support/ceph-cluster.ts";
+import {
+  type CephClusterObject,
+  ceph,
+  cephCluster,
+  clusterName,
+  deployToolbox,
+  readCephCluster,
+  waitForReady,
+} from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { applyObjects, getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
-import { testCluster } from "../support/test-cluster.ts";
+import { testCluster, top } from "../support/test-cluster.ts";
 import { startWebhook } from "../support/webhook.ts";
 
 interface CrushNode {
@@ -16,6 +28,14 @@ interface CrushNode {
 
 const patch = (object: string, type: "merge" | "strategic", change: object) =>
   kubectl(["patch", "-n", namespace, object, `--type=${type}`, "-p", JSON.stringify(change)]);
+
+const setStorage = (storage: object) => patch(`cephcluster/${clusterName}`, "merge", { spec: { storage } });
+
+const expectRefusal = (reason: string, field: string) =>
+  eventually("the status names the field", async () => {
+    const ready = (await readCephCluster()).status?.conditions?.find(({ type }) => type === "Ready");
+    expect(ready).toMatchObject({ status: "False", reason, message: expect.stringContaining(field) });
+  });
 
 const added = "example.com/mesh";
 const variable = { name: "MESH", value: "on" };
@@ -49,13 +69,14 @@ async function deploymentsWritten(from: number): Promise<string[]> {
 }
 
 describe("a cluster among labels, webhooks and settings of others", () => {
+  let disk: string;
   let empty: string;
   let stopWebhook: (() => Promise<void>) | undefined;
 
   beforeAll(async () => {
     await testCluster.up(1);
     stopWebhook = await startWebhook(meshed);
-    const disk = await testCluster.addDisk(1);
+    disk = await testCluster.addDisk(1);
     empty = await testCluster.addDisk(1);
     await kubectl(["label", "node", "node1", "topology.kubernetes.io/zone=default", "--overwrite"]);
     await operator.deploy();
@@ -154,10 +175,62 @@ describe("a cluster among labels, webhooks and settings of others", () => {
     const devices = [...(nodes[0]?.devices ?? []), { name: empty, config: { encryptedDevice: "true" } }];
     await patch(`cephcluster/${clusterName}`, "merge", { spec: { storage: { nodes: [{ name: "node1", devices }] } } });
 
-    await eventually("the status names the field", async () => {
-      const ready = (await readCephCluster()).status?.conditions?.find(({ type }) => type === "Ready");
-      expect(ready).toMatchObject({ status: "False", reason: "StorageNotSupported", message: expect.stringContaining("encryptedDevice") });
-    });
+    await expectRefusal("StorageNotSupported", "encryptedDevice");
     expect(await ceph("osd", "stat")).toMatchObject({ num_osds: 1, num_up_osds: 1 });
+  });
+
+  test.each([
+    ["metadataDevice", "StorageNotSupported", { metadataDevice: "sdz" }],
+    ["osdsPerDevice", "StorageNotSupported", { metadataDevice: null, osdsPerDevice: "2" }],
+    ["crushRoot", "InvalidSpec", { osdsPerDevice: null, crushRoot: "my root" }],
+  ])("creates no OSD with a %s that it cannot follow, and reports %s", async (field, reason, config) => {
+    await setStorage({ config, nodes: [{ name: "node1", devices: [{ name: disk }, { name: empty }] }] });
+
+    await expectRefusal(reason, `storage.config.${field}`);
+    expect(await ceph("osd", "stat")).toMatchObject({ num_osds: 1, num_up_osds: 1 });
+  });
+
+  test("is not Ready while the spec asks for OSDs on volume claims", async () => {
+    const storageClassDeviceSets = [{ name: "set1", count: 1, volumeClaimTemplates: [{ metadata: { name: "data" } }] }];
+    await setStorage({ config: null, nodes: [{ name: "node1", devices: [{ name: disk }] }], storageClassDeviceSets });
+
+    await expectRefusal("StorageNotSupported", "storageClassDeviceSets");
+  });
+
+  test("reads a device filter as Go does", async () => {
+    const deviceFilter = `^(?<kind>[[:alpha:]]{4})${empty.replace(/^\D+/, "")}\\z`;
+    await setStorage({ nodes: [{ name: "node1", deviceFilter }], storageClassDeviceSets: null });
+
+    // the operator uses a loop device only if the spec names it
+    await eventually("the Job has selected the disk", async () =>
+      expect(await kubectl(["describe", "-n", namespace, "cephcluster", clusterName])).toContain(`${empty} is a loop device`),
+    );
+  });
+
+  test("uses the default root if crushRoot is empty", async () => {
+    await setStorage({ config: { crushRoot: "" }, nodes: [{ name: "node1", devices: [{ name: disk }, { name: empty }] }] });
+
+    await eventually("the second disk has an OSD", async () => expect(await ceph("osd", "stat")).toMatchObject({ num_up_osds: 2 }), {
+      seconds: 90,
+    });
+    const { nodes } = await ceph<{ nodes: CrushNode[] }>("osd", "tree");
+    expect(nodes.filter(({ type }) => type === "root")).toMatchObject([{ name: "default" }]);
+  });
+
+  test.each(["/var/lib//rook", "/var/lib/rook/inside"])("refuses a second cluster with the folder %s", async (dataDirHostPath) => {
+    const second = "rook-ceph-second";
+    const manifest = await readFile(join(top, "manifests/second-cluster.yaml"), "utf8");
+    const objects = parseAllDocuments(manifest).map((document) => document.toJS() as KubeObject);
+    await applyObjects(...objects.filter(({ kind }) => kind !== "CephCluster"));
+    const { spec, ...cluster } = await cephCluster({ mons: 1, mgrs: 1, devices: {} });
+    const other = { ...cluster, metadata: { name: clusterName, namespace: second }, spec: { ...spec, dataDirHostPath } };
+    await applyObjects(other);
+
+    await eventually("its status names the folder", async () => {
+      const { status } = await getObject<CephClusterObject>(second, "cephcluster", clusterName);
+      expect(status?.conditions).toContainEqual(expect.objectContaining({ type: "Ready", reason: "DataDirTaken" }));
+    });
+    expect(await listObjects(second, "deployments")).toEqual([]);
+    await kubectl(["delete", "-n", second, "cephcluster", clusterName, "--timeout=30s"]);
   });
 });

@@ -69,12 +69,12 @@ export const actingFields: readonly string[] = [
   ...under("csi.readAffinity", ["enabled", "crushLocationLabels"]),
 ];
 
-/** Fields that Rook ignores too, because it dropped them or never read them. Only the status names them, without an event. */
+/** Fields that Rook dropped or never read, or that are unnecessary here. Only the status names them, without an event. */
 export const deadFields: readonly string[] = [
   ...under("disruptionManagement", ["machineDisruptionBudgetNamespace", "manageMachineDisruptionBudgets", "pgHealthCheckTimeout"]),
   ...under("healthCheck.daemonHealth", ["osd.timeout", "status.timeout"]),
   ...under("storage", ["volumeClaimTemplates", "nodes[].volumeClaimTemplates"]),
-  // a clean-up Job always runs on its own node, regardless of placement
+  // a clean-up Job always runs on its own node and tolerates every taint; Rook reads only the tolerations
   "placement.cleanup",
 ];
 

@@ -12,7 +12,7 @@ import { fieldOfOption } from "./option-fields.ts";
  */
 export interface FieldTable {
   readonly acting: readonly string[];
-  /** Fields that Rook ignores too. */
+  /** Obsolete fields. */
   readonly dead?: readonly string[];
   /** Settings that are reported by one name, regardless of the fields set below them. */
   readonly whole?: readonly string[];
@@ -33,7 +33,7 @@ export function unsupportedFields(spec: CephClusterSpec): string[] {
   return byHarm([...fieldsWithoutEffect(spec, clusterFields), ...modules, ...overriddenOptions(spec)]);
 }
 
-/** The paths of a CephCluster's fields that Rook ignores too, sorted. */
+/** The paths of a CephCluster's obsolete fields, sorted. */
 export function obsoleteFields(spec: CephClusterSpec): string[] {
   const paths = fieldsWithoutEffect(spec, { ...clusterFields, dead: [], whole: deadFields });
   return paths.filter((path) => deadFields.includes(path)).sort();

@@ -9,7 +9,7 @@ For administrators who write or migrate a spec: which fields the operator uses. 
 edit it.
 
 If a spec sets a field that has no effect yet, the status and an event name the field, unless its value is one of the defaults listed below.
-The status, but no event, names obsolete fields, which Rook ignores as well.
+The status, but no event, names obsolete fields: Rook ignores them as well, or this operator does not need them.
 
 Some properties cannot be added to an OSD or a cluster later. If a spec asks for one of them, the operator does not ignore it:
 

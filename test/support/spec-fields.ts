@@ -4,7 +4,7 @@ import { actingFields, deadFields, usualValues } from "../../src/schema/acting-f
 import { type CrdDefinition, crdOf } from "../../src/schema/crd.ts";
 import { type FieldTable, fieldsWithoutEffect, unsupportedFields } from "../../src/schema/unsupported.ts";
 
-/** `acts`; `none`: no effect yet; `obsolete`: no effect in Rook either. */
+/** `acts`; `none`: no effect yet; `obsolete`: no effect is needed. */
 export type Effect = "acts" | "none" | "obsolete";
 
 /** One field of a spec, or several if all fields below the path have the same effect. */

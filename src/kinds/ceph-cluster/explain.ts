@@ -23,9 +23,9 @@ export function explainCluster(fact: ClusterFact): string {
   }
 }
 
-/** The remark about fields that Rook ignores too; empty without such fields. */
+/** The remark about fields that need no effect; empty without such fields. */
 export function sayObsolete(fields: readonly string[]): string[] {
-  return fields.length === 0 ? [] : [`obsolete and ignored, as in Rook: ${fields.join(", ")}`];
+  return fields.length === 0 ? [] : [`ignored as obsolete or unnecessary: ${fields.join(", ")}`];
 }
 
 /** The daemons that a user excluded from reconciliation; empty without such daemons. */

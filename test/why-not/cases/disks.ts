@@ -25,7 +25,7 @@ export const diskCases: readonly WhyNotCase[] = [
   disk("a file system on the disk", "sdc=ext4", { "file system": "an ext4 file system" }),
   disk("a partition table", "sdc=!table", { table: "gpt" }),
   disk("partitions", "sdc sdc1 sdc2", { partitions: "sdc1, sdc2" }),
-  disk("an LVM physical volume, or a path of a multipath device", "sdc=!pv", { type: "LVM2_member" }),
+  disk("an LVM physical volume", "sdc=!pv", { type: "LVM2_member" }),
   disk("a device of an unsupported type", "sdc=!crypt", { type: "crypt" }),
   disk("a device that a storage service backs, such as a mapped RBD image", "sdc=!rbd", { type: "rbd" }),
   disk("a device that device mapper or md uses", "sdc=!held", { holder: "dm-0" }),

@@ -95,7 +95,8 @@ describe("the CustomResourceDefinition of CephCluster", () => {
     const rules = nodes.flatMap(([path, node]) =>
       ((node["x-kubernetes-validations"] ?? []) as { rule: string }[]).map(({ rule }) => `${path}: ${rule}`),
     );
-    expect(rules).toHaveLength(13);
+    expect(rules).toHaveLength(14);
+    expect(rules).toContainEqual(expect.stringMatching(/^spec: .*has\(self\.dataDirHostPath\)$/));
     expect(rules).toContain("spec.dataDirHostPath: self == oldSelf");
   });
 });

@@ -63,6 +63,23 @@ describe("draining nodes", () => {
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
   });
 
+  test("pgHealthyRegex decides when the other nodes may be drained again", async () => {
+    const world = await ready();
+    const setRegex = (pgHealthyRegex: string | null) =>
+      world.kube.mergePatch(CephCluster, request, { spec: { disruptionManagement: { pgHealthyRegex } } });
+    drain(world, "node2");
+    await live(world, 30);
+
+    await setRegex("^active.clean.scrubbing$");
+    uncordon(world, "node2");
+    await live(world, 60);
+    expect(await allowed(world, "rook-ceph-osd-host-node1")).toBe(0);
+
+    await setRegex(null);
+    await world.settle();
+    expect(await budgets(world)).toEqual([...always, "rook-ceph-osd"]);
+  });
+
   test("a second drain evicts nothing until the first node is back", async () => {
     const world = await ready();
     drain(world, "node2");

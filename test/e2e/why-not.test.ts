@@ -229,7 +229,7 @@ describe("within a minute kubectl tells what keeps a cluster from being Ready, a
       values: { node: "node1", device: "/dev/nosuch" },
     },
     {
-      cause: "an LVM physical volume, or a path of a multipath device",
+      cause: "an LVM physical volume",
       plant: async () => {
         const used = await testCluster.addDisk(1, "6G");
         await testCluster.exec(1, "mkswap", used);

@@ -48,6 +48,7 @@ const changing = [
   "auth rm",
   "config rm",
   "config set",
+  "crush rule create-two-step",
   "dashboard ac-user-create",
   "dashboard ac-user-set-password",
   "dashboard create-self-signed-cert",

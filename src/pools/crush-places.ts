@@ -1,4 +1,4 @@
-import type { CrushMap, CrushRule } from "../ceph/commands/crush.ts";
+import type { CrushMap, CrushRule, SubDomains } from "../ceph/commands/crush.ts";
 
 /** The placement of a CRUSH rule. */
 export interface Places {
@@ -7,16 +7,25 @@ export interface Places {
   readonly deviceClass: string | undefined;
   /** The bucket type over which copies or chunks are spread; the largest one if there are several. */
   readonly failureDomain: string;
+  /** Only for a replicated pool with several copies in each failure domain. */
+  readonly within?: SubDomains;
 }
 
 /** The placement of a rule; undefined for a rule of an unknown form, or with several roots. */
-export function placesOf({ steps }: CrushRule): Places | undefined {
+export function placesOf({ steps, type }: CrushRule): Places | undefined {
   const [taken, ...more] = steps.flatMap(({ op, item_name }) => (op === "take" ? [item_name] : []));
   if (more.length > 0) return undefined;
   const chosen = failureDomainOf({ steps });
   if (taken === undefined || chosen === undefined) return undefined;
   const [root = taken, deviceClass] = taken.split("~");
-  return { root, deviceClass, failureDomain: chosen };
+  const within = type === 1 ? subDomainsOf(steps) : undefined;
+  return { root, deviceClass, failureDomain: chosen, ...(within === undefined ? {} : { within }) };
+}
+
+function subDomainsOf(steps: CrushRule["steps"]): SubDomains | undefined {
+  const [, second, ...more] = steps.filter(({ op }) => op.startsWith("choose"));
+  const { num: copies = 0, type } = second ?? {};
+  return copies > 1 && type !== undefined && more.length === 0 ? { copies, type } : undefined;
 }
 
 /**
@@ -37,19 +46,26 @@ export function hasRoot(crush: CrushMap, root: string): boolean {
   return crush.buckets.some(({ name }) => name === root);
 }
 
-/** Number of failure domains for this placement, each with at least `osds` OSDs. */
-export function countDomains(crush: CrushMap, { root, deviceClass, failureDomain }: Places, osds = 1): number {
+/** Number of failure domains for this placement, each with the sub-domains for its copies, or else with at least `osds` OSDs. */
+export function countDomains(crush: CrushMap, { root, deviceClass, failureDomain, within }: Places, osds = 1): number {
   const buckets = new Map(crush.buckets.map((bucket) => [bucket.id, bucket]));
   const classes = new Map(crush.devices.map((device) => [device.id, device.class]));
   const osdsBelow = (id: number): number => {
     if (id >= 0) return deviceClass === undefined || classes.get(id) === deviceClass ? 1 : 0;
     return (buckets.get(id)?.items ?? []).reduce((sum, item) => sum + osdsBelow(item.id), 0);
   };
-  const count = (id: number): number => {
-    const isDomain = id >= 0 ? failureDomain === "osd" : buckets.get(id)?.type_name === failureDomain;
-    if (isDomain) return osdsBelow(id) >= (id >= 0 ? 1 : osds) ? 1 : 0;
-    return (buckets.get(id)?.items ?? []).reduce((sum, item) => sum + count(item.id), 0);
+  const domainsBelow = (id: number, type: string): number[] => {
+    const isDomain = id >= 0 ? type === "osd" : buckets.get(id)?.type_name === type;
+    if (isDomain) return osdsBelow(id) > 0 ? [id] : [];
+    return (buckets.get(id)?.items ?? []).flatMap((item) => domainsBelow(item.id, type));
   };
+  const hasRoom = (id: number): boolean =>
+    within === undefined ? id >= 0 || osdsBelow(id) >= osds : domainsBelow(id, within.type).length >= within.copies;
   const top = crush.buckets.find(({ name }) => name === root);
-  return top === undefined ? 0 : count(top.id);
+  return top === undefined ? 0 : domainsBelow(top.id, failureDomain).filter(hasRoom).length;
+}
+
+/** Number of copies that this placement puts into each failure domain. */
+export function copiesEachOf({ within }: Places): number {
+  return within?.copies ?? 1;
 }

@@ -3,12 +3,14 @@ import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { countDomains, hasRoot, isPlain, type Places, placesOf } from "./crush-places.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import type { PoolAction } from "./pool-action.ts";
-import { type WantedPool, wantedFailureDomain } from "./pool-spec.ts";
+import { type WantedPool, wantedFailureDomain, wantedSubDomains } from "./pool-spec.ts";
 
 /** Why a pool cannot have the CRUSH rule of its spec. `isComing`: the cluster is new, and its OSDs may still add what is missing. */
 export type RuleObstacle =
   /** `known`: the possible types of a failure domain. */
   | { readonly type: "typeMissing"; readonly failureDomain: string; readonly known: readonly string[] }
+  /** The type of the sub-domains is not one of the types below the failure domain, which are `known`. */
+  | { readonly type: "subTypeMissing"; readonly failureDomain: string; readonly subType: string; readonly known: readonly string[] }
   | { readonly type: "rootMissing"; readonly root: string; readonly isComing: boolean }
   /** No OSD under the root has the class; `known`: the classes of existing OSDs. */
   | {
@@ -28,21 +30,35 @@ export function ruleOf({ rules }: Pick<CrushMap, "rules">, { crush_rule }: Pick<
 
 /** The placement in the pool's spec. */
 export function wantedPlaces({ spec, crushRoot }: Pick<WantedPool, "spec" | "crushRoot">): Places {
-  return { root: spec.crushRoot || crushRoot, deviceClass: spec.deviceClass || undefined, failureDomain: wantedFailureDomain(spec) };
+  const within = wantedSubDomains(spec);
+  return {
+    root: spec.crushRoot || crushRoot,
+    deviceClass: spec.deviceClass || undefined,
+    failureDomain: wantedFailureDomain(spec),
+    ...(within === undefined ? {} : { within }),
+  };
 }
 
 /** Whether two placements are equal. */
 export function samePlaces(left: Places | undefined, right: Places): boolean {
   return (
-    left !== undefined && left.root === right.root && left.deviceClass === right.deviceClass && left.failureDomain === right.failureDomain
+    left !== undefined &&
+    left.root === right.root &&
+    left.deviceClass === right.deviceClass &&
+    left.failureDomain === right.failureDomain &&
+    left.within?.copies === right.within?.copies &&
+    left.within?.type === right.within?.type
   );
 }
 
 /** What is missing in CRUSH for this placement; undefined if nothing is missing. `isForming`: OSDs are still being created. */
 export function missingInCrush(crush: CrushMap, places: Places, isForming: boolean): RuleObstacle | undefined {
-  const { root, deviceClass, failureDomain } = places;
+  const { root, deviceClass, failureDomain, within } = places;
   const types = crush.types.map(({ name }) => name);
   if (!types.includes(failureDomain)) return { type: "typeMissing", failureDomain, known: types.filter((name) => name !== "root") };
+  const smaller = types.slice(0, types.indexOf(failureDomain));
+  if (within !== undefined && !smaller.includes(within.type))
+    return { type: "subTypeMissing", failureDomain, subType: within.type, known: smaller };
   // OSDs create their roots and classes, but not types
   if (!hasRoot(crush, root)) return { type: "rootMissing", root, isComing: isForming };
   if (deviceClass !== undefined && countDomains(crush, { root, deviceClass, failureDomain: "osd" }) === 0) {
@@ -63,12 +79,13 @@ export function ruleFor(
   pool: string,
   places: Places,
 ): { readonly actions: readonly PoolAction[]; readonly rule: string } | undefined {
-  const { root, deviceClass, failureDomain } = places;
-  const asked = (name: string): ReplicatedRule => ({ name, root, failureDomain, ...(deviceClass === undefined ? {} : { deviceClass }) });
+  const { deviceClass, ...rest } = places;
+  const asked = (name: string): ReplicatedRule => ({ name, ...rest, ...(deviceClass === undefined ? {} : { deviceClass }) });
   for (const name of [pool, otherRuleName(pool, places)]) {
     const found = crush.rules.find(({ rule_name }) => rule_name === name);
     if (found === undefined) return { actions: [{ type: "createRule", rule: asked(name) }], rule: name };
-    if (found.type === 1 && isPlain(found) && samePlaces(placesOf(found), places)) return { actions: [], rule: name };
+    const isKnownForm = places.within !== undefined || isPlain(found);
+    if (found.type === 1 && isKnownForm && samePlaces(placesOf(found), places)) return { actions: [], rule: name };
     // left behind by a deleted pool
     if (!isUsed(pools, found.rule_id))
       return {
@@ -86,18 +103,22 @@ export function ruleFor(
 export function leftRules({ crush, pools }: Pick<PoolView, "crush" | "pools">, pool: string, keep?: number): string[] {
   return crush.rules
     .filter((rule) => {
-      const places = placesOf(rule);
       const { rule_name: name, rule_id: id } = rule;
-      const isItsOwn = name === pool || (places !== undefined && name === otherRuleName(pool, places));
       const isAnothers = name !== pool && pools.some(({ pool_name }) => pool_name === name);
-      return isItsOwn && !isAnothers && id !== keep && !isUsed(pools, id);
+      return isOwnRule(rule, pool) && !isAnothers && id !== keep && !isUsed(pools, id);
     })
     .map(({ rule_name }) => rule_name);
 }
 
-/** The name of a pool's second rule, equal to Rook's. */
-function otherRuleName(pool: string, { failureDomain, deviceClass }: Places): string {
-  return deviceClass === undefined ? `${pool}_${failureDomain}` : `${pool}_${failureDomain}_${deviceClass}`;
+/** Whether a rule has one of the names that the operator gives to the rules of this pool. */
+export function isOwnRule(rule: CrushRule, pool: string): boolean {
+  const places = placesOf(rule);
+  return rule.rule_name === pool || (places !== undefined && rule.rule_name === otherRuleName(pool, places));
+}
+
+/** The name of a pool's second rule; for a plain rule, it is equal to Rook's. */
+function otherRuleName(pool: string, { failureDomain, deviceClass, within }: Places): string {
+  return [pool, failureDomain, within?.copies, within?.type, deviceClass].filter((part) => part !== undefined).join("_");
 }
 
 /** The rule that Ceph creates with the first OSD map, for pools without a rule. */

@@ -128,7 +128,7 @@ function stuckPgsOf({ pool_id, pool, pg_num }: PoolDetail, pgs: readonly StuckPg
 function shortage(pass: PoolPass, view: PoolView, pool: PoolDetail, wanted: WantedPool): PoolTrouble | undefined {
   const rule = ruleOf(view.crush, pool);
   const places = (rule && placesOf(rule)) ?? wantedPlaces(wanted);
-  const needs = neededDomains(wanted.spec, rule !== undefined && isPlain(rule));
+  const needs = neededDomains(wanted.spec, rule !== undefined && isPlain(rule) ? 1 : places.within?.copies);
   const has = countDomains(view.crush, places, needs.osdsEach);
   if (has >= needs.domains) return undefined;
   return {
@@ -141,12 +141,12 @@ function shortage(pass: PoolPass, view: PoolView, pool: PoolDetail, wanted: Want
   };
 }
 
-/** `isPlain`: the pool's rule puts each copy into a separate domain, regardless of the spec. */
-function neededDomains(spec: PoolSpec, isPlain: boolean): NeededDomains {
+/** `copiesEach`: the copies that the pool's rule puts into each domain; the spec's number counts only for a rule of an unknown form. */
+function neededDomains(spec: PoolSpec, copiesEach = copiesPerDomainOf(spec)): NeededDomains {
   const { crushNumFailureDomains, crushOSDsPerFailureDomain } = spec.erasureCoded ?? {};
   if (isErasureCoded(spec) && crushNumFailureDomains !== undefined)
     return { domains: crushNumFailureDomains, osdsEach: crushOSDsPerFailureDomain ?? 1 };
-  const each = isErasureCoded(spec) || isPlain ? 1 : copiesPerDomainOf(spec);
+  const each = isErasureCoded(spec) ? 1 : copiesEach;
   return { domains: Math.ceil(sizeOf(spec) / each), osdsEach: each };
 }
 

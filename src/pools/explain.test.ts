@@ -56,11 +56,11 @@ describe("an obstacle", () => {
       "Pool a: another pool uses erasure code profile a_ecprofile, which has different settings; choose another name for this pool",
     ],
     [
-      "a rule of two steps that is not there",
-      { type: "ruleOfStepsMissing", rule: "mine", copiesEach: 2 },
-      "CrushRuleMissing",
-      30_000,
-      "Pool a: replicated.replicasPerFailureDomain is 2, which requires a two-step CRUSH rule; the operator cannot create one yet: create it with crushtool and name it mine, or remove replicasPerFailureDomain",
+      "a sub-domain that is as large as the failure domain",
+      { type: "subTypeMissing", failureDomain: "host", subType: "host", known: ["osd"] },
+      "CrushFailureDomainMissing",
+      10_000,
+      "Pool a: CRUSH has no bucket type host below host (available: osd); set replicated.subFailureDomain to a smaller type than failureDomain",
     ],
     [
       "a pool of a service",

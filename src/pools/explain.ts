@@ -96,6 +96,12 @@ export function sayObstacle(pool: string, obstacle: CreationObstacle | SettingsO
         `Pool ${pool}: CRUSH has no bucket type ${obstacle.failureDomain}; failureDomain must be one of ${obstacle.known.join(", ")}`,
         10_000,
       );
+    case "subTypeMissing":
+      return blocked(
+        "CrushFailureDomainMissing",
+        `Pool ${pool}: CRUSH has no bucket type ${obstacle.subType} below ${obstacle.failureDomain} (available: ${obstacle.known.join(", ") || "none"}); set replicated.subFailureDomain to a smaller type than failureDomain`,
+        10_000,
+      );
     case "rootMissing":
       return comingOrNot(
         obstacle,
@@ -112,12 +118,6 @@ export function sayObstacle(pool: string, obstacle: CreationObstacle | SettingsO
       return taken(pool, `CRUSH rule ${obstacle.rule}`);
     case "profileTaken":
       return taken(pool, `erasure code profile ${obstacle.profile}`);
-    case "ruleOfStepsMissing":
-      return blocked(
-        "CrushRuleMissing",
-        `Pool ${pool}: replicated.replicasPerFailureDomain is ${obstacle.copiesEach}, which requires a two-step CRUSH rule; the operator cannot create one yet: create it with crushtool and name it ${obstacle.rule}, or remove replicasPerFailureDomain`,
-        30_000,
-      );
     case "poolOfAnother":
       return blocked(
         "PoolOfAnother",
@@ -175,13 +175,15 @@ function sayPgs({ count, total, first }: PoolPgs, state: string): string {
 }
 
 function sayNeeds(pool: string, { places, needs }: Extract<PoolTrouble, { type: "tooFewDomains" }>): string {
-  const { root, failureDomain, deviceClass } = places;
+  const { root, failureDomain, deviceClass, within } = places;
   const { domains, osdsEach } = needs;
   const ofClass = deviceClass === undefined ? "" : ` of class ${deviceClass}`;
+  const several =
+    within === undefined || within.type === "osd" ? `${osdsEach} OSDs each` : `${osdsEach} ${within.type} buckets each that have OSDs`;
   const what =
     failureDomain === "osd"
       ? `${domains} OSDs${ofClass}`
-      : `${domains} failure domains of type ${failureDomain} with ${osdsEach > 1 ? `${osdsEach} OSDs each` : "OSDs"}${ofClass}`;
+      : `${domains} failure domains of type ${failureDomain} with ${osdsEach > 1 ? several : "OSDs"}${ofClass}`;
   return `Pool ${pool} needs ${what} under root ${root}`;
 }
 
@@ -225,6 +227,10 @@ function sayWhyRuleStays(why: WhyRuleStays): string {
       return `parameters.crush_rule: ${why.rule} takes precedence`;
     case "copiesToldApart":
       return "the operator cannot yet create a CRUSH rule that places copies differently, so the pool keeps its rule";
+    case "ruleOfOthers":
+      return `the operator does not replace the custom CRUSH rule ${why.rule}; to keep it or to choose another one, set parameters.crush_rule`;
+    case "copiesUnnamed":
+      return "add replicated.replicasPerFailureDomain to the spec; with 1 and enableCrushUpdates: true, Ceph moves each copy to its own failure domain";
     case "tooFewDomains":
       return `it needs ${why.needs} failure domains, but the placement in its spec has only ${why.has}`;
     case "updatesOff":

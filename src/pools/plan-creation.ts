@@ -1,18 +1,16 @@
 import type { ErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import type { NewPool } from "../ceph/commands/pool.ts";
-import { isPlain, type Places } from "./crush-places.ts";
+import { type Places, placesOf } from "./crush-places.ts";
 import { isUsed, missingInCrush, type RuleObstacle, ruleFor, wantedPlaces } from "./crush-rules.ts";
 import { type PoolView, profileNameOf } from "./look-at-pool.ts";
 import type { PoolAction } from "./pool-action.ts";
-import { copiesPerDomainOf, isErasureCoded, sizeOf, type WantedPool } from "./pool-spec.ts";
+import { isErasureCoded, sizeOf, type WantedPool } from "./pool-spec.ts";
 
 /** Why the operator cannot create a pool. */
 export type CreationObstacle =
   | RuleObstacle
   /** Another pool uses this erasure code profile, which has different settings. */
-  | { readonly type: "profileTaken"; readonly profile: string }
-  /** The spec asks for `copiesEach` copies in each failure domain, and there is no two-step rule with this name. */
-  | { readonly type: "ruleOfStepsMissing"; readonly rule: string; readonly copiesEach: number };
+  | { readonly type: "profileTaken"; readonly profile: string };
 
 /** The actions that create a pool, or why the operator cannot create it. */
 export type Creation =
@@ -22,31 +20,29 @@ export type Creation =
 /** Plans the creation of a pool: first its rule or profile, then the pool. `isForming`: OSDs are still being created. */
 export function planCreation(view: PoolView, wanted: WantedPool, isForming: boolean): Creation {
   const places = wantedPlaces(wanted);
+  const custom = places.within && customRule(view, wanted);
+  if (custom !== undefined) return { state: "plan", actions: [createReplicated(wanted, custom)] };
   const missing = missingInCrush(view.crush, places, isForming);
   if (missing !== undefined) return { state: "obstacle", obstacle: missing };
   return isErasureCoded(wanted.spec) ? planErasureCoded(view, wanted, places) : planReplicated(view, wanted, places);
 }
 
 function planReplicated(view: PoolView, wanted: WantedPool, places: Places): Creation {
-  const { name, spec } = wanted;
-  if (copiesPerDomainOf(spec) > 1) return planByRuleOfSteps(view, wanted);
+  const { name } = wanted;
   const found = ruleFor(view, name, places);
   if (found === undefined) return { state: "obstacle", obstacle: { type: "ruleTaken", rule: name } };
-  const { actions, rule } = found;
-  return {
-    state: "plan",
-    actions: [...actions, { type: "createPool", pool: { ...newPool(wanted), type: "replicated", size: sizeOf(spec), rule } }],
-  };
+  return { state: "plan", actions: [...found.actions, createReplicated(wanted, found.rule)] };
 }
 
-/** The user must create this rule: a plain one would need as many failure domains as copies, and a later change would move all data. */
-function planByRuleOfSteps({ crush }: PoolView, wanted: WantedPool): Creation {
-  const { name, spec } = wanted;
-  const rule = spec.parameters?.["crush_rule"] ?? name;
-  const found = crush.rules.find(({ rule_name }) => rule_name === rule);
-  if (found !== undefined && found.type === 1 && !isPlain(found))
-    return { state: "plan", actions: [{ type: "createPool", pool: { ...newPool(wanted), type: "replicated", size: sizeOf(spec), rule } }] };
-  return { state: "obstacle", obstacle: { type: "ruleOfStepsMissing", rule, copiesEach: copiesPerDomainOf(spec) } };
+function createReplicated(wanted: WantedPool, rule: string): PoolAction {
+  return { type: "createPool", pool: { ...newPool(wanted), type: "replicated", size: sizeOf(wanted.spec), rule } };
+}
+
+/** A rule that a user created for the pool: the spec names it, or it has the pool's name and a form that the operator never creates. */
+function customRule({ crush }: PoolView, { name, spec }: WantedPool): string | undefined {
+  const named = spec.parameters?.["crush_rule"];
+  const found = crush.rules.find(({ rule_name, type }) => type === 1 && rule_name === (named ?? name));
+  return found !== undefined && (named !== undefined || placesOf(found) === undefined) ? found.rule_name : undefined;
 }
 
 function planErasureCoded(view: PoolView, wanted: WantedPool, places: Places): Creation {

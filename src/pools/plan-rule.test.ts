@@ -29,6 +29,7 @@ const plan = (spec: PoolSpec, rules = [plain(1, "a", "host")], others: Readonly<
   };
   return planRule(view, { pool_name: "a", crush_rule: 1 } as PoolDetail, { name: "a", application: "rbd", crushRoot: "default", spec });
 };
+const hybridStorage = { primaryDeviceClass: "ssd", secondaryDeviceClass: "hdd" };
 const elsewhere = { failureDomain: "rack", enableCrushUpdates: true } as const;
 const set = (value: string) => ({ type: "set", name: "crush_rule", value, field: "failureDomain" });
 
@@ -37,19 +38,19 @@ describe("the rule of an existing pool", () => {
     ["without enableCrushUpdates", { enableCrushUpdates: false }, { type: "updatesOff" }],
     ["with chunks", { erasureCoded: { dataChunks: 2, codingChunks: 1 } }, { type: "erasureCoded" }],
     ["where a parameter names it", { parameters: { crush_rule: "mine" } }, { type: "ruleNamed", rule: "mine" }],
-    ["if the spec places copies differently", { replicated: { size: 2, replicasPerFailureDomain: 2 } }, { type: "copiesToldApart" }],
+    ["if the spec places copies differently", { replicated: { size: 2, hybridStorage } }, { type: "copiesToldApart" }],
     [
       "with chunks, whatever else would keep it",
       {
         erasureCoded: { dataChunks: 2, codingChunks: 1 },
         parameters: { crush_rule: "mine" },
-        replicated: { size: 2, replicasPerFailureDomain: 2 },
+        replicated: { size: 2, hybridStorage },
       },
       { type: "erasureCoded" },
     ],
     [
       "where a parameter names it, and it is to tell copies apart",
-      { parameters: { crush_rule: "mine" }, replicated: { size: 2, replicasPerFailureDomain: 2 }, enableCrushUpdates: false },
+      { parameters: { crush_rule: "mine" }, replicated: { size: 2, hybridStorage }, enableCrushUpdates: false },
       { type: "ruleNamed", rule: "mine" },
     ],
   ])("stays %s", (_what, spec, why) => {

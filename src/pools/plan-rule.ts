@@ -1,9 +1,10 @@
+import type { CrushRule } from "../ceph/commands/crush.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
-import { countDomains, type Places, placesOf } from "./crush-places.ts";
-import { leftRules, missingInCrush, type RuleObstacle, ruleFor, ruleOf, samePlaces, wantedPlaces } from "./crush-rules.ts";
+import { copiesEachOf, countDomains, type Places, placesOf } from "./crush-places.ts";
+import { isOwnRule, leftRules, missingInCrush, type RuleObstacle, ruleFor, ruleOf, samePlaces, wantedPlaces } from "./crush-rules.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import type { PoolAction } from "./pool-action.ts";
-import { isErasureCoded, type PoolSpec, sizeOf, type WantedPool, wantsRuleOfSteps } from "./pool-spec.ts";
+import { copiesPerDomainOf, isErasureCoded, type PoolSpec, sizeOf, type WantedPool } from "./pool-spec.ts";
 
 /** What to do with the CRUSH rule of an existing pool. */
 export type RulePlan =
@@ -29,7 +30,7 @@ export interface KeptRule {
 
 /** `isUnnamed`: the field is not in the spec, and its default differs. */
 interface Difference {
-  readonly field: "failureDomain" | "deviceClass" | "crushRoot";
+  readonly field: "failureDomain" | "deviceClass" | "crushRoot" | "replicasPerFailureDomain" | "subFailureDomain";
   readonly is: string | undefined;
   readonly isUnnamed?: true;
 }
@@ -40,8 +41,12 @@ export type WhyRuleStays =
   | { readonly type: "erasureCoded" }
   /** The parameter crush_rule sets the rule. */
   | { readonly type: "ruleNamed"; readonly rule: string }
-  /** The operator cannot create such a rule yet, and a plain one would place copies differently. */
+  /** The operator cannot create a rule for `hybridStorage` yet, and a plain one would place copies differently. */
   | { readonly type: "copiesToldApart" }
+  /** A user or a stretch cluster has chosen this two-step rule. */
+  | { readonly type: "ruleOfOthers"; readonly rule: string }
+  /** The rule puts several copies into each failure domain, and the spec has no number. */
+  | { readonly type: "copiesUnnamed" }
   /** The new placement has fewer failure domains than the copies need. */
   | { readonly type: "tooFewDomains"; readonly needs: number; readonly has: number }
   /** The user has not enabled it, and it moves all data. */
@@ -53,22 +58,29 @@ export function planRule(view: PoolView, pool: PoolDetail, wanted: WantedPool): 
   if (rule === undefined) return { type: "change", actions: [] };
   const is = placesOf(rule);
   if (is === undefined) return isAskedFor(wanted.spec) ? { type: "change", actions: [] } : { type: "ruleUnnamed", rule: rule.rule_name };
-  const why = whyRuleStays(wanted);
+  const why = whyRuleStays(wanted, rule, is);
   if (why !== undefined) {
     const differs = differences(is, wanted, why);
     return differs.length === 0 ? { type: "change", actions: [] } : { type: "ruleKept", differs, why };
   }
   const places = placesToBe(wanted, is);
   if (samePlaces(is, places)) return { type: "change", actions: removals(leftRules(view, wanted.name, rule.rule_id)) };
-  const [needs, has] = [sizeOf(wanted.spec), countDomains(view.crush, places)];
-  if (missingInCrush(view.crush, places, false) === undefined && has < Math.min(needs, countDomains(view.crush, is)))
+  const [size, each] = [sizeOf(wanted.spec), copiesEachOf(places)];
+  const [needs, has] = [Math.ceil(size / each), countDomains(view.crush, places)];
+  const losesCopies = has * each < Math.min(size, countDomains(view.crush, is) * copiesEachOf(is));
+  if (missingInCrush(view.crush, places, false) === undefined && losesCopies)
     return { type: "ruleKept", differs: differences(is, wanted, { type: "updatesOff" }), why: { type: "tooFewDomains", needs, has } };
   return planMove(view, wanted.name, places);
 }
 
 /** Whether the spec asks for a rule that the operator cannot compare. */
 function isAskedFor(spec: PoolSpec): boolean {
-  return spec.parameters?.["crush_rule"] !== undefined || wantsRuleOfSteps(spec) || isErasureCoded(spec);
+  return (
+    spec.parameters?.["crush_rule"] !== undefined ||
+    Boolean(spec.replicated?.hybridStorage) ||
+    copiesPerDomainOf(spec) > 1 ||
+    isErasureCoded(spec)
+  );
 }
 
 /** The pool in which the mgrs store their data. */
@@ -79,6 +91,7 @@ function placesToBe(wanted: WantedPool, is: Places): Places {
   const { spec, name } = wanted;
   if (name !== poolOfMgrs || spec.enableCrushUpdates === true) return wantedPlaces(wanted);
   return {
+    ...wantedPlaces(wanted),
     root: spec.crushRoot || is.root,
     deviceClass: spec.deviceClass || is.deviceClass,
     failureDomain: spec.failureDomain || is.failureDomain,
@@ -100,11 +113,13 @@ function planMove(view: PoolView, pool: string, places: Places): RulePlan {
   };
 }
 
-function whyRuleStays({ name, spec }: WantedPool): WhyRuleStays | undefined {
+function whyRuleStays({ name, spec }: WantedPool, rule: CrushRule, is: Places): WhyRuleStays | undefined {
   if (isErasureCoded(spec)) return { type: "erasureCoded" };
   const named = spec.parameters?.["crush_rule"];
   if (named !== undefined) return { type: "ruleNamed", rule: named };
-  if (wantsRuleOfSteps(spec)) return { type: "copiesToldApart" };
+  if (spec.replicated?.hybridStorage) return { type: "copiesToldApart" };
+  if (is.within !== undefined && !isOwnRule(rule, name)) return { type: "ruleOfOthers", rule: rule.rule_name };
+  if (is.within !== undefined && spec.replicated?.replicasPerFailureDomain === undefined) return { type: "copiesUnnamed" };
   // this pool contains some megabytes and no user data; with another placement than the user pools' it would stop their autoscaling
   const moves = spec.enableCrushUpdates ?? name === poolOfMgrs;
   return moves ? undefined : { type: "updatesOff" };
@@ -112,7 +127,7 @@ function whyRuleStays({ name, spec }: WantedPool): WhyRuleStays | undefined {
 
 /** Fields that are not in the spec have their defaults, unless a user created the rule. */
 function differences(is: Places, wanted: WantedPool, why: WhyRuleStays): KeptRule["differs"] {
-  const { spec } = wanted;
+  const spec = { ...wanted.spec, ...wanted.spec.replicated };
   const places = wantedPlaces(wanted);
   const byHand = why.type === "ruleNamed" || why.type === "copiesToldApart";
   const differs = (field: Difference["field"], has: string | undefined, asked: string | undefined): Difference[] => {
@@ -123,6 +138,8 @@ function differences(is: Places, wanted: WantedPool, why: WhyRuleStays): KeptRul
     ...differs("failureDomain", is.failureDomain, places.failureDomain),
     ...differs("deviceClass", is.deviceClass, places.deviceClass),
     ...differs("crushRoot", is.root, places.root),
+    ...differs("replicasPerFailureDomain", String(copiesEachOf(is)), String(copiesEachOf(places))),
+    ...(is.within && places.within ? differs("subFailureDomain", is.within.type, places.within.type) : []),
   ];
 }
 

@@ -1,5 +1,5 @@
 import type { FieldTable } from "../schema/unsupported.ts";
-import { copiesPerDomainOf, type PoolSpec } from "./pool-spec.ts";
+import type { PoolSpec } from "./pool-spec.ts";
 
 const acting: readonly string[] = [
   ...[
@@ -13,20 +13,19 @@ const acting: readonly string[] = [
     "quotas",
     "application",
   ],
-  ...["size", "requireSafeReplicaSize", "targetSizeRatio"].map((field) => `replicated.${field}`),
+  ...["size", "requireSafeReplicaSize", "targetSizeRatio", "replicasPerFailureDomain", "subFailureDomain"].map(
+    (field) => `replicated.${field}`,
+  ),
 ];
 
 /** The supported fields of a pool's spec; `prefix` is its path: `metadataPool.`, `dataPools[].`. */
-export function poolFieldTable({ mirroring, replicated }: PoolSpec, prefix = ""): Required<FieldTable> {
+export function poolFieldTable({ mirroring }: PoolSpec, prefix = ""): Required<FieldTable> {
   // the settings of a disabled feature ask for nothing
-  const off = [
-    ...(mirroring?.enabled === true ? [] : ["mirroring", "statusCheck"]),
-    ...(copiesPerDomainOf({ replicated }) > 1 ? [] : ["replicated.subFailureDomain"]),
-  ];
+  const off = mirroring?.enabled === true ? [] : ["mirroring", "statusCheck"];
   return {
     acting: [...acting, ...off].map((field) => `${prefix}${field}`),
     dead: [],
     whole: ["mirroring", "statusCheck", "replicated.hybridStorage"].map((field) => `${prefix}${field}`),
-    usual: new Map([[`${prefix}replicated.replicasPerFailureDomain`, 1]]),
+    usual: new Map(),
   };
 }

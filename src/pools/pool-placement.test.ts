@@ -129,7 +129,9 @@ describe("the placement of a pool", () => {
     expect((await settle(pairs)).outcome).toEqual({ state: "done" });
     expect((await settle({ ...pairs, replicated: { size: 6, replicasPerFailureDomain: 2 } })).outcome).toMatchObject({
       reason: "NotEnoughDomains",
-      message: expect.stringContaining("Pool a needs 3 failure domains of type rack with 2 OSDs each under root default, but there are 2:"),
+      message: expect.stringContaining(
+        "Pool a needs 3 failure domains of type rack with 2 host buckets each that have OSDs under root default, but there are 2:",
+      ),
     });
     await settle(replicated(2, { failureDomain: "rack", enableCrushUpdates: true, parameters: { crush_rule: "replicated_rule" } }));
     expect((await settle({ replicated: { size: 5, replicasPerFailureDomain: 2 } })).outcome).toMatchObject({
@@ -137,23 +139,8 @@ describe("the placement of a pool", () => {
     });
   });
 
-  test("with two copies in each failure domain requires a two-step rule", async () => {
-    expect((await settle(pairs)).outcome).toMatchObject({
-      state: "blocked",
-      reason: "CrushRuleMissing",
-      message: expect.stringContaining("Pool a: replicated.replicasPerFailureDomain is 2, which requires a two-step CRUSH rule"),
-    });
-    expect(changes()).toEqual([]);
-
-    scene.running().fake.state()?.crushRules.push({ rule_id: 9, rule_name: "a", type: 1, steps: inPairs });
-    expect((await settle(pairs)).outcome).toEqual({ state: "done" });
-    expect(await ruleOf()).toEqual(["a", "default", "rack"]);
-  });
-
-  test.each<[string, Partial<NonNullable<PoolSpec["replicated"]>>]>([
-    ["classes", { hybridStorage: { primaryDeviceClass: "ssd", secondaryDeviceClass: "hdd" } }],
-    ["copies of one failure domain", { replicasPerFailureDomain: 2 }],
-  ])("is not changed to a plain rule if the spec distinguishes %s", async (_what, more) => {
+  test("is not changed to a plain rule if the spec distinguishes classes", async () => {
+    const more = { hybridStorage: { primaryDeviceClass: "ssd", secondaryDeviceClass: "hdd" } };
     await settle(replicated(2));
     changes();
 

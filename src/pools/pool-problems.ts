@@ -1,6 +1,6 @@
 import { parseQuantity } from "../kube/quantity.ts";
 import type { SpecProblem } from "../schema/spec-problem.ts";
-import { isErasureCoded, type PoolSpec, sizeOf } from "./pool-spec.ts";
+import { copiesPerDomainOf, isErasureCoded, type PoolSpec, sizeOf } from "./pool-spec.ts";
 
 /** Problems of a pool's spec that the schema cannot catch, each with a remedy. `prefix` is its path below `spec`: `metadataPool.`. */
 export function poolProblems(spec: PoolSpec, prefix = ""): SpecProblem[] {
@@ -26,6 +26,13 @@ export function poolProblems(spec: PoolSpec, prefix = ""): SpecProblem[] {
   if (copies > 10) problem("replicated.size", copies, "Ceph supports at most 10 copies");
   if (copies === 1 && replicated?.requireSafeReplicaSize === true)
     problem("replicated.size", 1, "a single copy is not safe: increase it, or set replicated.requireSafeReplicaSize to false");
+  const each = copiesPerDomainOf(spec);
+  if (each > 1 && copies > 0 && (copies <= each || copies % each !== 0))
+    problem(
+      "replicated.replicasPerFailureDomain",
+      each,
+      `it must be less than replicated.size, which is ${copies}, and divide it without a remainder`,
+    );
   if (quotas?.maxSize !== undefined && parseQuantity(quotas.maxSize) === undefined)
     problem("quotas.maxSize", quotas.maxSize, "it must be a quantity, such as 10Gi");
   const kept = sizeOf(spec);

@@ -1,5 +1,6 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
+import type { SubDomains } from "../ceph/commands/crush.ts";
 import type { poolSpec } from "../schema/pool-schema.ts";
 
 /** The spec of a pool, with Rook's field names, in CephBlockPool and CephFilesystem. */
@@ -39,13 +40,10 @@ export function sizeOf(spec: PoolSpec): number {
   return isErasureCoded(spec) ? (erasureCoded?.dataChunks ?? 0) + (erasureCoded?.codingChunks ?? 0) : (replicated?.size ?? 0);
 }
 
-/**
- * Whether the spec asks for a CRUSH rule that places copies differently. The operator cannot create one yet, and a plain rule would be
- * wrong.
- */
-export function wantsRuleOfSteps({ replicated }: PoolSpec): boolean {
-  // `subFailureDomain` only says where the copies within a failure domain go
-  return Boolean(replicated?.hybridStorage) || copiesPerDomainOf({ replicated }) > 1;
+/** Where the copies within each failure domain go; undefined for one copy in each. The default type, host, is Rook's. */
+export function wantedSubDomains(spec: PoolSpec): SubDomains | undefined {
+  const copies = copiesPerDomainOf(spec);
+  return copies > 1 && !isErasureCoded(spec) ? { copies, type: spec.replicated?.subFailureDomain || "host" } : undefined;
 }
 
 /** Number of copies in each failure domain. */

@@ -7,8 +7,8 @@ export const poolReasons = {
     helps: "correct `crushRoot`, or add OSDs with that root",
   },
   CrushFailureDomainMissing: {
-    meaning: "the failure domain is not a bucket type of Ceph's CRUSH map",
-    helps: "correct `failureDomain`: osd, host, rack, zone …",
+    meaning: "the failure domain is not a bucket type of Ceph's CRUSH map, or the sub-domain is not a smaller type",
+    helps: "correct `failureDomain` or `replicated.subFailureDomain`: osd, host, rack, zone …",
   },
   DeviceClassMissing: {
     meaning: "no OSD under the pool's CRUSH root has the device class",
@@ -18,11 +18,6 @@ export const poolReasons = {
     meaning:
       "the pool needs more failure domains with OSDs than exist: it has less redundancy than requested, or clients cannot write; or its custom CRUSH rule finds too few OSDs",
     helps: "add nodes (or OSDs, racks …), reduce the number of copies or chunks, or choose a smaller `failureDomain` such as osd",
-  },
-  CrushRuleMissing: {
-    meaning:
-      "the spec asks for several copies in each failure domain, but the CRUSH rule for that does not exist, and the operator cannot create it yet",
-    helps: "create a two-step rule with the pool's name (`crushtool`), or remove `replicated.replicasPerFailureDomain`",
   },
   PoolTypeConflict: {
     meaning: "the pool exists with another type or erasure code, which Ceph cannot change",

@@ -58,6 +58,7 @@ export const actingFields: readonly string[] = [
   "healthCheck.daemonHealth.status.interval",
   ...under("disruptionManagement", ["managePodBudgets", "osdMaintenanceTimeout", "pgHealthyRegex"]),
   ...under("storage", ["useAllNodes", "useAllDevices", "deviceFilter", "devicePathFilter", "onlyApplyOSDPlacement", "scheduleAlways"]),
+  ...osdConfigs.map((config) => `${config}.osdsPerDevice`),
   ...under("storage.config", ["deviceClass", "crushRoot"]),
   ...["storage.devices[]", "storage.nodes[].devices[]"].flatMap((device) => under(device, ["name", "fullpath", "config.deviceClass"])),
   ...under("storage.nodes[]", ["name", "deviceFilter", "devicePathFilter", "useAllDevices", "resources", "config.deviceClass"]),
@@ -103,5 +104,5 @@ export const usualValues: ReadonlyMap<string, unknown> = new Map<string, unknown
   ["monitoring.externalMgrPrometheusPort", 9283],
   ...["csi", "daemon", "rbdMirrorPeer"].map((user) => [`security.cephx.${user}.keyRotationPolicy`, "Disabled"] as const),
   ["storage.store.type", "bluestore"],
-  ...osdConfigs.flatMap((config) => [[`${config}.osdsPerDevice`, "1"] as const, [`${config}.encryptedDevice`, "false"] as const]),
+  ...osdConfigs.map((config) => [`${config}.encryptedDevice`, "false"] as const),
 ]);

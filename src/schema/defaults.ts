@@ -19,6 +19,8 @@ export interface Device {
   name?: string;
   fullpath?: string;
   deviceClass?: string;
+  /** A number as text, as in the spec. */
+  osdsPerDevice?: string;
 }
 
 interface ProbeSettings {
@@ -347,6 +349,7 @@ function devicesOf(devices: Storage["devices"]): Device[] {
     ...(name ? { name } : {}),
     ...(fullpath ? { fullpath } : {}),
     ...(config?.["deviceClass"] ? { deviceClass: config["deviceClass"] } : {}),
+    ...(config?.["osdsPerDevice"] ? { osdsPerDevice: config["osdsPerDevice"] } : {}),
   }));
 }
 

@@ -13,7 +13,7 @@ const replicated = z
       .describe("Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.")
       .optional(),
     replicasPerFailureDomain: whole("Number of copies in each failure domain.", { minimum: 1 }),
-    subFailureDomain: text("Failure domain for the copies within one failure domain, such as host."),
+    subFailureDomain: text("Failure domain for the copies within one failure domain. Defaults to host."),
     hybridStorage: z
       .object({ primaryDeviceClass: classOf("first"), secondaryDeviceClass: classOf("other") })
       .describe("Store the first copy on a different device class than the others.")

@@ -20,7 +20,7 @@ describe("unsupported demands on OSDs", () => {
     ["nothing", undefined, []],
     ["what is switched off", { config: { encryptedDevice: "false", metadataDevice: "", osdsPerDevice: "1" } }, []],
     ["all OSDs", { config: { encryptedDevice: "true" } }, ["encryptedOsds storage.config.encryptedDevice everywhere"]],
-    ["several a device", { config: { osdsPerDevice: "4" } }, ["osdsPerDevice storage.config.osdsPerDevice everywhere"]],
+    ["several a device", { config: { osdsPerDevice: "4" } }, []],
     [
       "those of a node",
       { nodes: [{ name: "a" }, { name: "b", config: { metadataDevice: "nvme0n1" } }] },

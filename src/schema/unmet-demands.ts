@@ -13,7 +13,7 @@ export interface UnmetDemand {
 export type DemandType = "monClaims" | OsdDemandType;
 
 /** Type of a demand on OSDs. None of these can be added to an OSD after its creation. */
-export type OsdDemandType = "encryptedOsds" | "metadataDevice" | "osdsPerDevice" | "deviceSets";
+export type OsdDemandType = "encryptedOsds" | "metadataDevice" | "deviceSets";
 
 /** A demand on OSDs, and the OSDs to which it applies. */
 export interface UnmetOsdDemand extends UnmetDemand {
@@ -90,6 +90,5 @@ function ofLevels(levels: readonly Level[], where: UnmetOsdDemand["where"]): Unm
   return [
     ...asked("encryptedDevice", "encryptedOsds", (value) => value === "true"),
     ...asked("metadataDevice", "metadataDevice", (value) => value !== ""),
-    ...asked("osdsPerDevice", "osdsPerDevice", (value) => Number(value) > 1),
   ];
 }

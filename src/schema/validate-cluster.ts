@@ -3,6 +3,7 @@ import { posix } from "node:path";
 import { isLabelValue } from "../kube/dns-names.ts";
 import type { IpFamily } from "../kube/ip-family.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
+import type { Device } from "./defaults.ts";
 import { type NormalizedClusterSpec, withDefaults } from "./defaults.ts";
 import { parseDuration } from "./duration.ts";
 import { goRegex } from "./go-regex.ts";
@@ -129,13 +130,24 @@ function checkRatios({ full, backfillfull, nearfull }: NormalizedClusterSpec["st
 interface Selection {
   readonly deviceFilter: string;
   readonly devicePathFilter: string;
-  readonly devices: readonly { readonly name?: string; readonly fullpath?: string; readonly deviceClass?: string }[];
+  readonly devices: readonly Device[];
+  readonly config: Readonly<Record<string, string>>;
+}
+
+/** The number of entries in a GUID partition table. */
+const mostPartitions = 128;
+
+function checkOsdsPerDevice(path: string, value: string | undefined, add: Add): void {
+  if (value !== undefined && !(/^[1-9]\d*$/.test(value) && Number(value) <= mostPartitions))
+    add(`${path}.config.osdsPerDevice`, value, `it must be a whole number from 1 to ${mostPartitions}`);
 }
 
 function checkSelection(path: string, selection: Selection, add: Add): void {
   checkRegex(`${path}.deviceFilter`, selection.deviceFilter, pythonRegex, add);
   checkRegex(`${path}.devicePathFilter`, selection.devicePathFilter, pythonRegex, add);
+  checkOsdsPerDevice(path, selection.config["osdsPerDevice"], add);
   selection.devices.forEach((device, index) => {
+    checkOsdsPerDevice(`${path}.devices[${index}]`, device.osdsPerDevice, add);
     checkCrushName(`${path}.devices[${index}].config.deviceClass`, device.deviceClass, add);
     if (!device.name && !device.fullpath)
       add(`${path}.devices[${index}]`, device, "it must have a name (sdb, /dev/sdb) or a fullpath (/dev/disk/by-id/…)");

@@ -1,5 +1,5 @@
 import type { Node } from "../kube/kinds.ts";
-import type { SimDisks } from "./sim-disks.ts";
+import { type SimDisks, wipeCluster } from "./sim-disks.ts";
 import type { SimFolders } from "./sim-folders.ts";
 
 /** The input of a clean-up Job in its variable WANTED. */
@@ -17,8 +17,7 @@ export function cleanNode(
 ): { readonly exitCode: number; readonly message: string } {
   const { fsid, namespace, dataDir } = JSON.parse(text) as Wanted;
   if (monKey === undefined) return { exitCode: 1, message: "keyUnknown" };
-  const wiped = disks.on(node).filter(({ content }) => content.type === "osd" && content.fsid === fsid);
-  for (const disk of wiped) disks.write(node, disk, { type: "empty" });
+  const wiped = disks.on(node).flatMap((disk) => wipeCluster(disks, node, disk, fsid));
   const name = node.metadata.name ?? "";
   const removed: string[] = [];
   const kept: [string, string][] = [];

@@ -1,4 +1,5 @@
 import { CephError } from "../ceph/ceph-error.ts";
+import { addReplicatedRule } from "./crush-handlers.ts";
 import { pgState } from "./placement-groups.ts";
 import { refuse, type SimCall, type SimHandler, type SimHandlers, text } from "./sim-command.ts";
 import { isServed } from "./sim-filesystem.ts";
@@ -7,8 +8,10 @@ type Objects = Map<string, readonly string[]>;
 
 const longestNamespace = 256;
 
-/** What clients do by themselves: to the objects of a pool, and in a file system. */
+/** What clients do by themselves: to the CRUSH map, to the objects of a pool, and in a file system. */
 export const clientHandlers: Readonly<SimHandlers> = {
+  "crush rule create-two-step": (call) =>
+    addReplicatedRule(call, { within: { copies: Number(text(call, "copies")), type: text(call, "sub_type") } }),
   "rbd namespace create": served((objects, call) => {
     const namespace = text(call, "namespace");
     if (namespace === "") throw refuse(call, "EINVAL", "refused with errno 22");

@@ -1,4 +1,4 @@
-import type { CrushMap, CrushRule } from "../ceph/commands/crush.ts";
+import type { CrushMap, CrushRule, ReplicatedRule } from "../ceph/commands/crush.ts";
 import type { OsdTree } from "../ceph/commands/osd.ts";
 import { clashes, parsePlace } from "./crush-place.ts";
 import { changeOsdMap } from "./observe.ts";
@@ -39,19 +39,7 @@ export const crushHandlers: Readonly<SimHandlers> = {
   },
   "osd crush rule dump": ({ state }) => state.crushRules,
   "osd crush rule ls": ({ state }) => state.crushRules.map(({ rule_name }) => rule_name),
-  "osd crush rule create-replicated": (call) => {
-    const { state } = call;
-    const name = text(call, "name");
-    if (state.crushRules.some(({ rule_name }) => rule_name === name)) return "";
-    addRule(call, {
-      name,
-      type: 1,
-      root: text(call, "root"),
-      failureDomain: text(call, "type"),
-      deviceClass: call.command["class"] as string,
-    });
-    return "";
-  },
+  "osd crush rule create-replicated": (call) => addReplicatedRule(call),
   "osd crush rule rm": (call) => {
     const { state } = call;
     const name = text(call, "name");
@@ -126,34 +114,37 @@ function isPlace(word: string): boolean {
   return /^[\w-]+=(?!osd\.\d+$)[\w.-]+$/.test(word);
 }
 
+/** Executes a command that creates a rule for replicated pools. An existing rule of that name stays as it is. */
+export function addReplicatedRule(call: SimCall, secondStep: Pick<ReplicatedRule, "within"> = {}): string {
+  const name = text(call, "name");
+  if (call.state.crushRules.some(({ rule_name }) => rule_name === name)) return "";
+  const deviceClass = call.command["class"] as string;
+  addRule(call, { name, type: 1, root: text(call, "root"), failureDomain: text(call, "type"), deviceClass, ...secondStep });
+  return "";
+}
+
 /** Adds a rule with the lowest free id if its root and device class exist; returns the id. */
-export function addRule(
-  call: SimCall,
-  {
-    name,
-    type,
-    root,
-    failureDomain,
-    deviceClass,
-  }: { name: string; type: 1 | 3; root: string; failureDomain: string; deviceClass?: string },
-): number {
+export function addRule(call: SimCall, { name, type, root, failureDomain, deviceClass, within }: ReplicatedRule & { type: 1 | 3 }): number {
   const { state } = call;
   const { buckets, devices } = crushMap(state);
   const bucket = buckets.find((each) => each.name === root);
   if (bucket === undefined) throw refuse(call, "ENOENT", `root item ${root} does not exist`);
-  if (failureDomain !== "osd" && bucketTypes[failureDomain] === undefined) throw refuse(call, "EINVAL", `unknown type ${failureDomain}`);
+  const leaves = within?.type ?? failureDomain;
+  for (const each of [failureDomain, leaves])
+    if (each !== "osd" && bucketTypes[each] === undefined) throw refuse(call, "EINVAL", `unknown type ${each}`);
   if (deviceClass && !devices.some((device) => device.class === deviceClass))
     throw refuse(call, "EINVAL", `device class ${deviceClass} does not exist`);
   let id = 0;
   while (state.crushRules.some(({ rule_id }) => rule_id === id)) id++;
-  const how = `${failureDomain === "osd" ? "choose" : "chooseleaf"}_${type === 1 ? "firstn" : "indep"}`;
+  const how = `${leaves === "osd" ? "choose" : "chooseleaf"}_${type === 1 ? "firstn" : "indep"}`;
   const rule: CrushRule = {
     rule_id: id,
     rule_name: name,
     type,
     steps: [
       { op: "take", item: bucket.id, item_name: deviceClass ? `${root}~${deviceClass}` : root },
-      { op: how, num: 0, type: failureDomain },
+      ...(within === undefined ? [] : [{ op: "choose_firstn", num: 0, type: failureDomain }]),
+      { op: how, num: within?.copies ?? 0, type: leaves },
       { op: "emit" },
     ],
   };

@@ -1,17 +1,23 @@
 import { createHash } from "node:crypto";
 import { CephError } from "../ceph/ceph-error.ts";
 import type { Node } from "../kube/kinds.ts";
-import type { DiskContent, SimDisk, SimDisks } from "./sim-disks.ts";
+import { type DiskContent, partitionsOf, type SimDisk, type SimDisks, wipeCluster } from "./sim-disks.ts";
 
 /** The input of a prepare Job in its variable WANTED. */
 interface Wanted {
   readonly fsid: string;
   readonly node: string;
-  readonly devices: readonly { readonly name?: string; readonly fullpath?: string; readonly deviceClass?: string }[];
+  readonly devices: readonly {
+    readonly name?: string;
+    readonly fullpath?: string;
+    readonly deviceClass?: string;
+    readonly osdsPerDevice?: string;
+  }[];
   readonly deviceFilter: string;
   readonly devicePathFilter: string;
   readonly useAllDevices: boolean;
   readonly deviceClass: string;
+  readonly osdsPerDevice?: string;
   /** Wipes OSDs of other clusters, except of these. */
   readonly wipeOthersBut?: readonly string[];
   /** Reports existing OSDs without creating new ones. */
@@ -42,20 +48,18 @@ export function prepareDisks(
   keyOf: KeyOfOsd,
 ): { readonly exitCode: number; readonly message: string } {
   const wanted = JSON.parse(text) as Wanted;
+  for (const each of selected(wanted, disks.on(node))) makeReady(each, wanted, node, disks);
   const all = disks.on(node);
   const osds: Osd[] = [];
   const refused: Refused[] = [];
   const seen = new Set<SimDisk>();
-  for (const { path, disk, deviceClass } of selected(wanted, all)) {
+  for (const { path, disk, deviceClass, count } of withPartitions(selected(wanted, all), wanted, all)) {
     if (disk === undefined) {
       refused.push([path, "absent"]);
       continue;
     }
     seen.add(disk);
-    const { content } = disk;
-    const isForeign = content.type === "osd" && content.fsid !== wanted.fsid;
-    if (isForeign && !wanted.findOnly && wanted.wipeOthersBut?.includes(content.fsid) === false) disks.write(node, disk, { type: "empty" });
-    const why = refusal(disk, wanted, all);
+    const why = refusal(disk, wanted, all) ?? (wanted.findOnly ? undefined : refusalToDivide(disk, count, all));
     if (disk.content.type === "osd" && disk.content.fsid === wanted.fsid) osds.push([disk.content.id, disk.content.uuid, path, ""]);
     else if (why !== undefined) refused.push([path, ...why]);
     else if (!wanted.findOnly) {
@@ -111,15 +115,59 @@ interface Selected {
   readonly path: string;
   readonly disk: SimDisk | undefined;
   readonly deviceClass: string;
+  /** The number of OSDs that it should have. */
+  readonly count: number;
+}
+
+/** Wipes the disk of another cluster if that is allowed, and divides an empty disk for several OSDs. */
+function makeReady({ disk, count }: Selected, wanted: Wanted, node: Node, disks: SimDisks): void {
+  if (disk === undefined || wanted.findOnly) return;
+  const { content } = disk;
+  if ("fsid" in content && content.fsid !== wanted.fsid && wanted.wipeOthersBut?.includes(content.fsid) === false)
+    wipeCluster(disks, node, disk, content.fsid);
+  if (count === 1 || disk.content.type !== "empty") return;
+  const all = disks.on(node);
+  if (all.includes(disk) && (refusal(disk, wanted, all) ?? refusalToDivide(disk, count, all)) === undefined)
+    disks.write(node, disk, { type: "divided", fsid: wanted.fsid, count });
+}
+
+function refusalToDivide({ name, content, sizeGiB }: SimDisk, count: number, all: readonly SimDisk[]): Refused | undefined {
+  if (count === 1) return undefined;
+  if (isVolume(content) || all.some((disk) => isPartOf(name, disk.name))) return ["indivisible", String(count)];
+  return sizeGiB / count <= 5 ? ["tooSmallToDivide", sizeGiB.toFixed(1), String(count)] : undefined;
+}
+
+/** Replaces each disk that this cluster divided by its partitions, which get one OSD each. */
+function withPartitions(chosen: readonly Selected[], { fsid }: Wanted, all: readonly SimDisk[]): Selected[] {
+  const divided = all.filter(({ content }) => content.type === "divided" && content.fsid === fsid);
+  return chosen.flatMap((each) => {
+    const { disk, path } = each;
+    if (disk === undefined) return [each];
+    if (!divided.includes(disk)) return [divided.flatMap(partitionsOf).includes(disk) ? { ...each, count: 1 } : each];
+    return partitionsOf(disk)
+      .map((part, index) => ({
+        ...each,
+        disk: part,
+        count: 1,
+        path: path === `/dev/${disk.name}` ? `/dev/${part.name}` : `${path}-part${index + 1}`,
+      }))
+      .filter((part) => !chosen.some((other) => other.disk === part.disk));
+  });
 }
 
 function selected(wanted: Wanted, all: readonly SimDisk[]): Selected[] {
+  const count = Number(wanted.osdsPerDevice ?? 1);
   if (wanted.devices.length > 0)
-    return wanted.devices.map(({ name, fullpath, deviceClass }) => {
+    return wanted.devices.map(({ name, fullpath, deviceClass, osdsPerDevice }) => {
       const given = fullpath ?? name ?? "";
       const short = given.replace(/^\/dev\//, "");
       const disk = all.find(({ name: kernels, serial }) => kernels === short || (serial !== undefined && short === `disk/by-id/${serial}`));
-      return { path: disk === undefined ? given : `/dev/${short}`, disk, deviceClass: deviceClass ?? wanted.deviceClass };
+      return {
+        path: disk === undefined ? given : `/dev/${short}`,
+        disk,
+        deviceClass: deviceClass ?? wanted.deviceClass,
+        count: Number(osdsPerDevice ?? count),
+      };
     });
   return all
     .filter(({ name, content }) => {
@@ -127,7 +175,7 @@ function selected(wanted: Wanted, all: readonly SimDisk[]): Selected[] {
       if (wanted.devicePathFilter !== "") return pythonRegExp(wanted.devicePathFilter).test(`/dev/${name}`);
       return wanted.useAllDevices && !name.startsWith("loop") && !isVolume(content);
     })
-    .map((disk) => ({ path: `/dev/${disk.name}`, disk, deviceClass: wanted.deviceClass }));
+    .map((disk) => ({ path: `/dev/${disk.name}`, disk, deviceClass: wanted.deviceClass, count }));
 }
 
 /** The code and arguments of the rejection; undefined for a disk that is usable or already in use. */

@@ -6,6 +6,8 @@ export type DiskContent =
   | { readonly type: "empty" }
   /** `usesGiB`: how much of the disk the OSD manages; all of it if absent. */
   | { readonly type: "osd"; readonly fsid: string; readonly uuid: string; readonly id: number; readonly usesGiB?: number }
+  /** A table with so many equal partitions, which this cluster wrote for its OSDs. */
+  | { readonly type: "divided"; readonly fsid: string; readonly count: number }
   /** A foreign file system, by its name. */
   | { readonly type: "filesystem"; readonly name: string }
   /** Any other obstacle to an OSD: a code of the prepare script with its arguments. */
@@ -47,6 +49,8 @@ export interface SimDisk {
   content: DiskContent;
   /** The key of the OSD on the disk, if any. */
   osdKey?: string;
+  /** Only for a divided disk. */
+  partitions?: readonly SimDisk[];
 }
 
 /** A write to a disk, with its content before and after. */
@@ -105,6 +109,33 @@ function contentOf(word: string | undefined): DiskContent {
   return { type: "obstacle", why };
 }
 
+/** The partitions of a divided disk, with names that follow the disk's; empty for any other disk. */
+export function partitionsOf(disk: SimDisk): readonly SimDisk[] {
+  const { content, deviceClass } = disk;
+  if (content.type !== "divided") return [];
+  disk.partitions = Array.from({ length: content.count }, (_, index): SimDisk => {
+    const name = `${disk.name}${/\d$/.test(disk.name) ? "p" : ""}${index + 1}`;
+    const before = disk.partitions?.[index];
+    if (before !== undefined) return before.name === name ? before : { ...before, name };
+    return {
+      name,
+      sizeGiB: disk.sizeGiB / content.count,
+      content: { type: "empty" },
+      ...(deviceClass === undefined ? {} : { deviceClass }),
+    };
+  });
+  return disk.partitions;
+}
+
+/** Wipes a cluster's OSDs from a disk, and its partition table if nothing else is left; returns what it wiped. */
+export function wipeCluster(disks: SimDisks, node: Node, disk: SimDisk, fsid: string): SimDisk[] {
+  const wiped = partitionsOf(disk).flatMap((partition) => wipeCluster(disks, node, partition, fsid));
+  if (!("fsid" in disk.content) || disk.content.fsid !== fsid || partitionsOf(disk).some(({ content }) => content.type !== "empty"))
+    return wiped;
+  disks.write(node, disk, { type: "empty" });
+  return [...wiped, disk];
+}
+
 /** Creates the disks in the nodes' annotations. */
 export function createSimDisks(from?: SimDisksState): SimDisks {
   /** By serial number, or by node and by the disk's text in the annotation; including pulled disks. */
@@ -124,11 +155,12 @@ export function createSimDisks(from?: SimDisksState): SimDisks {
           const disk = before === undefined || before.name === named.name ? (before ?? named) : { ...before, name: named.name };
           if (grownBy !== undefined) disk.sizeGiB = named.sizeGiB + Number(grownBy);
           known.set(id, disk);
-          return [disk];
+          return [disk, ...partitionsOf(disk)];
         }),
     write(node, disk, content) {
       written.push({ node: node.metadata.name ?? "", disk: disk.name, before: disk.content, after: content });
       disk.content = content;
+      delete disk.partitions;
     },
     writes: () => [...written],
     save: () => structuredClone(known),

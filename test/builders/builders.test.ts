@@ -60,7 +60,7 @@ describe("an object that a builder makes", () => {
 
   test("have all their scripts in the list by which the ends of crash plans name them", () => {
     // these are sent to a Pod that runs, and are in no object
-    const inObjects = [...scripts].filter(([file]) => file !== "run-command.py" && file !== "client-commands.py");
+    const inObjects = [...scripts].filter(([file]) => !["run-command.py", "client-commands.py", "two-step-rule.py"].includes(file));
     expect(podScripts).toEqual(Object.fromEntries(inObjects));
   });
 
@@ -78,6 +78,7 @@ describe("an object that a builder makes", () => {
       "never-opened.sh",
       "osd.sh",
       "own-address.sh",
+      "partitions.py",
       "prepare-osds.py",
       "rest-after-flapping.sh",
       "rotate-logs.sh",

@@ -96,7 +96,9 @@ function whatIsKept(sim: SimCluster, state: SimState, mask: Mask): Readonly<Reco
     crushRules: Object.fromEntries(
       state.crushRules.map(({ rule_name, type, steps }) => [
         rule_name,
-        [type, ...steps.map(({ op, item_name, type: domain }) => `${op} ${item_name ?? domain ?? ""}`)].join(", "),
+        [type, ...steps.map(({ op, item_name, num, type: domain }) => `${op} ${num ? `${num} ` : ""}${item_name ?? domain ?? ""}`)].join(
+          ", ",
+        ),
       ]),
     ),
     profiles: Object.fromEntries(state.erasureCodeProfiles),

@@ -20,11 +20,12 @@ export function mayBeDestroyed(sim: SimCluster, namespace: string): boolean {
 export function faultOfWrite(sim: SimCluster, { node, disk, before, after }: DiskWrite): string | undefined {
   const where = `${node} /dev/${disk}`;
   if (before.type === "empty") return undefined;
-  if (before.type !== "osd" || after.type !== "empty")
-    return `${where} is written to, which holds ${before.type === "osd" ? "an OSD" : before.type === "filesystem" ? before.name : before.why.join(" ")}`;
+  if (!("fsid" in before) || after.type !== "empty")
+    return `${where} is written to, which holds ${"fsid" in before ? "an OSD" : before.type === "filesystem" ? before.name : before.why.join(" ")}`;
   const namespaces = [...new Set(sim.store.list(sim.store.resource(CephCluster)).map(({ metadata }) => metadata.namespace ?? ""))];
   const owner = namespaces.find((namespace) => sim.ceph.state(namespace)?.fsid === before.fsid);
   if (owner === undefined || !mayBeDestroyed(sim, owner)) return `${where} is wiped, which holds an OSD of a cluster that lives`;
+  if (before.type === "divided") return undefined;
   const users = sim.store
     .list(sim.store.resource(Pod), owner)
     .map((pod) => pod as unknown as Pod)
@@ -39,7 +40,7 @@ export function leftovers(sim: SimCluster, cluster: SimObject): string[] {
   return sim.store.list(sim.store.resource({ apiVersion: "v1", kind: "Node", plural: "nodes", namespaced: false })).flatMap((node) =>
     sim.disks
       .on(node)
-      .filter(({ content }) => content.type === "osd" && content.fsid === fsid)
+      .filter(({ content }) => "fsid" in content && content.fsid === fsid)
       .map((disk) => `${node.metadata.name ?? ""} /dev/${disk.name}`),
   );
 }

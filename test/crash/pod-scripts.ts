@@ -3,6 +3,7 @@ import ownAddress from "../../src/daemons/pod/own-address.sh";
 import rotateLogs from "../../src/kinds/ceph-cluster/agents/rotate-logs.sh";
 import devices from "../../src/kinds/ceph-cluster/common/devices.py";
 import neverOpened from "../../src/kinds/ceph-cluster/common/never-opened.sh";
+import partitions from "../../src/kinds/ceph-cluster/common/partitions.py";
 import cleanHost from "../../src/kinds/ceph-cluster/deletion/clean-host.py";
 import mgr from "../../src/kinds/ceph-cluster/mgr/mgr.sh";
 import bindMsgr2 from "../../src/kinds/ceph-cluster/mon/bind-msgr2.sh";
@@ -20,6 +21,7 @@ export const podScripts: Readonly<Record<string, string>> = {
   "clean-host.py": cleanHost,
   "compare-key.py": compareKey,
   "devices.py": devices,
+  "partitions.py": partitions,
   "bind-msgr2.sh": bindMsgr2,
   "rotate-logs.sh": rotateLogs,
   "mds.sh": mds,

@@ -69,7 +69,7 @@ const plain = (value: unknown): string =>
   ["false", "none", "unset"].includes(String(value)) ? "0" : value === true || value === "true" ? "1" : String(value);
 
 /** Only what the spec names: Ceph or a user may have chosen the rest. A rule with several roots is left out, because its places are ambiguous. */
-function placement({ crushRules }: SimState, pool: SimPool, { failureDomain, deviceClass, crushRoot }: PoolSpec): Compared[] {
+function placement({ crushRules }: SimState, pool: SimPool, { failureDomain, deviceClass, crushRoot, replicated }: PoolSpec): Compared[] {
   const rule = crushRules.find(({ rule_id }) => rule_id === pool.crush_rule);
   const places = rule && placesOf(rule);
   if (places === undefined) return [];
@@ -77,5 +77,9 @@ function placement({ crushRules }: SimState, pool: SimPool, { failureDomain, dev
     { field: "failureDomain", is: places.failureDomain, asked: failureDomain || undefined },
     { field: "deviceClass", is: places.deviceClass ?? "any", asked: deviceClass || undefined },
     { field: "crushRoot", is: places.root, asked: crushRoot || undefined },
+    { field: "replicasPerFailureDomain", is: String(places.within?.copies ?? 1), asked: replicated?.replicasPerFailureDomain?.toString() },
+    ...(places.within === undefined
+      ? []
+      : [{ field: "subFailureDomain", is: places.within.type, asked: replicated?.subFailureDomain || undefined }]),
   ];
 }

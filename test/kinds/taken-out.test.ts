@@ -137,11 +137,13 @@ describe("what is taken out of a spec", () => {
       "also has application mine; to remove it, run ceph osd pool application disable a mine",
     ],
   };
-  /** Rules that only a user makes, by hand: see `ensure-pool.test.ts`. */
-  const byHand = ["replicated.replicasPerFailureDomain", "replicated.subFailureDomain", "replicated.hybridStorage"];
+  /** These need other OSDs, or a rule made by hand: see `two-step-rules.test.ts` and `pool-placement.test.ts`. */
+  const testedElsewhere = ["replicated.replicasPerFailureDomain", "replicated.subFailureDomain", "replicated.hybridStorage"];
 
   test("each setting of a pool that is reported has a sample", () => {
-    const reported = [...rowsOf("Pools")].flatMap(([field, rule]) => (rule === "reported" && !byHand.includes(field) ? [field] : []));
+    const reported = [...rowsOf("Pools")].flatMap(([field, rule]) =>
+      rule === "reported" && !testedElsewhere.includes(field) ? [field] : [],
+    );
     expect(Object.keys(samples).sort()).toEqual(reported.sort());
   });
 

@@ -13,7 +13,7 @@ The status, but no event, names obsolete fields: Rook ignores them as well, or t
 
 Some properties cannot be added to an OSD or a cluster later. If a spec asks for one of them, the operator does not ignore it:
 
-- It creates no OSD (reason \`StorageNotSupported\`) for \`encryptedDevice\`, \`metadataDevice\`, \`osdsPerDevice\` above 1, and
+- It creates no OSD (reason \`StorageNotSupported\`) for \`encryptedDevice\`, \`metadataDevice\` and
   \`storage.storageClassDeviceSets\`.
 - It starts no new cluster (reason \`SpecNotSupported\`) for a stretch cluster with volume claims of mons.
 

@@ -89,7 +89,6 @@ function switchedOn({ properties = {} }: Schema): object {
   return {
     ...(properties["enabled"]?.type === "boolean" ? { enabled: true } : {}),
     ...(properties["mirroring"] === undefined ? {} : { mirroring: { enabled: true } }),
-    ...(properties["replicasPerFailureDomain"] === undefined ? {} : { replicasPerFailureDomain: 2 }),
   };
 }
 

@@ -3303,7 +3303,7 @@ spec:
                       minimum: 1
                     subFailureDomain:
                       type: string
-                      description: Failure domain for the copies within one failure domain, such as host.
+                      description: Failure domain for the copies within one failure domain. Defaults to host.
                     hybridStorage:
                       type: object
                       description: Store the first copy on a different device class than the others.
@@ -3842,7 +3842,7 @@ spec:
                           minimum: 1
                         subFailureDomain:
                           type: string
-                          description: Failure domain for the copies within one failure domain, such as host.
+                          description: Failure domain for the copies within one failure domain. Defaults to host.
                         hybridStorage:
                           type: object
                           description: Store the first copy on a different device class than the others.
@@ -4049,7 +4049,7 @@ spec:
                             minimum: 1
                           subFailureDomain:
                             type: string
-                            description: Failure domain for the copies within one failure domain, such as host.
+                            description: Failure domain for the copies within one failure domain. Defaults to host.
                           hybridStorage:
                             type: object
                             description: Store the first copy on a different device class than the others.

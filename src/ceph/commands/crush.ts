@@ -49,15 +49,31 @@ export interface ReplicatedRule {
   /** The failure domain: the bucket type over which replicas are spread. */
   readonly failureDomain: string;
   readonly deviceClass?: string;
+  /** Absent: one replica in each failure domain. */
+  readonly within?: SubDomains;
+}
+
+/** The second step of a rule that puts several replicas into each failure domain. */
+export interface SubDomains {
+  /** Replicas in each failure domain; 2 or more. */
+  readonly copies: number;
+  /** The bucket type over which they are spread. */
+  readonly type: string;
 }
 
 /**
  * Creates a rule. An existing rule of this name is not changed, even if it differs. `ENOENT` if the root does not exist, `EINVAL` if the
  * type or class does not exist.
  */
-export async function createReplicatedRule(ceph: Ceph, { name, root, failureDomain, deviceClass }: ReplicatedRule): Promise<void> {
+export async function createReplicatedRule(ceph: Ceph, rule: ReplicatedRule): Promise<void> {
+  const { name, root, failureDomain, deviceClass, within } = rule;
   const type = { type: failureDomain, ...(deviceClass === undefined ? {} : { class: deviceClass }) };
-  await ceph.command({ prefix: "osd crush rule create-replicated", name, root, ...type });
+  if (within === undefined) {
+    await ceph.command({ prefix: "osd crush rule create-replicated", name, root, ...type });
+    return;
+  }
+  const secondStep = { copies: within.copies, sub_type: within.type };
+  await ceph.command({ prefix: "crush rule create-two-step", name, root, ...type, ...secondStep }, { target: "client" });
 }
 
 /** Removes a rule; succeeds if it does not exist. `EBUSY` if a pool uses it. */

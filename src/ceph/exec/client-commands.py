@@ -1,9 +1,12 @@
-# Commands that no daemon has: clients run them by themselves. They are in ceph/commands/rbd.ts and subvolume-groups.ts. Returns the answer as
-# text. Raises an error with an errno.
+# Commands that no daemon has: clients run them by themselves. They are in ceph/commands: rbd.ts, crush.ts and subvolume-groups.ts.
+# Returns the answer as text. Raises an error with an errno.
 def run_in_client(cluster, command):
     if command["prefix"] == "fs pin get":
         return json.dumps(pins_of(cluster, command["vol_name"], command["path"]))
-    change_rbd(cluster, command)
+    if command["prefix"] == "crush rule create-two-step":
+        create_two_step_rule(cluster, command)
+    else:
+        change_rbd(cluster, command)
     return ""
 
 

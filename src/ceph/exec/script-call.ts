@@ -6,6 +6,7 @@ import { parseTarget } from "../target.ts";
 import clientCommands from "./client-commands.py";
 import type { PodExec } from "./pod-exec.ts";
 import script from "./run-command.py";
+import twoStepRule from "./two-step-rule.py";
 
 /** The output of the script. */
 type ScriptAnswer = CephAnswer & { readonly connected: boolean };
@@ -28,7 +29,7 @@ export function scriptCall(
     target: parseTarget(options.target),
     timeoutSeconds: Math.max(1, Math.ceil((options.timeoutMs ?? defaultTimeoutMs) / 1000)),
   };
-  return { command: ["python3", "-c", `${clientCommands}\n${script}`], stdin: JSON.stringify(request) };
+  return { command: ["python3", "-c", [twoStepRule, clientCommands, script].join("\n")], stdin: JSON.stringify(request) };
 }
 
 /**

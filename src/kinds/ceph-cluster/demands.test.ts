@@ -55,7 +55,6 @@ describe("unsupported OSDs", () => {
   test.each<[string, CephClusterSpec["storage"]]>([
     ["encrypted", { useAllNodes: true, useAllDevices: true, ...encrypted }],
     ["with a metadata device", { useAllNodes: true, useAllDevices: true, config: { metadataDevice: "nvme0n1", databaseSizeMB: "1024" } }],
-    ["several on a device", { useAllNodes: true, useAllDevices: true, config: { osdsPerDevice: "2" } }],
     ["only on claims", { storageClassDeviceSets: [{ name: "set1", count: 3, volumeClaimTemplates: [] }] }],
   ])("%s are not created, and the cluster is not Ready", async (_name, storage) => {
     const world = await settled({ storage });

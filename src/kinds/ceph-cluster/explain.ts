@@ -8,7 +8,6 @@ const meanings: Readonly<Record<DemandType, string>> = {
   monClaims: "stretch clusters with mons on volume claims are not yet supported, and mons would store their data in dataDirHostPath",
   encryptedOsds: "encrypted OSDs are not yet supported, and an existing OSD cannot be encrypted",
   metadataDevice: "OSDs with a metadata device are not yet supported, and an existing OSD cannot get one",
-  osdsPerDevice: "several OSDs per device are not yet supported, and a device cannot be divided later",
   deviceSets: "OSDs on volume claims are not yet supported",
 };
 

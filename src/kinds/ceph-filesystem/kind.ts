@@ -1,6 +1,6 @@
 import { Deployment, Pod, PodDisruptionBudget, Secret } from "../../kube/kinds.ts";
 import { poolFieldTable } from "../../pools/pool-fields.ts";
-import { copiesPerDomainOf, type PoolSpec } from "../../pools/pool-spec.ts";
+import type { PoolSpec } from "../../pools/pool-spec.ts";
 import type { ChildKind } from "../../resource/child-kind.ts";
 import type { FieldTable } from "../../schema/unsupported.ts";
 import { CephFilesystem } from "./ceph-filesystem.ts";
@@ -40,7 +40,6 @@ function fields({ spec: { mirroring, metadataPool, dataPools } }: CephFilesystem
   // the paths do not distinguish the data pools: a feature that one of them enables counts for all
   const dataPool: PoolSpec = {
     mirroring: dataPools?.find((pool) => pool.mirroring?.enabled === true)?.mirroring,
-    replicated: dataPools?.find((pool) => copiesPerDomainOf(pool) > 1)?.replicated,
   };
   const tables = [tableOf(metadataPool ?? {}, "metadataPool."), tableOf(dataPool, "dataPools[].")];
   return {

@@ -44,6 +44,7 @@ spec:
             - -c
             - |-
               <never-opened.sh><devices.py>
+              <partitions.py>
               <clean-host.py>
           env:
             - name: CONTAINER_IMAGE

@@ -62,6 +62,7 @@ spec:
             - -c
             - |-
               <never-opened.sh><devices.py>
+              <partitions.py>
               <prepare-osds.py>
           env:
             - name: CONTAINER_IMAGE

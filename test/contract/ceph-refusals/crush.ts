@@ -1,4 +1,4 @@
-import { type CephCall, type CephRefusal, mon } from "./ceph-refusal.ts";
+import { type CephCall, type CephRefusal, client, mon } from "./ceph-refusal.ts";
 
 const removed = { after: [mon("osd erasure-code-profile rm", { name: "table-new" })] };
 const profile = (...words: readonly string[]): CephCall => mon("osd erasure-code-profile set", { name: "table-new", profile: words });
@@ -106,6 +106,24 @@ const rules: readonly CephRefusal[] = [
   { name: "a rule removed that is not there", call: mon("osd crush rule rm", { name: "nowhere" }), says: "taken" },
 ];
 
+const twoSteps = (more: Readonly<Record<string, string>>): CephCall =>
+  client("crush rule create-two-step", { name: "table-new", root: "default", type: "host", copies: 2, sub_type: "osd", ...more });
+
+const twoStepRules: readonly CephRefusal[] = [
+  { name: "a two-step rule", call: twoSteps({}), says: "taken", ...ruleRemoved },
+  { name: "a two-step rule with the name of another rule", call: twoSteps({ name: "table-coded" }), says: "taken" },
+  { name: "a two-step rule with a missing root", call: twoSteps({ root: "odd" }), says: "ENOENT", names: "odd", ...ruleRemoved },
+  ...["type", "sub_type", "class"].map(
+    (key): CephRefusal => ({
+      name: `a two-step rule with a missing ${key}`,
+      call: twoSteps({ [key]: "odd" }),
+      says: "EINVAL",
+      names: "odd",
+      ...ruleRemoved,
+    }),
+  ),
+];
+
 const place = (...args: readonly string[]): CephCall => mon("osd crush create-or-move", { id: 0, weight: 0.0078, args });
 
 /** As an OSD says where it is when it starts. */
@@ -123,4 +141,4 @@ const places: readonly CephRefusal[] = [
 ];
 
 /** What Ceph says to bad commands about CRUSH, its rules, and erasure code profiles. */
-export const crushRefusals: readonly CephRefusal[] = [...profiles, ...rules, ...places];
+export const crushRefusals: readonly CephRefusal[] = [...profiles, ...rules, ...twoStepRules, ...places];

@@ -1,5 +1,6 @@
 import { ConfigMap, Deployment, Job, Node, PodDisruptionBudget, Secret, Service } from "../../../src/kube/kinds.ts";
 import { clusterKey, clusterOf } from "../crash-world.ts";
+import { smallCluster } from "../small-cluster.ts";
 import { change, create, drift, edit, memory, namedDevices, unheld, type Workload } from "../workload.ts";
 
 /** The same Ceph by another name. */
@@ -20,6 +21,13 @@ export const clusterWorkloads: readonly Workload[] = [
     "create-with-a-disk-that-is-not-empty",
     { storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }, { name: "sdc" }] }] } },
     { disks: () => "sdb sdc=ext4", ends: "DevicesRefused" },
+  ),
+  create(
+    "create-with-two-osds-on-a-disk",
+    smallCluster({
+      storage: { nodes: [{ name: "node1", devices: [{ name: "sdb", config: { osdsPerDevice: "2", deviceClass: "fast" } }] }] },
+    }).spec,
+    { nodes: 1, disks: () => "sdb:20" },
   ),
   create("create-on-too-few-nodes", {}, { nodes: 2, ends: "NotEnoughNodes" }),
   { name: "restart", from: clusterOf(), act: (world) => (world.stopOperators(), world.startOperator()) },

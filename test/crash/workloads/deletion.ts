@@ -75,6 +75,18 @@ const isClean = (world: CrashWorld) => leftOn(world, allNodes);
 const cleanupWorkloads: readonly Workload[] = [
   { name: "destroy-the-cluster", from: destroyed, act: removeCluster, ends: "gone", wants: isClean },
   {
+    name: "destroy-a-cluster-on-divided-disks",
+    from: smallCluster({
+      cleanupPolicy: destroyed.spec.cleanupPolicy,
+      storage: { useAllNodes: true, useAllDevices: true, config: { osdsPerDevice: "2" } },
+    }),
+    nodes: 1,
+    disks: () => "sdb:20",
+    act: removeCluster,
+    ends: "gone",
+    wants: isClean,
+  },
+  {
     name: "destroy-what-a-client-needs",
     from: destroyed,
     before: (world) => createClient(world, "glance"),

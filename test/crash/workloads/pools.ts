@@ -62,6 +62,7 @@ const rich: Spec = {
 };
 const coded: Spec = { erasureCoded: { dataChunks: 2, codingChunks: 1 } };
 const plain: Spec = { replicated: { size: 3 } };
+const pairs: Spec = { replicated: { size: 4, replicasPerFailureDomain: 2, subFailureDomain: "osd" } };
 
 /** Pools come, change, move and go. */
 export const poolWorkloads: readonly Workload[] = [
@@ -102,6 +103,21 @@ export const poolWorkloads: readonly Workload[] = [
     before: create(plain),
     act: (world) => change(world, { ...plain, failureDomain: "osd", enableCrushUpdates: true }),
     wants: (world) => isSo(world, rulesOf(world) === "replicated_rule,images_osd", `the rules are ${rulesOf(world)}`),
+  },
+  {
+    name: "create-pool-with-two-copies-on-each-host",
+    from: clusterOf(),
+    disks: () => "sdb sdc",
+    act: create(pairs),
+    wants: (world) => isSo(world, rulesOf(world) === "replicated_rule,images", `the rules are ${rulesOf(world)}`),
+  },
+  {
+    name: "move-pool-to-two-copies-on-each-host",
+    from: clusterOf(),
+    disks: () => "sdb sdc",
+    before: create(plain),
+    act: (world) => change(world, { ...pairs, enableCrushUpdates: true }),
+    wants: (world) => isSo(world, rulesOf(world) === "replicated_rule,images_host_2_osd", `the rules are ${rulesOf(world)}`),
   },
   { name: "delete-pool", from: clusterOf(), before: create(rich), act: remove, wants: isGone },
   { name: "delete-coded-pool", from: clusterOf(), before: create(coded), act: remove, wants: isGone },

@@ -181,7 +181,7 @@ describe("a cluster among labels, webhooks and settings of others", () => {
 
   test.each([
     ["metadataDevice", "StorageNotSupported", { metadataDevice: "sdz" }],
-    ["osdsPerDevice", "StorageNotSupported", { metadataDevice: null, osdsPerDevice: "2" }],
+    ["osdsPerDevice", "InvalidSpec", { metadataDevice: null, osdsPerDevice: "two" }],
     ["crushRoot", "InvalidSpec", { osdsPerDevice: null, crushRoot: "my root" }],
   ])("creates no OSD with a %s that it cannot follow, and reports %s", async (field, reason, config) => {
     await setStorage({ config, nodes: [{ name: "node1", devices: [{ name: disk }, { name: empty }] }] });

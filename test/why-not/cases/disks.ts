@@ -20,6 +20,19 @@ const disk = (cause: string, content: string, values: Record<string, string> = {
   values: { node: "node3", device: "/dev/sdc", ...values },
 });
 
+/** The same for a device that should have two OSDs. */
+const diskForTwo = (cause: string, content: string, values: Record<string, string> = {}): WhyNotCase => ({
+  ...disk(cause, content, { count: "2", ...values }),
+  spec: {
+    ...fewDaemons,
+    storage: { nodes: [{ name: "node3", devices: [{ name: "sdb" }, { name: "sdc", config: { osdsPerDevice: "2" } }] }] },
+  },
+  cure: (world) => {
+    setDisks(world, "node3", "sdb sdc:20");
+    lookAgain(world, "node3");
+  },
+});
+
 /** Causes that lie in a disk. */
 export const diskCases: readonly WhyNotCase[] = [
   disk("a file system on the disk", "sdc=ext4", { "file system": "an ext4 file system" }),
@@ -38,6 +51,8 @@ export const diskCases: readonly WhyNotCase[] = [
   disk("a device that a process uses", "sdc=!busy"),
   disk("a read-only device", "sdc=!read-only"),
   disk("a device that is too small", "sdc:3", { size: "3.0" }),
+  diskForTwo("a disk that is too small for `osdsPerDevice`", "sdc:8", { size: "8.0" }),
+  diskForTwo("`osdsPerDevice` for a partition or a volume", "sdc=!lvm"),
   disk("a device that does not exist", "sdd", { device: "sdc" }),
   disk("an OSD of another cluster", "sdc=!osd-of-6f6f6f6f-0000-4000-8000-000000000000", { fsid: "6f6f6f6f-0000-4000-8000-000000000000" }),
   disk("an unfinished OSD", "sdc=!unfinished"),

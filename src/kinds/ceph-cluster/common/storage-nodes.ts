@@ -1,11 +1,11 @@
 import { hostnameOf, isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node } from "../../../kube/kinds.ts";
-import type { NormalizedClusterSpec } from "../../../schema/defaults.ts";
+import type { Device, NormalizedClusterSpec } from "../../../schema/defaults.ts";
 
 /** Selects the devices of a node for OSDs. */
 export interface DeviceSelection {
   /** By name or path. If there are any, the other fields have no effect. */
-  readonly devices: readonly { readonly name?: string; readonly fullpath?: string; readonly deviceClass?: string }[];
+  readonly devices: readonly Readonly<Device>[];
   /** Regular expression for kernel names. */
   readonly deviceFilter: string;
   /** Regular expression for device paths and udev's links. */
@@ -13,6 +13,8 @@ export interface DeviceSelection {
   readonly useAllDevices: boolean;
   /** CRUSH device class for devices without their own; if empty, Ceph chooses. */
   readonly deviceClass: string;
+  /** Number of OSDs on each new device without its own number, as text; absent: one. */
+  readonly osdsPerDevice?: string;
 }
 
 /** A node on which the spec selects devices. */
@@ -30,7 +32,11 @@ export function commonSelection({
   useAllDevices,
   config,
 }: NormalizedClusterSpec["storage"]): DeviceSelection {
-  return { devices, deviceFilter, devicePathFilter, useAllDevices, deviceClass: config["deviceClass"] ?? "" };
+  return { devices, deviceFilter, devicePathFilter, useAllDevices, deviceClass: config["deviceClass"] ?? "", ...osdsPerDeviceOf(config) };
+}
+
+function osdsPerDeviceOf({ osdsPerDevice }: Readonly<Record<string, string>>): Pick<DeviceSelection, "osdsPerDevice"> {
+  return osdsPerDevice === undefined ? {} : { osdsPerDevice };
 }
 
 /** The nodes on which the spec selects devices, the names in the spec that match no node, and the nodes that are not schedulable. */
@@ -75,7 +81,7 @@ export function storageNodes(
           deviceClass,
         }
       : { ...common, deviceClass };
-    return [{ node, hostname: wanted.name, selection }];
+    return [{ node, hostname: wanted.name, selection: { ...selection, ...osdsPerDeviceOf({ ...storage.config, ...wanted.config }) } }];
   });
   return { nodes: found, unknown, unusable };
 }

@@ -8,6 +8,7 @@ import { podTemplate, settingsOf } from "../common/component-settings.ts";
 import devicesScript from "../common/devices.py";
 import { apps, names, serviceAccounts } from "../common/names.ts";
 import neverOpened from "../common/never-opened.sh";
+import partitionsScript from "../common/partitions.py";
 import cleanScript from "./clean-host.py";
 
 /**
@@ -48,7 +49,7 @@ export function cleanupJob(context: BuildContext, input: { hostname: string; fsi
             {
               name: "host-cleanup",
               ...imageOf(context, input.image),
-              command: ["python3", "-c", `${neverOpened}${devicesScript}\n${cleanScript}`],
+              command: ["python3", "-c", `${neverOpened}${devicesScript}\n${partitionsScript}\n${cleanScript}`],
               env: [imageEnv(input.image), { name: "WANTED", value: JSON.stringify(wanted) }],
               ...lastMessage,
               securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false },

@@ -1,6 +1,6 @@
 # Removes a deleted cluster's data from this node: its OSDs' devices and its folders. Data of others is not touched.
 #
-# Runs after devices.py in the same program. Environment: WANTED (JSON, see build.ts). The cluster's mon key is in
+# Runs after devices.py and partitions.py in one program. Environment: WANTED (JSON, see build.ts). The cluster's mon key is in
 # /etc/ceph-identity/mon-secret, and the node's dataDirHostPath is mounted at /data-dir. Answer (termination message, compact JSON):
 # {"wiped": [device], "removed": [folder], "kept": [[device or folder, code]]}; or, if something cannot be cleaned, a line for each failure
 # with a code and its facts. deletion/explain.ts has the words.
@@ -24,6 +24,8 @@ def fail(*failures):
 
 
 def label_of(device):
+    if [device.path, "silent"] in silent:
+        return None
     try:
         # the data of a device that others hold belongs to them: the paths of a multipath device show its old label after it was wiped
         return None if device.is_served() or device.holders() else label(device.path)
@@ -75,14 +77,46 @@ def clean(device, uuids):
             if zapped.returncode != 0:
                 return coded("lvmStays", device=device.path, words=(zapped.stderr.strip().splitlines() or [""])[-1])
         return None
-    except Refused as why:
-        if why.answer == ["inUse"]:
-            return coded("inUse", device=device.path)
-        if why.answer[0] == "silent":
-            return coded("unwritable", device=device.path, words="no answer within %s s" % why.answer[1])
-        return coded("unopenable", device=device.path, words=why.answer[-1])
-    except OSError as e:
-        return coded("unwritable", device=device.path, words=e.strerror)
+    except (Refused, OSError) as error:
+        return failure_of(device, error)
+
+
+def failure_of(device, error):
+    """An error while cleaning a device, as a line of the answer."""
+    if isinstance(error, OSError):
+        return coded("unwritable", device=device.path, words=error.strerror)
+    if error.answer == ["inUse"]:
+        return coded("inUse", device=device.path)
+    if error.answer[0] == "silent":
+        return coded("unwritable", device=device.path, words="no answer within %s s" % error.answer[1])
+    return coded("unopenable", device=device.path, words=error.answer[-1])
+
+
+def is_divided_by_us(disk):
+    try:
+        return not disk.is_served() and not disk.holders() and divider_of(disk) == WANTED["fsid"]
+    except Refused:
+        silent.append([disk.path, "silent"])
+        return False
+
+
+def on_each(disks, work):
+    """The results of `work` for each disk. Ends the script at the first error."""
+    results = []
+    for disk in disks:
+        try:
+            results.append(work(disk))
+        except (Refused, OSError) as error:
+            fail(failure_of(disk, error))
+    return results
+
+
+def divided_disks():
+    """The disks that this cluster divided. The kernel knows their partitions afterwards, so that the script finds the OSDs on them."""
+    present = devices()
+    disks = [disk for disk, is_divided in zip(present, at_once(is_divided_by_us, present)) if is_divided]
+    on_each(disks, partitions_of)
+    return disks
 
 
 def clean_devices():
@@ -172,14 +206,17 @@ def clean_folders():
 def main():
     if not mon_key:
         fail(coded("keyUnknown"))
+    disks = divided_disks()
     wiped, failures = clean_devices()
     if failures:
         fail(*failures)
+    emptied = [disk.path for disk, is_empty in zip(disks, on_each(disks, remove_table)) if is_empty]
+    divided = [[disk.path, "otherData"] for disk in disks if disk.path not in emptied]
     try:
         removed, kept = clean_folders()
     except OSError as e:
         fail(coded("folderStays", path=str(e.filename).replace(DATA, WANTED["dataDir"], 1), words=e.strerror))
-    text = json.dumps({"wiped": wiped, "removed": removed, "kept": sorted(silent) + kept}, separators=(",", ":"))
+    text = json.dumps({"wiped": wiped + emptied, "removed": removed, "kept": sorted(silent) + divided + kept}, separators=(",", ":"))
     log(text)
     with open(ANSWER, "w") as f:
         f.write(text if len(text) <= 4000 else json.dumps({"wiped": [], "removed": [], "kept": []}))

@@ -7,6 +7,7 @@ import { hasPython } from "../../../../test/support/has-python.ts";
 import { readAnswerLine } from "../../../daemons/diagnosis/script-answer.ts";
 import devicesScript from "../common/devices.py";
 import neverOpened from "../common/never-opened.sh";
+import partitionsScript from "../common/partitions.py";
 import cleanScript from "./clean-host.py";
 import { failureCodes, keptWords, sayCleaned } from "./explain.ts";
 
@@ -28,6 +29,9 @@ def label(path):
     if fails(path, "silent"):
         raise Refused("silent", "30")
     return {"ceph_fsid": WANTED["fsid"], "osd_uuid": path}
+def partition_names(disk):
+    opened.add(disk.name)
+    return {}
 def hold(device):
     if fails(device.path, "inUse"):
         raise Refused("inUse")
@@ -65,7 +69,7 @@ function clean({ devices = [], fails = {}, key = "its-key" }: Scene, fill: (tree
     fill(tree);
     const wanted = { fsid, node: "node1", namespace: "rook-ceph", dataDir, method: "quick", dataSource: "zero", iteration: 1 };
     const env = { ...process.env, ROOT: tree.root, WANTED: JSON.stringify(wanted), FAILS: JSON.stringify(fails), KEY: key };
-    const program = `${neverOpened}${devicesScript}\n${cleanScript.slice(0, cleanScript.lastIndexOf("\nmain()"))}\n${onTree}`;
+    const program = `${neverOpened}${devicesScript}\n${partitionsScript}\n${cleanScript.slice(0, cleanScript.lastIndexOf("\nmain()"))}\n${onTree}`;
     const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program], { env, encoding: "utf8" });
     expect(stderr).toBe("");
     const [opened, wiped] = JSON.parse(/DID (.*)/.exec(stdout)?.[1] ?? "") as [string[], string[]];

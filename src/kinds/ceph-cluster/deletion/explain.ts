@@ -136,6 +136,7 @@ export const keptWords: ReadonlyMap<string, string> = new Map([
   ["silent", "does not answer"],
   ["foreignMon", "belongs to a mon of another cluster"],
   ["unknownOwner", "contains a mon store without a keyring, so its owner is unknown"],
+  ["otherData", "has a partition with data of others"],
   ["otherFiles", "contains other files"],
 ]);
 

@@ -26,6 +26,8 @@ export const refusalCodes = {
   partitionTable: ["name"],
   readOnly: [],
   tooSmall: ["gib"],
+  tooSmallToDivide: ["gib", "count"],
+  indivisible: ["count"],
   inUse: [],
   unopenable: ["words"],
   unreadable: ["words"],
@@ -209,6 +211,10 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
       return say("is read-only", "make it writable (blockdev --setrw), or replace it");
     case "tooSmall":
       return say(`is too small: ${refusal.gib} GiB, the minimum is 5 GiB`, "use a larger one");
+    case "tooSmallToDivide":
+      return say(`is too small for ${refusal.count} OSDs: ${refusal.gib} GiB, each needs more than 5 GiB`, "reduce osdsPerDevice");
+    case "indivisible":
+      return say(`is not a whole disk, so it cannot have ${refusal.count} OSDs`, 'set osdsPerDevice: "1" for this device');
     case "inUse":
       return say("is in use by another process of the node", "stop what uses it");
     case "unopenable":

@@ -10,6 +10,7 @@ import { podTemplate, settingsOf } from "../common/component-settings.ts";
 import devicesScript from "../common/devices.py";
 import { apps, names, serviceAccounts } from "../common/names.ts";
 import neverOpened from "../common/never-opened.sh";
+import partitionsScript from "../common/partitions.py";
 import { placementOf } from "../common/placement.ts";
 import type { DeviceSelection } from "../common/storage-nodes.ts";
 import prepareScript from "./prepare-osds.py";
@@ -73,7 +74,7 @@ export function prepareJob(context: DaemonContext, input: PrepareInput): Job {
             {
               name: "provision",
               ...imageOf(context, input.image),
-              command: ["python3", "-c", `${neverOpened}${devicesScript}\n${prepareScript}`],
+              command: ["python3", "-c", `${neverOpened}${devicesScript}\n${partitionsScript}\n${prepareScript}`],
               env: [
                 imageEnv(input.image),
                 { name: "WANTED", value: JSON.stringify(wantedOf(context, input)) },

@@ -1,6 +1,6 @@
-# Inspects this node's block devices, creates an OSD on each selected device that is empty, and reports its findings.
+# Inspects this node's block devices, creates OSDs on each selected device that is empty, and reports its findings.
 #
-# Runs after devices.py in the same program. Environment: WANTED (JSON, see prepare-job.ts), CEPH_ARGS and /etc/ceph for the connection.
+# Runs after devices.py and partitions.py in one program. Environment: WANTED (JSON, see prepare-job.ts), CEPH_ARGS and /etc/ceph.
 # Answer (termination message, compact JSON): {"osds": [[id, uuid, device, class]], "refused": [[device, code, arguments…]], "more": N} with
 # one entry for every OSD of this cluster on this node, new or old. The uuid is shortened to its beginning, which is enough to distinguish
 # the OSD from another one that had its id. If space is short, the answer omits device and class, and only counts refused devices. If Ceph
@@ -11,7 +11,6 @@
 # is another cluster's OSD if the spec allows to wipe it.
 import base64, shutil, struct, time
 
-MINIMUM = 5 * 1024 ** 3  # ceph-volume's own lower limit
 SECONDS = 1500  # after 1,800 s, which include pulling the image, Kubernetes ends the Job (see prepare-job.ts), and its findings are lost
 LEAST_SECONDS = 60  # with less time left, the script starts nothing on another device
 MKFS_SECONDS = 600
@@ -144,7 +143,7 @@ def inspect(device, mounted, asked_by_name):
 def label_uuids(device):
     """The uuids of OSDs in BlueStore's label and its copies, which remain if only the start of the device was wiped."""
     found = set()
-    for start in (0,) + COPIES:
+    for start in (0, *COPIES, *possible_labels(device)):
         if start < device.size():
             copy = run("dd", "if=" + device.path, "bs=4096", "skip=%d" % (start // 4096), "count=1", "status=none", seconds=PATIENCE)
             if copy.returncode != 0:
@@ -186,16 +185,19 @@ def is_elsewhere(osd, device, taken):
     return bool(osd["up"]) and taken.get(osd["uuid"], {""}).isdisjoint({"", device.serial()})
 
 
+def may_wipe(fsid):
+    keep = WANTED.get("wipeOthersBut")
+    return keep is not None and not WANTED.get("findOnly") and fsid not in keep
+
+
 def make_room(device, foreign, asked_by_name):
     """
     Wipes another cluster's OSD if the spec allows it (cleanupPolicy.wipeDevicesFromOtherClusters) and the cluster is not known to exist.
     Raises Refused.
     """
-    keep = WANTED.get("wipeOthersBut")
     kind = device.kind()
-    may_wipe = keep is not None and not WANTED.get("findOnly") and foreign.fsid not in keep
     may_use = kind in ("disk", "part") or (kind in ONLY_BY_NAME and asked_by_name)
-    if not may_wipe or not may_use:
+    if not may_wipe(foreign.fsid) or not may_use:
         raise foreign
     handle = hold(device)
     try:
@@ -370,6 +372,12 @@ class Findings:
         if all(osd[1] != other[1] for other in self.osds):
             self.osds.append(osd)
 
+    def check_disk_of(self, device):
+        """Raises Refused for a partition whose disk has already hung: its partitions would use up the time of the other disks."""
+        for other, (_, *why) in self.refused if device.is_partition() else ():
+            if why[0] == "silent" and os.path.dirname(other.sys) == os.path.dirname(device.sys):
+                raise Refused(*why)
+
     def unused(self):
         """The refusals, except for devices below an OSD of this cluster, for example the paths of a multipath device."""
         return [words for device, words in self.refused if isinstance(device, str) or not self.is_below(device.sys)]
@@ -414,25 +422,73 @@ def examine(device, by_name):
     return attempt("unreadable", work)
 
 
-def use(device, entry, by_name, cluster, taken):
-    """
-    Creates an OSD on an empty device; returns it, and why the device is refused. `taken`: the identifiers of the disks with OSDs, by the OSD's
-    uuid.
-    """
+def examine_all(chosen, by_name):
+    """Inspects the selected devices: returns (device, entry, OSD, why it is refused) for each. The partitions of a divided disk replace it."""
+    def examined(pairs):
+        return [pair + result for pair, result in zip(pairs, at_once(lambda pair: examine(pair[0], by_name), pairs))]
+
+    def inside(disk, entry):
+        owner = divider_of(disk)
+        if owner is None or not (owner == WANTED["fsid"] or may_wipe(owner)):
+            return None
+        own_entries = {device.number: own for device, own in chosen if is_part_of(device, disk)}
+        parts = examined([(part, own_entries.get(part.number, entry)) for part in partitions_of(disk)])
+        if owner == WANTED["fsid"]:
+            return parts
+        return examined([(disk, entry)]) if remove_table(disk) else None
+
+    found = examined(chosen)
+    for disk, entry, _, _ in [each for each in found if each[3] and each[3][0] in ("partitions", "partitionTable")]:
+        rows, why = attempt("unmade", lambda: inside(disk, entry))
+        if rows or why:
+            found = [each for each in found if each[0] is not disk and not (rows and is_part_of(each[0], disk))]
+            found += rows or [(disk, entry, None, why)]
+    return found
+
+
+def osds_for(device, entry):
+    """The number of OSDs that an empty device gets. Raises Refused if it cannot have as many as the spec asks for."""
+    count = int(entry.get("osdsPerDevice") or WANTED.get("osdsPerDevice", 1))
+    if count == 1 or any(is_part_of(device, disk) and divider_of(disk) == WANTED["fsid"] for disk in devices()):
+        return 1
+    if not is_whole_disk(device):
+        raise Refused("indivisible", str(count))
+    if share_of(device, count) < MINIMUM:
+        raise Refused("tooSmallToDivide", "%.1f" % (device.size() / GiB), str(count))
+    return count
+
+
+def use(device, entry, by_name, cluster, findings):
+    """Creates the OSDs of an empty device, and adds them to the findings, or why the device is refused."""
     def work():
-        remains = has_remains(device, cluster, taken)
+        findings.check_disk_of(device)
+        count = osds_for(device, entry)
+        remains = has_remains(device, cluster, findings.disks)
         handle = hold(device)
         try:
             # another path to the same disk may have become an OSD meanwhile
             osd = osd_on(device, inspect(device, mounts(), by_name))
             if remains and not osd:
                 log(device.path, "will be wiped completely: it contains the remains of an OSD that no longer exists, never ran, or runs on another disk")
+                for start in possible_labels(device):
+                    erase(device, start, start + 4096)
                 wipe(device)
+            if count > 1 and not osd:
+                log("dividing", device.path, "into", count, "partitions")
+                write_table(device, count)
         finally:
             # mkfs opens the device exclusively itself: release it only now
             os.close(handle)
-        return osd or make(device, entry, cluster, taken)
-    return attempt("unmade", work)
+        if osd or count == 1:
+            findings.add(device, osd or make(device, entry, cluster, findings.disks))
+            return
+        wait_for_udev()
+        for partition in partitions_of(device):
+            use(partition, entry, by_name, cluster, findings)
+
+    _, why = attempt("unmade", work)
+    if why:
+        findings.add(device, None, why)
 
 
 def new_ones_first(empty, cluster):
@@ -448,15 +504,15 @@ def new_ones_first(empty, cluster):
 def main():
     findings, empty = Findings(), []
     by_name = bool(WANTED["devices"])
-    chosen = selected()
-    for (device, entry), (osd, why) in zip(chosen, at_once(lambda each: examine(each[0], by_name), chosen)):
+    chosen = examine_all(selected(), by_name)
+    for device, entry, osd, why in chosen:
         if osd or why:
             findings.add(device, osd, why)
         # do not create OSDs with unsupported settings
         elif not WANTED.get("findOnly"):
             empty.append((device, entry))
     # existing OSDs stay in the cluster, whatever the spec selects now
-    seen = {device.number for device, _ in chosen if not isinstance(device, str)}
+    seen = {device.number for device, *_ in chosen if not isinstance(device, str)}
     others = [device for device in devices() if device.number not in seen and not device.is_served() and not device.holders()]
     for device, own in zip(others, labels(others)):
         if own and own.get("ceph_fsid") == WANTED["fsid"] and "whoami" in own:
@@ -464,7 +520,7 @@ def main():
     if empty:
         cluster = Cluster()
         for device, entry in new_ones_first(empty, cluster):
-            findings.add(device, *use(device, entry, by_name, cluster, findings.disks))
+            use(device, entry, by_name, cluster, findings)
     answer(fitted(findings.osds, findings.unused()))
 
 

@@ -5,8 +5,10 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { deviceTree, type RecordedDevice } from "../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../test/support/has-python.ts";
+import onTree from "../../../../test/support/prepare-on-tree.py";
 import devicesScript from "../common/devices.py";
 import neverOpened from "../common/never-opened.sh";
+import partitionsScript from "../common/partitions.py";
 import { parseFindings } from "./findings.ts";
 import prepareScript from "./prepare-osds.py";
 
@@ -22,79 +24,8 @@ const everything = {
   deviceClass: "",
 };
 
-/** What the scripts do with the devices of a tree. They open no device: the content of each is defined here. */
-const onTree = `
-DEV, SYS, UDEV, ANSWER = [os.environ["ROOT"] + path for path in ("/dev", "/sys", "/udev", "/answer")]
-ON = json.loads(os.environ["ON"])
-opened = []
-def number_of(path):
-    return read(path) or None
-def see(path):
-    opened.append(os.path.basename(path))
-    return ON.get(os.path.basename(path), {})
-def label(path):
-    found = see(path)
-    if "silent" in found:
-        raise Refused("silent", "30")
-    return found.get("label")
-def label_uuids(device):
-    return set(ON.get(device.name, {}).get("copies", []))
-def run(*command, seconds=None, **_):
-    # the scripts write to a device only with dd
-    name = next(os.path.basename(word) for word in command if word.startswith("of="))
-    if ON[name].get("writes") == "hang":
-        assert seconds, "the script would wait forever"
-        raise Refused("silent", str(seconds))
-    ON[name] = {"wiped": True}
-    return subprocess.CompletedProcess(command, 0, "", "")
-def signature(path):
-    found = see(path).get("signature")
-    return tuple(found) if found else None
-def hold(device):
-    if device.name in ON.get("inUse", []):
-        raise Refused("inUse")
-    return os.open(os.devnull, os.O_RDONLY)
-def mounts():
-    return {}
-now = 0
-def clock():
-    return now
-STARTED = 0
-class Cluster:
-    def __init__(self):
-        self.osds = set(ON.get("osds", []))
-        begun = [device for device in devices() if device.name in ON.get("begun", [])]
-        self.known = [{"osd": 900 + index, "uuid": own_uuids(device)[0]} for index, device in enumerate(begun)] + ON.get("known", [])
-    def command(self, prefix, data=b"", uuid=None, id=None, **_):
-        if prefix == "osd dump":
-            return {"osds": self.known}
-        if prefix == "osd purge-new":
-            self.known = [osd for osd in self.known if osd["osd"] != id]
-            self.osds.discard(id)
-            return None
-        number = id if id is not None else next(n for n in range(1000) if n not in self.osds)
-        if number in self.osds:
-            raise Refused("cephRefused", prefix, "EINVAL", "id %d already in use and does not match uuid" % number)
-        if number in ON.get("users", []):
-            raise Refused("cephRefused", prefix, "EEXIST", "entity osd.%d exists but key does not match" % number)
-        self.osds.add(number)
-        return {"osdid": number}
-def make(device, entry, cluster, taken):
-    global now
-    why = ON.get(device.name, {}).get("fails")
-    if why == "hangs":
-        seconds = mkfs_seconds()
-        now += seconds
-        raise Refused("silent", str(seconds))
-    if why:
-        raise OSError(why)
-    assert not label_uuids(device), "the remains of an OSD are still on " + device.name
-    value, _ = begin(device, cluster, taken)
-    return [new_osd(cluster, ON.get("osds", []), "", {}), value, device.shown, ""]
-`;
-
 /** The program without its last lines, which run it. */
-const program = `${neverOpened}${devicesScript}\n${prepareScript.slice(0, prepareScript.lastIndexOf("\ntry:\n    main()"))}\n`;
+const program = `${neverOpened}${devicesScript}\n${partitionsScript}\n${prepareScript.slice(0, prepareScript.lastIndexOf("\ntry:\n    main()"))}\n`;
 const ends = `\nmain()\nprint("OPENED " + json.dumps(sorted(set(opened))))\n`;
 
 type On = Readonly<Record<string, unknown>>;

@@ -24,7 +24,7 @@ export function sayKey(trouble: Trouble, finding: KeyFinding, osd: number): Trou
           return {
             ...trouble,
             detail: `osd.${osd} was purged: the OSD on this disk is no longer Ceph's osd.${osd}`,
-            help: "delete its Deployment, and wipe the disk (wipefs --all) to create a new OSD on it",
+            help: "delete its Deployment, and wipe its device (wipefs --all) to create a new OSD on it",
           };
         case "same":
         case "absent":

@@ -7,6 +7,10 @@ export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 
 STATE := $(or $(CLUSTER_STATE),/var/tmp/testcluster)
 sources = $(shell find src -type f ! -name '*.test.ts' 2>/dev/null)
+# tests discard their worlds, and every core has a worker: few, uninterrupted collections cost half as much as V8's defaults
+test_heap = --single-threaded-gc --min-semi-space-size=64 --max-semi-space-size=64 --heap-growing-percent=400 --no-allocation-site-pretenuring --no-incremental-marking --no-flush-bytecode
+# jest loads the code again for each file, so V8 would optimize most functions only to discard them
+jest_compiler = --no-turbofan --invocation-count-for-maglev=3000 --invocation-count-for-feedback-allocation=40
 
 .PHONY: help
 help: ## lists the commands (the default)
@@ -24,7 +28,7 @@ node_modules/.package-lock.json: package-lock.json package.json
 test: install ## runs lint, types, unused code, spelling, unit and contract tests; ends with "N passed, N failed"
 	npm run --silent lint
 	npm run --silent unused & npm run --silent spelling; spelling=$$?; wait $$! && exit $$spelling
-	npm run --silent unit
+	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit
 
 .PHONY: build
 build: dist/main.mjs ## bundles the operator: dist/main.mjs
@@ -62,8 +66,6 @@ demo: dist/main.mjs ## runs the operator on a simulated cluster, with nothing bu
 	@exec node dist/main.mjs demo $(ARGS)
 
 crash_sources = $(wildcard test/crash/*.ts test/crash/workloads/*.ts test/crash/*.mjs)
-# each plan discards its world, and every core has a worker: few, uninterrupted collections cost half as much as V8's defaults
-crash_heap = --single-threaded-gc --max-semi-space-size=64 --heap-growing-percent=400 --no-allocation-site-pretenuring --no-incremental-marking --no-flush-bytecode
 
 build/crash.mjs build/properties.mjs build/write-golden.mjs: build/%.mjs: dist/main.mjs $(crash_sources)
 	@node test/support/bundle.mjs test/crash/$*.ts $@
@@ -80,7 +82,7 @@ record-release: ## records the objects of this release, for the tests of later o
 
 .PHONY: crash
 crash: build/crash.mjs build/properties.mjs ## runs every crash plan, then properties; ARGS="create-3-mons write:kill:17" runs one plan, SHARE=4 one in four (TURN=1, 2 and 3 the others), EVERY=1 every fault at each answer and each change
-	@node $(crash_heap) --enable-source-maps build/crash.mjs $(ARGS) $(if $(EVERY),--every=$(EVERY)) $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN))
+	@node $(test_heap) --enable-source-maps build/crash.mjs $(ARGS) $(if $(EVERY),--every=$(EVERY)) $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN))
 	@$(if $(ARGS),,node --enable-source-maps build/properties.mjs --runs 150 --seed 20261123)
 
 .PHONY: properties

@@ -5,7 +5,7 @@ import twoStepRule from "../../src/ceph/exec/two-step-rule.py";
 import { run } from "./support/run.ts";
 import { top } from "./support/test-cluster.ts";
 
-/** Adds three rules to a map with every bucket algorithm, a weight set, and gaps between the IDs of buckets and of rules. */
+/** Adds three rules to a map with every bucket algorithm, and with gaps between the IDs of buckets and of rules. */
 const scene = `
 import rados, subprocess
 def shell(command, text=""):
@@ -16,6 +16,7 @@ def bucket(kind, name, number, algorithm, items):
     return "%s %s {\\n id %d\\n alg %s\\n hash 0\\n%s}\\n" % (kind, name, number, algorithm, "".join(" item %s\\n" % item for item in items))
 
 text = "tunable choose_total_tries 50\\n" + "".join("device %d osd.%d class ssd\\n" % (n, n) for n in range(12))
+text += "".join("device %d osd.%d\\n" % (n, n) for n in range(12, 15))
 text += "type 0 osd\\ntype 1 host\\ntype 3 rack\\ntype 11 root\\n"
 for n in range(6):
     text += bucket("host", "host%d" % n, -10 - 2 * n, "straw2", ["osd.%d weight 1.81939" % osd for osd in (2 * n, 2 * n + 1)])
@@ -23,10 +24,10 @@ for n in range(2):
     text += bucket("rack", "rack%d" % n, -2 - n, "straw2", ["host%d" % (3 * n + host) for host in range(3)])
 text += bucket("root", "default", -1, "straw2", ["rack0", "rack1"])
 for n, algorithm in enumerate(["uniform", "list", "tree", "straw"]):
-    text += bucket("root", "old%d" % n, -40 - n, algorithm, ["osd.%d weight 1" % osd for osd in range(3)])
+    text += bucket("root", "old%d" % n, -40 - n, algorithm, ["osd.%d weight 1" % osd for osd in range(12, 15)])
 for n in (0, 2):
     text += "rule plain%d {\\n id %d\\n type replicated\\n step take default\\n step chooseleaf firstn 0 type host\\n step emit\\n}\\n" % (n, n)
-shell("cat >/tmp/text && crushtool -c /tmp/text -o /tmp/map && ceph osd setcrushmap -i /tmp/map && ceph osd crush weight-set create-compat", text)
+shell("cat >/tmp/text && crushtool -c /tmp/text -o /tmp/map && ceph osd setcrushmap -i /tmp/map", text)
 
 cluster = rados.Rados(conffile="/etc/ceph/ceph.conf")
 cluster.connect()

@@ -33,6 +33,14 @@ describe("what a visitor and a tool read of the repository", () => {
     expect(named.filter(({ tag }) => tag !== version)).toEqual([]);
   });
 
+  test("the badges name the license of package.json and the Kubernetes of the test cluster", () => {
+    const { license } = JSON.parse(textOf("package.json")) as { license: string };
+    const [, kubernetes = "no version"] = /k8s\.io\/kubernetes v(\d+\.\d+)/.exec(textOf("test/cluster/kube/go.mod")) ?? [];
+
+    expect(textOf("README.md")).toContain(`/badge/license-${license.replace("-", "--")}-`);
+    expect(textOf("README.md")).toContain(`/badge/Kubernetes-${kubernetes}-`);
+  });
+
   test(".node-version names a Node that the packages run on", () => {
     const { engines } = JSON.parse(textOf("package.json")) as { engines: { node: string } };
 

@@ -2,6 +2,7 @@ import { readdirSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { cephFacts } from "../src/simceph/ceph-facts.ts";
 import { inlineCommands } from "./support/inline-commands.ts";
+import { daemonRemedy, remedies } from "./support/remedies.ts";
 
 const docs = readdirSync(new URL("../docs", import.meta.url), { recursive: true, encoding: "utf8" });
 const pages = ["README.md", "CHANGELOG.md", ...docs.filter((name) => name.endsWith(".md")).map((name) => `docs/${name}`)];
@@ -47,7 +48,14 @@ describe("a command in a sentence or table of the pages", () => {
     expect(said).toEqual(["Ceph has no such command", undefined, "2 is too much", "up is not allowed", "weight is missing"]);
   });
 
-  test("of rbd is one that its manual lists", () => {
-    expect(commandsOf("rbd")).toEqual(["rbd namespace remove", "rbd trash rm --force"]);
+  test("for administrators has a row in support/remedies.ts, which runs on real Ceph", () => {
+    const tested = [daemonRemedy, ...remedies.map(({ command }) => command)];
+    const commands = pages
+      .filter((page) => !page.startsWith("docs/design/"))
+      .flatMap((page) => [...inlineCommands(page, "ceph"), ...inlineCommands(page, "rbd")])
+      .map((command) => command.replace("<name>", "myfs"));
+
+    expect(commands.filter((command) => !tested.some((each) => `${each} `.startsWith(`${command} `)))).toEqual([]);
+    expect([...commandsOf("ceph"), ...commandsOf("rbd")]).toEqual(expect.arrayContaining(tested));
   });
 });

@@ -1,0 +1,101 @@
+import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import { inlineCommands } from "../../support/inline-commands.ts";
+import { daemonRemedy, remedies, remedyPlaceholders } from "../../support/remedies.ts";
+import { createCephCluster, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";
+import { chart, helm } from "../support/helm.ts";
+import { applyText, execInPod, getObject, kubectl, listObjects } from "../support/kubectl.ts";
+import { namespace, operator } from "../support/operator.ts";
+import { filledIn, Reader } from "../support/reader.ts";
+import { testCluster } from "../support/test-cluster.ts";
+
+const shell = (commands: string) => toolbox(["bash", "-ec", `exec 2>&1\n${commands}`]);
+
+/** OpenShift's kind without its schema and its effect, and the two objects of Rook's chart. */
+const constraints = {
+  kind: `
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: { name: securitycontextconstraints.security.openshift.io }
+spec:
+  group: security.openshift.io
+  scope: Cluster
+  names: { kind: SecurityContextConstraints, plural: securitycontextconstraints, shortNames: [scc] }
+  versions: [{ name: v1, served: true, storage: true, schema: { openAPIV3Schema: { type: object, x-kubernetes-preserve-unknown-fields: true } } }]`,
+  objects: ["rook-ceph", "rook-ceph-csi"]
+    .map(
+      (name) => `apiVersion: security.openshift.io/v1\nkind: SecurityContextConstraints\nmetadata: { name: ${name} }\nallowHostPID: false`,
+    )
+    .join("\n---\n"),
+};
+
+describe("the commands in sentences and tables of the pages, on three nodes", () => {
+  let reader: Reader;
+
+  beforeAll(async () => {
+    reader = await Reader.create();
+    await testCluster.up(3);
+    const devices: Record<string, string[]> = {};
+    for (const node of [1, 2, 3]) devices[`node${node}`] = [await testCluster.addDisk(node)];
+    await operator.deploy();
+    await createCephCluster({ mons: 1, mgrs: 1, devices });
+    await waitForReady();
+    await deployToolbox();
+    await reader.do("kubectl apply -f manifests/examples/pool.yaml -f manifests/examples/filesystem.yaml");
+    await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=110s", "cephblockpool,cephfilesystem", "--all"]);
+    // it would repair what some of the commands do
+    await operator.scale(0);
+  });
+  afterAll(async () => {
+    await reader.leave();
+    await testCluster.down();
+  });
+
+  test("kubectl: those that show the cluster", async () => {
+    const commands = ["docs/operating.md", "docs/monitoring.md", "docs/kinds.md"]
+      .flatMap((page) => inlineCommands(page, "kubectl"))
+      .filter((command) => / (?:get|describe|wait|exec) /.test(command));
+    expect(commands.length).toBeGreaterThan(6);
+
+    for (const command of commands)
+      expect(await reader.do(command.replace("kubectl", `kubectl -n ${namespace}`))).toMatch(/Ready|condition met|HEALTH_/);
+  });
+
+  test("kubectl: deletes what Helm keeps in the namespace of a cluster", async () => {
+    const left = () => listObjects("other", "rolebinding,role,serviceaccount");
+    await helm(["install", "rook-ceph-cluster", chart("rook-ceph-cluster"), "--namespace", "other", "--create-namespace"]);
+    await helm(["uninstall", "rook-ceph-cluster", "--namespace", "other"]);
+    expect((await left()).map(({ kind }) => kind)).toContain("RoleBinding");
+
+    const command = inlineCommands("docs/charts.md", "kubectl").find((each) => each.includes(" delete ")) ?? "false";
+    await reader.do(filledIn(command, { NAMESPACE: "other" }));
+
+    expect((await left()).map(({ metadata }) => metadata.name)).toEqual(["default"]);
+  });
+
+  test("oc, with kubectl in its place: keeps and replaces the constraints of Rook's chart", async () => {
+    await applyText(constraints.kind);
+    await kubectl(["wait", "--for=condition=Established", "crd/securitycontextconstraints.security.openshift.io"]);
+    await applyText(constraints.objects);
+
+    for (const command of ["docs/moving-from-rook.md", "docs/failure-modes.md"].flatMap((page) => inlineCommands(page, "oc")))
+      await reader.do(command.replace("oc", "kubectl"));
+
+    const metadata = { annotations: { "helm.sh/resource-policy": "keep" } };
+    expect(await getObject(namespace, "scc", "rook-ceph")).toMatchObject({ metadata, allowHostPID: true });
+    expect(await getObject(namespace, "scc", "rook-ceph-csi")).toMatchObject({ metadata, allowHostPID: false });
+  });
+
+  test.each(["osd.0", "mon.a", "mds.myfs-a"])(`${daemonRemedy}, for %s`, async (name) => {
+    const command = filledIn(daemonRemedy, { NAME: name }).split(" ");
+
+    expect(await execInPod(namespace, `deploy/rook-ceph-${name.replace(".", "-")}`, command)).toContain('"ops"');
+  });
+
+  test.each(remedies)("$command", async ({ command, before, rest = "", after, prints }) => {
+    if (before !== undefined) await shell(before);
+
+    const printed = await shell(`${filledIn(command, remedyPlaceholders)} ${rest}`);
+
+    expect(after === undefined ? printed : await shell(after)).toMatch(prints);
+  });
+});

@@ -75,7 +75,12 @@ const filesystems: readonly Remedy[] = [
     after: "ceph fs clone status myfs second",
     prints: /"canceled"/,
   },
-  { command: "ceph fs set myfs max_mds 1 --yes-i-really-mean-it", after: "ceph fs get myfs", prints: /max_mds\s1/ },
+  {
+    command: "ceph fs set myfs max_mds 1 --yes-i-really-mean-it",
+    before: "ceph fs set myfs max_mds 2",
+    after: "ceph fs get myfs",
+    prints: /max_mds\s1/,
+  },
   { command: "ceph fs fail myfs", prints: /marked not joinable/ },
   { command: "ceph fs set myfs joinable true", after: isActive, prints: /up:active/ },
   { command: "ceph fs set myfs down true", prints: /marked down/ },

@@ -65,13 +65,16 @@ export async function ensurePool(pass: PoolPass, wanted: WantedPool): Promise<Po
     for (const action of creation.actions) await perform(ceph, wanted.name, action);
     view = await lookAtPool(ceph, wanted);
   }
-  let { pool } = view;
-  if (pool === undefined) return { outcome: sayTrouble(wanted.name, { type: "notListed" }), pool, failureDomain: undefined, remarks: [] };
-  const plan = planSettings(view, pool, wanted);
+  const before = view.pool;
+  if (before === undefined)
+    return { outcome: sayTrouble(wanted.name, { type: "notListed" }), pool: undefined, failureDomain: undefined, remarks: [] };
+  const plan = planSettings(view, before, wanted);
   const rejected = await performAll(ceph, wanted.name, plan.actions);
   // the findings describe the state after the changes
   if (plan.actions.length > 0) view = await lookAtPool(ceph, wanted);
-  pool = view.pool ?? pool;
+  const pool = view.pool ?? before;
+  // the new rule may allow the size
+  if (plan.obstacle?.type === "sizeUnsafe" && pool.crush_rule !== before.crush_rule) return ensurePool(pass, wanted);
   const rule = ruleOf(view.crush, pool);
   const obstacle = plan.obstacle && sayObstacle(wanted.name, plan.obstacle);
   const remarks = [

@@ -130,8 +130,17 @@ export function sayObstacle(pool: string, obstacle: CreationObstacle | SettingsO
         `Pool ${pool} ${sayConflict(obstacle.conflict)}; revert the spec, or create a new pool and move the data`,
         60_000,
       );
+    case "sizeUnsafe":
+      return blocked(
+        "PoolSizeUnsafe",
+        `Pool ${pool} keeps its size: its CRUSH rule puts ${obstacle.copies} copies into each ${obstacle.failureDomain}, so size ${obstacle.size} would leave all copies in one; revert replicated.size, or change the rule: ${sayHowToSpread}`,
+        60_000,
+      );
   }
 }
+
+const sayHowToSpread =
+  "set replicated.replicasPerFailureDomain: 1 and enableCrushUpdates: true, or replace a custom rule by parameters.crush_rule";
 
 /** Explains an accepted difference between this pool and its spec. */
 export function sayRemark(pool: string, remark: SettingsRemark): string {

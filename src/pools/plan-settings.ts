@@ -2,7 +2,8 @@ import type { ErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { sameValue } from "../ceph/config-value.ts";
 import { parseQuantity } from "../kube/quantity.ts";
-import type { RuleObstacle } from "./crush-rules.ts";
+import { placesOf } from "./crush-places.ts";
+import { type RuleObstacle, ruleOf } from "./crush-rules.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import { type KeptRule, planRule, type UnnamedRule } from "./plan-rule.ts";
 import type { PoolAction } from "./pool-action.ts";
@@ -14,7 +15,9 @@ export type SettingsObstacle =
   | RuleObstacle
   /** The pool belongs to the service `owner`, but the spec needs it for `application`. */
   | { readonly type: "poolOfAnother"; readonly owner: string; readonly application: string }
-  | { readonly type: "poolTypeConflict"; readonly conflict: PoolConflict };
+  | { readonly type: "poolTypeConflict"; readonly conflict: PoolConflict }
+  /** The pool's rule puts `copies` into each failure domain, so that all of the wanted `size` would be in the first. */
+  | { readonly type: "sizeUnsafe"; readonly size: number; readonly copies: number; readonly failureDomain: string };
 
 /** A difference from the spec that Ceph cannot change in an existing pool. */
 export type PoolConflict =
@@ -56,6 +59,13 @@ export function planSettings(view: PoolView, pool: PoolDetail, wanted: WantedPoo
   const rule = planRule(view, pool, wanted);
   const settings = planParameters(view, pool, wanted.spec);
   const size = sizeOf(wanted.spec);
+  const ofRule = rule.type === "change" ? rule.actions : [];
+  const obstacle = rule.type === "obstacle" ? rule.obstacle : undefined;
+  const unsafe = unsafeSize(view, pool, size);
+  if (unsafe !== undefined) {
+    const named = settings.actions.filter((action) => action.type === "set" && action.name === "crush_rule");
+    return { actions: [...ofRule, ...named], obstacle: obstacle ?? unsafe, remarks: [] };
+  }
   const resize: PoolAction[] =
     isErasureCoded(wanted.spec) || pool.size === size ? [] : [{ type: "set", name: "size", value: String(size), field: "replicated.size" }];
   const overwrites: PoolAction[] =
@@ -65,17 +75,21 @@ export function planSettings(view: PoolView, pool: PoolDetail, wanted: WantedPoo
   const application: PoolAction[] =
     pool.application_metadata[wanted.application] === undefined ? [{ type: "application", app: wanted.application }] : [];
   return {
-    actions: [
-      ...(rule.type === "change" ? rule.actions : []),
-      ...resize,
-      ...overwrites,
-      ...settings.actions,
-      ...application,
-      ...planQuotas(pool, wanted.spec),
-    ],
-    obstacle: rule.type === "obstacle" ? rule.obstacle : undefined,
+    actions: [...ofRule, ...resize, ...overwrites, ...settings.actions, ...application, ...planQuotas(pool, wanted.spec)],
+    obstacle,
     remarks: [...(rule.type === "ruleKept" || rule.type === "ruleUnnamed" ? [rule] : []), ...settings.remarks],
   };
+}
+
+/** A smaller pool keeps the first copies of its rule. The rule that the pool has now decides, because Ceph may reject a new one. */
+function unsafeSize({ crush }: PoolView, pool: PoolDetail, size: number): SettingsObstacle | undefined {
+  const rule = ruleOf(crush, pool);
+  const places = rule && placesOf(rule);
+  if (places?.within === undefined) return undefined;
+  const { copies } = places.within;
+  return size > 1 && size <= copies && pool.size > copies
+    ? { type: "sizeUnsafe", size, copies, failureDomain: places.failureDomain }
+    : undefined;
 }
 
 /** The service that owns a pool, if it is not the wanted application. */

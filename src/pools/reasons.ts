@@ -23,6 +23,10 @@ export const poolReasons = {
     meaning: "the pool exists with another type or erasure code, which Ceph cannot change",
     helps: "revert the spec, or create a new pool and move the data",
   },
+  PoolSizeUnsafe: {
+    meaning: "the pool's CRUSH rule puts several copies into each failure domain, and the smaller size would leave all copies in one",
+    helps: "revert `replicated.size`, or give the pool a rule with one copy in each failure domain",
+  },
   CrushRuleTaken: {
     meaning: "another pool uses the CRUSH rule or erasure code profile with this pool's name, which has different settings",
     helps: "choose another name for this pool, or another rule for the other pool",

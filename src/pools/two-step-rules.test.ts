@@ -124,3 +124,38 @@ describe("an existing pool", () => {
     expect(changes()).toEqual([]);
   });
 });
+
+describe("a pool with two copies in each rack that shrinks to two copies", () => {
+  const two = { size: 2, replicasPerFailureDomain: 1 };
+
+  beforeEach(async () => {
+    await settle(pairs());
+    changes();
+  });
+
+  test.each<[string, PoolSpec, string]>([
+    ["without replicasPerFailureDomain", replicated(2, { ...moves, parameters: { min_size: "1" } }), "PoolSizeUnsafe"],
+    ["without enableCrushUpdates", pairs(two), "PoolSizeUnsafe"],
+    ["if CRUSH lacks the new placement", pairs(two, { ...moves, deviceClass: "nvme" }), "DeviceClassMissing"],
+    ["if Ceph rejects the new rule", replicated(2, { parameters: { crush_rule: "absent" } }), "ParametersRefused"],
+  ])("keeps its size %s", async (_when, spec, reason) => {
+    expect(await ensure(spec)).toMatchObject({ outcome: { state: "blocked", reason }, pool: { size: 4, min_size: 2 } });
+  });
+
+  test("reports the rule and the remedy", async () => {
+    expect((await ensure(pairs(two))).outcome).toMatchObject({
+      message: expect.stringContaining("puts 2 copies into each rack, so size 2 would leave all copies in one; revert replicated.size"),
+    });
+  });
+
+  test.each<[string, PoolSpec]>([
+    ["a_rack", pairs(two, moves)],
+    ["replicated_rule", replicated(2, { parameters: { crush_rule: "replicated_rule" } })],
+  ])("gets the rule %s first, and then the size", async (rule, spec) => {
+    expect((await ensure(spec)).outcome).toEqual({ state: "done" });
+    expect(changes().filter((command) => command.startsWith("osd pool set"))).toEqual([
+      `osd pool set a crush_rule ${rule}`,
+      "osd pool set a size 2",
+    ]);
+  });
+});

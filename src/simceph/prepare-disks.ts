@@ -80,7 +80,20 @@ export function prepareDisks(
   for (const disk of all)
     if (!seen.has(disk) && disk.content.type === "osd" && disk.content.fsid === wanted.fsid)
       osds.push([disk.content.id, disk.content.uuid, `/dev/${disk.name}`, ""]);
-  return { exitCode: 0, message: fitted(osds, refused) };
+  return {
+    exitCode: 0,
+    message: fitted(
+      osds,
+      refused.map((each) => withOsdPartitions(each, osds)),
+    ),
+  };
+}
+
+/** A disk that has OSDs on its partitions has its own code. */
+function withOsdPartitions(refused: Refused, osds: readonly Osd[]): Refused {
+  const [path = "", code] = refused;
+  const used = osds.flatMap(([, , device]) => (code === "partitions" && isPartOf(device, path) ? [device.replace("/dev/", "")] : []));
+  return used.length === 0 ? refused : [path, "osdPartitions", used.sort().slice(0, 4).join(", ")];
 }
 
 /** Ceph's id for an OSD: the next one if the remaining user of a removed OSD blocks the lowest. */

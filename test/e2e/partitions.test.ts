@@ -20,17 +20,18 @@ def devices():
     return [device for device in all_devices() if re.fullmatch(WANTED["disk"] + "(p[0-9]+)?", device.path)]
 def label(path):
     with open(path, "rb") as f:
-        lines = f.read(4096).split(b"\\n")
-    return json.loads(lines[2]) if lines[0] == LABEL else None
+        block = f.read(4096)
+    return json.loads(block[90:].split(b"\\n")[0]) if block.startswith(LABEL) else None
 class Cluster:
     def command(self, prefix):
         return {"osds": WANTED.get("known", [])}
 def make(device, entry, cluster, taken):
     own = {"ceph_fsid": WANTED["fsid"], "osd_uuid": "%08d-0000-4000-8000-000000000000" % len(taken), "whoami": len(taken)}
-    with open(device.path, "w") as f:
+    head = b"%s\\n%s\\n" % (LABEL, own["osd_uuid"].encode()) + bytes(22) + device.size().to_bytes(8, "little")
+    with open(device.path, "wb") as f:
         for start in (0, GiB):
             f.seek(start)
-            f.write("\\n".join([LABEL.decode(), own["osd_uuid"], json.dumps(own), ""]))
+            f.write(head + json.dumps(own).encode() + b"\\n")
     return osd_on(device, own)
 `;
 
@@ -59,6 +60,11 @@ const both = { osds: ["diskp1", "diskp2"], refused: [] };
 /** Filters never select loop devices. */
 const asDisk = 'Device.kind = lambda self: "part" if self.is_partition() else "disk"';
 const allDevices = { devices: [], deviceFilter: "", devicePathFilter: "", useAllDevices: true };
+
+async function resize(size: string): Promise<void> {
+  await run("truncate", [`--size=${size}`, join(folder, "image")]);
+  await run("losetup", ["--set-capacity", disk]);
+}
 
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), "partitions-"));
@@ -126,6 +132,28 @@ describe("the script that prepares OSDs, with osdsPerDevice", () => {
     }
   });
 
+  test.each([
+    ["has grown", "16G", 2],
+    ["had more than 8 partitions", "64G", 11],
+  ])("finds the last OSD on a disk that %s and has lost its table", async (_what, size, count) => {
+    await resize(size);
+    await prepare({ osdsPerDevice: String(count) });
+    await resize("64G");
+    await run("wipefs", ["--all", `${disk}p1`]);
+    await run("partx", ["--delete", disk]);
+    await run("dd", ["if=/dev/zero", `of=${disk}`, "bs=1M", "count=1", "conv=fsync"]);
+    await run("wipefs", ["--all", "--force", disk]);
+    const osd = count - 1;
+    const known = [{ osd, uuid: `${String(osd).padStart(8, "0")}-0000-4000-8000-000000000000`, up: 0, up_from: 5 }];
+    expect(await prepare({ known })).toEqual({ osds: [], refused: [["disk", "halfWiped", String(osd)]] });
+  });
+
+  test("does not advise to wipe a divided disk after a user has renamed a partition", async () => {
+    await prepare();
+    await run("sfdisk", ["--quiet", "--no-reread", "--no-tell-kernel", "--part-label", disk, "2", "mine"]);
+    expect(await prepare()).toEqual({ osds: both.osds, refused: [["disk", "osdPartitions", expect.stringMatching(/p1, .*p2$/)]] });
+  });
+
   test("reuses a disk whose OSDs a user has purged and whose table the user has wiped", async () => {
     await prepare({ fsid: theirs });
     await run("partx", ["--delete", disk]);
@@ -173,6 +201,13 @@ describe("the script that cleans a node", () => {
     await prepare();
     await run("mkswap", ["--force", `${disk}p2`]);
     expect(await clean()).toMatchObject({ wiped: ["diskp1"], kept: [["disk", "otherData"]] });
+    expect(await signatures(`${disk}p2`)).toBe("swap\n");
+  });
+
+  test("keeps the table if a user puts data on a partition while the script waits", async () => {
+    await prepare();
+    const meanwhile = 'wait_for_udev = lambda: run_checked("mkswap", "--force", WANTED["disk"] + "p2")';
+    expect(await clean(meanwhile)).toMatchObject({ kept: [["disk", "otherData"]] });
     expect(await signatures(`${disk}p2`)).toBe("swap\n");
   });
 

@@ -14,6 +14,8 @@ def label(path):
     return found.get("label")
 def label_uuids(device):
     return set(ON.get(device.name, {}).get("copies", []))
+def possible_labels(disk):
+    return []
 def run(*command, seconds=None, **_):
     # the scripts write to a device only with dd
     name = next(os.path.basename(word) for word in command if word.startswith("of="))

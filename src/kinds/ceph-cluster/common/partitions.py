@@ -49,10 +49,23 @@ def share_of(disk, count):
     return (disk.size() // MiB - 2) // count * MiB
 
 
+def labelled_size(disk, start):
+    """The bytes of the OSD whose label begins at this byte of a disk; 0 without a label."""
+    found = run("sh", "-c", 'dd if="$0" bs=4096 skip="$1" count=1 status=none | od -An -v -tx1', disk.path, str(start // 4096), seconds=PATIENCE)
+    block = bytes.fromhex(found.stdout)
+    # bluestore_bdev_label_t: 60 bytes of text, 6 of its version and length, 16 of the uuid, and then the size
+    return int.from_bytes(block[82:90], "little") if block.startswith(LABEL) else 0
+
+
 def possible_labels(disk):
-    """Where labels of OSDs and their first copies may be, in bytes, if a disk was divided into up to 8 partitions and has lost its table."""
-    shares = {count: share_of(disk, count) for count in range(2, 9) if is_whole_disk(disk)}
-    starts = {MiB + index * share for count, share in shares.items() if share >= MINIMUM for index in range(count)}
+    """
+    Where labels of OSDs and their first copies may be, in bytes, if a divided disk has lost its table. The label of the first partition has
+    the size of each, even if the disk has grown since. Without that label, the places are those of up to 8 partitions.
+    """
+    if not is_whole_disk(disk):
+        return []
+    shares = {share_of(disk, count) for count in range(2, 9)} | {labelled_size(disk, MiB + offset) for offset in (0, COPIES[0])}
+    starts = {start for share in shares if share >= MINIMUM and share % MiB == 0 for start in range(MiB, disk.size() - share, share)}
     return sorted(start + offset for start in starts for offset in (0, COPIES[0]))
 
 
@@ -109,6 +122,9 @@ def remove_table(disk):
     # the kernel refuses this while a process holds one of the partitions
     handle = hold(disk)
     try:
+        # another process may have written to a partition meanwhile
+        if not all(map(is_blank, partitions)):
+            return False
         run_checked("partx", "--delete", disk.path)
         for path in filter(os.path.exists, (partition.path for partition in partitions)):
             os.unlink(path)

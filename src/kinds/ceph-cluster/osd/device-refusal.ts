@@ -9,6 +9,7 @@ export const refusalCodes = {
   companion: ["part", "uuid"],
   halfWiped: ["id"],
   otherDisk: ["id"],
+  osdPartitions: ["names"],
   loop: [],
   lvm: [],
   type: ["kind"],
@@ -205,6 +206,8 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
       return say(`is a device of type ${refusal.kind}`, another);
     case "mounted":
       return say(`is mounted at ${refusal.folder}`, "unmount it permanently, and wipe it if nothing on it is needed");
+    case "osdPartitions":
+      return say(`has OSDs of this cluster on its partitions (${refusal.names})`, "do not wipe it; select its partitions instead of it");
     case "swap":
       return say("is in use as swap", "stop what uses it");
     case "readOnly":

@@ -380,7 +380,15 @@ class Findings:
 
     def unused(self):
         """The refusals, except for devices below an OSD of this cluster, for example the paths of a multipath device."""
-        return [words for device, words in self.refused if isinstance(device, str) or not self.is_below(device.sys)]
+        unused = [(device, words) for device, words in self.refused if isinstance(device, str) or not self.is_below(device.sys)]
+        return [[shown, *self.final(device, why)] for device, (shown, *why) in unused]
+
+    def final(self, device, why):
+        """Why a device is refused, now that all OSDs are known: a user must not wipe a disk that has some on its partitions."""
+        used = sorted(self.names.intersection(entries(device.sys))) if why[0] == "partitions" else []
+        if used:
+            return "osdPartitions", ", ".join(used[:4])
+        return why
 
     def is_below(self, folder):
         over = entries(folder + "/holders")

@@ -371,7 +371,7 @@ main()
       refused: [
         { device: `${disk}p2`, refusal: { code: "signature", name: "swap" } },
         { device: `${disk}p3`, refusal: { code: "tooSmall" } },
-        { device: disk, refusal: { code: "partitions" } },
+        { device: disk, refusal: { code: "osdPartitions" } },
       ],
     });
   });

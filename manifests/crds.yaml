@@ -1822,7 +1822,7 @@ spec:
                               description: Time that a mon may be out of quorum before the operator replaces it. Defaults to 10m; 0 disables replacement.
                         osd:
                           type: object
-                          description: Check of the OSDs.
+                          description: Check for dead OSDs, with removeOSDsIfOutAndSafeToRemove.
                           nullable: true
                           properties:
                             disabled:
@@ -1830,7 +1830,7 @@ spec:
                               description: Disable this check.
                             interval:
                               type: string
-                              description: No effect; accepted for compatibility with Rook.
+                              description: Longest interval between checks for dead OSDs. Defaults to 60s.
                             timeout:
                               type: string
                               description: No effect; accepted for compatibility with Rook.

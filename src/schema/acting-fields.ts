@@ -55,7 +55,7 @@ export const actingFields: readonly string[] = [
   ...["livenessProbe", "startupProbe"].flatMap((field) => under(`healthCheck.${field}`, daemons)),
   "healthCheck.muteHealthWarning",
   ...under("healthCheck.daemonHealth.mon", ["disabled", "interval", "timeout"]),
-  "healthCheck.daemonHealth.status.interval",
+  ...under("healthCheck.daemonHealth", ["osd.disabled", "osd.interval", "status.interval"]),
   ...under("disruptionManagement", ["managePodBudgets", "osdMaintenanceTimeout", "pgHealthyRegex"]),
   ...under("storage", ["useAllNodes", "useAllDevices", "deviceFilter", "devicePathFilter", "onlyApplyOSDPlacement", "scheduleAlways"]),
   ...osdConfigs.map((config) => `${config}.osdsPerDevice`),
@@ -74,7 +74,7 @@ export const actingFields: readonly string[] = [
 export const deadFields: readonly string[] = [
   ...under("disruptionManagement", ["machineDisruptionBudgetNamespace", "manageMachineDisruptionBudgets", "pgHealthCheckTimeout"]),
   ...under("healthCheck.daemonHealth", ["osd.timeout", "status.timeout"]),
-  ...under("storage", ["volumeClaimTemplates", "nodes[].volumeClaimTemplates"]),
+  ...under("storage", ["config.storeType", "volumeClaimTemplates", "nodes[].volumeClaimTemplates"]),
   // a clean-up Job always runs on its own node and tolerates every taint; Rook reads only the tolerations
   "placement.cleanup",
 ];
@@ -100,7 +100,6 @@ const chartDefaults: readonly (readonly [path: string, value: unknown])[] = [
 /** Values that change nothing: the defaults of the API server, of Rook and of its charts. Durations are compared as durations. */
 export const usualValues: ReadonlyMap<string, unknown> = new Map<string, unknown>([
   ...chartDefaults,
-  ["healthCheck.daemonHealth.osd.interval", "60s"],
   ["monitoring.externalMgrPrometheusPort", 9283],
   ...["csi", "daemon", "rbdMirrorPeer"].map((user) => [`security.cephx.${user}.keyRotationPolicy`, "Disabled"] as const),
   ["storage.store.type", "bluestore"],

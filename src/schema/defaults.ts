@@ -90,6 +90,8 @@ export interface NormalizedClusterSpec {
     muteHealthWarning: Record<string, { policy: "mute" | "unmute" }>;
     /** Milliseconds between two checks of a Ready cluster. */
     statusIntervalMs: number;
+    /** Milliseconds between two checks for dead OSDs. Undefined: the operator removes none. */
+    osdIntervalMs: number | undefined;
     /** How long a mon may be out of quorum before it is replaced, and how often that is checked. Undefined: lost mons are not replaced. */
     monFailover: { timeoutMs: number; intervalMs: number } | undefined;
   };
@@ -265,13 +267,16 @@ function networkOf(network: NonNullable<CephClusterSpec["network"]>): Normalized
 }
 
 function healthCheckOf(healthCheck: NonNullable<CephClusterSpec["healthCheck"]>): NormalizedClusterSpec["healthCheck"] {
+  const { mon, osd, status } = healthCheck.daemonHealth ?? {};
+  // at least a second, whatever the spec says: each check reconciles the whole cluster
+  const intervalMs = (interval = "") => Math.max(1000, parseDuration(interval) || 60_000);
   return {
     livenessProbe: healthCheck.livenessProbe ?? {},
     startupProbe: healthCheck.startupProbe ?? {},
     muteHealthWarning: healthCheck.muteHealthWarning ?? {},
-    // at least a second, whatever the spec says: each check reconciles the whole cluster
-    statusIntervalMs: Math.max(1000, parseDuration(healthCheck.daemonHealth?.status?.interval ?? "") || 60_000),
-    monFailover: monFailoverOf(healthCheck.daemonHealth?.mon ?? {}),
+    statusIntervalMs: intervalMs(status?.interval),
+    osdIntervalMs: osd?.disabled === true ? undefined : intervalMs(osd?.interval),
+    monFailover: monFailoverOf(mon ?? {}),
   };
 }
 

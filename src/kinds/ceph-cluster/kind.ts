@@ -66,7 +66,9 @@ export const clusterKind: Readonly<OperatorKind<CephCluster>> = {
   ],
   createReconciler: (deps) => createReconciler(managedCluster, deps),
   intervalFor: ({ spec, status }) => {
-    const { statusIntervalMs: often } = withDefaults(spec).healthCheck;
+    const { healthCheck, storage } = withDefaults(spec);
+    const forOsds = storage.removesDeadOsds ? healthCheck.osdIntervalMs : undefined;
+    const often = Math.min(healthCheck.statusIntervalMs, forOsds ?? Number.POSITIVE_INFINITY);
     return status?.phase === "Ready" ? often : Math.min(often, 10_000);
   },
 };

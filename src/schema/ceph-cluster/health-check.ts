@@ -27,8 +27,8 @@ export const healthCheckFields = {
             "Time that a mon may be out of quorum before the operator replaces it. Defaults to 10m; 0 disables replacement.",
           ),
           osd: check(
-            "Check of the OSDs.",
-            "No effect; accepted for compatibility with Rook.",
+            "Check for dead OSDs, with removeOSDsIfOutAndSafeToRemove.",
+            "Longest interval between checks for dead OSDs. Defaults to 60s.",
             "No effect; accepted for compatibility with Rook.",
           ),
           status: check(

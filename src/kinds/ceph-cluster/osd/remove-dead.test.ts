@@ -57,6 +57,15 @@ describe("an OSD that is down and out", () => {
     expect(await pass(0)).toEqual({ osds: [0, 2, 3], hasDeployment: false });
   });
 
+  test("stays while the check of the OSDs is disabled", async () => {
+    await world.kube.mergePatch(CephCluster, key, { spec: { healthCheck: { daemonHealth: { osd: { disabled: true } } } } });
+    await stop();
+    expect(await pass(2 * hour)).toEqual(stays);
+
+    await world.kube.mergePatch(CephCluster, key, { spec: { healthCheck: null } });
+    expect(await pass(0)).toEqual({ osds: [0, 2, 3], hasDeployment: false });
+  });
+
   test("stays while Ceph has not copied its data", async () => {
     await world.ceph.admin().command({ prefix: "osd pool create", pool: "data", pg_num: 8, size: 4 });
     await stop();

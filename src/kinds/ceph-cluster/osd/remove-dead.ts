@@ -24,7 +24,8 @@ export async function removeDeadOsds(
   { existing, dump }: { readonly existing: readonly PlacedOsd[]; readonly dump: OsdMap },
 ): Promise<ReadonlySet<number>> {
   const removed = new Set<number>();
-  if (!world.context.spec.storage.removesDeadOsds) return removed;
+  const { storage, healthCheck } = world.context.spec;
+  if (!storage.removesDeadOsds || healthCheck.osdIntervalMs === undefined) return removed;
   const managed = existing.filter(({ id }) => !world.unmanaged.has(`osd.${id}`));
   const epochs = managed.flatMap((osd) => lostAt(world, osd, dump) ?? []);
   const newest = await newestEpochBefore(act, epochs, world.now - deadAfterMs);

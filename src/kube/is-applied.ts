@@ -114,10 +114,11 @@ function agreeOnFields(
 ): boolean {
   for (const name in desired) {
     const value = desired[name];
-    // equal plain values agree, whoever owns them; this is the usual case
-    if (value === actual[name] && typeof value !== "object") continue;
+    const found = actual[name];
+    // equal values agree, whoever owns them; this is the usual case
+    if (typeof value === "object" ? isIdentical(value, found) || areIdentical(value, found) : value === found) continue;
     const element = `f:${name}`;
-    if (!agree(value, actual[name], applied?.[element], written?.[element], quantities.has(parent) ? parent : name)) return false;
+    if (!agree(value, found, applied?.[element], written?.[element], quantities.has(parent) ? parent : name)) return false;
   }
   for (const name in actual) {
     if (!isLeft(name, desired, actual)) continue;
@@ -147,7 +148,6 @@ function agreeOnList(
       desired.every((word) => actual.includes(word) && owns(`v:${JSON.stringify(word)}`)) &&
       actual.every((word) => desired.includes(word) || !owns(`v:${JSON.stringify(word)}`))
     );
-  if (actual.length === desired.length && desired.every((item, index) => isIdentical(item, actual[index]))) return true;
   const keys = Object.keys(JSON.parse(first.slice(2)) as Fields);
   const isOne = (item: unknown, other: unknown) => keys.every((key) => keyOf(item, key) === keyOf(other, key));
   for (const [index, item] of desired.entries()) {
@@ -170,6 +170,12 @@ function isIdentical(item: unknown, other: unknown): boolean {
   }
   for (const name in other) if (item[name] === undefined) return false;
   return true;
+}
+
+/** Whether two lists consist of such items. */
+function areIdentical(items: unknown, others: unknown): boolean {
+  if (!Array.isArray(items) || !Array.isArray(others)) return false;
+  return items.length === others.length && items.every((item, index) => isIdentical(item, others[index]));
 }
 
 /** `k:{"name":"x"}` */

@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from "node:util";
+import { isSameJson } from "../kube/is-same-json.ts";
 import type { KubeObject } from "../kube/object.ts";
 import { type ConditionUpdate, setCondition } from "../runtime/conditions.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
@@ -86,7 +86,7 @@ function tellsTheSame<T extends ManagedObject, Own extends string>(
 ): boolean {
   if (old === undefined) return false;
   if (traits.isSame !== undefined) return traits.isSame(old, wanted);
-  return isDeepStrictEqual(JSON.parse(JSON.stringify(old)), JSON.parse(JSON.stringify(wanted)));
+  return isSameJson(old, wanted);
 }
 
 /** Events for changes: what the new status reports and the old one did not. */

@@ -8,6 +8,8 @@ import { RE2JS } from "re2js";
  * @example goRegex("^active\\+clean$")("active+clean") // true
  */
 export function goRegex(pattern: string): (text: string) => boolean {
+  // every unset filter of a spec, in every pass
+  if (pattern === "") return () => true;
   const compiled = RE2JS.compile(pattern);
   return (text) => compiled.test(text);
 }

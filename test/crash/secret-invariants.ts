@@ -63,9 +63,9 @@ export function watchSecrets(sim: SimCluster, say: (violation: string) => void):
       if (content === undefined) return;
       if (kind.kind === Secret.kind) learn(content);
       const shown = kind.kind === Secret.kind ? fieldsOf(content)["metadata"] : content;
-      judge(`${kind.kind} ${kind.kind === "Event" ? "" : name} (${verb})`, textOf(shown));
+      judge(`${kind.kind} ${kind.kind === "Event" ? "" : name} (${verb})`, JSON.stringify(shown ?? ""));
     },
-    hearCommand: (command) => judge(`the words of ceph ${command.prefix}`, textOf(command)),
+    hearCommand: (command) => judge(`the words of ceph ${command.prefix}`, JSON.stringify(command)),
     log: logger({}),
   };
 }

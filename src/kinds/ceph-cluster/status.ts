@@ -1,6 +1,6 @@
-import { isDeepStrictEqual } from "node:util";
 import type { CephStatus, CephVersions } from "../../ceph/commands/cluster.ts";
 import { oldestImage } from "../../daemons/image/plan-versions.ts";
+import { isSameJson } from "../../kube/is-same-json.ts";
 import type { DeletionState } from "../../resource/pass-result.ts";
 import { cut, type Verdict } from "../../resource/verdict.ts";
 import type { CephClusterStatus } from "../../schema/ceph-cluster.ts";
@@ -73,19 +73,16 @@ function cephOf({ fsid, ceph: status, versions }: SaidByCeph, time: string): Pic
 /** Whether two statuses are equivalent for a reader: times of checks do not count, nor do usage changes of up to 5 % of the capacity. */
 export function tellsTheSame(left: CephClusterStatus, right: CephClusterStatus): boolean {
   return (
-    isDeepStrictEqual(essence(left), essence(right)) &&
+    isSameJson(essence(left), essence(right)) &&
     Math.abs((left.ceph?.capacity?.bytesUsed ?? 0) - (right.ceph?.capacity?.bytesUsed ?? 0)) <= (right.ceph?.capacity?.bytesTotal ?? 0) / 20
   );
 }
 
 function essence(status: CephClusterStatus): unknown {
-  const { ceph, conditions, ...rest } = status;
-  const { capacity, lastChecked: _lastChecked, ...told } = ceph ?? {};
-  return JSON.parse(
-    JSON.stringify({
-      ...rest,
-      conditions: (conditions ?? []).map(({ lastTransitionTime: _time, ...c }) => c),
-      ceph: ceph === undefined ? undefined : { ...told, total: capacity?.bytesTotal },
-    }),
-  );
+  const { ceph, conditions = [] } = status;
+  return {
+    ...status,
+    conditions: conditions.map((condition) => ({ ...condition, lastTransitionTime: undefined })),
+    ceph: ceph && { ...ceph, lastChecked: undefined, capacity: ceph.capacity?.bytesTotal },
+  };
 }

@@ -29,7 +29,9 @@ export function authorize(store: KubeStore, user: string, request: AccessRequest
   const { verb, kind, subresource, name } = request;
   // a namespace counts as an object in itself: a Role there can allow to read it, and the message names it as the place
   const namespace = kind.plural === "namespaces" && groupOf(kind) === "" && verb !== "create" ? name : request.namespace;
-  if (rulesFor(store, user, namespace).some((rule) => gives(rule, request))) return;
+  const allows = (binding: SimObject) => isFor(binding, user) && rulesOf(store, binding).some((rule) => gives(rule, request));
+  if (namespace !== undefined && store.list(store.resource(kinds.RoleBinding), namespace).some(allows)) return;
+  if (store.list(store.resource(kinds.ClusterRoleBinding)).some(allows)) return;
   const where = namespace === undefined ? "at the cluster scope" : `in the namespace "${namespace}"`;
   const resource = `${kind.plural}${subresource === undefined ? "" : `/${subresource}`}`;
   const message = `${qualified(kind)}${name === undefined ? "" : ` "${name}"`} is forbidden: User "${user}" cannot ${verb} resource "${resource}" in API group "${groupOf(kind)}" ${where}`;
@@ -48,14 +50,6 @@ const kinds = {
   ClusterRoleBinding: { ...role, kind: "ClusterRoleBinding", plural: "clusterrolebindings", namespaced: false },
 } as const satisfies Readonly<Record<string, Kind>>;
 
-function rulesFor(store: KubeStore, user: string, namespace: string | undefined): unknown[] {
-  const bindings = [
-    ...store.list(store.resource(kinds.ClusterRoleBinding)),
-    ...(namespace === undefined ? [] : store.list(store.resource(kinds.RoleBinding), namespace)),
-  ];
-  return bindings.filter((binding) => isFor(binding, user)).flatMap((binding) => rulesOf(store, binding));
-}
-
 function isFor(binding: SimObject, user: string): boolean {
   return listOf(binding["subjects"]).some((subject) => {
     const { kind, name, namespace } = fieldsOf(subject);
@@ -63,8 +57,8 @@ function isFor(binding: SimObject, user: string): boolean {
   });
 }
 
-function rulesOf(store: KubeStore, { metadata, ...binding }: SimObject): readonly unknown[] {
-  const { kind, name } = fieldsOf(binding["roleRef"]);
+function rulesOf(store: KubeStore, { metadata, roleRef }: SimObject): readonly unknown[] {
+  const { kind, name } = fieldsOf(roleRef);
   const found =
     kind === "ClusterRole"
       ? store.get(store.resource(kinds.ClusterRole), { name: String(name) })
@@ -77,8 +71,8 @@ function gives(rule: unknown, { verb, kind, subresource, name }: AccessRequest):
   const has = (list: unknown, wanted: string): boolean => listOf(list).some((each) => each === "*" || each === wanted);
   const names = listOf(resourceNames);
   return (
+    has(resources, subresource === undefined ? kind.plural : `${kind.plural}/${subresource}`) &&
     has(apiGroups, groupOf(kind)) &&
-    has(resources, `${kind.plural}${subresource === undefined ? "" : `/${subresource}`}`) &&
     has(verbs, verb) &&
     (names.length === 0 || names.includes(name))
   );

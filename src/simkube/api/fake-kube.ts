@@ -31,6 +31,7 @@ export function createFakeKube(options: FakeKubeOptions = {}): FakeKube {
   const store = options.store ?? createKubeStore(options);
   const endings = new Set<() => void>();
   let epoch = 0;
+  let compactions = 0;
 
   const own = <T extends KubeObject>(object: SimObject): T =>
     (options.share === true ? deepFreeze(object) : wireCopy(object)) as unknown as T;
@@ -50,9 +51,12 @@ export function createFakeKube(options: FakeKubeOptions = {}): FakeKube {
     }),
     ...writes,
     watch: <T extends KubeObject>(kind: Kind<T>, watching: WatchOptions) =>
-      follow(store, kind, watching, { endings, epoch: () => epoch, own: (object) => own<T>(object) }),
+      follow(store, kind, watching, { endings, epoch: () => epoch, compactions: () => compactions, own: (object) => own<T>(object) }),
     collectGarbage: () => store.collectGarbage(),
-    compact: () => store.compact(),
+    compact() {
+      compactions += 1;
+      store.compact();
+    },
     disconnectWatches() {
       epoch += 1;
       for (const end of [...endings]) end();
@@ -72,12 +76,20 @@ function select(store: KubeStore, kind: Kind, selection: ListSelection = {}): re
     .filter((object) => selection.about === undefined || fieldsOf(object["involvedObject"])["uid"] === selection.about);
 }
 
+/** What a watch needs from its FakeKube. */
+interface Following<T> {
+  readonly endings: Set<() => void>;
+  readonly epoch: () => number;
+  readonly compactions: () => number;
+  readonly own: (object: SimObject) => T;
+}
+
 /** Yields changes of a kind until the signal aborts or the epoch changes. Calling `endings` makes watches check the epoch. */
 async function* follow<T extends KubeObject>(
   store: KubeStore,
   kind: Kind<T>,
   { namespace, labels = {}, resourceVersion, signal }: WatchOptions,
-  { endings, epoch, own }: { endings: Set<() => void>; epoch: () => number; own: (object: SimObject) => T },
+  { endings, epoch, compactions, own }: Following<T>,
 ): AsyncGenerator<WatchEvent<T>, void, undefined> {
   const resource = store.resource(kind);
   const began = epoch();
@@ -94,12 +106,20 @@ async function* follow<T extends KubeObject>(
       const shown = asSelected(selects, change);
       if (shown !== undefined) yield { type: shown.type, object: own(shown.object) };
     }
-    if (changes.length === 0) await nextChange(store, endings, signal);
+    if (changes.length > 0) continue;
+    const known = compactions();
+    // after a compaction, any change shows that the watch's version is gone
+    await nextChange(store, endings, signal, (changed) => changed.kind === resource.kind || compactions() !== known);
   }
 }
 
-/** Resolves at the next change of any object, when all watches are ended, or when the signal aborts. */
-function nextChange(store: KubeStore, endings: Set<() => void>, signal: AbortSignal | undefined): Promise<void> {
+/** Resolves at the next change that `matters`, when all watches are ended, or when the signal aborts. */
+function nextChange(
+  store: KubeStore,
+  endings: Set<() => void>,
+  signal: AbortSignal | undefined,
+  matters: (changed: Kind) => boolean,
+): Promise<void> {
   return new Promise((resolve) => {
     const wake = () => {
       unsubscribe();
@@ -107,7 +127,9 @@ function nextChange(store: KubeStore, endings: Set<() => void>, signal: AbortSig
       signal?.removeEventListener("abort", wake);
       resolve();
     };
-    const unsubscribe = store.subscribe(wake);
+    const unsubscribe = store.subscribe((changed) => {
+      if (matters(changed)) wake();
+    });
     endings.add(wake);
     signal?.addEventListener("abort", wake, { once: true });
   });

@@ -1,5 +1,5 @@
-import { isDeepStrictEqual } from "node:util";
 import { type FieldSet, whole } from "../../kube/field-set.ts";
+import { isSameJson } from "../../kube/is-same-json.ts";
 import { type Parts, partsOf } from "./shape/parts.ts";
 import type { Shape } from "./shape/shape.ts";
 
@@ -30,7 +30,7 @@ export function changesBetween(shape: Shape, before: unknown, after: unknown): F
   if (before === undefined) return { changed: fieldsIn(shape, after) };
   if (after === undefined) return { removed: fieldsIn(shape, before) };
   const [was, is] = [partsOf(shape, before), partsOf(shape, after)];
-  if (was === undefined || is === undefined) return isDeepStrictEqual(before, after) ? {} : { changed: whole };
+  if (was === undefined || is === undefined) return isSameJson(before, after) ? {} : { changed: whole };
   const changed: Record<string, FieldSet> = {};
   const removed: Record<string, FieldSet> = {};
   for (const element of new Set([...was.elements.keys(), ...is.elements.keys()])) {

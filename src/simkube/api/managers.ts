@@ -1,5 +1,5 @@
-import { isDeepStrictEqual } from "node:util";
 import { type FieldSet, minus, unionOf } from "../../kube/field-set.ts";
+import { isSameJson } from "../../kube/is-same-json.ts";
 import type { ManagedFields } from "../../kube/object.ts";
 import { changesBetween, fieldsIn } from "./fields-of.ts";
 import type { SimResource } from "./resources.ts";
@@ -93,7 +93,7 @@ export function managersAfterApply(
   const { changed, removed } = changesBetween(shapeOf(resource), before, after);
   const old = known.find((entry) => isApplier(entry, by));
   const others = known.filter((entry) => entry !== old).flatMap((entry) => without(entry, changed, removed));
-  const isSame = old !== undefined && isDeepStrictEqual(old.fieldsV1, fields);
+  const isSame = old !== undefined && isSameJson(old.fieldsV1, fields);
   const next = [...others, isSame ? old : entryOf(resource, "Apply", fields, by)];
   // without changes, the time stays unchanged as well
   return isSame && next.length === known.length && known.every((entry) => next.includes(entry)) ? known : next;
@@ -111,7 +111,7 @@ function without(entry: ManagedFields, ...taken: readonly (FieldSet | undefined)
     before,
   );
   if (left === undefined) return [];
-  return [isDeepStrictEqual(left, before) ? entry : { ...entry, fieldsV1: left }];
+  return [isSameJson(left, before) ? entry : { ...entry, fieldsV1: left }];
 }
 
 function entryOf(

@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from "node:util";
+import { isSameJson } from "../../kube/is-same-json.ts";
 import { KubeError } from "../../kube/kube-error.ts";
 import type { ManagedFields, ObjectMeta } from "../../kube/object.ts";
 import { admit } from "./admission.ts";
@@ -81,10 +81,10 @@ export function removeObject(core: StoreCore, resource: SimResource, stored: Sto
  */
 export function commitObject(core: StoreCore, resource: SimResource, stored: Stored, next: SimObject): SimObject {
   const current = stored.object;
-  if (isDeepStrictEqual(withoutVersion(current), withoutVersion(next))) return current;
+  if (isSameJson(withoutVersion(current), withoutVersion(next))) return current;
   const { generation } = current.metadata;
   const becameDoomed = current.metadata.deletionTimestamp === undefined && next.metadata.deletionTimestamp !== undefined;
-  const specChanged = becameDoomed || !isDeepStrictEqual(contentOf(current), contentOf(next));
+  const specChanged = becameDoomed || !isSameJson(contentOf(current), contentOf(next));
   const object: SimObject = {
     ...next,
     metadata: {
@@ -100,16 +100,17 @@ export function commitObject(core: StoreCore, resource: SimResource, stored: Sto
   }
   core.version += 1;
   stored.object = object;
-  core.collectionOf(resource).sorted = undefined;
+  const collection = core.collectionOf(resource);
+  collection.sorted &&= collection.sorted.map((each) => (each === current ? object : each));
   core.owners.link(entryOf(resource, object.metadata), object.metadata, current.metadata);
   tellChange(core, resource, { version: core.version, type: "modified", object, before: current });
   return object;
 }
 
-function withoutVersion({ metadata: { resourceVersion: _version, ...metadata }, ...rest }: SimObject): object {
-  return { ...rest, metadata };
+function withoutVersion(object: SimObject): object {
+  return { ...object, metadata: { ...object.metadata, resourceVersion: undefined } };
 }
 
-function contentOf({ metadata: _metadata, status: _status, ...content }: SimObject): object {
-  return content;
+function contentOf(object: SimObject): object {
+  return { ...object, metadata: undefined, status: undefined };
 }

@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from "node:util";
+import { isSameJson } from "../../kube/is-same-json.ts";
 import type { PodTemplateSpec } from "../../kube/kinds.ts";
 import { defineKind, type Kind, type KubeObject, type ObjectKey } from "../../kube/object.ts";
 import type { SimObject } from "../api/sim-object.ts";
@@ -59,7 +59,7 @@ export function typedStore(store: KubeStore): TypedStore {
       store.patch(store.resource(kind), keyOf(object), (current) => change(current as never) as unknown as SimObject) as never,
     setStatus: (kind, object, status) => {
       const [resource, key] = [store.resource(kind), keyOf(object)];
-      if (isDeepStrictEqual(store.get(resource, key)?.["status"], status)) return;
+      if (isSameJson(store.get(resource, key)?.["status"], status)) return;
       store.patch(resource, key, (current) => ({ ...current, status }), { subresource: "status" });
     },
     remove: (kind, object, now = false) =>

@@ -24,6 +24,8 @@ export const bootIdAnnotation = "ceph.rook.io/boot-id";
  */
 const deadlineSeconds = 1800;
 
+const program = `${neverOpened}${devicesScript}\n${partitionsScript}\n${prepareScript}`;
+
 /** The request to a Job. */
 export interface PrepareInput {
   readonly hostname: string;
@@ -74,7 +76,7 @@ export function prepareJob(context: DaemonContext, input: PrepareInput): Job {
             {
               name: "provision",
               ...imageOf(context, input.image),
-              command: ["python3", "-c", `${neverOpened}${devicesScript}\n${partitionsScript}\n${prepareScript}`],
+              command: ["python3", "-c", program],
               env: [
                 imageEnv(input.image),
                 { name: "WANTED", value: JSON.stringify(wantedOf(context, input)) },

@@ -11,6 +11,13 @@ interface Class {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
+interface Example {
+  readonly metadata: { readonly name: string };
+  readonly spec: { readonly dataPools?: readonly { readonly name: string }[] };
+}
+
+const documentsOf = <T>(file: string): T[] => parseAllDocuments(readFileSync(file, "utf8")).map((document) => document.toJS() as T);
+
 /** Files with classes, and the namespace of their cluster. Those of Rook's chart are what it creates. */
 const files: readonly (readonly [file: string, namespace: string])[] = [
   ...readdirSync("manifests/volumes").map((file) => [`manifests/volumes/${file}`, "rook-ceph"] as const),
@@ -24,9 +31,7 @@ const withoutSecrets = ["storage StorageClass ceph-block", "storage StorageClass
 const driverOf = ({ provisioner, driver }: Class) => /\.(rbd|cephfs)\.csi\.ceph\.com$/.exec(provisioner ?? driver ?? "")?.[1];
 
 describe.each(files)("%s", (file, namespace) => {
-  const classes = parseAllDocuments(readFileSync(file, "utf8"))
-    .map((document) => document.toJS() as Class)
-    .filter((each) => driverOf(each) !== undefined);
+  const classes = documentsOf<Class>(file).filter((each) => driverOf(each) !== undefined);
 
   test.each(classes.map((each) => [`${each.kind} ${each.metadata.name}`, each] as const))(
     "%s names the driver's own Secrets, which the operator creates",
@@ -39,4 +44,15 @@ describe.each(files)("%s", (file, namespace) => {
       expect(each.parameters["clusterID"]).toBe(namespace);
     },
   );
+});
+
+test("the classes in manifests/volumes name pools and file systems of manifests/examples", () => {
+  const examples = ["pool", "filesystem"].flatMap((file) => documentsOf<Example>(`manifests/examples/${file}.yaml`));
+  const names = examples.flatMap(({ metadata: { name }, spec }) => [name, ...(spec.dataPools ?? []).map((pool) => `${name}-${pool.name}`)]);
+  const named = readdirSync("manifests/volumes")
+    .flatMap((file) => documentsOf<Class>(`manifests/volumes/${file}`))
+    .flatMap(({ parameters }) => [parameters["pool"] ?? [], parameters["fsName"] ?? []].flat());
+
+  expect(named).toHaveLength(3);
+  expect(names).toEqual(expect.arrayContaining(named));
 });

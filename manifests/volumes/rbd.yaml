@@ -1,4 +1,4 @@
-# Block volumes in the CephBlockPool `replicated` (manifests/examples/pool.yaml), and their snapshots. Requires the CSI drivers, and for the last
+# Block volumes in the CephBlockPool `images` (manifests/examples/pool.yaml), and their snapshots. Requires the CSI drivers, and for the last
 # object the kinds of external-snapshotter.
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
@@ -9,7 +9,7 @@ allowVolumeExpansion: true
 parameters:
   # the namespace of the CephCluster
   clusterID: rook-ceph
-  pool: replicated
+  pool: images
   imageFormat: "2"
   imageFeatures: layering
   csi.storage.k8s.io/fstype: ext4

@@ -11,7 +11,7 @@ const commandsOf = (program: string) => [...new Set(pages.flatMap((page) => inli
 /** Commands that are not in the recorded list: those for a single daemon, and some of mgr modules. */
 const unrecorded = new RegExp(
   `^(?:${[
-    ...["daemon \\S+ dump_blocked_ops", "pg PG (?:query|list_unfound)", "tell mds\\.\\S+ (?:damage ls|dump tree|scrub start \\S+ \\S+)"],
+    ...["daemon \\S+ ops", "pg PG (?:query|list_unfound)", "tell mds\\.\\S+ (?:damage ls|dump tree|scrub start \\S+ \\S+)"],
     ...["balancer status", "crash (?:archive-all|info \\S+|ls-new)", "device (?:info \\S+|ls)", "rbd task list", "time-sync-status"],
   ].join("|")})$`,
 );

@@ -61,7 +61,7 @@ const pools: readonly Remedy[] = [
 const isActive = "until ceph fs get myfs | grep -q up:active; do sleep 1; done; ceph fs get myfs";
 
 const filesystems: readonly Remedy[] = [
-  { command: "ceph fs status", prints: /active +myfs-/ },
+  { command: "ceph fs status", prints: /active\S* +myfs-/ },
   { command: "ceph mds metadata", prints: /"name": "myfs-a"/ },
   { command: "ceph tell mds.FILESYSTEM:0 damage ls", prints: /^\[\]$/m },
   { command: "ceph tell mds.FILESYSTEM:0 scrub start / recursive,repair", prints: /"return_code": 0/ },
@@ -88,6 +88,14 @@ const filesystems: readonly Remedy[] = [
 ];
 
 const osdsAndKeys: readonly Remedy[] = [
+  {
+    command: "ceph osd safe-to-destroy",
+    // Ceph answers only while all PGs are clean
+    before: "ceph osd create && until ceph osd safe-to-destroy 3; do sleep 1; done",
+    rest: "3",
+    prints: /are safe to destroy/,
+  },
+  { command: "ceph osd rm", rest: "3", prints: /removed osd\.3/ },
   { command: "ceph osd set noout", prints: /noout is set/ },
   { command: "ceph osd add-noout osd.1", after: "ceph osd dump", prints: /^osd\.1 .*noout/m },
   { command: "ceph osd set-group noout node1", after: "ceph health detail", prints: /host node1 has flags noout/ },
@@ -106,8 +114,6 @@ const osdsAndKeys: readonly Remedy[] = [
     after: "! ceph auth get client.x",
     prints: /failed to find client\.x/,
   },
-  { command: "ceph osd safe-to-destroy", before: "ceph osd create", rest: "3", prints: /are safe to destroy/ },
-  { command: "ceph osd rm", rest: "3", prints: /removed osd\.3/ },
   { command: "ceph osd tree down", before: "ceph osd set noup && ceph osd down 1", prints: /osd\.1 +down/ },
   { command: "ceph auth rm osd.1", after: "! ceph auth get osd.1", prints: /failed to find osd\.1/ },
   { command: "ceph osd purge 1 --yes-i-really-mean-it", prints: /purged osd\.1/ },
@@ -118,4 +124,4 @@ const osdsAndKeys: readonly Remedy[] = [
 export const remedies: readonly Remedy[] = [...inspection, ...pools, ...filesystems, ...osdsAndKeys];
 
 /** The command that runs in the Pod of a daemon, not in the toolbox. */
-export const daemonRemedy = "ceph daemon NAME dump_blocked_ops";
+export const daemonRemedy = "ceph daemon NAME ops";

@@ -563,7 +563,7 @@ groups:
           type: ceph_default
         annotations:
           summary: "{{ $labels.ceph_daemon }} of Ceph cluster {{ $labels.cluster }} has {{ $value }} requests that waited for more than 30 seconds"
-          description: Check the disk of this daemon, the kernel log of its node, and the network. `ceph daemon NAME dump_blocked_ops` in its Pod shows what the requests wait for.
+          description: Check the disk of this daemon, the kernel log of its node, and the network. `ceph daemon NAME ops` in its Pod shows what the requests wait for.
   - name: PrometheusServer
     rules:
       - alert: PrometheusJobMissing

@@ -1,4 +1,4 @@
-# A test cluster on one node, without any redundancy. Do not use it for important data.
+# A test cluster on one node, without any redundancy. It uses every empty disk of every node. Do not use it for important data.
 apiVersion: ceph.rook.io/v1
 kind: CephCluster
 metadata:

@@ -1,4 +1,4 @@
-# A production cluster: three mons and two mgrs on different nodes, and an OSD on every empty disk of every node.
+# A cluster with redundancy: three mons and two mgrs on different nodes, and an OSD on every empty disk of every node.
 apiVersion: ceph.rook.io/v1
 kind: CephCluster
 metadata:

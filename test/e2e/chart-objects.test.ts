@@ -1,4 +1,5 @@
-import { readFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
@@ -193,6 +194,20 @@ describe("the manifests", () => {
     const text = await run(testCluster.hyperkube, ["kubectl", "kustomize", join(top, "manifests")]);
 
     expect(byName(objectsIn(text))).toEqual(byName(manifests));
+  });
+
+  test("get the user's image from the kustomization in docs/charts.md", async () => {
+    const [, overlay = ""] = /```yaml\n(resources:[^`]+)```/.exec(readFileSync(join(top, "docs/charts.md"), "utf8")) ?? [];
+    const folder = mkdtempSync(join(tmpdir(), "jackdaw-overlay-"));
+    symlinkSync(top, join(folder, "jackdaw"));
+    mkdirSync(join(folder, "mine"));
+    writeFileSync(join(folder, "mine/kustomization.yaml"), overlay);
+
+    const text = await run(testCluster.hyperkube, ["kubectl", "kustomize", join(folder, "mine")]);
+    rmSync(folder, { recursive: true });
+
+    expect(byName(objectsIn(text.replace("REGISTRY/jackdaw:0.1.0", "jackdaw/operator:dev")))).toEqual(byName(manifests));
+    expect(text).not.toContain("jackdaw/operator:dev");
   });
 });
 

@@ -6,6 +6,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Run it on real Kubernetes": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/operating.md": {
+    "Change a setting": "test/e2e/long/documented-commands.test.ts",
     "Update Ceph": "test/e2e/long/documented-commands.test.ts",
     "Update the operator": "test/e2e/long/documented-commands.test.ts",
     "Back up": "test/e2e/long/documented-commands.test.ts",

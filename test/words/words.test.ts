@@ -6,7 +6,7 @@ import { oldNames } from "./old-names.ts";
 import { phrases } from "./phrases.ts";
 
 const top = new URL("../..", import.meta.url).pathname;
-const written = /\.(?:ts|py|sh|md|ya?ml)$/;
+const written = /\.(?:ts|py|sh|md|ya?ml|tpl|txt)$/;
 
 const filesIn = (folder: string): string[] =>
   readdirSync(join(top, folder), { recursive: true, encoding: "utf8" })
@@ -14,7 +14,7 @@ const filesIn = (folder: string): string[] =>
     .map((name) => join(folder, name));
 
 describe("the words of the project", () => {
-  test("are plain: no phrase of the list is in src, docs, manifests and the pages at the top", () => {
+  test("are plain: no phrase of the list is in src, docs, manifests, charts and the pages at the top", () => {
     const pages = [
       "README.md",
       "CONTRIBUTING.md",
@@ -24,7 +24,7 @@ describe("the words of the project", () => {
       "Makefile",
       "test/cluster/README.md",
     ];
-    const files = [...pages, ...["src", "docs", "manifests", ".github"].flatMap(filesIn)];
+    const files = [...pages, ...["src", "docs", "manifests", "charts", ".github"].flatMap(filesIn)];
     const found = files.flatMap((file) => findPhrases(readFileSync(join(top, file), "utf8")).map((each) => `${file}:${each}`));
     expect(found).toEqual([]);
   });

@@ -56,6 +56,14 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
     expect((await ceph<{ num_up_osds: number }>("osd", "stat")).num_up_osds).toBe(6);
   });
 
+  test("operating: change a setting", async () => {
+    await reader.follow("docs/operating.md", "Change a setting");
+
+    await eventually("Ceph has the option", async () =>
+      expect(await ceph("config", "dump")).toContainEqual(expect.objectContaining({ name: "mon_max_pg_per_osd", value: "300" })),
+    );
+  });
+
   test("operating: update Ceph", async () => {
     await reader.follow("docs/operating.md", "Update Ceph", { "v20.2.4": "v20.2", NEWER: "v20.2" });
 
@@ -119,7 +127,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   });
 
   test("operating: open the dashboard", async () => {
-    const [forward = "", password = ""] = (commandsOf("docs/operating.md", "Open the dashboard")[0] ?? "").trimEnd().split("\n");
+    const [password = "", forward = ""] = (commandsOf("docs/operating.md", "Open the dashboard")[0] ?? "").trimEnd().split("\n");
 
     expect(await reader.do(`timeout 5 ${forward} || [ $? = 124 ]`)).toContain("Forwarding from 127.0.0.1:8443");
     expect(await reader.do(password)).toMatch(/^\S{10,}$/);

@@ -36,8 +36,8 @@ export const mutants = [
     name: "sets-up-new-pools-only",
     what: "a pool that is there counts as set up: its settings are made only by the pass that creates it",
     file: "src/pools/ensure-pool.ts",
-    find: "const plan = planSettings(view, pool, wanted);",
-    put: "const plan = wasThere ? { ...planSettings(view, pool, wanted), actions: [] } : planSettings(view, pool, wanted);",
+    find: "const plan = planSettings(view, before, wanted);",
+    put: "const plan = wasThere ? { ...planSettings(view, before, wanted), actions: [] } : planSettings(view, before, wanted);",
     and: [
       {
         file: "src/pools/ensure-pool.ts",

@@ -31,7 +31,6 @@ export function createFakeKube(options: FakeKubeOptions = {}): FakeKube {
   const store = options.store ?? createKubeStore(options);
   const endings = new Set<() => void>();
   let epoch = 0;
-  let compactions = 0;
 
   const own = <T extends KubeObject>(object: SimObject): T =>
     (options.share === true ? deepFreeze(object) : wireCopy(object)) as unknown as T;
@@ -51,12 +50,9 @@ export function createFakeKube(options: FakeKubeOptions = {}): FakeKube {
     }),
     ...writes,
     watch: <T extends KubeObject>(kind: Kind<T>, watching: WatchOptions) =>
-      follow(store, kind, watching, { endings, epoch: () => epoch, compactions: () => compactions, own: (object) => own<T>(object) }),
+      follow(store, kind, watching, { endings, epoch: () => epoch, own: (object) => own<T>(object) }),
     collectGarbage: () => store.collectGarbage(),
-    compact() {
-      compactions += 1;
-      store.compact();
-    },
+    compact: () => store.compact(),
     disconnectWatches() {
       epoch += 1;
       for (const end of [...endings]) end();
@@ -76,20 +72,12 @@ function select(store: KubeStore, kind: Kind, selection: ListSelection = {}): re
     .filter((object) => selection.about === undefined || fieldsOf(object["involvedObject"])["uid"] === selection.about);
 }
 
-/** What a watch needs from its FakeKube. */
-interface Following<T> {
-  readonly endings: Set<() => void>;
-  readonly epoch: () => number;
-  readonly compactions: () => number;
-  readonly own: (object: SimObject) => T;
-}
-
 /** Yields changes of a kind until the signal aborts or the epoch changes. Calling `endings` makes watches check the epoch. */
 async function* follow<T extends KubeObject>(
   store: KubeStore,
   kind: Kind<T>,
   { namespace, labels = {}, resourceVersion, signal }: WatchOptions,
-  { endings, epoch, compactions, own }: Following<T>,
+  { endings, epoch, own }: { endings: Set<() => void>; epoch: () => number; own: (object: SimObject) => T },
 ): AsyncGenerator<WatchEvent<T>, void, undefined> {
   const resource = store.resource(kind);
   const began = epoch();
@@ -98,39 +86,34 @@ async function* follow<T extends KubeObject>(
   const selects = ({ metadata }: SimObject) =>
     (namespace === undefined || metadata.namespace === namespace) && wanted.every(([name, value]) => metadata.labels?.[name] === value);
   let from = Number(resourceVersion);
-  while (!isOver()) {
-    const changes = store.changesSince(resource, from);
-    for (const change of changes) {
-      if (isOver()) return;
-      from = change.version;
-      const shown = asSelected(selects, change);
-      if (shown !== undefined) yield { type: shown.type, object: own(shown.object) };
+  // one listener for the whole watch: adding one to a signal is slow, and the watch waits after every change of any object
+  let wake = (): void => {};
+  const onAbort = () => wake();
+  signal?.addEventListener("abort", onAbort, { once: true });
+  try {
+    while (!isOver()) {
+      const changes = store.changesSince(resource, from);
+      for (const change of changes) {
+        if (isOver()) return;
+        from = change.version;
+        const shown = asSelected(selects, change);
+        if (shown !== undefined) yield { type: shown.type, object: own(shown.object) };
+      }
+      if (changes.length === 0) await new Promise<void>((resolve) => void (wake = atNextChange(store, endings, resolve)));
     }
-    if (changes.length > 0) continue;
-    const known = compactions();
-    // after a compaction, any change shows that the watch's version is gone
-    await nextChange(store, endings, signal, (changed) => changed.kind === resource.kind || compactions() !== known);
+  } finally {
+    signal?.removeEventListener("abort", onAbort);
   }
 }
 
-/** Resolves at the next change that `matters`, when all watches are ended, or when the signal aborts. */
-function nextChange(
-  store: KubeStore,
-  endings: Set<() => void>,
-  signal: AbortSignal | undefined,
-  matters: (changed: Kind) => boolean,
-): Promise<void> {
-  return new Promise((resolve) => {
-    const wake = () => {
-      unsubscribe();
-      endings.delete(wake);
-      signal?.removeEventListener("abort", wake);
-      resolve();
-    };
-    const unsubscribe = store.subscribe((changed) => {
-      if (matters(changed)) wake();
-    });
-    endings.add(wake);
-    signal?.addEventListener("abort", wake, { once: true });
-  });
+/** Calls `act` at the next change of any object, or when all watches are ended. Returns a function that calls it earlier. */
+function atNextChange(store: KubeStore, endings: Set<() => void>, act: () => void): () => void {
+  const wake = () => {
+    unsubscribe();
+    endings.delete(wake);
+    act();
+  };
+  const unsubscribe = store.subscribe(wake);
+  endings.add(wake);
+  return wake;
 }

@@ -51,7 +51,9 @@ describe("the devices of a node", () => {
     await world.settle();
 
     expect(await devicesOf(world)).toEqual(["/dev/nvme0n1p5"]);
-    expect(await world.condition("Ready")).toMatchObject({ message: expect.stringContaining("has OSDs of this cluster on its partitions (nvme0n1p5)") });
+    expect(await world.condition("Ready")).toMatchObject({
+      message: expect.stringContaining("has OSDs of this cluster on its partitions (nvme0n1p5)"),
+    });
   });
 
   test("a device that is not used causes one event per half hour, however often the status changes", async () => {

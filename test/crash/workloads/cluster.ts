@@ -122,6 +122,7 @@ export const clusterWorkloads: readonly Workload[] = [
   ),
   change("dashboard-off", { dashboard: { enabled: false } }),
   change("dashboard-port", { dashboard: { enabled: true, ssl: true, port: 9443 } }),
+  change("dashboard-prefix", { dashboard: { enabled: true, ssl: true, urlPrefix: "/ceph" } }),
   change("monitoring-off", { monitoring: { metricsDisabled: true } }),
   change("crash-collectors-off", { crashCollector: { disable: true } }),
   change("budgets-off", { disruptionManagement: { managePodBudgets: false } }),

@@ -119,6 +119,14 @@ export const poolWorkloads: readonly Workload[] = [
     act: (world) => change(world, { ...pairs, enableCrushUpdates: true }),
     wants: (world) => isSo(world, rulesOf(world) === "replicated_rule,images_host_2_osd", `the rules are ${rulesOf(world)}`),
   },
+  {
+    name: "shrink-pool-from-two-copies-on-each-host",
+    from: clusterOf(),
+    disks: () => "sdb sdc",
+    before: create(pairs),
+    act: (world) => change(world, { replicated: { size: 2, replicasPerFailureDomain: 1 }, enableCrushUpdates: true }),
+    wants: (world) => isSo(world, rulesOf(world) === "replicated_rule,images_host", `the rules are ${rulesOf(world)}`),
+  },
   { name: "delete-pool", from: clusterOf(), before: create(rich), act: remove, wants: isGone },
   { name: "delete-coded-pool", from: clusterOf(), before: create(coded), act: remove, wants: isGone },
   {

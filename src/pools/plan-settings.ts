@@ -2,7 +2,7 @@ import type { ErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { sameValue } from "../ceph/config-value.ts";
 import { parseQuantity } from "../kube/quantity.ts";
-import { placesOf } from "./crush-places.ts";
+import { copiesEachOf, placesOf } from "./crush-places.ts";
 import { type RuleObstacle, ruleOf } from "./crush-rules.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import { type KeptRule, planRule, type UnnamedRule } from "./plan-rule.ts";
@@ -61,7 +61,7 @@ export function planSettings(view: PoolView, pool: PoolDetail, wanted: WantedPoo
   const size = sizeOf(wanted.spec);
   const ofRule = rule.type === "change" ? rule.actions : [];
   const obstacle = rule.type === "obstacle" ? rule.obstacle : undefined;
-  const unsafe = unsafeSize(view, pool, size);
+  const unsafe = unsafeSize(view, pool, wanted.spec);
   if (unsafe !== undefined) {
     const named = settings.actions.filter((action) => action.type === "set" && action.name === "crush_rule");
     return { actions: [...ofRule, ...named], obstacle: obstacle ?? unsafe, remarks: [] };
@@ -81,15 +81,20 @@ export function planSettings(view: PoolView, pool: PoolDetail, wanted: WantedPoo
   };
 }
 
-/** A smaller pool keeps the first copies of its rule. The rule that the pool has now decides, because Ceph may reject a new one. */
-function unsafeSize({ crush }: PoolView, pool: PoolDetail, size: number): SettingsObstacle | undefined {
-  const rule = ruleOf(crush, pool);
-  const places = rule && placesOf(rule);
-  if (places?.within === undefined) return undefined;
-  const { copies } = places.within;
-  return size > 1 && size <= copies && pool.size > copies
-    ? { type: "sizeUnsafe", size, copies, failureDomain: places.failureDomain }
-    : undefined;
+/**
+ * A smaller pool keeps the first copies of its rule. Both the rule that the spec names and the present one count, because Ceph may reject
+ * a new one.
+ */
+function unsafeSize({ crush }: PoolView, pool: PoolDetail, spec: PoolSpec): SettingsObstacle | undefined {
+  const size = sizeOf(spec);
+  const named = crush.rules.find(({ rule_name }) => rule_name === spec.parameters?.["crush_rule"]);
+  for (const rule of [named, ruleOf(crush, pool)]) {
+    const places = rule && placesOf(rule);
+    const copies = places === undefined ? 1 : copiesEachOf(places);
+    if (places !== undefined && size > 1 && size <= copies && pool.size > copies)
+      return { type: "sizeUnsafe", size, copies, failureDomain: places.failureDomain };
+  }
+  return undefined;
 }
 
 /** The service that owns a pool, if it is not the wanted application. */

@@ -159,3 +159,13 @@ describe("a pool with two copies in each rack that shrinks to two copies", () =>
     ]);
   });
 });
+
+test("a pool does not shrink to two copies in the edit that names a rule with two copies in each rack", async () => {
+  await settle(replicated(4));
+  const steps = [{ op: "take", item_name: "default" }, { op: "choose_firstn", num: 0, type: "rack" }, twoHosts, { op: "emit" }];
+  scene.running().fake.state()?.crushRules.push({ rule_id: 9, rule_name: "mine", type: 1, steps });
+
+  const findings = await ensure(replicated(2, { parameters: { crush_rule: "mine" } }));
+
+  expect(findings).toMatchObject({ outcome: { reason: "PoolSizeUnsafe" }, pool: { size: 4, crush_rule: 9 } });
+});

@@ -101,7 +101,7 @@ function childrenOf({ path, schema }: Child): Child[] {
 }
 
 function mapKeys(path: string): readonly string[] {
-  if (/^storage\..*config$/.test(path)) return osdSettings;
+  if (/^storage\..*config$/.test(path)) return path === "storage.config" ? [...osdSettings, "storeType"] : osdSettings;
   const below = [...actingFields, ...deadFields, ...usualValues.keys()].flatMap((field) =>
     field.startsWith(`${path}.`) ? [field.slice(path.length + 1)] : [],
   );

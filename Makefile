@@ -9,6 +9,8 @@ STATE := $(or $(CLUSTER_STATE),/var/tmp/testcluster)
 sources = $(shell find src -type f ! -name '*.test.ts' 2>/dev/null)
 # tests discard their worlds, and every core has a worker: few, uninterrupted collections cost half as much as V8's defaults
 test_heap = --single-threaded-gc --min-semi-space-size=64 --max-semi-space-size=64 --heap-growing-percent=400 --no-allocation-site-pretenuring --no-incremental-marking --no-flush-bytecode
+# a plan allocates 50 MB
+crash_heap = $(test_heap) --min-semi-space-size=128 --max-semi-space-size=128
 # jest loads the code again for each file, so V8 would optimize most functions only to discard them
 jest_compiler = --no-turbofan --invocation-count-for-maglev=3000 --invocation-count-for-feedback-allocation=40
 
@@ -82,7 +84,7 @@ record-release: ## records the objects of this release, for the tests of later o
 
 .PHONY: crash
 crash: build/crash.mjs build/properties.mjs ## runs every crash plan, then properties; ARGS="create-3-mons write:kill:17" runs one plan, SHARE=4 one in four (TURN=1, 2 and 3 the others), EVERY=1 every fault at each answer and each change
-	@node $(test_heap) --enable-source-maps build/crash.mjs $(ARGS) $(if $(EVERY),--every=$(EVERY)) $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN))
+	@node $(crash_heap) --enable-source-maps build/crash.mjs $(ARGS) $(if $(EVERY),--every=$(EVERY)) $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN))
 	@$(if $(ARGS),,node --enable-source-maps build/properties.mjs --runs 150 --seed 20261123)
 
 .PHONY: properties

@@ -38,7 +38,13 @@ export function admit(resource: SimResource, next: SimObject, before: SimObject 
 
 /** Validates the status of an object with its schema; the status subresource changes nothing else. */
 export function admitStatus(resource: SimResource, next: SimObject): SimObject {
-  return resource.schema === undefined ? next : bySchema(resource, next);
+  if (resource.schema === undefined) return next;
+  const schema = resource.schema.properties?.["status"];
+  if (schema === undefined || next["status"] === undefined) return bySchema(resource, next);
+  // like the real server, it validates only the status; the other parts stay shared with the stored object
+  const { apiVersion, kind, metadata, status } = next;
+  const onlyStatus = { ...resource, schema: { type: "object", properties: { status: schema } } };
+  return { ...next, status: bySchema(onlyStatus, { apiVersion, kind, metadata, status })["status"] };
 }
 
 function refuse(resource: SimResource, { metadata }: SimObject, causes: Parameters<typeof refusedAs>[2]): void {

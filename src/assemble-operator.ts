@@ -62,7 +62,7 @@ export interface OperatorParts {
 
 export interface Operator {
   readonly manager: Manager;
-  /** Enqueues all objects, because a setting has changed. */
+  /** Enqueues all objects that the operator watches, because a setting has changed. */
   readonly triggerAll: () => void;
   /** Closes the connections to Ceph. */
   close(): Promise<void>;
@@ -86,14 +86,7 @@ export function assembleOperator(parts: OperatorParts): Operator {
   const ownKinds = operatorKinds.map(({ kind }) => kind);
   metrics.objects(() => readReadiness(cache, ownKinds, { namespace: watchNamespace, now: clock.now() }));
 
-  const triggerKind = (operatorKind: OperatorKind, namespace?: string): void =>
-    void requestsFor(cache, operatorKind, namespace).then(
-      (requests) => requests.forEach((request) => controllers.get(operatorKind)?.enqueue(request)),
-      (error: unknown) => log.warn("Failed to enqueue objects", { kind: operatorKind.kind.kind, namespace, error }),
-    );
-  const triggerAll = (namespace?: string): void => {
-    for (const operatorKind of operatorKinds) triggerKind(operatorKind, namespace);
-  };
+  const { enqueue, triggerKind, triggerAll } = triggersOf(controllers, cache, parts);
   const connector = parts.connect(cache, triggerAll);
   const events = createKubeEventRecorder({ kube, clock, log, metrics, component: "rook-ceph-operator" });
   const looksAgain = parts.intervals !== "off";
@@ -107,7 +100,7 @@ export function assembleOperator(parts: OperatorParts): Operator {
         reconciler: operatorKind.createReconciler(dependencies),
         triggers: operatorKind.triggers({
           reader: cache,
-          enqueue: (request) => controllers.get(operatorKind)?.enqueue(request),
+          enqueue: (request) => enqueue(operatorKind, request),
           triggerNamespace: (namespace) => triggerKind(operatorKind, namespace),
         }),
         ...(looksAgain ? { intervalFor: intervalOf(cache, operatorKind) } : {}),
@@ -129,6 +122,33 @@ export function assembleOperator(parts: OperatorParts): Operator {
     ...(election ? { election } : {}),
   });
   return { manager, triggerAll: () => triggerAll(), close: () => connector.close() };
+}
+
+/** Functions that enqueue objects. Without a namespace they enqueue those of all namespaces that the operator watches. */
+interface Triggers {
+  readonly enqueue: (operatorKind: OperatorKind, request: Request) => void;
+  readonly triggerKind: (operatorKind: OperatorKind, namespace?: string) => void;
+  readonly triggerAll: (namespace?: string) => void;
+}
+
+/** They ignore namespaces that the operator does not watch: the cache would read those from the API server, and a pass would change them. */
+function triggersOf(
+  controllers: ReadonlyMap<OperatorKind, Controller>,
+  cache: KubeReader,
+  { watchNamespace, log }: OperatorParts,
+): Triggers {
+  const isWatched = (namespace: string | undefined): boolean => watchNamespace === undefined || namespace === watchNamespace;
+  const enqueue: Triggers["enqueue"] = (operatorKind, request) => {
+    if (isWatched(request.namespace)) controllers.get(operatorKind)?.enqueue(request);
+  };
+  const triggerKind: Triggers["triggerKind"] = (operatorKind, namespace = watchNamespace) => {
+    if (!isWatched(namespace)) return;
+    void requestsFor(cache, operatorKind, namespace).then(
+      (requests) => requests.forEach((request) => enqueue(operatorKind, request)),
+      (error: unknown) => log.warn("Failed to enqueue objects", { kind: operatorKind.kind.kind, namespace, error }),
+    );
+  };
+  return { enqueue, triggerKind, triggerAll: (namespace) => operatorKinds.forEach((operatorKind) => triggerKind(operatorKind, namespace)) };
 }
 
 /** The dependencies of the reconcilers. */

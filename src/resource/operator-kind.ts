@@ -22,7 +22,7 @@ export interface TriggerContext {
   readonly reader: KubeReader;
   /** Enqueues one object of the kind. */
   readonly enqueue: (request: Request) => void;
-  /** Enqueues all objects of the kind in a namespace, or in all namespaces if it is missing. */
+  /** Enqueues all objects of the kind in a namespace, or in all that the operator watches if it is missing. */
   readonly triggerNamespace: (namespace?: string) => void;
 }
 

@@ -1,0 +1,93 @@
+import { expect, test } from "@jest/globals";
+import { Registry } from "prom-client";
+import { createTestWorld, type TestWorld } from "../test/support/test-world.ts";
+import { assembleOperator } from "./assemble-operator.ts";
+import { CephClient } from "./kinds/ceph-client/ceph-client.ts";
+import { operatorKinds } from "./kinds/index.ts";
+import { Namespace, Node } from "./kube/kinds.ts";
+import type { Kube } from "./kube/kube.ts";
+import { silentLogger } from "./kube/logger.ts";
+import type { Kind } from "./kube/object.ts";
+import { createRuntimeMetrics } from "./runtime/metrics.ts";
+
+/** The same client, which adds the namespace of each request for a namespaced kind to `asked`; `*` stands for all namespaces. */
+function noting(kube: Kube, asked: Set<string>): Kube {
+  const note = (kind: Kind, namespace = "*"): Kube => {
+    if (kind.namespaced) asked.add(`${namespace} ${kind.kind}`);
+    return kube;
+  };
+  return {
+    get: (kind, key) => note(kind, key.namespace).get(kind, key),
+    list: (kind, selection) => note(kind, selection?.namespace).list(kind, selection),
+    listForWatch: (kind, how) => note(kind, how?.namespace).listForWatch(kind, how),
+    watch: (kind, how) => note(kind, how.namespace).watch(kind, how),
+    create: (kind, object) => note(kind, object.metadata.namespace).create(kind, object),
+    update: (kind, object) => note(kind, object.metadata.namespace).update(kind, object),
+    apply: (kind, object, how) => note(kind, object.metadata.namespace).apply(kind, object, how),
+    mergePatch: (kind, key, patch, how) => note(kind, key.namespace).mergePatch(kind, key, patch, how),
+    delete: (kind, key, how) => note(kind, key.namespace).delete(kind, key, how),
+  };
+}
+
+/** Runs an operator for one namespace while a node, a setting and a connection to Ceph trigger passes. Returns what it asked for. */
+async function runIn(namespace: string, { kube, ceph, clock, dependencies }: TestWorld): Promise<string[]> {
+  const asked = new Set<string>();
+  let onConnected: (namespace: string) => void = () => {};
+  const operator = assembleOperator({
+    ...{ kube: noting(kube, asked), clock, log: silentLogger, random: () => 0.5, randomBytes: dependencies.random },
+    connect: (_reader, triggerNamespace) => {
+      onConnected = triggerNamespace;
+      return ceph;
+    },
+    metrics: createRuntimeMetrics(new Registry()),
+    ...{ namespace, watchNamespace: namespace, cephPatienceMs: 300, deviceIntervalMs: 0 },
+  });
+  const stop = new AbortController();
+  const running = operator.manager.run(stop.signal);
+  await clock.advance(1_000);
+  await kube.mergePatch(Node, { name: "node1" }, { metadata: { labels: { "topology.kubernetes.io/zone": "a" } } });
+  operator.triggerAll();
+  onConnected("rook-ceph");
+  await clock.advance(60_000);
+  stop.abort(new Error("the test ends"));
+  await clock.advance(10_000);
+  await running;
+  return [...asked];
+}
+
+/** A CephCluster in rook-ceph, and a CephClient there and in the namespace other. */
+async function twoNamespaces(): Promise<TestWorld> {
+  const world = await createTestWorld({ nodes: 1, devices: { node1: ["sdb"] }, spec: { mon: { count: 1 }, mgr: { count: 1 } } });
+  await world.kube.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name: "other" } });
+  for (const namespace of ["rook-ceph", "other"])
+    await world.kube.create(CephClient, {
+      ...{ apiVersion: "ceph.rook.io/v1", kind: "CephClient", metadata: { namespace, name: "app" } },
+      spec: { caps: { mon: "allow r" } },
+    });
+  return world;
+}
+
+const clientStatus = async ({ kube }: TestWorld, namespace: string) => (await kube.get(CephClient, { namespace, name: "app" }))?.status;
+
+test("an operator that watches one namespace neither reads nor changes the cluster of another", async () => {
+  const world = await twoNamespaces();
+
+  const asked = await runIn("other", world);
+
+  expect(asked.filter((each) => !each.startsWith("other "))).toEqual([]);
+  expect(asked).toEqual(expect.arrayContaining(operatorKinds.map(({ kind }) => `other ${kind.kind}`)));
+  expect((await world.cluster()).status).toBeUndefined();
+  expect(await clientStatus(world, "rook-ceph")).toBeUndefined();
+  expect((await clientStatus(world, "other"))?.conditions).toContainEqual(expect.objectContaining({ reason: "ClusterMissing" }));
+});
+
+test("it makes the cluster of its namespace Ready, and reads of others only which host folders their clusters use", async () => {
+  const world = await twoNamespaces();
+
+  const asked = await runIn("rook-ceph", world);
+
+  expect(await world.condition("Ready")).toMatchObject({ status: "True" });
+  expect(await clientStatus(world, "rook-ceph")).toMatchObject({ phase: "Ready" });
+  expect(await clientStatus(world, "other")).toBeUndefined();
+  expect(asked.filter((each) => !each.startsWith("rook-ceph "))).toEqual(["* CephCluster"]);
+});

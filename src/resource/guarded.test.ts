@@ -61,6 +61,18 @@ describe("a pass changes something", () => {
     expect(await kube.get(ConfigMap, key)).toEqual(theirs);
   });
 
+  test("nor does it patch or replace them", async () => {
+    const { kube, guard } = await begin();
+    await kube.delete(CephClient, key);
+    await kube.create(CephClient, client());
+    const theirs = await kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: key, data: {} });
+
+    await expect(guard.kube.mergePatch(ConfigMap, key, { data: { a: "b" } })).rejects.toThrow(ObjectGoneError);
+    await expect(guard.kube.update(ConfigMap, { ...theirs, data: { a: "b" } })).rejects.toThrow(ObjectGoneError);
+
+    expect(await kube.get(ConfigMap, key)).toEqual(theirs);
+  });
+
   test("nor for one that a user has deleted meanwhile and that still has a finalizer", async () => {
     const { kube, change } = await begin(["example.com/held"]);
     await kube.delete(CephClient, key);

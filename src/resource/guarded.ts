@@ -53,6 +53,14 @@ export function guarded<T extends KubeObject>(
         return kube.apply(of, made, options);
       },
       // an object found by name may belong to a successor
+      update: async (of, changed) => {
+        await assure();
+        return kube.update(of, changed);
+      },
+      mergePatch: async (of, key, patch, options) => {
+        await assure();
+        return kube.mergePatch(of, key, patch, options);
+      },
       delete: async (of, key, options) => {
         await assure();
         return kube.delete(of, key, options);

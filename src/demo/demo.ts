@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { Registry } from "prom-client";
 import { assembleOperator, type Operator } from "../assemble-operator.ts";
-import { type Clock, systemClock } from "../kube/clock.ts";
+import { type Clock, monotonicMs, systemClock } from "../kube/clock.ts";
 import { loadCredentials } from "../kube/credentials.ts";
 import { createHttpKube, type HttpKube } from "../kube/http-kube.ts";
 import { silentLogger } from "../kube/logger.ts";
@@ -29,10 +29,10 @@ export async function runDemo(args: readonly string[], out: NodeJS.WriteStream, 
   const options = readDemoOptions(args);
   const disks = Array.from({ length: options.osdsPerNode }, (_, index) => `sd${diskLetters(index + 1)}`).join(" ");
   const clock = systemClock;
-  const startedAt = clock.now();
+  const startedAt = monotonicMs(clock);
   const cluster = await startEmbeddedCluster({ clock, nodes: options.nodes, disks: () => disks, timing });
   const screen = createScreen(out);
-  const seconds = () => (clock.now() - startedAt) / 1000;
+  const seconds = () => (monotonicMs(clock) - startedAt) / 1000;
   const { http, operator, requests } = await operatorOf(cluster, clock);
   const end = endingWith(stop);
 

@@ -1,4 +1,4 @@
-import type { Clock } from "./clock.ts";
+import { type Clock, monotonicMs } from "./clock.ts";
 import type { ClusterCredentials } from "./cluster-credentials.ts";
 import { errorFromAnswer } from "./error-from-answer.ts";
 import type { HttpTransport, TransportAnswer, TransportRequest } from "./http-transport.ts";
@@ -38,7 +38,7 @@ export function createHttpSender(options: {
   const { transport, credentials, clock, log, random, onRequest } = options;
 
   const sendAndParse: Send = async (verb, kind, request) => {
-    const startedAt = clock.now();
+    const startedAt = monotonicMs(clock);
     let answer: TransportAnswer | undefined;
     let code = "unreachable";
     try {
@@ -51,7 +51,7 @@ export function createHttpSender(options: {
       if (answer === undefined && error instanceof KubeError) code = error.code;
       throw error;
     } finally {
-      onRequest?.({ verb, kind: kind.kind, code, seconds: (clock.now() - startedAt) / 1000 });
+      onRequest?.({ verb, kind: kind.kind, code, seconds: (monotonicMs(clock) - startedAt) / 1000 });
     }
   };
 

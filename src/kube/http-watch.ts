@@ -1,4 +1,4 @@
-import type { Clock } from "./clock.ts";
+import { type Clock, monotonicMs } from "./clock.ts";
 import { errorFromAnswer } from "./error-from-answer.ts";
 import { labelSelectorOf } from "./http-list.ts";
 import type { HttpTransport, TransportRequest } from "./http-transport.ts";
@@ -39,7 +39,7 @@ export async function* httpWatch<T extends KubeObject>(
   if (callerAborted()) return;
   options.signal?.addEventListener("abort", onCallerAbort, { once: true });
 
-  const startedAt = clock.now();
+  const startedAt = monotonicMs(clock);
   const watchdog = watchOver(clock, startedAt + timeoutSeconds * 1000 + overtimeMs, () => abort.abort());
   const request: TransportRequest = {
     method: "GET",
@@ -53,7 +53,7 @@ export async function* httpWatch<T extends KubeObject>(
     signal: abort.signal,
     what,
   };
-  const elapsed = () => (clock.now() - startedAt) / 1000;
+  const elapsed = () => (monotonicMs(clock) - startedAt) / 1000;
   let answered = false;
   try {
     const answer = await transport.watch(request);
@@ -86,12 +86,12 @@ interface Watchdog {
 }
 
 function watchOver(clock: Clock, overAt: number, end: () => void): Watchdog {
-  let heardAt = clock.now();
+  let heardAt = monotonicMs(clock);
   let ended: "silent" | "overtime" | undefined;
   let cancelTimer = () => {};
   const arm = (): void => {
-    cancelTimer = clock.after(Math.min(heardAt + silenceMs, overAt) - clock.now(), () => {
-      const now = clock.now();
+    cancelTimer = clock.after(Math.min(heardAt + silenceMs, overAt) - monotonicMs(clock), () => {
+      const now = monotonicMs(clock);
       if (now >= heardAt + silenceMs) ended = "silent";
       else if (now >= overAt) ended = "overtime";
       else return arm();
@@ -101,7 +101,7 @@ function watchOver(clock: Clock, overAt: number, end: () => void): Watchdog {
   arm();
   return {
     heard: () => {
-      heardAt = clock.now();
+      heardAt = monotonicMs(clock);
     },
     ended: () => ended,
     cancel: () => cancelTimer(),

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Clock } from "./clock.ts";
+import { type Clock, monotonicMs } from "./clock.ts";
 import type { ClusterCredentials, TlsOptions } from "./cluster-credentials.ts";
 import { ConfigurationError } from "./configuration-error.ts";
 
@@ -30,11 +30,11 @@ export async function inClusterCredentials(options: {
   let tls: TlsOptions = {};
 
   const read = async (): Promise<void> => {
-    if (clock.now() - readAt < rereadMs) return;
+    if (monotonicMs(clock) - readAt < rereadMs) return;
     const [newToken, ca] = await Promise.all([readServiceAccountFile(dir, "token"), readServiceAccountFile(dir, "ca.crt")]);
     token = newToken.trim();
     if (tls.ca !== ca) tls = { ca };
-    readAt = clock.now();
+    readAt = monotonicMs(clock);
   };
 
   await read();

@@ -5,7 +5,7 @@
 export { applyWhenDifferent } from "./apply-when-different.ts";
 export { type Backoff, backoffMs } from "./backoff.ts";
 export { type CachedKube, type CachedKubeOptions, type CacheHealth, createCachedKube } from "./cached-kube.ts";
-export { type Clock, sleepBy, systemClock } from "./clock.ts";
+export { type Clock, monotonicMs, sleepBy, systemClock } from "./clock.ts";
 export type { ClusterCredentials, TlsOptions } from "./cluster-credentials.ts";
 export { ConfigurationError } from "./configuration-error.ts";
 export { createOnce } from "./create-once.ts";

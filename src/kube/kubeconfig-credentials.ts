@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import type { RequestOptions } from "node:https";
 import type { KubeConfig } from "@kubernetes/client-node";
-import type { Clock } from "./clock.ts";
+import { type Clock, monotonicMs } from "./clock.ts";
 import type { ClusterCredentials, TlsOptions } from "./cluster-credentials.ts";
 import { ConfigurationError } from "./configuration-error.ts";
 
@@ -48,10 +48,10 @@ export async function kubeconfigCredentials(options: {
       headers = answer.headers;
       if (!sameTls(tls, answer.tls)) tls = answer.tls;
     }
-    readAt = clock.now();
+    readAt = monotonicMs(clock);
   };
   const read = async (): Promise<void> => {
-    if (clock.now() - readAt < rereadMs) return;
+    if (monotonicMs(clock) - readAt < rereadMs) return;
     // a plugin may open a browser: run only one at a time
     reading ??= readNow().finally(() => {
       reading = undefined;

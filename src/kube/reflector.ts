@@ -1,4 +1,4 @@
-import type { Clock } from "./clock.ts";
+import { type Clock, monotonicMs } from "./clock.ts";
 import { explainFailure, resourceName } from "./explain-failure.ts";
 import type { Kube, WatchEvent } from "./kube.ts";
 import { isKubeError, KubeError } from "./kube-error.ts";
@@ -87,7 +87,7 @@ export function createReflector<T extends KubeObject>(options: ReflectorOptions<
   };
 
   const watch = async (from: string, signal: AbortSignal): Promise<ReflectorOutcome> => {
-    const startedAt = clock.now();
+    const startedAt = monotonicMs(clock);
     watchingSince = startedAt;
     let version: string | undefined = from;
     try {
@@ -99,11 +99,11 @@ export function createReflector<T extends KubeObject>(options: ReflectorOptions<
         sink.event(event);
       }
       if (!signal.aborted) trouble = undefined;
-      return { type: "watchEnded", version, livedMs: clock.now() - startedAt };
+      return { type: "watchEnded", version, livedMs: monotonicMs(clock) - startedAt };
     } catch (cause) {
       const error = asKubeError(cause);
       if (!signal.aborted && error.code !== "gone") failed("watch", error);
-      return { type: "watchEnded", version, livedMs: clock.now() - startedAt, error };
+      return { type: "watchEnded", version, livedMs: monotonicMs(clock) - startedAt, error };
     } finally {
       watchingSince = undefined;
     }
@@ -117,7 +117,7 @@ export function createReflector<T extends KubeObject>(options: ReflectorOptions<
   return {
     run: (signal) => (running ??= follow({ list, watch, wait }, { random, log }, signal)),
     trouble: () => {
-      if (watchingSince !== undefined && clock.now() - watchingSince > surelyOpenMs) trouble = undefined;
+      if (watchingSince !== undefined && monotonicMs(clock) - watchingSince > surelyOpenMs) trouble = undefined;
       return trouble;
     },
   };

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
+import { jumpingClock } from "../../test/support/jumping-clock.ts";
 import { CephClient } from "../kinds/ceph-client/ceph-client.ts";
 import { ConfigMap } from "../kube/kinds.ts";
 import { createFakeKube } from "../simkube/api/fake-kube.ts";
@@ -18,11 +19,12 @@ async function begin(finalizers?: string[]) {
   const clock = createVirtualClock();
   const kube = createFakeKube();
   const object = await kube.create(CephClient, client(finalizers));
-  const guard = guarded(CephClient, object, { kube, live: kube, clock });
+  const jumping = jumpingClock(clock);
+  const guard = guarded(CephClient, object, { kube, live: kube, clock: jumping });
   let made = 0;
   const change = () =>
     guard.kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { ...key, name: `made-${++made}` }, data: {} });
-  return { clock, kube, guard, change };
+  return { clock, jumping, kube, guard, change };
 }
 
 describe("a pass changes something", () => {
@@ -79,9 +81,10 @@ describe("a pass changes something", () => {
     await expect(change()).rejects.toThrow(ObjectGoneError);
   });
 
-  test("nor after a pause that is longer than its last check is valid", async () => {
-    const { clock, kube, change } = await begin();
+  test("nor after a pause that is longer than its last check is valid, even if the time of day jumps back", async () => {
+    const { clock, jumping, kube, change } = await begin();
     await change();
+    jumping.jump(-60_000);
     await kube.delete(CephClient, key);
     await clock.advance(2_001);
     await expect(change()).rejects.toThrow(ObjectGoneError);

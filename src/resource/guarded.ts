@@ -1,6 +1,6 @@
 import type { Ceph } from "../ceph/ceph.ts";
 import { isMutation } from "../ceph/is-mutation.ts";
-import type { Clock } from "../kube/clock.ts";
+import { type Clock, monotonicMs } from "../kube/clock.ts";
 import type { Kube, KubeReader } from "../kube/kube.ts";
 import type { Kind, KubeObject } from "../kube/object.ts";
 
@@ -35,9 +35,9 @@ export function guarded<T extends KubeObject>(
     if (found?.metadata.generation !== generation) throw new ObjectGoneError(`${kind.kind} ${namespace}/${name} has a newer spec`);
   };
   const assure = (): Promise<void> => {
-    if (asked === undefined || clock.now() - askedAt > trustedMs) {
+    if (asked === undefined || monotonicMs(clock) - askedAt > trustedMs) {
       asked = ask();
-      askedAt = clock.now();
+      askedAt = monotonicMs(clock);
     }
     return asked;
   };

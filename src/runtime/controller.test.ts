@@ -1,5 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import { Registry } from "prom-client";
+import { jumpingClock } from "../../test/support/jumping-clock.ts";
 import { ConfigMap } from "../kube/kinds.ts";
 import type { LogFields, Logger } from "../kube/logger.ts";
 import { createVirtualClock, type VirtualClock } from "../simkube/virtual-clock.ts";
@@ -255,3 +256,13 @@ function rejectWhenAborted(signal: AbortSignal): Promise<Result> {
     signal.addEventListener("abort", () => reject(signal.reason as Error), { once: true });
   });
 }
+
+test("a jump of the time of day does not make a running pass look stuck", async () => {
+  const timers = createVirtualClock(0);
+  const clock = jumpingClock(timers);
+  const { controller, passes } = setUp(() => new Promise(() => {}), { clock });
+  controller.enqueue(one);
+  await timers.advance(1_000);
+  clock.jump(3_600_000);
+  expect([passes.length, controller.health()]).toEqual([1, undefined]);
+});

@@ -1,5 +1,5 @@
 import type { Backoff } from "../kube/backoff.ts";
-import type { Clock } from "../kube/clock.ts";
+import { type Clock, monotonicMs } from "../kube/clock.ts";
 import { isKubeError } from "../kube/kube-error.ts";
 import type { Logger } from "../kube/logger.ts";
 import type { Kind } from "../kube/object.ts";
@@ -120,7 +120,7 @@ export function createController(options: ControllerOptions): Controller {
   const work = async (abort: AbortSignal): Promise<void> => {
     for (let key = await queue.take(); key !== undefined; key = await queue.take()) {
       const request = requestOf(key);
-      const startedAt = clock.now();
+      const startedAt = monotonicMs(clock);
       metrics.started();
       const outcome = await passOf((signal) => reconcileOnce(request, signal), {
         abort,
@@ -131,7 +131,7 @@ export function createController(options: ControllerOptions): Controller {
           log.warn("Pass exceeded its time limit; aborting its signal", { ...request, limitMs: reconcileTimeoutMs });
         },
       });
-      settle({ queue, metrics, log }, key, outcome, clock.now() - startedAt);
+      settle({ queue, metrics, log }, key, outcome, monotonicMs(clock) - startedAt);
       metrics.idle();
       queue.done(key);
     }

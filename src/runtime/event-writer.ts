@@ -1,4 +1,4 @@
-import type { Clock } from "../kube/clock.ts";
+import { type Clock, monotonicMs } from "../kube/clock.ts";
 import { Event } from "../kube/kinds.ts";
 import type { Kube } from "../kube/kube.ts";
 import { isKubeError } from "../kube/kube-error.ts";
@@ -38,7 +38,7 @@ export function createEventWriter({
 
   const remember = (id: string, count: number): void => {
     written.delete(id);
-    written.set(id, { count, at: clock.now() });
+    written.set(id, { count, at: monotonicMs(clock) });
     for (const oldest of written.keys()) {
       if (written.size <= mostRemembered) return;
       written.delete(oldest);
@@ -59,7 +59,7 @@ export function createEventWriter({
 
   return async (id, waiting) => {
     const known = written.get(id);
-    if (known !== undefined && clock.now() - known.at < rememberedMs) {
+    if (known !== undefined && monotonicMs(clock) - known.at < rememberedMs) {
       try {
         return await countUp(id, waiting, known.count);
       } catch (error) {

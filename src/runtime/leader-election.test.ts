@@ -1,4 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
+import { jumpingClock } from "../../test/support/jumping-clock.ts";
 import { Lease } from "../kube/kinds.ts";
 import type { Kube } from "../kube/kube.ts";
 import { KubeError } from "../kube/kube-error.ts";
@@ -93,6 +94,35 @@ describe("leader election", () => {
     await clock.advance(14_000);
     expect(b.value).toBeUndefined();
     await clock.advance(3_000);
+    expect(b.value).toBe(true);
+  });
+
+  test.each([12_000, 3_600_000, -3_600_000])("keeps its leader if the time of day jumps by %i ms", async (jumpMs) => {
+    const { clock, member, lease } = setUp();
+    const jumping = jumpingClock(clock);
+    const a = member("a", { clock: jumping });
+    await a.acquire(never);
+    const end = watch(a.hold(never));
+    const b = watch(member("b", { clock: jumping, retryPeriodMs: 300 }).acquire(never));
+    await clock.advance(3_000);
+    jumping.jump(jumpMs);
+    await clock.advance(61_000);
+    expect([end.value, b.value]).toEqual([undefined, undefined]);
+    expect(await lease()).toMatchObject({ holderIdentity: "a", renewTime: microTime(jumping.now()) });
+  });
+
+  test("steps down in time, and is replaced in time, if the time of day jumps back", async () => {
+    const { clock, kube, member } = setUp();
+    const jumping = jumpingClock(clock);
+    const a = member("a", { clock: jumping, kube: { ...kube, update: () => Promise.reject(new KubeError("unreachable", "cut off")) } });
+    await a.acquire(never);
+    const end = watch(a.hold(never));
+    const b = watch(member("b", { clock: jumping }).acquire(never));
+    await clock.advance(1_000);
+    jumping.jump(-3_600_000);
+    await clock.advance(9_000);
+    expect([end.value, b.value]).toEqual(["lost", undefined]);
+    await clock.advance(7_000);
     expect(b.value).toBe(true);
   });
 

@@ -1,4 +1,4 @@
-import type { Clock } from "../kube/clock.ts";
+import { type Clock, monotonicMs } from "../kube/clock.ts";
 import { Lease } from "../kube/kinds.ts";
 import type { Kube } from "../kube/kube.ts";
 import { isKubeError } from "../kube/kube-error.ts";
@@ -34,7 +34,7 @@ export interface LeaderElectionOptions {
  * Elects one of several processes as leader through a Lease.
  *
  * Guarantees: a leader that cannot renew in time reports `lost` before another process can take over. The clocks of the machines may
- * differ: each process measures with its own clock how long the record has not changed. `resourceVersion` resolves concurrent writes.
+ * differ or jump: each process measures with its own monotonic clock how long the record has not changed. `resourceVersion` resolves concurrent writes.
  * Assumptions: clocks run at about the same speed; the caller stops immediately on `lost`.
  * Cost: 30 requests a minute for the leader, 20 to 30 for each standby.
  */
@@ -93,17 +93,17 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
       let delayMs = renewIntervalMs;
       for (;;) {
         const deadline = claim.renewedAt() + renewDeadlineMs;
-        await pause(clock, Math.min(delayMs, Math.max(0, deadline - clock.now())), signal);
+        await pause(clock, Math.min(delayMs, Math.max(0, deadline - monotonicMs(clock))), signal);
         if (signal.aborted) return "stopped";
-        const startedAt = clock.now();
+        const startedAt = monotonicMs(clock);
         const result = startedAt >= deadline ? "failed" : await answerBy(clock, deadline, renew);
-        if (result === "byAnother" || (result === "failed" && clock.now() >= deadline)) {
+        if (result === "byAnother" || (result === "failed" && monotonicMs(clock) >= deadline)) {
           lead(false);
           log.error("Lost the Lease", { holder: claim.seen()?.spec?.holderIdentity });
           return "lost";
         }
         // twice as often as a standby; an attempt that failed slowly has waited already
-        delayMs = result === "held" ? renewIntervalMs : Math.max(0, retryPeriodMs / 2 - (clock.now() - startedAt));
+        delayMs = result === "held" ? renewIntervalMs : Math.max(0, retryPeriodMs / 2 - (monotonicMs(clock) - startedAt));
       }
     },
     release: async () => {
@@ -133,7 +133,7 @@ async function attempt(act: () => Promise<Attempt>, log: Logger): Promise<Attemp
 /** An answer after the deadline counts as a failure. */
 async function answerBy(clock: Clock, deadline: number, act: () => Promise<Attempt>): Promise<Attempt> {
   const late = new AbortController();
-  const timeout = clock.sleep(Math.max(0, deadline - clock.now()), late.signal).then(
+  const timeout = clock.sleep(Math.max(0, deadline - monotonicMs(clock)), late.signal).then(
     () => "failed" as const,
     () => "failed" as const,
   );

@@ -1,4 +1,4 @@
-import type { Clock } from "../kube/clock.ts";
+import { type Clock, monotonicMs } from "../kube/clock.ts";
 import { Lease } from "../kube/kinds.ts";
 import type { Kube } from "../kube/kube.ts";
 import { isKubeError } from "../kube/kube-error.ts";
@@ -23,7 +23,7 @@ export interface LeaseClaim {
   tryAcquire(): Promise<"held" | "byAnother">;
   /** Renews the Lease as last seen. If another process has written it since, reads who holds it. */
   tryRenew(): Promise<"held" | "byAnother">;
-  /** When the last successful request to acquire or renew the Lease was sent, in milliseconds since 1970; 0 before the first. */
+  /** When the last successful request to acquire or renew the Lease was sent, by `monotonicMs`; 0 before the first. */
   renewedAt(): number;
   /** The Lease as last seen. */
   seen(): Lease | undefined;
@@ -39,14 +39,14 @@ export interface LeaseClaim {
  */
 export function createLeaseClaim({ kube, clock, key, timing }: LeaseClaimOptions): LeaseClaim {
   const { identity } = timing;
-  /** The Lease as last seen, and when this version was first seen, by the local clock. */
+  /** The Lease as last seen, and when this version was first seen, by `monotonicMs`. */
   let seen: { lease: Lease; since: number } | undefined;
-  /** By the local clock, taken before the renewing request was sent. */
+  /** Taken before the renewing request was sent. */
   let renewedAt = 0;
 
   const see = (lease: Lease): void => {
     if (seen?.lease.metadata.resourceVersion !== lease.metadata.resourceVersion || seen?.lease.metadata.uid !== lease.metadata.uid) {
-      seen = { lease, since: clock.now() };
+      seen = { lease, since: monotonicMs(clock) };
     }
   };
   const write = async (verb: "create" | "update", lease: Lease, sentAt: number): Promise<"held"> => {
@@ -55,28 +55,30 @@ export function createLeaseClaim({ kube, clock, key, timing }: LeaseClaimOptions
     return "held";
   };
   const tryAcquire: LeaseClaim["tryAcquire"] = async () => {
-    const sentAt = clock.now();
+    const sentAt = monotonicMs(clock);
     const lease = await kube.get(Lease, key);
-    if (lease === undefined) return write("create", leaseHeldBy({ metadata: key }, timing, sentAt), sentAt);
+    if (lease === undefined) return write("create", leaseHeldBy({ metadata: key }, timing, clock.now()), sentAt);
     see(lease);
     const mine = lease.spec?.holderIdentity === identity;
-    if (!mine && clock.now() < expiryOf(lease, seen?.since ?? clock.now())) return "byAnother";
-    return write("update", leaseHeldBy(lease, timing, sentAt), sentAt);
+    if (!mine && monotonicMs(clock) < expiryOf(lease, seen?.since ?? monotonicMs(clock))) return "byAnother";
+    return write("update", leaseHeldBy(lease, timing, clock.now()), sentAt);
   };
 
   return {
     tryAcquire,
     tryRenew: async () => {
-      const sentAt = clock.now();
+      const sentAt = monotonicMs(clock);
       if (seen === undefined) return tryAcquire();
       try {
-        return await write("update", leaseHeldBy(seen.lease, timing, sentAt), sentAt);
+        return await write("update", leaseHeldBy(seen.lease, timing, clock.now()), sentAt);
       } catch (error) {
         if (!isKubeError(error, "conflict", "notFound")) throw error;
         const lease = await kube.get(Lease, key);
-        if (lease === undefined) return write("create", leaseHeldBy({ metadata: key }, timing, sentAt), sentAt);
+        if (lease === undefined) return write("create", leaseHeldBy({ metadata: key }, timing, clock.now()), sentAt);
         see(lease);
-        return lease.spec?.holderIdentity === identity ? await write("update", leaseHeldBy(lease, timing, sentAt), sentAt) : "byAnother";
+        return lease.spec?.holderIdentity === identity
+          ? await write("update", leaseHeldBy(lease, timing, clock.now()), sentAt)
+          : "byAnother";
       }
     },
     renewedAt: () => renewedAt,

@@ -49,9 +49,9 @@ export function releasedLease(lease: Lease, now: number): Lease {
 }
 
 /**
- * When the holder's claim expires, in milliseconds since 1970, for a process that has seen no change of the Lease since `since`.
+ * When the holder's claim expires, for a process that has seen no change of the Lease since `since`. Both are milliseconds of the same clock.
  *
- * @example const mayBeTaken = Date.now() >= expiryOf(lease, seenAt);
+ * @example const mayBeTaken = monotonicMs(systemClock) >= expiryOf(lease, seenAt);
  */
 export function expiryOf(lease: Lease, since: number): number {
   const holder = lease.spec?.holderIdentity ?? "";

@@ -1,4 +1,4 @@
-import type { Clock } from "../kube/clock.ts";
+import { type Clock, monotonicMs } from "../kube/clock.ts";
 import type { WorkQueueObserver } from "./work-queue.ts";
 
 /** Keys that workers may take, in the order in which they became ready. No two workers have the same key. */
@@ -42,7 +42,7 @@ export function createReadyKeys(clock: Clock, observer?: Omit<WorkQueueObserver,
     while (idleWorkers.length > 0) {
       const key = nextReady();
       if (key === undefined) return;
-      const now = clock.now();
+      const now = monotonicMs(clock);
       observer?.taken(now - (ready.get(key) ?? now));
       ready.delete(key);
       running.set(key, now);
@@ -63,7 +63,7 @@ export function createReadyKeys(clock: Clock, observer?: Omit<WorkQueueObserver,
     has: (key) => ready.has(key),
     add: (key) => {
       if (closed || ready.has(key)) return;
-      ready.set(key, clock.now());
+      ready.set(key, monotonicMs(clock));
       observer?.added();
       handOutSoon();
     },
@@ -77,7 +77,7 @@ export function createReadyKeys(clock: Clock, observer?: Omit<WorkQueueObserver,
       const since = running.get(key);
       if (since === undefined) return;
       running.delete(key);
-      observer?.finished(clock.now() - since);
+      observer?.finished(monotonicMs(clock) - since);
       handOut();
     },
     close: () => {
@@ -85,6 +85,6 @@ export function createReadyKeys(clock: Clock, observer?: Omit<WorkQueueObserver,
       ready.clear();
       for (const resolve of idleWorkers.splice(0)) resolve(undefined);
     },
-    state: () => ({ ready: ready.size, runningMs: [...running.values()].map((since) => clock.now() - since) }),
+    state: () => ({ ready: ready.size, runningMs: [...running.values()].map((since) => monotonicMs(clock) - since) }),
   };
 }

@@ -1,4 +1,4 @@
-import type { Clock } from "../kube/clock.ts";
+import { type Clock, monotonicMs } from "../kube/clock.ts";
 
 export interface TokenBucketOptions {
   clock: Clock;
@@ -24,10 +24,10 @@ export interface TokenBucket {
 export function createTokenBucket({ clock, perSecond, burst }: TokenBucketOptions): TokenBucket {
   /** Negative: tokens that are already reserved. */
   let tokens = burst;
-  let filledAt = clock.now();
+  let filledAt = monotonicMs(clock);
   return {
     reserve: () => {
-      const now = clock.now();
+      const now = monotonicMs(clock);
       tokens = Math.min(burst, tokens + ((now - filledAt) * perSecond) / 1000) - 1;
       filledAt = now;
       return tokens >= 0 ? 0 : Math.ceil((-tokens * 1000) / perSecond);

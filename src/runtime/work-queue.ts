@@ -1,5 +1,5 @@
 import { type Backoff, backoffMs } from "../kube/backoff.ts";
-import type { Clock } from "../kube/clock.ts";
+import { type Clock, monotonicMs } from "../kube/clock.ts";
 import { createReadyKeys } from "./ready-keys.ts";
 import { createTokenBucket } from "./token-bucket.ts";
 
@@ -94,7 +94,7 @@ export function createWorkQueue(options: WorkQueueOptions): WorkQueue {
   };
   const addAfter = (key: string, ms: number): void => {
     if (ms <= 0) return add(key);
-    const dueAt = clock.now() + ms;
+    const dueAt = monotonicMs(clock) + ms;
     if (closed || ready.has(key) || (delayed.get(key)?.dueAt ?? Infinity) <= dueAt) return;
     undelay(key);
     delayed.set(key, { dueAt, cancel: clock.after(Math.min(ms, longestTimerMs), () => add(key)) });

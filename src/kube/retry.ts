@@ -15,6 +15,7 @@ export interface RetryOptions {
 const retries = 3;
 /** If the server asks for a longer delay, the request fails: the caller's queue is better suited to wait. */
 const longestDelayMs = 5_000;
+const longestRequestedMs = 300_000;
 const backoff = { firstMs: 400, longestMs: longestDelayMs, jitter: 0.5 } as const;
 
 /**
@@ -34,12 +35,27 @@ export function withRetries<T>(operation: () => Promise<T>, options: RetryOption
     ...(signal === undefined ? {} : { signal }),
     shouldRetry: async ({ error, retriesConsumed }) => {
       if (!isKubeError(error) || !retryable(error)) return false;
-      const asked = (error.retryAfterSeconds ?? 0) * 1000;
+      const asked = requestedDelayMs(error);
       if (asked > longestDelayMs) return false;
       await clock.sleep(Math.max(asked, backoffMs(backoff, retriesConsumed, random())), signal);
       return true;
     },
   });
+}
+
+/**
+ * The milliseconds that the server has asked to wait with this error or one of its causes; 0 if it has not. At most 5 minutes, so that a
+ * wrong header cannot stop the work for long.
+ *
+ * @example requestedDelayMs(new KubeError("tooManyRequests", "slow down", { retryAfterSeconds: 8 })) // 8,000
+ */
+export function requestedDelayMs(error: unknown): number {
+  const seen = new Set<unknown>();
+  for (let each = error; each instanceof Error && !seen.has(each); each = each.cause) {
+    if (isKubeError(each) && each.retryAfterSeconds !== undefined) return Math.min(each.retryAfterSeconds * 1000, longestRequestedMs);
+    seen.add(each);
+  }
+  return 0;
 }
 
 /**

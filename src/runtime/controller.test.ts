@@ -2,6 +2,7 @@ import { describe, expect, test } from "@jest/globals";
 import { Registry } from "prom-client";
 import { jumpingClock } from "../../test/support/jumping-clock.ts";
 import { ConfigMap } from "../kube/kinds.ts";
+import { KubeError } from "../kube/kube-error.ts";
 import type { LogFields, Logger } from "../kube/logger.ts";
 import { createVirtualClock, type VirtualClock } from "../simkube/virtual-clock.ts";
 import { type Controller, type ControllerOptions, createController } from "./controller.ts";
@@ -265,4 +266,18 @@ test("a jump of the time of day does not make a running pass look stuck", async 
   await timers.advance(1_000);
   clock.jump(3_600_000);
   expect([passes.length, controller.health()]).toEqual([1, undefined]);
+});
+
+const overloaded = (retryAfterSeconds: number) => new KubeError("tooManyRequests", "slow down", { retryAfterSeconds });
+
+test.each([
+  ["32 s", overloaded(32), 32_000],
+  ["32 s in the cause of an error", new Error("cannot apply", { cause: overloaded(32) }), 32_000],
+  ["a day", overloaded(86_400), 300_000],
+  ["no time", overloaded(0), 200],
+])("a pass that fails with a Retry-After of %s is retried accordingly", async (_name, error, delayMs) => {
+  const { clock, controller, passes } = setUp(() => Promise.reject(error));
+  controller.enqueue(one);
+  await clock.advance(delayMs);
+  expect(passes).toEqual(["0 ns/one", `${delayMs} ns/one`]);
 });

@@ -3,6 +3,7 @@ import { type Clock, monotonicMs } from "../kube/clock.ts";
 import { isKubeError } from "../kube/kube-error.ts";
 import type { Logger } from "../kube/logger.ts";
 import type { Kind } from "../kube/object.ts";
+import { requestedDelayMs } from "../kube/retry.ts";
 import type { StoreChange } from "../kube/store.ts";
 import type { ControllerMetrics } from "./controller-metrics.ts";
 import type { RuntimeMetrics } from "./metrics.ts";
@@ -49,7 +50,8 @@ export interface ControllerOptions {
  * Runs one reconciler.
  *
  * Guarantees: an object never has two concurrent passes. A trigger during a pass causes another pass afterwards. No error of a reconciler
- * escapes. A failed pass is retried with increasing delays; after a `TerminalError` there is no retry.
+ * escapes. A failed pass is retried with increasing delays, and not before the API server's `Retry-After`; after a `TerminalError` there
+ * is no retry.
  * Caveats: a pass that ignores its signal continues, and its object waits for it, because a second concurrent pass would be worse; `health`
  * reports it.
  */
@@ -202,7 +204,7 @@ function settle(
     case "failed": {
       const isConflict = isKubeError(outcome.error, "conflict");
       if (isFault(outcome.error)) metrics.panicked();
-      const retryInMs = queue.retry(key, isConflict ? longestAfterConflictMs : undefined);
+      const retryInMs = queue.retry(key, isConflict ? longestAfterConflictMs : undefined, requestedDelayMs(outcome.error));
       metrics.ended("error", ms);
       const level = isConflict ? "info" : "error";
       log[level]("Pass failed; retrying", { ...request, ms, retryInMs, error: outcome.error });

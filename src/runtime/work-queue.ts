@@ -49,9 +49,9 @@ export interface WorkQueue {
   addAfter(key: string, ms: number): void;
   /**
    * Counts a failure of the key and requeues it after its back-off, or later if the overall rate limit requires it. `mostMs` is the maximum
-   * delay. Returns the delay in milliseconds.
+   * back-off, `leastMs` the minimum delay. Returns the delay in milliseconds.
    */
-  retry(key: string, mostMs?: number): number;
+  retry(key: string, mostMs?: number, leastMs?: number): number;
   /** Resets the key's back-off after a success. */
   forget(key: string): void;
   /** Resolves to the next key as soon as one is ready; undefined after `close`. */
@@ -103,11 +103,11 @@ export function createWorkQueue(options: WorkQueueOptions): WorkQueue {
   return {
     add,
     addAfter,
-    retry: (key, mostMs = backoff.longestMs) => {
+    retry: (key, mostMs = backoff.longestMs, leastMs = 0) => {
       const before = failures.get(key) ?? 0;
       failures.set(key, before + 1);
       const longestMs = Math.min(backoff.longestMs, mostMs);
-      const delayMs = Math.max(backoffMs({ ...backoff, longestMs }, before, random()), bucket.reserve());
+      const delayMs = Math.max(backoffMs({ ...backoff, longestMs }, before, random()), bucket.reserve(), leastMs);
       observer?.retried();
       addAfter(key, delayMs);
       return delayMs;

@@ -360,14 +360,14 @@ describe("watching", () => {
     expect((await failure(collect(kubeOf().watch(Pod, { resourceVersion: "4" }), []))).code).toBe("unreachable");
   });
 
-  test("Silence for 150 s ends the watch; every byte restarts the timeout", async () => {
+  test("Silence for 150 s ends the watch without an error; every byte restarts the timeout", async () => {
     let write = () => {};
     api.once((_request, response) => {
       sendEvents(response);
       write = () => sendEvents(response, { type: "BOOKMARK", object: { metadata: { resourceVersion: "8" } } });
     });
     const events: WatchEvent<Pod>[] = [];
-    const failed = failure(collect(kubeOf().watch(Pod, { resourceVersion: "4" }), events));
+    const ended = collect(kubeOf().watch(Pod, { resourceVersion: "4" }), events);
     await until(() => seen.length === 1);
     await clock.advance(140_000);
     write();
@@ -375,8 +375,16 @@ describe("watching", () => {
     await clock.advance(149_000);
     expect(api.connections.open).toBe(1);
     await clock.advance(1_000);
-    expect(await failed).toMatchObject({ code: "unreachable", message: "Cannot watch pods: no data for 150 s" });
+    await ended;
     await until(() => api.connections.open === 0);
+  });
+
+  test("A watch to which the server does not even send a status fails", async () => {
+    api.once(() => {});
+    const failed = failure(collect(kubeOf({ patienceMs: 600_000 }).watch(Pod, { resourceVersion: "4" }), []));
+    await until(() => api.requests.length === 1);
+    await clock.advance(150_000);
+    expect(await failed).toMatchObject({ code: "unreachable", message: "Cannot watch pods: no data for 150 s" });
   });
 
   test("A watch that is overdue by 5 s ends without an error", async () => {

@@ -8,16 +8,20 @@ import type { Kind, KubeObject } from "./object.ts";
 import { collectionPath } from "./request-path.ts";
 import { linesOf, parseWatchLine } from "./watch-stream.ts";
 
-/** Bookmarks arrive about once a minute; a longer silence than this means that the connection is dead. */
+/**
+ * The server sends bookmarks only while the version of a kind moves, so a silent connection may be healthy or dead. The next request tells
+ * which.
+ */
 const silenceMs = 150_000;
 /** The server ends each watch after its time limit; if it is this much overdue, the client ends it. */
 const overtimeMs = 5_000;
 
 /**
- * Watches a collection from a version on. Ends without an error when the server ends the stream or the signal aborts.
+ * Watches a collection from a version on. Ends without an error when the server ends the stream, after 150 s without data, or
+ * when the signal aborts.
  *
- * Guarantees: the connection is closed whenever and however the iteration ends, even while it is still being opened. A connection without
- * data for 150 s fails with `unreachable`. `onAnswer` receives the HTTP status, or the error's code.
+ * Guarantees: the connection is closed whenever and however the iteration ends, even while it is still being opened. `onAnswer`
+ * receives the HTTP status, or the error's code.
  *
  * @throws KubeError `gone` if the version is too old; else the failure of the connection or of the stream
  * @example
@@ -55,6 +59,7 @@ export async function* httpWatch<T extends KubeObject>(
   };
   const elapsed = () => (monotonicMs(clock) - startedAt) / 1000;
   let answered = false;
+  let isStreaming = false;
   try {
     const answer = await transport.watch(request);
     answered = true;
@@ -62,13 +67,13 @@ export async function* httpWatch<T extends KubeObject>(
     if (answer.status !== 200) {
       throw errorFromAnswer(what, answer.status, await answer.text(), answer.headers["retry-after"]);
     }
+    isStreaming = true;
     for await (const line of linesOf(answer.body, watchdog.heard)) yield parseWatchLine(kind, line, what);
   } catch (cause) {
-    if (callerAborted() || watchdog.ended() === "overtime") return;
-    const error =
-      watchdog.ended() === "silent"
-        ? new KubeError("unreachable", `Cannot ${what}: no data for ${silenceMs / 1000} s`, { cause })
-        : transport.unanswered(request, cause);
+    if (callerAborted() || (isStreaming && watchdog.hasEnded())) return;
+    const error = watchdog.hasEnded()
+      ? new KubeError("unreachable", `Cannot ${what}: no data for ${silenceMs / 1000} s`, { cause })
+      : transport.unanswered(request, cause);
     if (!answered) deps.onAnswer(error instanceof KubeError ? error.code : "unreachable", elapsed());
     throw error;
   } finally {
@@ -78,23 +83,21 @@ export async function* httpWatch<T extends KubeObject>(
   }
 }
 
-/** Closes a connection that is silent for too long or overdue, and reports which of the two. */
+/** Closes a connection that is silent for too long or overdue. */
 interface Watchdog {
   readonly heard: () => void;
-  readonly ended: () => "silent" | "overtime" | undefined;
+  readonly hasEnded: () => boolean;
   readonly cancel: () => void;
 }
 
 function watchOver(clock: Clock, overAt: number, end: () => void): Watchdog {
   let heardAt = monotonicMs(clock);
-  let ended: "silent" | "overtime" | undefined;
+  let hasEnded = false;
   let cancelTimer = () => {};
   const arm = (): void => {
     cancelTimer = clock.after(Math.min(heardAt + silenceMs, overAt) - monotonicMs(clock), () => {
-      const now = monotonicMs(clock);
-      if (now >= heardAt + silenceMs) ended = "silent";
-      else if (now >= overAt) ended = "overtime";
-      else return arm();
+      if (monotonicMs(clock) < Math.min(heardAt + silenceMs, overAt)) return arm();
+      hasEnded = true;
       end();
     });
   };
@@ -103,7 +106,7 @@ function watchOver(clock: Clock, overAt: number, end: () => void): Watchdog {
     heard: () => {
       heardAt = monotonicMs(clock);
     },
-    ended: () => ended,
+    hasEnded: () => hasEnded,
     cancel: () => cancelTimer(),
   };
 }

@@ -34,6 +34,14 @@ describe("own writes", () => {
     expect(told).toEqual(["added x u1 11"]);
   });
 
+  test("A list from a restored backup undoes writes and deletions that the watch has not reported", () => {
+    cache.replace([object(5), object(6, "u2", "y")], "100");
+    cache.wrote(object(101));
+    cache.removed({ namespace: "a", name: "y" }, "u2");
+    cache.replace([object(5), object(6, "u2", "y")], "10");
+    expect([shown(), store.size]).toEqual(["5", 2]);
+  });
+
   test("An older event does not revert a write, a newer one does", () => {
     cache.replace([object(5)], "10");
     cache.wrote(object(13));

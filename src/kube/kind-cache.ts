@@ -43,9 +43,7 @@ export function createKindCache<T extends KubeObject>(options: KindCacheOptions<
   /** UIDs of deleted objects whose deletion the watch has not reported yet. */
   const gone = new Set<string>();
 
-  const tell = (changes: StoreChange<T>[]): void => {
-    for (const change of changes) onChange(change);
-  };
+  const tell = (changes: StoreChange<T>[]): void => changes.forEach((change) => onChange(change));
   const moveTo = (version: bigint | undefined): void => {
     seen = version;
     if (ahead.size === 0) return;
@@ -55,7 +53,10 @@ export function createKindCache<T extends KubeObject>(options: KindCacheOptions<
 
   return {
     replace: (items, version) => {
-      moveTo(versionOf(version));
+      const listedAt = versionOf(version);
+      // etcd was restored from a backup, which has undone later writes
+      if (listedAt !== undefined && seen !== undefined && listedAt < seen) for (const own of [ahead, gone]) own.clear();
+      moveTo(listedAt);
       const listed = new Set<string>();
       const listedUids = new Set<string | undefined>();
       const changes: StoreChange<T>[] = [];

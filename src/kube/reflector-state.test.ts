@@ -52,6 +52,18 @@ describe("the next step of a reflector", () => {
       ended(long, error("tooManyRequests", 1)),
       { phase: "waiting", delayMs: 6400, next: watching("9", 4) },
     ],
+    [
+      "After the third server error in a row it lists again",
+      watching("5", 2),
+      ended(10, error("serverError")),
+      { phase: "waiting", delayMs: 3200, next: listing(3) },
+    ],
+    [
+      "It does not list because a server stays unreachable",
+      watching("5", 2),
+      ended(10, error("unreachable")),
+      { phase: "waiting", delayMs: 3200, next: watching("9", 3) },
+    ],
     ["If the version is too old it lists immediately", watching("5"), ended(10, error("gone")), listing(1)],
     [
       "If the version is repeatedly too old it waits",

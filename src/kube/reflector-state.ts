@@ -24,6 +24,8 @@ export type ReflectorOutcome =
 const shortMs = 1_000;
 /** A watch of this duration resets the failure count. */
 const healthyMs = 120_000;
+/** After this many consecutive failures, a watch that the server fails counts as failed for its version. */
+const mostFailures = 2;
 /**
  * Half of the delay is random, so that the clients of a server do not reconnect together. The maximum also applies to kinds whose CRD is
  * not installed.
@@ -33,8 +35,9 @@ const refusal = { ...backoff, longestMs: 10_000 } as const;
 
 /**
  * The complete policy of a reflector: list, then watch from the list's version. After a watch ends or fails, watch again from the last
- * version seen; list again only if the version is too old or unknown. After a lost connection, retry once immediately and then with
- * increasing delays. Retry a kind that is not installed every 30 s. Retry a forbidden request after less than a second, because the
+ * version seen. List again only if the version is too old, too new or unknown, or if the server keeps failing the watch. After a lost
+ * connection, retry once immediately and then with increasing delays.
+ * Retry a kind that is not installed every 30 s. Retry a forbidden request after less than a second, because the
  * permission is often granted moments later, and eventually every 10 s.
  *
  * @example
@@ -67,9 +70,16 @@ function afterWatch(outcome: ReflectorOutcome & { type: "watchEnded" }, failures
     const next: ActiveState = { phase: "listing", failures: failures + 1 };
     return error?.code !== "notFound" && (long || failures === 0) ? next : waiting(error, failures, random, next);
   }
+  if (needsList(error, failures)) return waiting(error, failures, random, { phase: "listing", failures: failures + 1 });
   if (error === undefined && long) return { phase: "watching", version, failures };
   const next: ActiveState = { phase: "watching", version, failures: failures + 1 };
   return error?.code === "unreachable" && long && failures === 0 ? next : waiting(error, failures, random, next);
+}
+
+/** A version is too new after etcd was restored from a backup. A list does not help if the server is overloaded or unreachable. */
+function needsList(error: KubeError | undefined, failures: number): boolean {
+  if (error?.status?.details?.causes?.some(({ reason }) => reason === "ResourceVersionTooLarge") === true) return true;
+  return failures >= mostFailures && (error?.code === "serverError" || error?.code === "invalid");
 }
 
 function refused({ refusals = 0 }: ActiveState, next: ActiveState, random: number): ReflectorState {

@@ -51,7 +51,7 @@ export interface ReflectorOptions<T extends KubeObject> {
  * Keeps `sink` in sync with a collection of the API server until the signal aborts.
  *
  * Guarantees: it continues after every failure. It reads and delivers nothing after the signal has aborted. It lists the collection again
- * only if the version is too old or unknown.
+ * only if the server cannot continue from the last version.
  * Assumptions: `kube.watch` ends when its signal aborts, and detects dead connections.
  *
  * @example

@@ -38,7 +38,6 @@ export function streamWatch(store: KubeStore, clock: Clock, request: WatchReques
     send(type, show(object, isFirst));
     isFirst = false;
   };
-  const bookmark = (annotations?: Readonly<Record<string, string>>): void => send("BOOKMARK", bookmarkOf(resource, from, annotations));
 
   const forward = (): void => {
     for (const change of store.changesSince(resource, from)) {
@@ -69,7 +68,7 @@ export function streamWatch(store: KubeStore, clock: Clock, request: WatchReques
   response.writeHead(200, { "content-type": "application/json", "cache-control": "no-cache, private" });
   response.flushHeaders();
   if (fromNow) for (const object of store.list(resource)) if (selects(object)) sendObject("ADDED", object);
-  if (request.sendInitialEvents) bookmark({ "k8s.io/initial-events-end": "true" });
+  if (request.sendInitialEvents) send("BOOKMARK", bookmarkOf(resource, from, { "k8s.io/initial-events-end": "true" }));
   const unsubscribe = store.subscribe((changed) => {
     if (changed === resource || (changed.apiVersion === resource.apiVersion && changed.plural === resource.plural)) pump();
   });
@@ -77,8 +76,9 @@ export function streamWatch(store: KubeStore, clock: Clock, request: WatchReques
   let cancelBookmark = () => {};
   const tick = (): void => {
     cancelBookmark = clock.after(bookmarkMs, () => {
+      // like the API server, which sends none while the version stands still
+      if (store.version() > from) send("BOOKMARK", bookmarkOf(resource, store.version()));
       from = Math.max(from, store.version());
-      bookmark();
       tick();
     });
   };

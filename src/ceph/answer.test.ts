@@ -23,6 +23,18 @@ describe("answers of Ceph", () => {
     );
   });
 
+  test("numbers that are not finite are null, and the same words in strings stay", () => {
+    const out = String.raw`{"pool_name":"inf \" nan\\","score_acting":inf,"scores":[-inf, nan,-nan,1.5],"info":null}`;
+
+    expect(decodeAnswer({ prefix: "osd dump" }, ok(out))).toEqual({
+      pool_name: 'inf " nan\\',
+      score_acting: null,
+      scores: [null, null, null, 1.5],
+      info: null,
+    });
+    expect(decodeAnswer({ prefix: "config get" }, ok("inf"))).toBe("inf");
+  });
+
   test("text that looks like JSON stays text if another format was requested", () => {
     expect(decodeAnswer({ prefix: "config-key get", format: "plain" }, ok("1.0"))).toBe("1.0");
   });
@@ -32,6 +44,7 @@ describe("answers of Ceph", () => {
     [-16, "", "EBUSY", "ceph x: refused with errno 16 (EBUSY)"],
     [-77, "odd", "EUNKNOWN", "ceph x: odd (EUNKNOWN)"],
     [-110, "", "timedOut", "ceph x: the cluster did not answer in time (timedOut)"],
+    [110, "", "timedOut", "ceph x: the cluster did not answer in time (timedOut)"],
   ])("%i with the message %j is the error %s", (ret, outs, code, message) => {
     expect(() => decodeAnswer({ prefix: "x" }, { ret, out: "", outs })).toThrow(expect.objectContaining({ code, message }));
   });

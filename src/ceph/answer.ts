@@ -3,7 +3,7 @@ import { CephError, errnoName } from "./ceph-error.ts";
 
 /** Ceph's answer to a command, whatever the transport. */
 export interface CephAnswer {
-  /** 0 or more: success; below 0: the negated errno. */
+  /** Below 0: the negated errno. 110: librados stopped waiting for the mgr. Any other: success. */
   readonly ret: number;
   /** The answer itself. */
   readonly out: string;
@@ -26,24 +26,34 @@ export function encodeCommand(command: CephCommand): string {
  * @throws CephError if Ceph refused the command; `EIO` if the JSON is truncated
  */
 export function decodeAnswer(command: CephCommand, answer: CephAnswer): unknown {
-  if (answer.ret < 0) throw commandError(command.prefix, answer);
+  if (answer.ret < 0 || answer.ret === ETIMEDOUT) throw commandError(command.prefix, answer);
   const text = answer.out.trim();
   if ((command["format"] ?? "json") !== "json" || text === "") return text;
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    // plain text is a valid answer; truncated JSON is not
-    if (/^[[{]/.test(text)) throw new CephError("EIO", command.prefix, "the answer is truncated");
-    return text;
-  }
+  const parsed = jsonOf(text);
+  if (parsed !== undefined) return parsed;
+  // plain text is a valid answer; truncated JSON is not
+  if (isStructured(text)) throw new CephError("EIO", command.prefix, "the answer is truncated");
+  return text;
 }
 
 function commandError(prefix: string, { ret, out, outs }: CephAnswer): CephError {
-  if (-ret === ETIMEDOUT) return new CephError("timedOut", prefix, outs || "the cluster did not answer in time");
+  if (Math.abs(ret) === ETIMEDOUT) return new CephError("timedOut", prefix, outs || "the cluster did not answer in time");
   return new CephError(errnoName(-ret), prefix, outs || `refused with errno ${-ret}`, { answer: jsonOf(out) });
 }
 
+const isStructured = (text: string): boolean => /^\s*[[{]/.test(text);
+
+/** A JSON string, or a number that JSON lacks: Ceph before 18.2.5 and 19.2.7 prints these bare, as in the read balance of a small pool. */
+const stringOrNotFinite = /("[^"\\]*(?:\\.[^"\\]*)*")|-?\b(?:inf|nan)\b/g;
+
+/** The value of a JSON text, with null for numbers that are not finite; undefined if the text is not JSON. */
 function jsonOf(text: string): unknown {
+  const strict = tryToParse(text);
+  if (strict !== undefined || !isStructured(text)) return strict;
+  return tryToParse(text.replace(stringOrNotFinite, (_all, quoted?: string) => quoted ?? "null"));
+}
+
+function tryToParse(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch {

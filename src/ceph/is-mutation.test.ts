@@ -85,7 +85,7 @@ const changing = [
   "osd pool delete",
   "osd pool set",
   "osd pool set-quota",
-  "osd purge",
+  "osd purge-actual",
   "osd require-osd-release",
   "osd set-${name}-ratio",
   "osd set-group",

@@ -33,6 +33,7 @@ export const osdHandlers: Readonly<SimHandlers> = {
     return makeOsd(call);
   },
   "osd purge": (call) => remove(call, (osd) => osd.up),
+  "osd purge-actual": (call) => remove(call, (osd) => osd.up),
   "osd purge-new": (call) => remove(call, (osd) => osd.upFrom > 0),
   "osd out": (call) => mark(call, false),
   "osd in": (call) => mark(call, true),

@@ -42,8 +42,7 @@ describe("commands are sent in Ceph's format", () => {
     ["mon rm", (c) => removeMon(c, "b"), { prefix: "mon rm", name: "b" }],
     ["osd dump", osd.osdDump, { prefix: "osd dump" }],
     ["osd tree", osd.osdTree, { prefix: "osd tree" }],
-    ["osd safe-to-destroy", (c) => osd.osdSafeToDestroy(c, [1]), { prefix: "osd safe-to-destroy", ids: ["1"] }, { target: "mgr" }],
-    ["osd purge", (c) => osd.purgeOsd(c, 1), { prefix: "osd purge", id: 1, yes_i_really_mean_it: true }, { target: "mgr" }],
+    ["osd purge", (c) => osd.purgeOsd(c, 1), { prefix: "osd purge-actual", id: 1, yes_i_really_mean_it: true }],
     ["osd out", (c) => osd.markOsdsOut(c, [1, 2]), { prefix: "osd out", ids: ["1", "2"] }],
     ["osd df", osd.osdUse, { prefix: "osd df" }, { target: "mgr" }],
     ["osd crush reweight", (c) => reweightOsd(c, 1, 1.5), { prefix: "osd crush reweight", name: "osd.1", weight: 1.5 }],
@@ -190,13 +189,32 @@ describe("answers of commands", () => {
   });
 
   test.each([
-    ["mons", (ceph: Ceph) => monOkToStop(ceph, ["a"])],
-    ["OSDs", async (ceph: Ceph) => withoutReport(await osd.osdOkToStop(ceph, [0]))],
-  ])("whether %s may be stopped is yes, no with Ceph's reason, or unknown", async (_name, ask) => {
-    expect(await ask(cephThatSays({}).ceph)).toEqual({ ok: true });
+    ["mons", (ceph: Ceph) => monOkToStop(ceph, ["a"]), ""],
+    ["OSDs", async (ceph: Ceph) => withoutReport(await osd.osdOkToStop(ceph, [0])), { ok_to_stop: true, osds: [0] }],
+  ])("whether %s may be stopped is yes, no with Ceph's reason, or unknown", async (_name, ask, yes) => {
+    expect(await ask(cephThatSays(yes).ceph)).toEqual({ ok: true });
     expect(await ask(refusing("EBUSY").ceph)).toEqual({ ok: false, why: "no" });
     expect(await ask(refusing("EAGAIN").ceph)).toEqual({ ok: false, why: "no" });
     await expect(ask(refusing("timedOut").ceph)).rejects.toMatchObject({ code: "timedOut" });
+  });
+
+  test.each([[""], [{}], [{ nodes: [] }], [{ ok_to_stop: false, osds: [0] }], [{ ok_to_stop: true, osds: [1] }], [{ ok_to_stop: true }]])(
+    "a success with the answer %j allows neither stopping nor destroying an OSD",
+    async (answer) => {
+      await expect(osd.osdOkToStop(cephThatSays(answer).ceph, [0])).rejects.toMatchObject({ code: "EIO" });
+      await expect(osd.osdSafeToDestroy(cephThatSays(answer).ceph, [0])).rejects.toMatchObject({ code: "EIO" });
+    },
+  );
+
+  test("a success with the answer of another command does not allow stopping a mon", async () => {
+    await expect(monOkToStop(cephThatSays({ nodes: [] }).ceph, ["a"])).rejects.toMatchObject({ code: "EIO" });
+  });
+
+  test("the mgr says which OSDs can be destroyed", async () => {
+    const { ceph, asked } = cephThatSays({ safe_to_destroy: [1] });
+
+    expect(await osd.osdSafeToDestroy(ceph, [1])).toEqual({ safe_to_destroy: [1] });
+    expect(asked).toEqual([[{ prefix: "osd safe-to-destroy", ids: ["1"] }, { target: "mgr" }]]);
   });
 
   test("the section of a setting is followed by a slash and its mask", () => {

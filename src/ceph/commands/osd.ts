@@ -1,9 +1,9 @@
 import type { Ceph, CephCommandOptions } from "../ceph.ts";
-import { isCephError } from "../ceph-error.ts";
+import { CephError, isCephError } from "../ceph-error.ts";
 import { parseStamp } from "../stamp.ts";
 import type { AddressVector } from "./mon.ts";
 import type { PoolDetail } from "./pool.ts";
-import { type StopVerdict, stopVerdict } from "./stop-verdict.ts";
+import { saysOkToStop, stopVerdict } from "./stop-verdict.ts";
 
 /** `ceph osd dump`, only the fields in use. */
 export interface OsdMap {
@@ -110,24 +110,30 @@ export async function osdOkToStop(
   ids: readonly number[],
   options?: Omit<CephCommandOptions, "target">,
 ): Promise<{ readonly ok: true } | { readonly ok: false; readonly why: string; readonly report: OsdStopReport }> {
-  const verdict: StopVerdict = await stopVerdict(ceph, { prefix: "osd ok-to-stop", ids: ids.map(String) }, { ...options, target: "mgr" });
+  const verdict = await stopVerdict(ceph, { prefix: "osd ok-to-stop", ids: ids.map(String) }, { ...options, target: "mgr" }, (answer) => {
+    const osds = saysOkToStop(answer) ? answer.osds : undefined;
+    return Array.isArray(osds) && ids.every((id) => osds.includes(id));
+  });
   return verdict.ok ? verdict : { ok: false, why: verdict.why, report: verdict.answer ?? {} };
 }
 
-/**
- * Succeeds if all of these OSDs can be destroyed without data loss. Requires an active mgr. `EBUSY` or `EAGAIN` if Ceph cannot confirm it
- * for one of them.
- */
-export function osdSafeToDestroy(
-  ceph: Ceph,
-  ids: readonly number[],
-): Promise<{
+/** The OSDs of a question, by whether and why they still matter. */
+export interface DestroyReport {
   readonly safe_to_destroy: readonly number[];
   readonly active: readonly number[];
   readonly missing_stats: readonly number[];
   readonly stored_pgs: readonly number[];
-}> {
-  return ceph.command({ prefix: "osd safe-to-destroy", ids: ids.map(String) }, { target: "mgr" });
+}
+
+/**
+ * Which of these OSDs can be destroyed without data loss. Requires an active mgr. `EBUSY` or `EAGAIN` if Ceph cannot confirm it for one of
+ * them; `EIO` if the answer is not such a report.
+ */
+export async function osdSafeToDestroy(ceph: Ceph, ids: readonly number[]): Promise<DestroyReport> {
+  const prefix = "osd safe-to-destroy";
+  const report = await ceph.command<DestroyReport>({ prefix, ids: ids.map(String) }, { target: "mgr" });
+  if (!Array.isArray(report.safe_to_destroy)) throw new CephError("EIO", prefix, "the answer is not a verdict");
+  return report;
 }
 
 export async function markOsdsOut(ceph: Ceph, ids: readonly number[]): Promise<void> {
@@ -135,11 +141,11 @@ export async function markOsdsOut(ceph: Ceph, ids: readonly number[]): Promise<v
 }
 
 /**
- * Removes an OSD's id, key and CRUSH entry permanently. Requires an active mgr and that the OSD is down. The caller must ensure that this
- * is safe.
+ * Removes an OSD's id, key and CRUSH entry permanently. Requires that the OSD is down. The caller must ensure that this is safe.
  */
 export async function purgeOsd(ceph: Ceph, id: number): Promise<void> {
-  await ceph.command({ prefix: "osd purge", id, yes_i_really_mean_it: true }, { target: "mgr" });
+  // what the mgr sends for `osd purge`: the mons take that name for the beginning of their own command, and do not pass it on
+  await ceph.command({ prefix: "osd purge-actual", id, yes_i_really_mean_it: true });
 }
 
 /**

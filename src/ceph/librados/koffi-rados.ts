@@ -22,7 +22,6 @@ export function loadRados(library = "librados.so.2"): Rados {
     connect: lib.func("int rados_connect(void *cluster)"),
     mon: lib.func(`int rados_mon_command(void *cluster, ${request})`),
     namedMon: lib.func(`int rados_mon_command_target(void *cluster, const char *name, ${request})`),
-    mgr: lib.func(`int rados_mgr_command(void *cluster, ${request})`),
     osd: lib.func(`int rados_osd_command(void *cluster, int osdid, ${request})`),
     free: lib.func("void rados_buffer_free(void *buffer)"),
     shutdown: lib.func("void rados_shutdown(void *cluster)"),
@@ -62,8 +61,6 @@ export function loadRados(library = "librados.so.2"): Rados {
         return [functions.mon, []];
       case "namedMon":
         return [functions.namedMon, [target.name]];
-      case "mgr":
-        return [functions.mgr, []];
       case "osd":
         return [functions.osd, [target.id]];
     }

@@ -71,7 +71,8 @@ export class RadosConnection implements CachedConnection {
     const session = await this.#connected(command.prefix);
     const answer = await lane(givenUp, () => {
       if (session.retired) throw new CephError("unreachable", command.prefix, "the connection was lost");
-      return session.command(target, encodeCommand(command), options.input ?? "");
+      // the mons pass commands on to the mgr, and librados forgets a command to the mons when it times out
+      return session.command(target.type === "mgr" ? { type: "mon" } : target, encodeCommand(command), options.input ?? "");
     });
     if (answer.ret === -ETIMEDOUT && target.type === "mon") this.#retire(session);
     return decodeAnswer(command, answer);

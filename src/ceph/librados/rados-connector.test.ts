@@ -170,10 +170,10 @@ describe("the librados transport", () => {
   });
 
   test.each([
-    ["mgr", { type: "mgr" }],
+    ["mgr", { type: "mon" }],
     ["osd.3", { type: "osd", id: 3 }],
     ["mon.a", { type: "namedMon", name: "a" }],
-  ] as const)("a command for %s goes there, with its input", async (target, expected) => {
+  ] as const)("a command for %s is sent to %j, with its input", async (target, expected) => {
     void failure(connector.connect(identity).command({ prefix: "x" }, { target, input: "data" }));
     await rados.last.letIn();
 
@@ -237,9 +237,9 @@ describe("the librados transport", () => {
     expect(rados.handles.map(({ isFreed }) => isFreed)).toEqual([true, false]);
   });
 
-  test("a daemon that did not answer does not close the connection", async () => {
+  test.each(["osd.0", "mgr"] as const)("%s that did not answer does not close the connection", async (target) => {
     const ceph = connector.connect(identity);
-    const first = failure(ceph.command({ prefix: "status" }, { target: "osd.0" }));
+    const first = failure(ceph.command({ prefix: "status" }, { target }));
     await rados.last.letIn();
     rados.last.commands[0]?.end({ ret: -110, out: "", outs: "" });
     await first;

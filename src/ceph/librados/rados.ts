@@ -1,8 +1,11 @@
 import type { CephAnswer } from "../answer.ts";
 import type { CephTarget } from "../target.ts";
 
-/** A daemon that librados can send a command to. */
-export type RadosTarget = Exclude<CephTarget, { readonly type: "client" }>;
+/**
+ * A daemon that librados sends a command to. Never the mgr: `rados_mgr_command` keeps pointers into its stack frame after a timeout, and
+ * writes a late answer through them into whatever call uses that memory by then.
+ */
+export type RadosTarget = Exclude<CephTarget, { readonly type: "client" | "mgr" }>;
 
 /** The functions of librados in use; tests replace this interface with a fake. Every `ret` is 0 or more, or a negated errno. */
 export interface Rados {

@@ -58,6 +58,12 @@ const single: readonly CephRefusal[] = [
   { name: "OSDs as one number", call: mon("osd out", { ids: 0 }), says: "EINVAL", names: "ids" },
   { name: "OSDs as numbers", call: mon("osd out", { ids: "0" }), says: "EINVAL", names: "ids" },
   { name: "an OSD purged that is up", call: mgr("osd purge", { id: 0, yes_i_really_mean_it: true }), says: "EBUSY", names: "osd.0" },
+  { name: "an OSD purged by the mons that is up", call: mon("osd purge-actual", { id: 0, yes_i_really_mean_it: true }), says: "EBUSY" },
+  {
+    name: "an OSD purged by the mons that is not there",
+    call: mon("osd purge-actual", { id: 99, yes_i_really_mean_it: true }),
+    says: "taken",
+  },
   { name: "an OSD purged that is not there", call: mgr("osd purge", { id: 99, yes_i_really_mean_it: true }), says: "taken" },
   { name: "whether an OSD can stop that is a word", call: mgr("osd ok-to-stop", { ids: ["odd"] }), says: "EINVAL" },
   { name: "whether no OSD can stop", call: mgr("osd ok-to-stop", { ids: [] }), says: "EINVAL" },

@@ -1,0 +1,39 @@
+// Runs beside `ceph-alone`: asks a frozen mgr through the real librados until that gives up, and lets the mgr answer during the next command.
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { setTimeout as rest } from "node:timers/promises";
+import type { CephCommand } from "../../../src/ceph/ceph.ts";
+import { isCephError } from "../../../src/ceph/ceph-error.ts";
+import { createRadosConnector } from "../../../src/ceph/librados/rados-connector.ts";
+import { systemClock } from "../../../src/kube/clock.ts";
+import { silentLogger } from "../../../src/kube/logger.ts";
+
+const key = execFileSync("ceph-authtool", ["--print-key", "/etc/ceph/ceph.client.admin.keyring"]).toString().trim();
+const identity = { namespace: "alone", fsid: "", monHost: "[v2:127.0.0.1:3300]", user: "client.admin", key };
+const ceph = createRadosConnector({ clock: systemClock, log: silentLogger }).connect(identity);
+const mgr = Number(readFileSync("/run/ceph/mgr.pid", "utf8"));
+const ask = (command: CephCommand) =>
+  ceph.command(command, { target: "mgr", timeoutMs: 60_000 }).then(
+    () => "answered",
+    (error: unknown) => (isCephError(error) ? error.code : String(error)),
+  );
+
+/** Whether a command that librados has given up ends as a timeout; its answer is then still to come. */
+function askFrozen(): Promise<string> {
+  process.kill(mgr, "SIGSTOP");
+  return ask({ prefix: "osd df" });
+}
+
+// the mgr stays the active one, as with a module that blocks
+await ceph.command({ prefix: "config set", who: "mon", name: "mon_mgr_beacon_grace", value: "600" });
+const before = await ask({ prefix: "osd df" });
+const frozen = await askFrozen();
+const refused = ask({ prefix: "osd ok-to-stop", ids: ["odd"] });
+await rest(1000);
+process.kill(mgr, "SIGCONT");
+const during = await refused;
+const frozenAgain = await askFrozen();
+process.kill(mgr, "SIGCONT");
+await rest(3000);
+process.stdout.write(JSON.stringify({ before, frozen, during, frozenAgain, after: await ask({ prefix: "osd df" }) }));
+process.exit(0);

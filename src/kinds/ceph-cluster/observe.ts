@@ -20,6 +20,7 @@ import type { Act } from "./common/act.ts";
 import { namedByLabel } from "./common/named-by-label.ts";
 import { apps } from "./common/names.ts";
 import type { World } from "./common/world.ts";
+import { hasMajority, whileDaemonsRun } from "./while-daemons-run.ts";
 
 /** The world of one pass, and the clients to change it. */
 export interface Observed {
@@ -66,7 +67,7 @@ export async function observe(
     warnings: await warningsAbout(deps.live, { pods, jobs, now }),
     deviceIntervalMs: deps.deviceIntervalMs,
   };
-  const connection = await connect(deps, seen, guard.ceph);
+  const connection = await connect(deps, seen, (ceph) => guard.ceph(whileDaemonsRun(ceph, deps, seen)));
   const ceph = connection && (await askCeph(deps, seen, connection, signal));
   let restarts: Promise<string | undefined> | undefined;
   return {
@@ -136,8 +137,8 @@ async function askCeph(deps: OperatorDependencies, world: World, connection: Cep
 /**
  * How long a pass waits for Ceph's answer. While the mons form their quorum, it waits only briefly, because the quorum triggers the next
  * pass anyway. The longer the mons have been running, the longer it waits, up to 5 s: the first question of a new operator has to connect
- * first.
+ * first. If Kubernetes shows no majority of the mons, an answer is unlikely, and the status should say so soon.
  */
 function patience({ cephPatienceMs }: OperatorDependencies, world: World): number {
-  return Math.max(cephPatienceMs, Math.min(5000, (world.now - Math.min(...runningMons(world))) / 6));
+  return Math.max(cephPatienceMs, Math.min(hasMajority(world) ? 5000 : 1500, (world.now - Math.min(...runningMons(world))) / 6));
 }

@@ -1,10 +1,14 @@
 import type { CephStatus, CephVersions } from "../../ceph/commands/cluster.ts";
 import { oldestImage } from "../../daemons/image/plan-versions.ts";
+import { appOf } from "../../daemons/labels.ts";
+import { isOwnedBy } from "../../kube/is-owned-by.ts";
 import { isSameJson } from "../../kube/is-same-json.ts";
 import type { DeletionState } from "../../resource/pass-result.ts";
 import { cut, type Verdict } from "../../resource/verdict.ts";
 import type { CephClusterStatus } from "../../schema/ceph-cluster.ts";
+import { apps } from "./common/names.ts";
 import type { EventReason } from "./common/reasons.ts";
+import type { World } from "./common/world.ts";
 import type { ClusterFindings } from "./reconcile.ts";
 
 /** Rook's fields `state` and `message` for a verdict. */
@@ -28,7 +32,7 @@ export function statusFields(
   const time = new Date(seen.now).toISOString().replace(/\.\d+Z$/, "Z");
   return {
     ...(runs === undefined ? {} : { version: { image: runs.image, version: runs.label } }),
-    ...cephOf({ fsid: identity?.fsid, ceph: seen.ceph?.status, versions: seen.ceph?.versions }, time),
+    ...cephOf({ fsid: identity?.fsid, ceph: seen.ceph?.status, versions: seen.ceph?.versions, hasRun: hasRun(seen) }, time),
     ...(osds === undefined || osds.wanted === 0
       ? {}
       : {
@@ -46,10 +50,20 @@ interface SaidByCeph {
   /** Undefined while Ceph does not answer. */
   readonly ceph: CephStatus | undefined;
   readonly versions: CephVersions | undefined;
+  readonly hasRun: boolean;
 }
 
-/** Ceph's own status; only the fsid while Ceph does not answer. */
-function cephOf({ fsid, ceph: status, versions }: SaidByCeph, time: string): Pick<CephClusterStatus, "ceph"> {
+/** Whether this CephCluster once had a quorum: only then does it get OSDs. */
+function hasRun({ cluster, deployments }: World): boolean {
+  return deployments.some((deployment) => appOf(deployment) === apps.osd && isOwnedBy(deployment, cluster.metadata.uid));
+}
+
+/** Ceph's own status. While Ceph does not answer, a cluster that has run is in error, and a new one has only its fsid. */
+function cephOf({ fsid, ceph: status, versions, hasRun }: SaidByCeph, time: string): Pick<CephClusterStatus, "ceph"> {
+  if (status === undefined && hasRun) {
+    const details = { error: { severity: "HEALTH_ERR", message: "the mons do not answer" } };
+    return { ceph: { health: "HEALTH_ERR", details, ...(fsid === undefined ? {} : { fsid }), lastChecked: time } };
+  }
   if (status === undefined) return fsid === undefined ? {} : { ceph: { fsid } };
   return {
     ceph: {

@@ -2,8 +2,8 @@
 export type StepOutcome<R extends string> =
   /** The step's part of the spec is fulfilled. */
   | { state: "done"; recheckAfterMs?: number }
-  /** An earlier step is not finished; its outcome contains the message. */
-  | { state: "notYet" }
+  /** An earlier step is not finished; its outcome contains the message. `otherwise` is reported if no step has one. */
+  | { state: "notYet"; otherwise?: { reason: R; message: string } }
   /** Something is still missing, and will appear without user action. */
   | { state: "waiting"; reason: R; message: string; recheckAfterMs?: number }
   /** A user has to act; the message says how. */

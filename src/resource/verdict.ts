@@ -41,11 +41,12 @@ export function verdictOf({ outcomes, remarks = [], additions = [], deletion }: 
     };
   const sentences = [...new Set(open.map(({ message }) => message).filter((message) => message !== ""))];
   const [first] = open;
+  const [fallback = unsaid] = outcomes.flatMap((o) => (o.state === "notYet" ? (o.otherwise ?? []) : []));
   return {
     isReady: false,
     isProgressing: first === undefined || open.some(({ state }) => state === "waiting"),
     isBlocked: open.some(({ state }) => state === "blocked"),
-    reason: first?.reason ?? unsaid.reason,
-    message: cut([sentences.join("; ") || unsaid.message, ...additions].join("; ")),
+    reason: first?.reason ?? fallback.reason,
+    message: cut([sentences.join("; ") || fallback.message, ...additions].join("; ")),
   };
 }

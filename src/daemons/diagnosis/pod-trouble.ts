@@ -24,6 +24,8 @@ export interface Surroundings {
 
 /** Milliseconds for which a termination counts: the kubelet restarts a crash-looping container every 5 minutes. */
 const recentMs = 600_000;
+/** Milliseconds that a kubelet gets to remove a Pod after its deletion time, which is the present if the grace period is cut short. */
+const removalMs = 30_000;
 /** Waiting reasons of a container that is starting normally. */
 const onItsWay: ReadonlySet<string | undefined> = new Set(["ContainerCreating", "PodInitializing"]);
 const imageReasons: ReadonlySet<string | undefined> = new Set([
@@ -80,6 +82,7 @@ function endingTrouble(pod: Pod, now: number, lost: Trouble | undefined): Troubl
   const due = timeOf(pod.metadata.deletionTimestamp);
   if (due === undefined || now < due) return undefined;
   if (lost !== undefined) return { ...lost, what: `has a Pod that cannot terminate on ${pod.spec?.nodeName ?? ""}, which ${lost.what}` };
+  if (now < due + removalMs) return undefined;
   return {
     what: "has a Pod that is stuck terminating",
     since: due,

@@ -136,9 +136,9 @@ async function remove({ namespace }: World["context"], act: Act, { metadata: { n
 
 /** The result while agents wait for the restart of daemons of another type. Like the restart of the agents, it is a part of an update. */
 function waitFor(world: World, { what, reason }: Agent, first: string, remarks: readonly string[]): StepResult<never> {
-  // the steps before report their own daemons
-  if (updatedTypes.some(({ type }) => type === first)) return { outcome: notYet };
   const later = sayLater(what, first);
+  // the steps before report their own daemons, unless the last one came back during this pass
+  if (updatedTypes.some(({ type }) => type === first)) return { outcome: { ...notYet, otherwise: { reason, message: later } } };
   return isSettling(world) ? { outcome: waiting(reason, later, againMs) } : { outcome: doneFor(againMs), remarks: [...remarks, later] };
 }
 

@@ -22,6 +22,19 @@ export function schedulingOf(
   };
 }
 
+/**
+ * Adds a preference for the node with the fewest Pods with these labels, unless the given constraints cover nodes. Unlike anti-affinity, it
+ * does not count terminating Pods: beside these, every node would seem as bad as the one with a new Pod.
+ */
+export function preferEmptierNodes(
+  labels: Record<string, string>,
+  given: PodSpec["topologySpreadConstraints"] = [],
+): NonNullable<PodSpec["topologySpreadConstraints"]> {
+  const topologyKey = "kubernetes.io/hostname";
+  if (given.some((constraint) => constraint.topologyKey === topologyKey)) return given;
+  return [...given, { maxSkew: 1, topologyKey, whenUnsatisfiable: "ScheduleAnyway", labelSelector: { matchLabels: labels } }];
+}
+
 /** Adds a rule to `affinity`: no two Pods with these labels on one node. It is a preference unless `required`. */
 export function spreadOverNodes(affinity: Affinity | undefined, labels: Record<string, string>, required: boolean): Affinity {
   const term = { labelSelector: { matchLabels: labels }, topologyKey: "kubernetes.io/hostname" };

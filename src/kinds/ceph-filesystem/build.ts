@@ -5,7 +5,7 @@ import { budgetOf } from "../../daemons/pod/budget.ts";
 import type { DaemonContext } from "../../daemons/pod/context.ts";
 import { daemonDeployment } from "../../daemons/pod/daemon-deployment.ts";
 import { leaveLostNode } from "../../daemons/pod/leave-lost-node.ts";
-import { schedulingOf, spreadOverNodes } from "../../daemons/pod/placement.ts";
+import { preferEmptierNodes, schedulingOf, spreadOverNodes } from "../../daemons/pod/placement.ts";
 import { daemonFlags, keyringVolume, rangeFlags } from "../../daemons/pod/pod-parts.ts";
 import type { Deployment, PodDisruptionBudget } from "../../kube/kinds.ts";
 import { type CephFilesystem, filesystemLabel, nameOf, names, ranksOf, standbysOf } from "./ceph-filesystem.ts";
@@ -21,6 +21,7 @@ export function mdsDeployment(context: DaemonContext, filesystem: CephFilesystem
   const ofMds = { namespace, clusterName: nameOf(filesystem), plural: "cephfilesystems", operatorNamespace, type: mdsType, id: mds };
   const keyring = keyringVolume(names.keyring(mds));
   const scheduling = schedulingOf(undefined, metadataServer.placement ?? undefined);
+  const peers = { ...appLabels(mdsType.app, namespace), ...ofFilesystem };
   return daemonDeployment(context, {
     type: mdsType,
     id: mds,
@@ -38,7 +39,8 @@ export function mdsDeployment(context: DaemonContext, filesystem: CephFilesystem
     pod: {
       ...scheduling,
       tolerations: leaveLostNode(scheduling.tolerations),
-      affinity: spreadOverNodes(scheduling.affinity, { ...appLabels(mdsType.app, namespace), ...ofFilesystem }, false),
+      affinity: spreadOverNodes(scheduling.affinity, peers, false),
+      topologySpreadConstraints: preferEmptierNodes(peers, scheduling.topologySpreadConstraints),
       serviceAccountName: serviceAccounts.default,
       automountServiceAccountToken: false,
     },

@@ -59,6 +59,10 @@ e2e: image ## runs the end-to-end tests on real Kubernetes and real Ceph on this
 e2e-all: image ## runs all end-to-end tests, including test/e2e/long, and prints the time of each case
 	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- $(T)
 
+.PHONY: chaos
+chaos: ## runs real faults on the real test cluster, during a roll-out and under a client that writes; MINUTES=30, SEED=7 repeats a sequence
+	@CHAOS_MINUTES=$(or $(MINUTES),30) CHAOS_SEED=$(or $(SEED),$$RANDOM) $(MAKE) --no-print-directory e2e T=e2e/chaos.test
+
 .PHONY: recording
 recording: dist/main.mjs ## records `make demo` into docs/demo.svg, which README.md shows
 	@node test/support/record-demo.mjs docs/demo.svg

@@ -1,11 +1,12 @@
 # Writes objects into a pool, one after another in each of a few threads, and reads back ones written before; until FOLDER/stop is there.
 # Then reads every object once more, and says in FOLDER/result.json what it wrote, what was not as written, and the longest it ever waited.
-# Arguments: the pool, the folder.
+# Arguments: the pool, the folder, and the seconds that a thread rests after each object (0.1 unless given).
 import hashlib, json, os, random, sys, threading, time
 
 import rados
 
 pool, folder = sys.argv[1], sys.argv[2]
+pause = float(sys.argv[3]) if len(sys.argv) > 3 else 0.1
 stop = os.path.join(folder, "stop")
 cluster = rados.Rados(conffile="/etc/ceph/ceph.conf", name="client.admin")
 cluster.connect()
@@ -48,7 +49,7 @@ def work(number):
             bad.append("%s cannot be written: %s" % (name, error))
         check(pool_of, random.choice(written))
         count += 1
-        time.sleep(0.1)
+        time.sleep(pause)
 
 
 threads = [threading.Thread(target=work, args=(number,)) for number in range(4)]

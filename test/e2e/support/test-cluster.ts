@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { keepAudit } from "./keep-audit.ts";
+import { noteKill, type OperatorExit, unaskedExits } from "./operator-exits.ts";
 import { run } from "./run.ts";
 
 /** The repository. */
@@ -32,14 +33,18 @@ export const testCluster = {
    * addresses of IPv6 too, behind those of IPv4.
    */
   async up(nodes: number, { isDualStack = false }: { readonly isDualStack?: boolean } = {}): Promise<void> {
-    await testCluster.down();
+    await purge();
     await run(script, ["up", String(nodes)], { seconds: 300, env: { CLUSTER_DUAL_STACK: isDualStack ? "1" : "" } });
   },
 
-  /** Ends it and removes all that it had, but for what the operator asked of its API server. */
-  async down(): Promise<void> {
-    await keepAudit(testCluster.auditLog, testCluster.keptRequests);
-    await run(script, ["down", "--purge"]);
+  /**
+   * Ends it and removes all that it had, but for what the operator asked of its API server. Then rejects if the operator's container exited
+   * unasked at any time, unless `isExcused` accepts that exit.
+   */
+  async down({ isExcused = () => false }: { readonly isExcused?: (exit: OperatorExit) => boolean } = {}): Promise<void> {
+    const exits = (await unaskedExits(state)).filter((exit) => !isExcused(exit));
+    await purge();
+    if (exits.length > 0) throw new Error(`the operator exited unasked: ${JSON.stringify(exits)}`);
   },
 
   /** A new empty disk on a node. Gives its name there, such as `/dev/loop3`. */
@@ -74,8 +79,24 @@ export const testCluster = {
 
   /** Kills all processes of a container of a node, which hear nothing of it before. */
   async killContainer(node: number, id: string): Promise<void> {
+    await noteKill(state, id);
+    await testCluster.signalContainer(node, id, "SIGKILL");
+  },
+
+  /** Sends a signal to all processes of a container of a node. */
+  async signalContainer(node: number, id: string, signal: "SIGKILL" | "SIGSTOP" | "SIGCONT"): Promise<void> {
     const socket = join(state, `node${node}/containerd.sock`);
-    await testCluster.exec(node, "ctr", "--address", socket, "--namespace", "k8s.io", "task", "kill", "--all", "--signal", "SIGKILL", id);
+    await testCluster.exec(node, "ctr", "--address", socket, "--namespace", "k8s.io", "task", "kill", "--all", "--signal", signal, id);
+  },
+
+  /** Freezes the API server, or lets it go on. */
+  async signalApiServer(signal: "SIGSTOP" | "SIGCONT"): Promise<void> {
+    process.kill(Number.parseInt(await readFile(join(state, "run/apiserver.pid"), "utf8"), 10), signal);
+  },
+
+  /** Pulls a node's network cable, or puts it back. */
+  async setLink(node: number, link: "down" | "up"): Promise<void> {
+    await run("ip", ["-n", "tc-control", "link", "set", `tcp${node}`, link]);
   },
 
   /** Gives every node the images of a tar. */
@@ -88,3 +109,8 @@ export const testCluster = {
     return (await readFile(join(state, `images/ceph-${suite}.name`), "utf8")).trim();
   },
 };
+
+async function purge(): Promise<void> {
+  await keepAudit(testCluster.auditLog, testCluster.keptRequests);
+  await run(script, ["down", "--purge"]);
+}

@@ -26,7 +26,7 @@ export async function ensureConfig(
   world: World,
   act: Act,
   { versions }: { readonly versions: Versions | undefined },
-): Promise<StepResult<never>> {
+): Promise<StepResult<{ readonly isSetForOsds: boolean }>> {
   if (world.ceph === undefined) return { outcome: notYet };
   const { status } = world.ceph;
   const current = await configDump(act.ceph);
@@ -46,11 +46,18 @@ export async function ensureConfig(
   await Promise.all(needless.map((option) => configRemove(act.ceph, settingOwner(option), option.name)));
   await mute(status, world.context, act.ceph);
   const problems = [...fromSecrets.missing, ...refused];
-  if (problems.length > 0) return { outcome: blocked("ConfiguringCeph", explainConfig(problems)) };
+  const found = { isSetForOsds: !problems.some(concernsOsds) };
+  if (problems.length > 0) return { outcome: blocked("ConfiguringCeph", explainConfig(problems)), found };
   return {
+    found,
     outcome: now.length < missing.length ? notYet : done,
     remarks: [...sayOverridden(overridden), ...sayLeftovers(keptOptions(requested, current))],
   };
+}
+
+/** Whether OSDs would read the option that could not be set. */
+function concernsOsds(problem: ConfigProblem): boolean {
+  return /^(?:cephConfigFromSecret\.)?(?:global|osd)\b/.test(problem.type === "refused" ? problem.option.section : problem.field);
 }
 
 /** Sets an option; returns Ceph's error if Ceph refuses it. */

@@ -22,7 +22,8 @@ export const clusterReasons = {
     helps: "if the message names a problem of the Pod (image pull, scheduling), fix it",
   },
   UnsupportedVersion: {
-    meaning: "the image contains a Ceph version older than 18.2, or newer than 20.2 without `allowUnsupported`",
+    meaning:
+      "the image contains a Ceph version older than 18.2; or, without `allowUnsupported`, one that is newer than 20.2 or known to damage data",
     helps: "choose another image",
   },
   DowngradeRefused: {
@@ -32,7 +33,7 @@ export const clusterReasons = {
   },
   UpgradeRefused: {
     meaning:
-      "the update cannot start: Ceph's health is HEALTH_ERR, the update would skip more than one release, or Ceph still allows OSDs of a release that is too old (`require_osd_release`)",
+      "the update cannot start: Ceph's health is HEALTH_ERR, the update would skip more than one release, Ceph still allows OSDs of a release that is too old (`require_osd_release`), or this update is known to fail",
     helps: "fix what the message names, or update in two steps",
   },
   NotEnoughNodes: {
@@ -76,7 +77,8 @@ export const clusterReasons = {
     helps: "bring the mons back",
   },
   ConfiguringCeph: {
-    meaning: "Ceph refuses a value in `cephConfig`, or a Secret in `cephConfigFromSecret` is missing",
+    meaning:
+      "Ceph refuses a value in `cephConfig`, or a Secret in `cephConfigFromSecret` is missing; if the option is in section `global` or `osd`, the operator creates no OSD meanwhile",
     helps: "correct the value or create the Secret that the message names",
   },
   StartingMgrs: { meaning: "not every mgr is running, or a module is loading", helps: "the message names the mgr and its problem" },
@@ -87,7 +89,7 @@ export const clusterReasons = {
   },
   StorageNotSupported: {
     meaning:
-      "the spec requests OSDs that the operator does not support (encrypted, with a metadata device, several per device, on volume claims); the operator creates none there and keeps existing ones",
+      "the spec requests OSDs that the operator does not support (encrypted, with a metadata device, on volume claims); the operator creates none there and keeps existing ones",
     helps: "remove the field that the message names",
   },
   DaemonsNotSupported: commonReasons.DaemonsNotSupported,
@@ -167,6 +169,11 @@ export type DeletionReason = keyof typeof deletionReasons;
 export const clusterEvents = {
   ...commonEvents,
   DeviceRefused: { type: "Warning", meaning: "the operator did not use a device; the message says which and why", helps: "–" },
+  SelectionOverridden: {
+    type: "Warning",
+    meaning: "a field of `storage` selects no device, because another field takes precedence; the message names both",
+    helps: "remove the field that you do not mean",
+  },
   MonAdded: { type: "Normal", meaning: "the operator added a mon because `mon.count` requests more", helps: "–" },
   MonFailover: { type: "Warning", meaning: "a mon is lost; the message says since when, and which mon replaces it", helps: "–" },
   MonRemoved: { type: "Normal", meaning: "a mon has left the monmap", helps: "–" },

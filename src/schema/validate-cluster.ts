@@ -7,7 +7,6 @@ import type { Device } from "./defaults.ts";
 import { type NormalizedClusterSpec, withDefaults } from "./defaults.ts";
 import { parseDuration } from "./duration.ts";
 import { goRegex } from "./go-regex.ts";
-import { pythonRegex } from "./python-regex.ts";
 import type { SpecProblem } from "./spec-problem.ts";
 
 /** Adds a problem; the value is any JSON. */
@@ -143,8 +142,8 @@ function checkOsdsPerDevice(path: string, value: string | undefined, add: Add): 
 }
 
 function checkSelection(path: string, selection: Selection, add: Add): void {
-  checkRegex(`${path}.deviceFilter`, selection.deviceFilter, pythonRegex, add);
-  checkRegex(`${path}.devicePathFilter`, selection.devicePathFilter, pythonRegex, add);
+  checkRegex(`${path}.deviceFilter`, selection.deviceFilter, goRegex, add);
+  checkRegex(`${path}.devicePathFilter`, selection.devicePathFilter, goRegex, add);
   checkOsdsPerDevice(path, selection.config["osdsPerDevice"], add);
   selection.devices.forEach((device, index) => {
     checkOsdsPerDevice(`${path}.devices[${index}]`, device.osdsPerDevice, add);

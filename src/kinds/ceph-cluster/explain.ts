@@ -53,7 +53,7 @@ export function sayClusterDemands(demands: readonly UnmetDemand[], hasBegun: boo
   const end = hasBegun
     ? "the cluster runs without it; remove the setting"
     : "the operator creates nothing; remove the setting to create the cluster without it";
-  return `${demands.map(sayDemand).join("; ")}; ${end}`;
+  return `${sayDemands(demands)}; ${end}`;
 }
 
 /** Which OSDs the operator does not create, and why. */
@@ -64,7 +64,14 @@ export function sayOsdDemands(demands: readonly UnmetOsdDemand[]): string {
     : nodes.length > 0
       ? ` on ${sayObjects(nodes)}`
       : " there";
-  return `Starting OSDs: ${demands.map(sayDemand).join("; ")}; the operator creates no new OSD${where} and keeps existing ones; remove the setting to create OSDs without it`;
+  return `Starting OSDs: ${sayDemands(demands)}; the operator creates no new OSD${where} and keeps existing ones; remove the setting to create OSDs without it`;
 }
 
-const sayDemand = ({ type, field, value }: UnmetDemand) => `spec.${field} is ${value}: ${meanings[type]}`;
+/** One sentence for each type of demand, however many nodes and fields have it. */
+function sayDemands(demands: readonly UnmetDemand[]): string {
+  const sentences = [...Map.groupBy(demands, ({ type }) => type)].map(([type, group]) => {
+    const fields = group.map(({ field, value }) => `spec.${field} is ${value === value.trim() ? value : JSON.stringify(value)}`);
+    return `${sayObjects([...new Set(fields)])}: ${meanings[type]}`;
+  });
+  return sentences.join("; ");
+}

@@ -2,6 +2,7 @@ import type { FieldSet } from "./field-set.ts";
 import type { Applier } from "./is-applied.ts";
 import type { Container, PodTemplateSpec } from "./kinds.ts";
 import type { KubeObject } from "./object.ts";
+import { expandReferences } from "./variable-references.ts";
 
 type Workload = KubeObject & { readonly spec?: { readonly template?: PodTemplateSpec } };
 
@@ -14,7 +15,7 @@ type Workload = KubeObject & { readonly spec?: { readonly template?: PodTemplate
  */
 export function requestedImage(object: KubeObject, container: Container, applier: Applier): string | undefined {
   const { image } = container;
-  const requested = container.env?.find(({ name }) => name === applier.imageVariable)?.value;
+  const requested = expandReferences(container.env?.find(({ name }) => name === applier.imageVariable)?.value ?? "");
   if (!requested || requested === image) return image;
   const owners = ownersOfImage(object, container);
   return owners.length === 0 || owners.some((owner) => isApplier(owner, applier)) ? requested : image;

@@ -1,5 +1,6 @@
 import { isDnsLabel } from "../../kube/dns-names.ts";
 import type { Container, EnvVar, PodSpec, PodTemplateSpec, Probe, ResourceRequirements, Volume, VolumeMount } from "../../kube/kinds.ts";
+import { escapeReferences } from "../../kube/variable-references.ts";
 import type { DaemonType } from "../daemon-type.ts";
 import { applier, names } from "../names.ts";
 import adminSocketScript from "./admin-socket.py";
@@ -24,7 +25,7 @@ const resource = (name: string, of: string): EnvVar => ({ name, valueFrom: { res
 const config = (name: string, key: string): EnvVar => ({ name, valueFrom: { secretKeyRef: { name: names.config, key } } });
 
 /** The requested image, as a variable of every container of the operator: an admission webhook may replace the image itself. */
-export const imageEnv = (image: string): EnvVar => ({ name: applier.imageVariable, value: image });
+export const imageEnv = (image: string): EnvVar => ({ name: applier.imageVariable, value: escapeReferences(image) });
 
 /**
  * Environment of every daemon, including the name of its image. The mons' addresses come from a Secret, so that a change of mons restarts

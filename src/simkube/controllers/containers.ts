@@ -1,5 +1,6 @@
 import type { Clock } from "../../kube/clock.ts";
 import type { Node, Pod } from "../../kube/kinds.ts";
+import { withExpandedVariables } from "./expand-variables.ts";
 import { missingMount, missingVariable } from "./missing-parts.ts";
 import { type ContainerEnd, crashDelayMs, type PodBehaviour } from "./pod-behaviour.ts";
 import type { Life, PodLives } from "./pod-lives.ts";
@@ -48,7 +49,7 @@ function isComplete(parts: ContainerParts, pod: Pod, life: Life): boolean {
 export function startContainers(parts: ContainerParts, pod: Pod, life: Life, node: Node): void {
   const { clock, lives } = parts;
   if (!isComplete(parts, pod, life)) return;
-  const plan = parts.faults.planOf(pod, node) ?? parts.behaviour(pod, node);
+  const plan = parts.faults.planOf(pod, node) ?? parts.behaviour(withExpandedVariables(pod), node);
   switch (plan.type) {
     case "noImage":
       lives.move(pod, life, { type: "waiting", reason: "ImagePullBackOff", message: plan.message });

@@ -1,4 +1,5 @@
 import type { Deployment, ResourceRequirements } from "../../../kube/kinds.ts";
+import { expandReferences } from "../../../kube/variable-references.ts";
 
 /** An OSD on a node's device, with everything that its Deployment contains. */
 export interface PlacedOsd {
@@ -33,7 +34,7 @@ export function isKeyRotated({ keyRecord = "" }: PlacedOsd, requested: number): 
 /** Reads an OSD from its Deployment, created by this operator or by Rook; undefined if the Deployment is incomplete. */
 export function osdOfDeployment(deployment: Deployment): PlacedOsd | undefined {
   const container = deployment.spec?.template.spec?.containers.find((c) => c.name === "osd");
-  const env = (name: string) => container?.env?.find((e) => e.name === name)?.value ?? "";
+  const env = (name: string) => expandReferences(container?.env?.find((e) => e.name === name)?.value ?? "");
   const id = Number(deployment.metadata.labels?.["ceph-osd-id"] ?? Number.NaN);
   const hostname = env("ROOK_NODE_NAME");
   const uuid = env("ROOK_OSD_UUID");

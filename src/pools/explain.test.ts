@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import { sayObstacle, sayRemark, sayTrouble } from "./explain.ts";
+import { sayLeftovers, sayObstacle, sayRemark, sayTrouble } from "./explain.ts";
 
 type Obstacle = Parameters<typeof sayObstacle>[1];
 type Trouble = Parameters<typeof sayTrouble>[1];
@@ -175,5 +175,17 @@ describe("a remark", () => {
     ],
   ])("says that %s", (_what, remark, message) => {
     expect(sayRemark("a", remark)).toBe(message);
+  });
+});
+
+test("a remedy quotes users' text for a shell", () => {
+  expect(sayLeftovers("my pool", [{ type: "application", application: "$(touch marker)" }])).toEqual([
+    expect.stringContaining("run ceph osd pool application disable 'my pool' '$(touch marker)' --yes-i-really-mean-it"),
+  ]);
+});
+
+test("a blank in a value shows", () => {
+  expect(sayObstacle("p", { type: "classMissing", root: "default", deviceClass: "ssd ", known: ["ssd"], isComing: false })).toMatchObject({
+    message: expect.stringContaining('device class "ssd " (available: ssd)'),
   });
 });

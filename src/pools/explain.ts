@@ -1,4 +1,5 @@
 import type { StuckPg } from "../ceph/commands/pg.ts";
+import { shellWord, visible } from "../ceph/quote.ts";
 import { blocked, type StepOutcome, waiting } from "../resource/outcome.ts";
 import type { Places } from "./crush-places.ts";
 import type { PoolLeftover } from "./leftovers.ts";
@@ -93,26 +94,26 @@ export function sayObstacle(pool: string, obstacle: CreationObstacle | SettingsO
     case "typeMissing":
       return blocked(
         "CrushFailureDomainMissing",
-        `Pool ${pool}: CRUSH has no bucket type ${obstacle.failureDomain}; failureDomain must be one of ${obstacle.known.join(", ")}`,
+        `Pool ${pool}: CRUSH has no bucket type ${visible(obstacle.failureDomain)}; failureDomain must be one of ${obstacle.known.join(", ")}`,
         10_000,
       );
     case "subTypeMissing":
       return blocked(
         "CrushFailureDomainMissing",
-        `Pool ${pool}: CRUSH has no bucket type ${obstacle.subType} below ${obstacle.failureDomain} (available: ${obstacle.known.join(", ") || "none"}); set replicated.subFailureDomain to a smaller type than failureDomain`,
+        `Pool ${pool}: CRUSH has no bucket type ${visible(obstacle.subType)} below ${obstacle.failureDomain} (available: ${obstacle.known.join(", ") || "none"}); set replicated.subFailureDomain to a smaller type than failureDomain`,
         10_000,
       );
     case "rootMissing":
       return comingOrNot(
         obstacle,
         "CrushRootMissing",
-        `Pool ${pool}: CRUSH has no root ${obstacle.root}; correct crushRoot, or add OSDs with that root`,
+        `Pool ${pool}: CRUSH has no root ${visible(obstacle.root)}; correct crushRoot, or add OSDs with that root`,
       );
     case "classMissing":
       return comingOrNot(
         obstacle,
         "DeviceClassMissing",
-        `Pool ${pool}: no OSD under root ${obstacle.root} has device class ${obstacle.deviceClass} (available: ${obstacle.known.join(", ") || "none"}); correct deviceClass, or add such devices`,
+        `Pool ${pool}: no OSD under root ${obstacle.root} has device class ${visible(obstacle.deviceClass)} (available: ${obstacle.known.join(", ") || "none"}); correct deviceClass, or add such devices`,
       );
     case "ruleTaken":
       return taken(pool, `CRUSH rule ${obstacle.rule}`);
@@ -121,7 +122,7 @@ export function sayObstacle(pool: string, obstacle: CreationObstacle | SettingsO
     case "poolOfAnother":
       return blocked(
         "PoolOfAnother",
-        `Pool ${pool} belongs to ${obstacle.owner}, but the spec needs a pool for ${obstacle.application}; choose another name, or correct application`,
+        `Pool ${pool} belongs to ${obstacle.owner}, but the spec needs a pool for ${visible(obstacle.application)}; choose another name, or correct application`,
         60_000,
       );
     case "poolTypeConflict":
@@ -165,7 +166,7 @@ export function sayLeftovers(pool: string, leftovers: readonly PoolLeftover[]): 
       : [`pool ${pool} has settings in Ceph that are not in its spec: ${list}; add those that you want to keep to the spec`]),
     ...apps.map(
       (app) =>
-        `pool ${pool} also has application ${app}; to remove it, run ceph osd pool application disable ${pool} ${app} --yes-i-really-mean-it`,
+        `pool ${pool} also has application ${visible(app)}; to remove it, run ceph osd pool application disable ${shellWord(pool)} ${shellWord(app)} --yes-i-really-mean-it`,
     ),
   ];
 }
@@ -176,7 +177,7 @@ export function sayRemovalRefused(pool: string, words: string): Outcome {
 }
 
 function sayRejected({ action, error }: RejectedAction): string {
-  return action.type === "set" ? `spec.${action.field}: ${action.name} = ${action.value}: ${error}` : error;
+  return action.type === "set" ? `spec.${action.field}: ${visible(action.name)} = ${visible(action.value)}: ${error}` : error;
 }
 
 function sayPgs({ count, total, first }: PoolPgs, state: string): string {
@@ -186,7 +187,7 @@ function sayPgs({ count, total, first }: PoolPgs, state: string): string {
 function sayNeeds(pool: string, { places, needs }: Extract<PoolTrouble, { type: "tooFewDomains" }>): string {
   const { root, failureDomain, deviceClass, within } = places;
   const { domains, osdsEach } = needs;
-  const ofClass = deviceClass === undefined ? "" : ` of class ${deviceClass}`;
+  const ofClass = deviceClass === undefined ? "" : ` of class ${visible(deviceClass)}`;
   const several =
     within === undefined || within.type === "osd" ? `${osdsEach} OSDs each` : `${osdsEach} ${within.type} buckets each that have OSDs`;
   const what =
@@ -219,7 +220,7 @@ function sayConflict(conflict: PoolConflict): string {
       return `has ${has.data ?? "?"} data and ${has.coding ?? "?"} coding chunks, but the spec asks for ${asked.data} and ${asked.coding}`;
     }
     case "otherPlugin":
-      return `uses erasure code plugin ${conflict.has}, but the spec asks for ${conflict.asked}`;
+      return `uses erasure code plugin ${conflict.has}, but the spec asks for ${visible(conflict.asked)}`;
   }
 }
 
@@ -233,7 +234,7 @@ function sayWhyRuleStays(why: WhyRuleStays): string {
     case "erasureCoded":
       return "the placement of an erasure coded pool cannot change after its creation";
     case "ruleNamed":
-      return `parameters.crush_rule: ${why.rule} takes precedence`;
+      return `parameters.crush_rule: ${visible(why.rule)} takes precedence`;
     case "copiesToldApart":
       return "the operator cannot yet create a CRUSH rule that places copies differently, so the pool keeps its rule";
     case "ruleOfOthers":

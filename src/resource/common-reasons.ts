@@ -5,7 +5,8 @@ export const commonReasons = {
   ReconcileSucceeded: { meaning: "the object matches its spec", helps: "–" },
   InvalidSpec: {
     meaning: "a field of the spec has an invalid value; the message names the field, its value and what is allowed",
-    helps: "correct the field; until then the operator changes nothing",
+    helps:
+      "correct the field; until then the operator changes nothing, or, in a CephCluster that runs, only leaves alone what the message names",
   },
   ClusterMissing: {
     meaning: "there is no CephCluster in the namespace",
@@ -53,6 +54,7 @@ export const commonEvents = {
   ReconcileSucceeded: { type: "Normal", meaning: "`Ready` became true", helps: "–" },
   ReconcileFailed: { type: "Warning", meaning: "the operator cannot continue until a user fixes a problem", helps: "see the message" },
   NotReconciled: { type: "Normal", meaning: "the label `ceph.rook.io/do-not-reconcile` is set", helps: "remove the label" },
+  ReconcileSkipped: { type: "Normal", meaning: "accompanies `NotReconciled`, under the name that Rook uses", helps: "remove the label" },
   NotYetSupported: { type: "Warning", meaning: "the spec sets fields that have no effect yet; the message lists them", helps: "–" },
   ObjectHasDependents: {
     type: "Warning",

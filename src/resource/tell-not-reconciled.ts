@@ -2,12 +2,14 @@ import { isDeepStrictEqual } from "node:util";
 import { doNotReconcileLabel } from "../daemons/labels.ts";
 import type { Kind, KubeObject } from "../kube/object.ts";
 import { type Condition, setCondition } from "../runtime/conditions.ts";
-import type { CommonEvent } from "./common-reasons.ts";
+import type { CommonEvent, CommonReason } from "./common-reasons.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 import { patchStatus } from "./patch-status.ts";
 
-/** The reason of its conditions and of its event. */
-const reason = "NotReconciled" satisfies CommonEvent;
+const reason = "NotReconciled" satisfies CommonReason;
+
+/** Users' alerts and scripts select events by either reason. */
+const eventReasons: readonly CommonEvent[] = [reason, "ReconcileSkipped"];
 
 /** An object whose status has conditions. */
 type Conditioned = KubeObject & { status?: { conditions?: Condition[] | undefined } | undefined };
@@ -36,5 +38,6 @@ export async function tellNotReconciled<T extends Conditioned>(
   const fields = Object.fromEntries(inStatus.map((field) => [field, message]));
   const wanted = { ...object.status, ...fields, conditions, observedGeneration: generation };
   if (isDeepStrictEqual({ ...object.status }, wanted)) return;
-  if (await patchStatus(deps, kind, object, wanted)) deps.events.record(object, { type: "Normal", reason, message });
+  if (!(await patchStatus(deps, kind, object, wanted))) return;
+  for (const each of eventReasons) deps.events.record(object, { type: "Normal", reason: each, message });
 }

@@ -2,15 +2,20 @@ import { isIP } from "node:net";
 import { posix } from "node:path";
 import { isLabelValue } from "../kube/dns-names.ts";
 import type { IpFamily } from "../kube/ip-family.ts";
+import type { ResourceRequirements } from "../kube/kinds.ts";
+import { parseQuantity } from "../kube/quantity.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
+import { type ClusterProblem, leastMemory, type ProblemScope, type ResourcesKey } from "./cluster-problem.ts";
 import type { Device } from "./defaults.ts";
 import { type NormalizedClusterSpec, withDefaults } from "./defaults.ts";
 import { parseDuration } from "./duration.ts";
 import { goRegex } from "./go-regex.ts";
-import type { SpecProblem } from "./spec-problem.ts";
 
 /** Adds a problem; the value is any JSON. */
 type Add = (field: string, value: unknown, message: string) => void;
+
+/** Returns the function that adds problems of a scope. */
+type Within = (scope: ProblemScope) => Add;
 
 /** Directories in the containers that a host directory must not replace. */
 const takenFolders: readonly string[] = ["/etc/ceph", "/rook", "/var/log/ceph"];
@@ -19,18 +24,25 @@ const takenFolders: readonly string[] = ["/etc/ceph", "/rook", "/var/log/ceph"];
  * Finds problems that the schema cannot catch, each with a remedy; returns an empty list for a valid spec. It repeats the schema's check
  * where a wrong value would do harm, since the CRD in the cluster may be older, or Rook's.
  */
-export function validateCluster(spec: CephClusterSpec): SpecProblem[] {
+export function validateCluster(spec: CephClusterSpec): ClusterProblem[] {
   const normal = withDefaults(spec);
-  const problems: SpecProblem[] = [];
-  const add: Add = (field, value, message) => problems.push({ field, value, message });
-  checkCluster(spec, normal, add);
-  checkDaemons(spec, normal, add);
-  checkStorage(normal.storage, add);
-  checkRatios(normal.storage.ratios, add);
+  const problems: ClusterProblem[] = [];
+  const within: Within = (scope) => (field, value, message) => problems.push({ field, value, message, scope });
+  checkCluster(spec, normal, within);
+  checkAddressRanges(normal.network, within);
+  checkTimes(spec, within);
+  checkDaemons(spec, normal, within);
+  checkStorage(normal.storage, within({ type: "newOsds" }));
+  checkRatios(normal.storage.ratios, within({ type: "ratios" }));
+  for (const [component, resources] of Object.entries(normal.resources))
+    checkMemory(`resources.${component}`, resources, { component }, within);
+  for (const [index, { name: node, resources }] of normal.storage.nodes.entries())
+    checkMemory(`storage.nodes[${index}].resources`, resources, { node }, within);
   return problems;
 }
 
-function checkCluster(spec: CephClusterSpec, normal: NormalizedClusterSpec, add: Add): void {
+function checkCluster(spec: CephClusterSpec, normal: NormalizedClusterSpec, within: Within): void {
+  const add = within({ type: "cluster" });
   if (spec.external?.enable === true) add("external.enable", true, "external clusters are not supported yet; set it to false");
   if (normal.image === "") add("cephVersion.image", spec.cephVersion?.image, "it must be a Ceph image, such as quay.io/ceph/ceph:v20.2.4");
   if (!/^\/\S/.test(normal.dataDirHostPath))
@@ -41,21 +53,39 @@ function checkCluster(spec: CephClusterSpec, normal: NormalizedClusterSpec, add:
       spec.dataDirHostPath,
       `it must not be one of ${takenFolders.join(", ")}; choose another directory, such as /var/lib/rook`,
     );
+  else if (/\s(?:\/|$)|\/\s|\p{C}/u.test(normal.dataDirHostPath))
+    within({ type: "creation" })(
+      "dataDirHostPath",
+      spec.dataDirHostPath,
+      "a directory name in it has a blank at its start or end, or an invisible character; the field cannot change, so delete the CephCluster and create it again without that character",
+    );
   if (spec.network?.provider === "multus")
     add("network.provider", "multus", "multus is not supported yet, and the network is hard to change later; use host, or the Pod network");
-  checkAddressRanges(normal.network, add);
+}
+
+/** The settings of the operator's own checks and waits. */
+function checkTimes(spec: CephClusterSpec, within: Within): void {
+  const add = within({ type: "default" });
+  const wait = spec.waitTimeoutForHealthyOSDInMinutes ?? 0;
+  if (wait < 0)
+    within({ type: "nearDefault" })(
+      "waitTimeoutForHealthyOSDInMinutes",
+      wait,
+      "it must be a number of minutes, such as 10, and not negative",
+    );
   checkRange("disruptionManagement.osdMaintenanceTimeout", spec.disruptionManagement?.osdMaintenanceTimeout, 0, 1_000_000, add);
-  checkRegex("disruptionManagement.pgHealthyRegex", normal.disruptionManagement.pgHealthyRegex, goRegex, add);
+  checkRegex("disruptionManagement.pgHealthyRegex", spec.disruptionManagement?.pgHealthyRegex ?? "", goRegex, add);
   checkDuration("monitoring.interval", spec.monitoring?.interval, add);
   for (const daemon of ["mon", "osd", "status"] as const) {
     const { interval, timeout } = spec.healthCheck?.daemonHealth?.[daemon] ?? {};
     checkDuration(`healthCheck.daemonHealth.${daemon}.interval`, interval, add);
-    checkDuration(`healthCheck.daemonHealth.${daemon}.timeout`, timeout, add);
+    checkDuration(`healthCheck.daemonHealth.${daemon}.timeout`, timeout, daemon === "mon" ? within({ type: "monFailover" }) : add);
   }
 }
 
-function checkAddressRanges({ ranges, hostNetwork, ipFamily }: NormalizedClusterSpec["network"], add: Add): void {
+function checkAddressRanges({ ranges, hostNetwork, ipFamily }: NormalizedClusterSpec["network"], within: Within): void {
   for (const network of ["public", "cluster"] as const) {
+    const add = within({ type: "addressRanges", network });
     const field = `network.addressRanges.${network}`;
     const wrong = ranges[network].find((range) => rangeFamily(range) !== ipFamily);
     if (ranges[network].length > 0 && !hostNetwork)
@@ -77,7 +107,8 @@ function rangeFamily(range: string): IpFamily | undefined {
   return version === 6 && Number(bits) <= 128 ? "IPv6" : undefined;
 }
 
-function checkDaemons(spec: CephClusterSpec, normal: NormalizedClusterSpec, add: Add): void {
+function checkDaemons(spec: CephClusterSpec, normal: NormalizedClusterSpec, within: Within): void {
+  const add = within({ type: "cluster" });
   checkRange("mon.count", spec.mon?.count, 0, 9, add);
   checkRange("mgr.count", spec.mgr?.count, 0, 5, add);
   checkRange("dashboard.port", spec.dashboard?.port, 0, 65_535, add);
@@ -91,8 +122,23 @@ function checkDaemons(spec: CephClusterSpec, normal: NormalizedClusterSpec, add:
   if (normal.dashboard.enabled && !normal.monitoring.metricsDisabled && normal.dashboard.port === normal.monitoring.port)
     add("dashboard.port", normal.dashboard.port, "the mgrs' metrics use this port (monitoring.port); choose another");
   spec.mgr?.modules?.forEach(({ name }, index) => {
-    if (!name) add(`mgr.modules[${index}].name`, name, "it must be the name of a mgr module, such as balancer");
+    if (!name)
+      within({ type: "namelessModule" })(`mgr.modules[${index}].name`, name, "it must be the name of a mgr module, such as balancer");
   });
+}
+
+/** Kubernetes reads `512m` as 0.512 bytes, and `4096` as bytes. A limit of 0 means none. */
+function checkMemory(path: string, resources: ResourceRequirements | undefined, of: ResourcesKey, within: Within): void {
+  for (const amounts of ["limits", "requests"] as const) {
+    const value = resources?.[amounts]?.["memory"];
+    const bytes = parseQuantity(String(value ?? 0)) ?? 0;
+    if (bytes <= 0 || bytes >= leastMemory) continue;
+    within(amounts === "limits" ? { type: "memoryLimit", of } : { type: "memoryRequest" })(
+      `${path}.${amounts}.memory`,
+      value,
+      `Kubernetes reads this as ${Number(bytes.toFixed(3)).toLocaleString("en")} bytes, too little for a container; use the unit Mi or Gi, such as 512Mi`,
+    );
+  }
 }
 
 function checkStorage(storage: NormalizedClusterSpec["storage"], add: Add): void {

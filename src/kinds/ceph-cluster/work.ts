@@ -3,19 +3,22 @@ import { orUndefined, unansweredAgainMs } from "../../ceph/or-undefined.ts";
 import { harmfulFields, sayHarmfulField } from "../../daemons/diagnosis/harmful-fields.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { unsupportedDaemons } from "../../daemons/unsupported-daemons.ts";
+import { usableSpec } from "../../daemons/usable-spec.ts";
 import { Secret } from "../../kube/kinds.ts";
 import { missingRight } from "../../kube/missing-right.ts";
 import type { OperatorDependencies } from "../../resource/dependencies.ts";
 import { ObjectGoneError } from "../../resource/guarded.ts";
 import { isNamespaceGoing } from "../../resource/is-namespace-going.ts";
 import type { Holding, Worked } from "../../resource/managed-kind.ts";
-import { sayProblems } from "../../resource/say-problems.ts";
 import type { CephCluster } from "../../schema/ceph-cluster.ts";
+import type { ClusterProblem } from "../../schema/cluster-problem.ts";
+import { withDefaults } from "../../schema/defaults.ts";
 import { unmetClusterDemands } from "../../schema/unmet-demands.ts";
 import { obsoleteFields } from "../../schema/unsupported.ts";
 import { validateCluster } from "../../schema/validate-cluster.ts";
 import type { Act } from "./common/act.ts";
 import type { Deletion } from "./common/deletion.ts";
+import { namedByLabel } from "./common/named-by-label.ts";
 import { names } from "./common/names.ts";
 import { blocked, type Outcome, waiting } from "./common/outcome.ts";
 import type { EventReason } from "./common/reasons.ts";
@@ -23,6 +26,7 @@ import type { World } from "./common/world.ts";
 import { removeCsi } from "./csi/remove.ts";
 import { deletion, deletionHeld } from "./deletion/step.ts";
 import { explainCluster, sayClusterDemands, sayObsolete, sayUnmanaged, sayUnsupportedDaemons } from "./explain.ts";
+import { judgeSpec } from "./judge-spec.ts";
 import { type Observed, observe } from "./observe.ts";
 import { type ClusterFindings, reconcileCluster } from "./reconcile.ts";
 import { failed } from "./run-steps.ts";
@@ -33,6 +37,11 @@ import { refusalOf } from "./tenancy/refusal.ts";
 
 /** Milliseconds until the next check of what blocks a CephCluster's deletion: not all of it triggers a pass. */
 const blockersAgainMs = 5000;
+
+interface Findings extends ClusterFindings {
+  /** The remark on invalid settings that the operator has left alone. */
+  readonly invalid?: string | undefined;
+}
 
 /** Runs a pass over a CephCluster: nothing if another CephCluster conflicts with it, else its deletion or all steps. */
 export async function workOnCluster(holding: Holding<CephCluster>): Promise<Worked<CephCluster, EventReason>> {
@@ -50,14 +59,17 @@ export async function workOnCluster(holding: Holding<CephCluster>): Promise<Work
   const findings = refusal === undefined ? await work(deps, observed) : refused(observed, refusal);
   if (findings === "released") return "released";
   const classes = await deviceClassesOf(findings, observed.act);
-  const { steps, seen, deletion: how } = findings;
+  const { steps, seen, deletion: how, invalid } = findings;
   return {
     latest: cluster,
     outcomes: steps.map(({ outcome }) => outcome),
     status: statusFields({ ...findings, deviceClasses: classes.found }),
-    notes: steps.flatMap(({ notes = [] }) => notes),
+    notes: [
+      ...steps.flatMap(({ notes = [] }) => notes),
+      ...(invalid === undefined ? [] : [{ type: "Warning", reason: "InvalidSpec", message: invalid } as const]),
+    ],
     remarks: [...steps.flatMap(({ remarks = [] }) => remarks), ...sayObsolete(obsoleteFields(cluster.spec))],
-    additions: [...sayUnmanaged(seen.unmanaged), ...sayHarmfulFields(seen)],
+    additions: [...(invalid === undefined ? [] : [invalid]), ...sayUnmanaged(seen.unmanaged), ...sayHarmfulFields(seen)],
     deletion: how?.state === "released" ? undefined : how,
     rechecks: [...unanswered(observed.world), ...classes.rechecks, ...(how?.state === "blocked" ? [blockersAgainMs] : [])],
   };
@@ -87,12 +99,12 @@ async function whyNot({ kube, live }: OperatorDependencies, cluster: CephCluster
  * The findings for a CephCluster that the operator must not reconcile. They omit Ceph's status, because the Ceph in this namespace belongs to
  * another CephCluster.
  */
-function refused({ world: { ceph: _ceph, ...seen } }: Observed, outcome: Outcome): ClusterFindings {
+function refused({ world: { ceph: _ceph, ...seen } }: Observed, outcome: Outcome): Findings {
   return { seen, steps: [{ outcome }] };
 }
 
 /** Deletes the cluster, or runs all steps. */
-async function work(deps: OperatorDependencies, observed: Observed): Promise<ClusterFindings | "released"> {
+async function work(deps: OperatorDependencies, observed: Observed): Promise<Findings | "released"> {
   const { world, act } = observed;
   const { metadata, spec } = world.cluster;
   const isDeleting = metadata.deletionTimestamp !== undefined;
@@ -111,11 +123,15 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Clu
   if (isDeleting && metadata.finalizers?.includes("foregroundDeletion") === true)
     return stop(waiting("Deleting", explainCluster("foregroundDeletion")));
   const problems = validateCluster(spec);
-  if (problems.length > 0) {
+  const {
+    refusal,
+    unmet: wrong,
+    remark: invalid,
+  } = judgeSpec(problems, { exists: problems.length > 0 && (await identityExists(observed)) });
+  if (refusal !== undefined) {
     // the status also reports Ceph's health: ask Ceph again soon, since an invalid spec wakes no pass
     const isSilent = world.ceph === undefined && world.deployments.some(isMonDeployment);
-    const message = sayProblems(problems);
-    return stop(isSilent ? blocked("InvalidSpec", message, unansweredAgainMs) : blocked("InvalidSpec", message));
+    return stop(blocked("InvalidSpec", refusal, isSilent ? unansweredAgainMs : undefined));
   }
   const unsupported = unsupportedDaemons(world.deployments);
   if (unsupported.length > 0) return stop(blocked("DaemonsNotSupported", sayUnsupportedDaemons(unsupported)));
@@ -123,9 +139,21 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Clu
   const unmet = (hasBegun: boolean) => blocked("SpecNotSupported", sayClusterDemands(demands, hasBegun));
   if (demands.length > 0 && !(await identityExists(observed))) return stop(unmet(false));
   if (!isDeleting) await reportForeignObjects(deps, world);
-  const findings = await reconcileCluster(observed, { patienceMs: deps.cephPatienceMs, isDeleting });
-  const steps = demands.length === 0 ? findings.steps : [...findings.steps, { outcome: unmet(true) }];
-  return deletion === undefined ? { ...findings, steps } : { ...findings, steps, deletion };
+  const findings = await reconcileCluster({ world: withUsableSpec(world, problems), act }, { patienceMs: deps.cephPatienceMs, isDeleting });
+  const steps = [
+    ...(wrong === undefined ? [] : [{ outcome: blocked("InvalidSpec", wrong) }]),
+    ...findings.steps,
+    ...(demands.length === 0 ? [] : [{ outcome: unmet(true) }]),
+  ];
+  return { ...findings, steps, invalid, ...(deletion === undefined ? {} : { deletion }) };
+}
+
+/** The world in which no step sees an invalid setting. */
+function withUsableSpec(world: World, problems: readonly ClusterProblem[]): World {
+  if (problems.length === 0) return world;
+  const { cluster, context, deployments, nodes } = world;
+  const spec = usableSpec(namedByLabel(cluster.spec, nodes), deployments);
+  return { ...world, cluster: { ...cluster, spec }, context: { ...context, spec: withDefaults(spec) } };
 }
 
 /** Whether the cluster has its fsid and keys: then it already existed and has data. */

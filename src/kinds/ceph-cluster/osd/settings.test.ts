@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import { createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { createSettledWorld, createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { osdDump, osdTree } from "../../../ceph/commands/osd.ts";
 import { Deployment } from "../../../kube/kinds.ts";
 import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
@@ -11,9 +11,7 @@ const storageOf = (deviceClass: string): NonNullable<CephClusterSpec["storage"]>
 
 async function start(storage: NonNullable<CephClusterSpec["storage"]>): Promise<TestWorld> {
   const spec = { mon: { count: 1 }, mgr: { count: 1 }, storage };
-  const world = await createTestWorld({ devices: { node1: ["sdb", "sdc"] }, nodes: 1, spec });
-  await world.settle();
-  return world;
+  return createSettledWorld({ devices: { node1: ["sdb", "sdc"] }, nodes: 1, spec });
 }
 
 async function edit(world: TestWorld, storage: object): Promise<void> {
@@ -35,6 +33,38 @@ describe("usage ratios", () => {
 
     await edit(world, { nearFullRatio: null });
     expect(await ratios()).toEqual([0.7, 0.8, 0.9]);
+  });
+
+  test.each([
+    [{ fullRatio: 0.85, nearFullRatio: 0.75 }, "spec.storage.fullRatio is 0.85, but Ceph has 0.9 for storage.backfillFullRatio"],
+    [{ nearFullRatio: 0.92 }, "also set storage.backfillFullRatio, to 0.92 or more"],
+    [{ backfillFullRatio: 0.8 }, "also set storage.nearFullRatio, to 0.8 or less"],
+    [{ fullRatio: 0.98 }, "set osd_failsafe_full_ratio in cephConfig.global to 0.98 or more"],
+    [{ fullRatio: 0.91, backfillFullRatio: 0.93 }, "spec.storage.backfillFullRatio is 0.93: it must not be more than storage.fullRatio"],
+    [{ fullRatio: 1, nearFullRatio: 0.7 }, "spec.storage.fullRatio is 1: it must be more than 0 and less than 1"],
+  ])("%j changes none of them, and the status says why", async (storage, words) => {
+    const world = await start(storageOf("ssd"));
+
+    await edit(world, storage);
+
+    expect(world.ceph.state()?.osdRatios).toEqual({ nearfull: 0.85, backfillfull: 0.9, full: 0.95 });
+    expect(await world.condition("Ready")).toMatchObject({ status: "True", message: expect.stringContaining(words) });
+  });
+
+  test("are in order after each command, and may rise with the failsafe ratio", async () => {
+    const world = await start(storageOf("ssd"));
+    const seen: number[][] = [];
+    world.ceph.intercept(({ prefix }, when) => {
+      const { nearfull = 0, backfillfull = 0, full = 0 } = world.ceph.state()?.osdRatios ?? {};
+      if (when === "after" && prefix.endsWith("-ratio")) seen.push([nearfull, backfillfull, full]);
+    });
+
+    await edit(world, { nearFullRatio: 0.5, backfillFullRatio: 0.6, fullRatio: 0.7 });
+    await world.kube.mergePatch(CephCluster, key, { spec: { cephConfig: { global: { "osd failsafe full ratio": "0.99" } } } });
+    await edit(world, { nearFullRatio: 0.96, backfillFullRatio: 0.97, fullRatio: 0.98 });
+
+    expect(seen).toHaveLength(6);
+    expect(seen).toEqual(seen.map((ratios) => ratios.toSorted((a, b) => a - b)));
   });
 });
 

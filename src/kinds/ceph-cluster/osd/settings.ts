@@ -2,7 +2,7 @@ import { removeDeviceClass, reweightOsd, setDeviceClass } from "../../../ceph/co
 import { type OsdMap, osdTree, osdUse, setOsdRatio } from "../../../ceph/commands/osd.ts";
 import type { Act } from "../common/act.ts";
 import type { PlacedOsd } from "../common/placed-osd.ts";
-import type { SpecLeftover } from "../common/say-leftovers.ts";
+import { type SpecLeftover, sayLeftovers } from "../common/say-leftovers.ts";
 import type { World } from "../common/world.ts";
 
 /** Ceph stores ratios with a precision of 32 bits. */
@@ -15,15 +15,87 @@ const ratios = [
   { name: "nearfull", field: "storage.nearFullRatio", usual: 0.85 },
 ] as const;
 
+const failsafe = "osd_failsafe_full_ratio";
+
 const ratiosOf = (dump: OsdMap) => ({ full: dump.full_ratio, backfillfull: dump.backfillfull_ratio, nearfull: dump.nearfull_ratio });
 
-/** Sets the usage ratios that the spec requests. */
-export async function ensureRatios({ context }: World, { ceph }: Act, dump: OsdMap): Promise<void> {
-  const current = ratiosOf(dump);
-  for (const { name } of ratios) {
-    const wanted = context.spec.storage.ratios[name];
-    if (wanted !== undefined && !sameRatio(wanted, current[name])) await setOsdRatio(ceph, name, wanted);
-  }
+/** OSDs refuse writes above this ratio, whatever the map says. Ceph also accepts it in percent. */
+function failsafeOf({ context: { spec } }: World): number {
+  const given = ["mon", "global"].flatMap((section) =>
+    Object.entries(spec.cephConfig[section] ?? {}).flatMap(([name, value]) =>
+      name.replaceAll(/[ -]/g, "_") === failsafe ? Number(value) : [],
+    ),
+  );
+  const [ratio = 0.97] = given.filter((each) => each > 0);
+  return ratio > 1 ? ratio / 100 : ratio;
+}
+
+/** One of the three ratios as it would be with the spec. */
+interface Ratio {
+  readonly name: (typeof ratios)[number]["name"];
+  readonly field: string;
+  readonly value: number;
+  readonly isInSpec: boolean;
+  /** Its value in Ceph now. */
+  readonly now: number;
+}
+
+/** Why the spec's ratios would put Ceph into HEALTH_ERR (`OSD_OUT_OF_ORDER_FULL`). */
+type RatioConflict =
+  /** The validation of the spec reports it. */
+  | { readonly type: "invalid" }
+  | { readonly type: "outOfOrder"; readonly set: Ratio; readonly missing: Ratio }
+  | { readonly type: "aboveFailsafe"; readonly set: Ratio; readonly limit: number };
+
+/** The highest one first. */
+function wantedRatios({ context }: World, dump: OsdMap): Ratio[] {
+  return ratios.map(({ name, field }) => {
+    const [wanted, now] = [context.spec.storage.ratios[name], ratiosOf(dump)[name]];
+    return { name, field, now, value: wanted ?? now, isInSpec: wanted !== undefined };
+  });
+}
+
+const isAbove = (one: number, other: number): boolean => one > other && !sameRatio(one, other);
+
+function conflictsOf(wanted: readonly Ratio[], limit: number): RatioConflict[] {
+  return wanted.flatMap((upper, index): RatioConflict[] => {
+    if (upper.isInSpec && (upper.value <= 0 || upper.value >= 1)) return [{ type: "invalid" }];
+    // a full ratio that Ceph has already may rely on a failsafe ratio from elsewhere
+    if (upper.name === "full" && isAbove(upper.value, Math.max(limit, upper.now))) return [{ type: "aboveFailsafe", set: upper, limit }];
+    return wanted.slice(index + 1).flatMap((lower): RatioConflict[] => {
+      if (upper.isInSpec && lower.isInSpec) return lower.value > upper.value ? [{ type: "invalid" }] : [];
+      if (upper.isInSpec === lower.isInSpec || !isAbove(lower.value, upper.value)) return [];
+      return [upper.isInSpec ? { type: "outOfOrder", set: upper, missing: lower } : { type: "outOfOrder", set: lower, missing: upper }];
+    });
+  });
+}
+
+/** Sets the usage ratios that the spec requests: all of them, or none if they would be out of order with Ceph's own. */
+export async function ensureRatios(world: World, { ceph }: Act, dump: OsdMap): Promise<void> {
+  const wanted = wantedRatios(world, dump);
+  if (conflictsOf(wanted, failsafeOf(world)).length > 0) return;
+  // in this order they are also in order after each command
+  const raised = wanted.filter(({ value, now }) => isAbove(value, now));
+  const lowered = wanted.filter(({ value, now }) => isAbove(now, value)).reverse();
+  for (const { name, value } of [...raised, ...lowered]) await setOsdRatio(ceph, name, value);
+}
+
+/** The remarks on usage ratios: those of the spec that the operator does not set, or else those that only Ceph has. */
+export function sayRatios(world: World, dump: OsdMap): string[] {
+  const conflicts = conflictsOf(wantedRatios(world, dump), failsafeOf(world));
+  return conflicts.length === 0 ? sayLeftovers(keptRatios(world, dump)) : conflicts.flatMap(sayConflict);
+}
+
+function sayConflict(conflict: RatioConflict): string[] {
+  if (conflict.type === "invalid") return [];
+  const { field, value } = conflict.set;
+  const say = (other: string, remedy: string) => [
+    `spec.${field} is ${value}, but Ceph has ${other}, and ratios out of order cause HEALTH_ERR: ${remedy} (until then Ceph keeps its ratios)`,
+  ];
+  if (conflict.type === "aboveFailsafe")
+    return say(`${failsafe} ${conflict.limit}`, `lower it, or set ${failsafe} in cephConfig.global to ${value} or more`);
+  const { field: missing, now } = conflict.missing;
+  return say(`${Number(now.toFixed(4))} for ${missing}`, `also set ${missing}, to ${value} or ${now > value ? "less" : "more"}`);
 }
 
 /** Usage ratios that are not in the spec. Ceph keeps them: a lower ratio could stop clients. */

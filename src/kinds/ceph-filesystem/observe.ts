@@ -10,6 +10,7 @@ import { appOf, doNotReconcileLabel } from "../../daemons/labels.ts";
 import { isMsgr2Only } from "../../daemons/msgr2-only.ts";
 import type { DaemonContext } from "../../daemons/pod/context.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
+import { usableSpec } from "../../daemons/usable-spec.ts";
 import { Deployment, Pod } from "../../kube/kinds.ts";
 import type { ChildPass } from "../../resource/child-pass.ts";
 import { withDefaults } from "../../schema/defaults.ts";
@@ -121,7 +122,7 @@ export function contextFor({
 }: Pick<Pass, "deps" | "cluster" | "namespace" | "object" | "deployments"> & {
   readonly status: Pick<Pass["status"], "fsid">;
 }): DaemonContext {
-  const spec = withDefaults(cluster.spec);
+  const spec = withDefaults(usableSpec(cluster.spec, deployments));
   return {
     namespace,
     clusterName: cluster.metadata.name ?? "",

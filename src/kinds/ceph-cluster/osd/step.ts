@@ -8,7 +8,6 @@ import { notYet } from "../common/outcome.ts";
 import type { PlacedMon } from "../common/placed-mon.ts";
 import { osdOfDeployment, type PlacedOsd } from "../common/placed-osd.ts";
 import { placementOf } from "../common/placement.ts";
-import { sayLeftovers } from "../common/say-leftovers.ts";
 import type { StepResult } from "../common/step-result.ts";
 import type { StorageNode } from "../common/storage-nodes.ts";
 import { storageNodes } from "../common/storage-nodes.ts";
@@ -26,7 +25,7 @@ import { lookAgain, type Preparation, prepareNode, remarksOf } from "./prepare.t
 import { classOf, isDevice } from "./requested-class.ts";
 import { withOwnResources } from "./resources.ts";
 import { rollOutOsds } from "./roll-out.ts";
-import { keptRatios } from "./settings.ts";
+import { sayRatios } from "./settings.ts";
 
 /** The observed state of the OSDs. */
 export interface FoundOsds {
@@ -96,7 +95,7 @@ export async function ensureOsds(
     keys: await ensureOsdKeys(world, act, { context, image, wanted, dump }),
     isDue: input.mgrsAreDone,
   });
-  const ratios = sayLeftovers(keptRatios(world, dump));
+  const ratios = sayRatios(world, dump);
   const isUpdated = rollout.held === undefined && rollout.progress === undefined;
   return {
     outcome,

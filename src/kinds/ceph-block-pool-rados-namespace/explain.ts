@@ -1,3 +1,4 @@
+import { visible } from "../../ceph/quote.ts";
 /** Facts to report about a RADOS namespace. */
 export type NamespaceFact =
   | { readonly type: "poolMissing" }
@@ -20,7 +21,7 @@ export function explainNamespace({ pool, namespace }: { readonly pool: string; r
   const it = `RADOS namespace ${namespace} of pool ${pool}`;
   switch (fact.type) {
     case "poolMissing":
-      return `Pool ${pool} does not exist in Ceph`;
+      return `Pool ${visible(pool)} does not exist in Ceph`;
     case "erasureCoded":
       return `Pool ${pool} is erasure coded, and RBD stores its metadata only in replicated pools`;
     case "poolOfAnother":

@@ -1,4 +1,5 @@
 import type { CephxKeyType } from "../../ceph/cephx-key.ts";
+import { shellWord } from "../../ceph/quote.ts";
 
 /** Why Ceph cannot create a key of a type. */
 export type KeyTypeRefusal =
@@ -29,7 +30,7 @@ export function explainClient(fact: ClientFact): string {
     case "keyTypeRefused":
       return `spec.security.cephx.keyType is ${fact.asked ?? "unset"}: ${sayRefusal(fact.refusal)}`;
     case "otherKeyType":
-      return `the key of client.${fact.user} keeps its type ${fact.is}, because security.cephx.keyType applies only to new users; to create a new key, run ceph auth rm client.${fact.user}`;
+      return `the key of client.${fact.user} keeps its type ${fact.is}, because security.cephx.keyType applies only to new users; to create a new key, run ceph auth rm ${shellWord(`client.${fact.user}`)}`;
     case "secretTaken":
       return `Secret ${fact.secret} exists and does not belong to this CephClient; set spec.secretName to another name, or delete that Secret`;
     case "formerSecret":

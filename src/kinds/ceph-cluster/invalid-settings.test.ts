@@ -80,6 +80,15 @@ describe("a new cluster", () => {
     expect(await world.names(Deployment)).toEqual([]);
   });
 
+  test("shows a blank in the name of a device or node", async () => {
+    const storage = { nodes: [{ name: "node1", devices: [{ name: "sdb " }] }, { name: "node1 " }] };
+    const world = await createTestWorld({ ...options, spec: { ...spec, storage } });
+
+    await world.settle();
+
+    expect(await world.condition("Ready")).toMatchObject({ message: expect.stringMatching(/node1 "sdb " does not exist.*names "node1 "/) });
+  });
+
   test("starts with a tiny memory request, and reports it", async () => {
     const world = await createTestWorld({ ...options, spec: { ...spec, resources: { mon: { requests: { memory: "512m" } } } } });
 

@@ -1,3 +1,4 @@
+import { visible } from "../../ceph/quote.ts";
 /** Facts to report about a subvolume group. */
 export type GroupFact =
   /** An older CephFilesystemSubVolumeGroup manages the same group. */
@@ -21,7 +22,7 @@ export function explainGroup({ group, filesystem }: { readonly group: string; re
     case "taken":
       return `CephFilesystemSubVolumeGroup ${fact.other} (created ${fact.since ?? "earlier"}) already manages ${it}; delete one of the two`;
     case "filesystemMissing":
-      return `File system ${filesystem} does not exist in Ceph`;
+      return `File system ${visible(filesystem)} does not exist in Ceph`;
     case "unserved":
       return `Cannot inspect ${it}: ${fact.why}`;
     case "contentsUnknown":
@@ -33,7 +34,7 @@ export function explainGroup({ group, filesystem }: { readonly group: string; re
     case "removing":
       return `Removing ${it}: ${fact.words}`;
     case "otherPool":
-      return `Group ${group} of file system ${filesystem} stores its files in pool ${fact.is}, not in ${fact.asked}, and Ceph cannot move them; set dataPoolName back, or create a group with another name`;
+      return `Group ${group} of file system ${filesystem} stores its files in pool ${fact.is}, not in ${visible(fact.asked)}, and Ceph cannot move them; set dataPoolName back, or create a group with another name`;
     case "emptying":
       return `Removing ${it} with its contents: ${fact.left} subvolumes left`;
   }

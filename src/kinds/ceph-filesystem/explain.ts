@@ -1,5 +1,6 @@
 import type { MdsMap } from "../../ceph/commands/fs.ts";
 import { csiGroup } from "../../ceph/commands/subvolume-groups.ts";
+import { shellWord } from "../../ceph/quote.ts";
 import { podTroubleOf } from "../../daemons/diagnosis/pod-trouble.ts";
 import { sayTrouble } from "../../daemons/diagnosis/trouble.ts";
 import { readySince, timeOfDay } from "../../daemons/pod/pods.ts";
@@ -47,7 +48,7 @@ export function explainFilesystem(filesystem: CephFilesystem, fact: FilesystemFa
     case "otherPools":
       return `File system ${name} uses pools ${fact.metadata} and ${fact.data ?? "none"}, not ${metadataPoolOf(filesystem)} and ${dataPoolsOf(filesystem)[0] ?? ""}: Ceph cannot change the metadata pool or the first data pool; set the pools in the spec back, or create a file system with another name`;
     case "morePools":
-      return `data pools that are not in the spec stay: ${fact.pools.join(", ")}; to remove one that contains no files, run ceph fs rm_data_pool ${name} ${fact.pools[0] ?? ""}`;
+      return `data pools that are not in the spec stay: ${fact.pools.join(", ")}; to remove one that contains no files, run ceph fs rm_data_pool ${name} ${shellWord(fact.pools[0] ?? "")}`;
     case "takenAway":
       return `File system ${name} ${fact.how}`;
     case "damaged":

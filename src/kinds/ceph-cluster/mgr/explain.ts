@@ -1,3 +1,4 @@
+import { visible } from "../../../ceph/quote.ts";
 import { daemonTrouble } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import { sayTroubles } from "../../../daemons/diagnosis/trouble.ts";
 import { sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
@@ -43,7 +44,7 @@ export interface RefusedModule {
 
 /** Why a module is not available. */
 export function sayRefusedModule({ name, why }: RefusedModule): string {
-  const what = why === undefined ? `the mgr image has no module ${name}` : `the mgr module ${name} cannot run: ${why}`;
+  const what = why === undefined ? `the mgr image has no module ${visible(name)}` : `the mgr module ${name} cannot run: ${why}`;
   return `${what}; use an image that provides what it needs, or disable the module in the spec`;
 }
 

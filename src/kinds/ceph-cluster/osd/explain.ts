@@ -1,4 +1,5 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
+import { visible } from "../../../ceph/quote.ts";
 import { nodeRefusal } from "../../../daemons/diagnosis/node-refusal.ts";
 import { sayObjects, sayShortly, sayTime, sayTrouble, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
@@ -178,9 +179,13 @@ export function sayRemoved(id: number, hostname: string): string {
   return `Removed osd.${id} of node ${hostname}: it was down, and Ceph had copied its data`;
 }
 
+/** These two refusals describe devices in words; all others name one. */
+const nameOf = (device: string, { code }: RefusedDevice["refusal"]): string =>
+  code === "untold" || code === "removed" ? device : visible(device);
+
 function sayDevice({ hostname, device, refusal }: RefusedDevice): string {
   const { what, help, isOwn } = explainRefusal(refusal);
-  return `${hostname} ${device} ${isOwn ? `${what}; ${help}` : what}`;
+  return `${hostname} ${nameOf(device, refusal)} ${isOwn ? `${what}; ${help}` : what}`;
 }
 
 /** The remark about devices that are not used; empty without such devices. */
@@ -228,7 +233,7 @@ function sayDown({ world, wanted, running, dump, keys }: OsdFindings): { told: R
 function sayRefused(refused: readonly RefusedDevice[]): string[] {
   const troubled = refused.map(({ hostname, device, refusal }): Troubled => {
     const { what, help } = explainRefusal(refusal);
-    return { object: `${hostname} ${device}`, trouble: { what, since: undefined, help } };
+    return { object: `${hostname} ${nameOf(device, refusal)}`, trouble: { what, since: undefined, help } };
   });
   return sayTroubles(troubled, 0, 5);
 }
@@ -261,7 +266,7 @@ function sayUnusable({ world, unknown, unusable }: OsdFindings): string[] {
   const said = [
     missing.length === 0
       ? []
-      : `storage.nodes names ${sayObjects(missing)}, but no node has this name, or this value in its label kubernetes.io/hostname; correct the name, or add the node`,
+      : `storage.nodes names ${sayObjects(missing.map(visible))}, but no node has this name, or this value in its label kubernetes.io/hostname; correct the name, or add the node`,
     twice.length === 0
       ? []
       : `storage.nodes lists ${sayObjects(twice)} twice, by its name and by its label kubernetes.io/hostname; list it once, with all its devices`,

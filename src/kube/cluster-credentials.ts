@@ -6,8 +6,10 @@ export interface ClusterCredentials {
   readonly server: string;
   /** The namespace of the service account or of the context; undefined if neither sets one. */
   readonly namespace: string | undefined;
-  /** The HTTP proxy from the kubeconfig. */
+  /** The HTTP, HTTPS or SOCKS5 proxy from the kubeconfig or the environment. It may contain a password, and must never be logged. */
   readonly proxyUrl?: string;
+  /** Headers that each request has once for each value, such as `impersonate-group`. */
+  readonly repeatedHeaders?: Readonly<Record<string, readonly string[]>>;
   /** The headers for each request, including `authorization`; must never be logged. */
   headers(): Promise<Readonly<Record<string, string>>>;
   /** The TLS options for a new connection; the same object until something changes. */

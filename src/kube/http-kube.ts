@@ -54,6 +54,7 @@ export function createHttpKube(options: HttpKubeOptions): HttpKube {
   const { credentials, clock, log, userAgent, patienceMs, random = Math.random, onRequest } = options;
   const transport = createHttpTransport({ credentials, userAgent, patienceMs });
   const { send, sendOnce } = createHttpSender({ transport, credentials, clock, log, random, onRequest });
+  const onWatchOf = (of: Kind) => (code: string, seconds: number) => onRequest?.({ verb: "watch", kind: of.kind, code, seconds });
 
   /** A request whose response is the object. */
   const call = async <T extends KubeObject>(
@@ -74,12 +75,7 @@ export function createHttpKube(options: HttpKubeOptions): HttpKube {
     },
     list: (kind, selection = {}) => listSelected(send, kind, selection),
     listForWatch: (kind, options = {}) => listPages(sendOnce, kind, options),
-    watch: (kind, options) =>
-      httpWatch(
-        { transport, clock, random, onAnswer: (code, seconds) => onRequest?.({ verb: "watch", kind: kind.kind, code, seconds }) },
-        kind,
-        options,
-      ),
+    watch: (kind, options) => httpWatch({ transport, credentials, clock, random, onAnswer: onWatchOf(kind) }, kind, options),
     create: (kind, object) => {
       const path = collectionPath(kind, object.metadata.namespace);
       return call("create", kind, keyOf(object), { method: "POST", path, body: JSON.stringify(object) });

@@ -2,9 +2,10 @@ import { type Clock, monotonicMs } from "./clock.ts";
 import type { ClusterCredentials } from "./cluster-credentials.ts";
 import { errorFromAnswer } from "./error-from-answer.ts";
 import type { HttpTransport, TransportAnswer, TransportRequest } from "./http-transport.ts";
-import { isKubeError, KubeError } from "./kube-error.ts";
+import { KubeError } from "./kube-error.ts";
 import type { Logger } from "./logger.ts";
 import type { Kind } from "./object.ts";
+import { withRenewedCredentials } from "./renew-credentials.ts";
 import type { RequestInfo } from "./request-info.ts";
 import { readRetryable, withRetries, writeRetryable } from "./retry.ts";
 
@@ -55,18 +56,7 @@ export function createHttpSender(options: {
     }
   };
 
-  const sendOnce: Send = async (verb, kind, request) => {
-    const before = (await credentials.headers())["authorization"];
-    try {
-      return await sendAndParse(verb, kind, request);
-    } catch (error) {
-      if (!isKubeError(error, "unauthorized")) throw error;
-      credentials.refresh();
-      if ((await credentials.headers())["authorization"] === before) throw error;
-      log.debug("The API server rejected the credentials; reading them again");
-      return sendAndParse(verb, kind, request);
-    }
-  };
+  const sendOnce: Send = (verb, kind, request) => withRenewedCredentials(credentials, () => sendAndParse(verb, kind, request), log);
 
   const send: Send = (verb, kind, request) =>
     withRetries(() => sendOnce(verb, kind, request), {

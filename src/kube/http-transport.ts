@@ -2,10 +2,11 @@ import * as http from "node:http";
 import * as https from "node:https";
 import type { Readable } from "node:stream";
 import { json, text } from "node:stream/consumers";
-import { createSecureContext } from "node:tls";
-import type { ClusterCredentials, TlsOptions } from "./cluster-credentials.ts";
+import type { ClusterCredentials } from "./cluster-credentials.ts";
 import { ConfigurationError } from "./configuration-error.ts";
+import { connectTimeoutMs, createConnectionPool, identityHeaders, noAnswer, withoutCredentials } from "./connections.ts";
 import { KubeError } from "./kube-error.ts";
+import { withoutBrackets } from "./proxy.ts";
 
 /** One HTTP request to the API server. */
 export interface TransportRequest {
@@ -42,11 +43,8 @@ export interface HttpTransport {
   close(): Promise<void>;
 }
 
-const connectTimeoutMs = 10_000;
 /** Time limit without a byte in either direction. */
 const silenceTimeoutMs = 30_000;
-/** Shorter than the API server's own limit of 90 s, so that no request goes to a connection that the server is closing. */
-const keepAliveMs = 60_000;
 const callConnections = 16;
 
 /** What `createHttpTransport` needs. */
@@ -69,26 +67,24 @@ export function createHttpTransport({ credentials, userAgent, patienceMs = silen
   const server = new URL(credentials.server);
   const { request: startRequest } = server.protocol === "http:" ? http : https;
   const prefix = server.pathname.replace(/\/+$/, "");
-  const agents = agentsOf(credentials);
+  const pools = { call: createConnectionPool(credentials, callConnections), watch: createConnectionPool(credentials) };
   const underWay = new Set<http.ClientRequest>();
   let closed = false;
 
   const send = async (use: "call" | "watch", request: TransportRequest): Promise<TransportAnswer> => {
     try {
-      const headers: http.OutgoingHttpHeaders = { accept: "application/json", "user-agent": userAgent, ...(await credentials.headers()) };
-      if (request.body !== undefined) {
-        headers["content-type"] = request.contentType ?? "application/json";
-        headers["content-length"] = Buffer.byteLength(request.body);
-      }
-      const agent = await agents(use);
+      const headers = { ...headersOf(request), "user-agent": userAgent, ...(await identityHeaders(credentials)) };
+      const agent = await pools[use].agent();
       if (closed) throw new Error("the client is closed");
       const outgoing = startRequest({
-        hostname: server.hostname.replace(/^\[|\]$/g, ""),
+        hostname: withoutBrackets(server.hostname),
         port: server.port,
         path: prefix + request.path,
         method: request.method,
         headers,
         agent,
+        // also limits the wait for a proxy
+        timeout: patienceMs,
         ...(request.signal === undefined ? {} : { signal: request.signal }),
       });
       underWay.add(outgoing);
@@ -101,7 +97,7 @@ export function createHttpTransport({ credentials, userAgent, patienceMs = silen
         headers: answer.headers,
         body: answer,
         json: () => json(answer),
-        text: () => text(answer),
+        text: async () => withoutCredentials(await text(answer), headers),
       };
     } catch (error) {
       throw unanswered(request, error);
@@ -112,7 +108,7 @@ export function createHttpTransport({ credentials, userAgent, patienceMs = silen
     if (error instanceof KubeError || error instanceof ConfigurationError) return error;
     const { what, signal } = request;
     if (closed || signal?.aborted === true) return new KubeError("aborted", `Cannot ${what}: aborted`, { cause: error });
-    return new KubeError("unreachable", `Cannot ${what}: no answer from ${credentials.server}: ${reasonOf(error)}`, { cause: error });
+    return noAnswer(what, credentials, error);
   };
 
   return {
@@ -122,9 +118,14 @@ export function createHttpTransport({ credentials, userAgent, patienceMs = silen
     close: async () => {
       closed = true;
       for (const outgoing of underWay) outgoing.destroy(new Error("the client is closed"));
-      for (const use of ["call", "watch"] as const) (await agents(use)).destroy();
+      for (const pool of Object.values(pools)) pool.close();
     },
   };
+}
+
+function headersOf({ body, contentType = "application/json" }: TransportRequest): http.OutgoingHttpHeaders {
+  const accept = "application/json";
+  return body === undefined ? { accept } : { accept, "content-type": contentType, "content-length": Buffer.byteLength(body) };
 }
 
 /** Sends a request; resolves with the head of the response. Later failures surface while reading the body. */
@@ -141,44 +142,5 @@ function answerOf(outgoing: http.ClientRequest, body: string | undefined, patien
     });
     outgoing.setTimeout(patienceMs, () => outgoing.destroy(new Error(`no data for ${patienceMs / 1000} s`)));
     outgoing.end(body);
-  });
-}
-
-/** If several addresses fail, the resulting error has no message. */
-function reasonOf(error: unknown): string {
-  const { message, errors, code } = error as { message?: string; errors?: unknown[]; code?: string };
-  if (message !== undefined && message !== "") return message;
-  return errors?.map(reasonOf).join(", ") ?? code ?? String(error);
-}
-
-/** The connection pools for calls and watches. New connections use the current certificates; older ones close when they become idle. */
-function agentsOf(credentials: ClusterCredentials): (use: "call" | "watch") => Promise<http.Agent> {
-  const known: { [use in "call" | "watch"]?: { agent: http.Agent; builtFor: TlsOptions } } = {};
-  return async (use) => {
-    const builtFor = await credentials.tls();
-    const found = known[use];
-    if (found?.builtFor === builtFor) return found.agent;
-    const agent = newAgent(credentials, builtFor, use === "call" ? callConnections : Number.POSITIVE_INFINITY);
-    known[use] = { agent, builtFor };
-    return agent;
-  };
-}
-
-function newAgent(credentials: ClusterCredentials, tls: TlsOptions, maxSockets: number): http.Agent {
-  const { proxyUrl } = credentials;
-  const common = {
-    keepAlive: true,
-    maxSockets,
-    timeout: keepAliveMs,
-    ...(proxyUrl === undefined ? {} : { proxyEnv: { HTTP_PROXY: proxyUrl, HTTPS_PROXY: proxyUrl } }),
-  };
-  if (credentials.server.startsWith("http:")) return new http.Agent(common);
-  const { ca, cert, key, servername, rejectUnauthorized } = tls;
-  return new https.Agent({
-    ...common,
-    // shared by all connections: otherwise, each would store the parsed certificates again
-    secureContext: createSecureContext({ ...(ca ? { ca } : {}), ...(cert ? { cert } : {}), ...(key ? { key } : {}) }),
-    ...(servername === undefined ? {} : { servername }),
-    ...(rejectUnauthorized === undefined ? {} : { rejectUnauthorized }),
   });
 }

@@ -1,10 +1,12 @@
 import { type Clock, monotonicMs } from "./clock.ts";
+import type { ClusterCredentials } from "./cluster-credentials.ts";
 import { errorFromAnswer } from "./error-from-answer.ts";
 import { labelSelectorOf } from "./http-list.ts";
 import type { HttpTransport, TransportRequest } from "./http-transport.ts";
 import type { WatchEvent, WatchOptions } from "./kube.ts";
 import { KubeError } from "./kube-error.ts";
 import type { Kind, KubeObject } from "./object.ts";
+import { withRenewedCredentials } from "./renew-credentials.ts";
 import { collectionPath } from "./request-path.ts";
 import { linesOf, parseWatchLine } from "./watch-stream.ts";
 
@@ -16,6 +18,16 @@ const silenceMs = 150_000;
 /** The server ends each watch after its time limit; if it is this much overdue, the client ends it. */
 const overtimeMs = 5_000;
 
+/** What `httpWatch` needs. */
+export interface WatchDependencies {
+  readonly transport: HttpTransport;
+  readonly credentials: ClusterCredentials;
+  readonly clock: Clock;
+  /** Uniform in [0, 1). */
+  readonly random: () => number;
+  readonly onAnswer: (code: string, seconds: number) => void;
+}
+
 /**
  * Watches a collection from a version on. Ends without an error when the server ends the stream, after 150 s without data, or
  * when the signal aborts.
@@ -25,11 +37,11 @@ const overtimeMs = 5_000;
  *
  * @throws KubeError `gone` if the version is too old; else the failure of the connection or of the stream
  * @example
- * const deps = { transport, clock: systemClock, random: Math.random, onAnswer: () => {} };
+ * const deps = { transport, credentials, clock: systemClock, random: Math.random, onAnswer: () => {} };
  * for await (const event of httpWatch(deps, Pod, { resourceVersion: "4711", signal })) console.log(event.type);
  */
 export async function* httpWatch<T extends KubeObject>(
-  deps: { transport: HttpTransport; clock: Clock; random: () => number; onAnswer: (code: string, seconds: number) => void },
+  deps: WatchDependencies,
   kind: Kind<T>,
   options: WatchOptions,
 ): AsyncGenerator<WatchEvent<T>, void, undefined> {
@@ -61,14 +73,15 @@ export async function* httpWatch<T extends KubeObject>(
   let answered = false;
   let isStreaming = false;
   try {
-    const answer = await transport.watch(request);
-    answered = true;
-    deps.onAnswer(String(answer.status), elapsed());
-    if (answer.status !== 200) {
+    const body = await withRenewedCredentials(deps.credentials, async () => {
+      const answer = await transport.watch(request);
+      answered = true;
+      deps.onAnswer(String(answer.status), elapsed());
+      if (answer.status === 200) return answer.body;
       throw errorFromAnswer(what, answer.status, await answer.text(), answer.headers["retry-after"]);
-    }
+    });
     isStreaming = true;
-    for await (const line of linesOf(answer.body, watchdog.heard)) yield parseWatchLine(kind, line, what);
+    for await (const line of linesOf(body, watchdog.heard)) yield parseWatchLine(kind, line, what);
   } catch (cause) {
     if (callerAborted() || (isStreaming && watchdog.hasEnded())) return;
     const error = watchdog.hasEnded()

@@ -1,7 +1,6 @@
-import { PassThrough } from "node:stream";
-import type { V1Status } from "@kubernetes/client-node";
 import type { ClusterCredentials } from "./cluster-credentials.ts";
-import { KubeError } from "./kube-error.ts";
+import { createExecSessions, type ExecRequest } from "./exec-session.ts";
+import { isKubeError } from "./kube-error.ts";
 
 /** A command for a container, with its complete standard input. */
 export interface ExecTarget {
@@ -19,7 +18,8 @@ export interface ExecResult {
 }
 
 /**
- * Runs commands in containers, like `kubectl exec`. Loads client-node with the first command.
+ * Runs commands in containers, like `kubectl exec`. If the server lacks version 5 of the protocol, which is the first
+ * that can end the input, a command with `stdin` needs `sh` and `head` in its container.
  *
  * @throws KubeError `unreachable` if the command could not be started or its exit status is unknown, `aborted` by the signal
  * @example
@@ -30,60 +30,28 @@ export interface ExecResult {
 export function createPodExec(
   credentials: ClusterCredentials,
 ): (target: ExecTarget, options: { readonly signal?: AbortSignal }) => Promise<ExecResult> {
-  return async (target, { signal }) => {
-    const { Exec } = await import("@kubernetes/client-node");
-    const exec = new Exec(await credentials.kubeConfig());
-    const out = collect();
-    const err = collect();
-    const input = new PassThrough();
-    const what = `exec in Pod ${target.namespace}/${target.pod}`;
-    return await new Promise<ExecResult>((resolve, reject) => {
-      const fail = (message: string, cause?: unknown) =>
-        reject(new KubeError("unreachable", `${what}: ${message}`, cause === undefined ? {} : { cause }));
-      let close = () => {};
-      const onAbort = () => {
-        close();
-        reject(new KubeError("aborted", `${what} was canceled`, { cause: signal?.reason }));
-      };
-      if (signal?.aborted === true) return onAbort();
-      signal?.addEventListener("abort", onAbort, { once: true });
-      exec
-        .exec(
-          target.namespace,
-          target.pod,
-          target.container,
-          [...target.command],
-          out.stream,
-          err.stream,
-          target.stdin === undefined ? null : input,
-          false,
-          (status: V1Status) => {
-            signal?.removeEventListener("abort", onAbort);
-            resolve({ stdout: out.text(), stderr: err.text(), exitCode: exitCodeOf(status) });
-          },
-        )
-        .then((socket) => {
-          close = () => socket.close();
-          socket.on("error", (error: unknown) => fail("the connection failed", error));
-          socket.on("close", () => fail("the connection closed before the command exited"));
-          if (signal?.aborted === true) close();
-          if (target.stdin !== undefined) input.end(target.stdin);
-        })
-        .catch((error: unknown) => fail("the command could not be started", error));
-    });
+  const start = createExecSessions(credentials);
+  return async ({ stdin, ...target }, { signal }) => {
+    const [stdout, stderr]: [Buffer[], Buffer[]] = [[], []];
+    const run = async (input: ExecRequest["input"], command = target.command): Promise<ExecResult> => {
+      const output = { onStdout: (chunk: Buffer) => void stdout.push(chunk), onStderr: (chunk: Buffer) => void stderr.push(chunk) };
+      const session = await start({ ...target, command, input, signal, ...output });
+      if (stdin !== undefined) session.write(stdin);
+      if (input === "ending") session.endInput();
+      const exitCode = await session.exitCode;
+      return { stdout: Buffer.concat(stdout).toString(), stderr: Buffer.concat(stderr).toString(), exitCode };
+    };
+    if (stdin === undefined || stdin === "") return run("none");
+    try {
+      return await run("ending");
+    } catch (error) {
+      if (!isProtocolRefused(error)) throw error;
+      return run("open", ["sh", "-c", `head -c ${Buffer.byteLength(stdin)} | "$@"`, "sh", ...target.command]);
+    }
   };
 }
 
-function collect(): { stream: PassThrough; text: () => string } {
-  const stream = new PassThrough();
-  const chunks: Buffer[] = [];
-  stream.on("data", (chunk: Buffer) => chunks.push(chunk));
-  return { stream, text: () => Buffer.concat(chunks).toString("utf8") };
-}
-
-/** Extracts the command's exit code from the API server's status. */
-function exitCodeOf(status: V1Status): number {
-  if (status.status === "Success") return 0;
-  const code = status.details?.causes?.find((cause) => cause.reason === "ExitCode")?.message;
-  return code === undefined ? 1 : Number(code);
+/** A server refuses an unknown protocol before it starts the command, and without a `Status`, which all its other refusals have. */
+function isProtocolRefused(error: unknown): boolean {
+  return isKubeError(error) && (error.httpStatus === 400 || error.httpStatus === 403) && error.status === undefined;
 }

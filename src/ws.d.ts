@@ -1,0 +1,29 @@
+/** The part of the package `ws` that `exec` and its tests use; the package has no types. */
+declare module "ws" {
+  import type { EventEmitter } from "node:events";
+  import type { Agent, ClientRequest, IncomingMessage, OutgoingHttpHeaders } from "node:http";
+  import type { Duplex } from "node:stream";
+
+  export class WebSocket extends EventEmitter<{
+    open: [];
+    message: [data: Buffer];
+    error: [error: Error];
+    close: [];
+    "unexpected-response": [request: ClientRequest, response: IncomingMessage];
+  }> {
+    constructor(
+      url: string,
+      protocols: readonly string[],
+      options: { agent: Agent; headers: OutgoingHttpHeaders; handshakeTimeout: number; perMessageDeflate: boolean },
+    );
+    readonly protocol: string;
+    send(data: Buffer): void;
+    /** Drops the connection at once. */
+    terminate(): void;
+  }
+
+  export class WebSocketServer {
+    constructor(options: { noServer: true; handleProtocols: () => string });
+    handleUpgrade(request: IncomingMessage, connection: Duplex, head: Buffer, done: (socket: WebSocket) => void): void;
+  }
+}

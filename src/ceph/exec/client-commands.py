@@ -12,12 +12,14 @@ def run_in_client(cluster, command):
 
 # How a directory of CephFS is pinned to MDSs. Only its MDS knows it.
 def pins_of(cluster, filesystem, path):
-    import cephfs
+    import cephfs, math
     client = cephfs.LibCephFS(rados_inst=cluster)
     client.mount(filesystem_name=filesystem)
     try:
         names = {"export": "ceph.dir.pin", "distributed": "ceph.dir.pin.distributed", "random": "ceph.dir.pin.random"}
-        return {pin: float(client.getxattr(path, name).decode().rstrip("\0")) for pin, name in names.items()}
+        pins = {pin: float(client.getxattr(path, name).decode().rstrip("\0")) for pin, name in names.items()}
+        # JSON has neither inf nor nan
+        return {pin: value if math.isfinite(value) else None for pin, value in pins.items()}
     finally:
         client.shutdown()
 

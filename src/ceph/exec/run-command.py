@@ -1,44 +1,84 @@
-# Sends one command to Ceph with librados and prints the answer as one line of JSON: {"ret", "out", "outs", "connected"}.
-# Standard input is JSON: {"user", "monHost", "key", "command", "input", "target", "timeoutSeconds"}. The key is passed only this way.
+# Sends commands to Ceph with librados. Each line of standard input is a request as JSON: {"id", "user", "monHost", "key", "command", "input",
+# "target", "timeoutSeconds"}. The key is passed only this way. Each answer is one line of JSON: {"id", "ret", "out", "outs", "connected"}.
+# A request without "id" is the only one. Requests with "id" run side by side on one connection, until standard input ends.
 # run_in_client is in client-commands.py, which comes first.
-import json, sys
+import json, os, signal, sys, threading
+
+ETIMEDOUT = 110
+# ends the process if its client is gone without closing standard input
+IDLE_SECONDS = 600
+printing, connecting, shared = threading.Lock(), threading.Lock(), []
 
 
-def answer(connected, ret, out=b"", outs=""):
-    print(json.dumps({"connected": connected, "ret": ret, "out": bytes(out).decode("utf-8", "replace"), "outs": str(outs)}))
-    sys.exit(0)
+def answer(asked: dict, connected: bool, ret: int, out: bytes = b"", outs: object = "", is_last: bool = False) -> None:
+    line = json.dumps({"id": asked.get("id"), "connected": connected, "ret": ret, "out": bytes(out).decode("utf-8", "replace"), "outs": str(outs)})
+    with printing:
+        print(line, flush=True)
+        if is_last:
+            os._exit(0)
 
 
 def code(error):
     return -abs(getattr(error, "errno", 0) or 5)
 
 
-asked = json.load(sys.stdin)
-timeout = str(asked["timeoutSeconds"])
-try:
+def connect(asked: dict, limit: int) -> "rados.Rados":
     import rados
-except ImportError as e:
-    answer(False, -95, outs="the container has no Python module for librados: %s" % e)
-try:
     cluster = rados.Rados(name=asked["user"], clustername="ceph", conf={
         "mon_host": asked["monHost"], "key": asked["key"], "keyring": "", "admin_socket": "", "log_file": "", "log_to_stderr": "false", "err_to_stderr": "false",
-        "client_mount_timeout": timeout, "rados_mon_op_timeout": timeout, "rados_osd_op_timeout": timeout,
+        "client_mount_timeout": str(asked["timeoutSeconds"]), "rados_mon_op_timeout": str(limit), "rados_osd_op_timeout": str(limit),
     })
     cluster.connect()
-except Exception as e:
-    answer(False, code(e), outs=e)
-try:
+    return cluster
+
+
+# It has no time limit: the client has one for each command, and then ends this process.
+def shared_connection(asked: dict) -> "rados.Rados":
+    with connecting:
+        if not shared:
+            shared.append(connect(asked, 0))
+        return shared[0]
+
+
+def send(cluster: "rados.Rados", asked: dict) -> tuple:
     target, data = asked["target"], asked["input"].encode()
-    if target["type"] == "mon":
-        ret, out, outs = cluster.mon_command(asked["command"], data)
-    elif target["type"] == "namedMon":
-        ret, out, outs = cluster.mon_command(asked["command"], data, target=target["name"])
-    elif target["type"] == "mgr":
-        ret, out, outs = cluster.mgr_command(asked["command"], data)
-    elif target["type"] == "client":
-        ret, out, outs = 0, run_in_client(cluster, json.loads(asked["command"])).encode(), ""
+    # the mons pass a command on to the mgr; after a timeout, mgr_command would write a late answer into memory that is reused
+    if target["type"] in ("mon", "mgr"):
+        return cluster.mon_command(asked["command"], data)
+    if target["type"] == "namedMon":
+        return cluster.mon_command(asked["command"], data, target=target["name"])
+    if target["type"] == "client":
+        return 0, run_in_client(cluster, json.loads(asked["command"])).encode(), ""
+    return cluster.osd_command(target["id"], asked["command"], data)
+
+
+def serve(asked: dict) -> None:
+    is_only = "id" not in asked
+    # RBD's library can block all threads of a connection
+    is_apart = is_only or asked["target"]["type"] == "client"
+    try:
+        cluster = connect(asked, asked["timeoutSeconds"]) if is_apart else shared_connection(asked)
+    except ImportError as e:
+        return answer(asked, False, -95, outs="the container has no Python module for librados: %s" % e, is_last=is_only)
+    except Exception as e:
+        return answer(asked, False, code(e), outs=e, is_last=is_only)
+    try:
+        ret, out, outs = send(cluster, asked)
+    except Exception as e:
+        ret, out, outs = code(e), b"", e
+    # with a positive errno, librados reports a timeout that has not canceled the call: no other call may follow on that connection
+    if ret == ETIMEDOUT:
+        return answer(asked, True, -ETIMEDOUT, is_last=True)
+    answer(asked, True, min(ret, 0), out, outs, is_last=is_only)
+    if is_apart:
+        cluster.shutdown()
+
+
+signal.alarm(IDLE_SECONDS)
+for request in map(json.loads, sys.stdin):
+    signal.alarm(IDLE_SECONDS + request["timeoutSeconds"])
+    if "id" in request:
+        threading.Thread(target=serve, args=(request,), daemon=True).start()
     else:
-        ret, out, outs = cluster.osd_command(target["id"], asked["command"], data)
-except Exception as e:
-    answer(True, code(e), outs=e)
-answer(True, ret if ret < 0 else 0, out, outs)
+        serve(request)
+os._exit(0)

@@ -8,19 +8,15 @@ import type { PodExec } from "./pod-exec.ts";
 import script from "./run-command.py";
 import twoStepRule from "./two-step-rule.py";
 
-/** The output of the script. */
-type ScriptAnswer = CephAnswer & { readonly connected: boolean };
+/** A line of the script's output. */
+export type ScriptAnswer = CephAnswer & { readonly connected: boolean };
 
-/**
- * The program that sends a command to Ceph, or runs it as a client, wherever Ceph's Python modules are. The key is only in its standard
- * input, so that it does not appear in process lists.
- */
-export function scriptCall(
-  identity: CephIdentity,
-  command: CephCommand,
-  options: CephCommandOptions,
-): { readonly command: readonly string[]; readonly stdin: string } {
-  const request = {
+/** The program that sends commands to Ceph, or runs them as a client, wherever Ceph's Python modules are. */
+export const scriptProgram: readonly string[] = ["python3", "-c", [twoStepRule, clientCommands, script].join("\n")];
+
+/** A command as the script reads it. It contains the key, so it belongs on standard input, where process lists do not show it. */
+export function scriptRequest(identity: CephIdentity, command: CephCommand, options: CephCommandOptions): object {
+  return {
     user: identity.user,
     key: identity.key,
     monHost: identity.monHost,
@@ -29,18 +25,34 @@ export function scriptCall(
     target: parseTarget(options.target),
     timeoutSeconds: Math.max(1, Math.ceil((options.timeoutMs ?? defaultTimeoutMs) / 1000)),
   };
-  return { command: ["python3", "-c", [twoStepRule, clientCommands, script].join("\n")], stdin: JSON.stringify(request) };
+}
+
+/** The script with its input for a single command. */
+export function scriptCall(
+  identity: CephIdentity,
+  command: CephCommand,
+  options: CephCommandOptions,
+): { readonly command: readonly string[]; readonly stdin: string } {
+  return { command: scriptProgram, stdin: JSON.stringify(scriptRequest(identity, command, options)) };
 }
 
 /**
- * The result of the command; `where` the program ran, for errors.
+ * The result of the command.
+ *
+ * @throws CephError if the script could not connect, or Ceph refused the command
+ */
+export function decodeScriptAnswer(command: CephCommand, answer: ScriptAnswer): unknown {
+  if (!answer.connected) throw connectError(command.prefix, answer.ret, answer.outs);
+  return decodeAnswer(command, answer);
+}
+
+/**
+ * The result of a single command; `where` the program ran, for errors.
  *
  * @throws CephError `unreachable` if the program gave no answer
  */
 export function readScriptAnswer(command: CephCommand, where: string, result: Awaited<ReturnType<PodExec>>): unknown {
-  const answer = parseAnswer(command, where, result);
-  if (!answer.connected) throw connectError(command.prefix, answer.ret, answer.outs);
-  return decodeAnswer(command, answer);
+  return decodeScriptAnswer(command, parseAnswer(command, where, result));
 }
 
 function parseAnswer(command: CephCommand, where: string, result: Awaited<ReturnType<PodExec>>): ScriptAnswer {

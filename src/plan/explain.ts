@@ -1,13 +1,34 @@
 import type { CephCommand } from "../ceph/ceph.ts";
 import type { FieldChange } from "./field-changes.ts";
-import { isEmpty, type ObjectChange, type Plan } from "./make-plan.ts";
+import { isEmpty, type ObjectChange, type Plan, type Progress, refusedIn } from "./make-plan.ts";
 
 /** The plan for a terminal. */
 export function explainPlan(plan: Plan): string {
-  if (isEmpty(plan)) return `The operator would change nothing.\n${statusLines(plan).join("\n")}\n`;
+  const notices = sections([
+    ["Check these settings:", plan.warnings],
+    ["The operator would refuse to take over:", refusedIn(plan).map((status) => `${nameOf(status)}: ${status.message}`)],
+    ["The plan is incomplete, because Ceph did not answer:", plan.unanswered],
+  ]);
+  return [explainChanges(plan), ...notices].join("\n");
+}
+
+/** A line for standard error. */
+export function explainProgress(progress: Progress): string {
+  switch (progress.type) {
+    case "reading":
+      return "plan: reading the objects of Kubernetes\n";
+    case "connecting":
+      return `plan: connecting to Ceph in namespace ${progress.namespace}\n`;
+    case "planning":
+      return `plan: running the operator on a copy; restarts so far: ${progress.restarts}, questions to Ceph: ${progress.questions}\n`;
+  }
+}
+
+function explainChanges(plan: Plan): string {
+  if (isEmpty(plan) && plan.unanswered.length === 0) return `The operator would change nothing.\n${statusLines(plan).join("\n")}\n`;
   const { objects, commands, restarts, unknown } = plan;
   const restarted = restarts.map(({ namespace, name, isRestart }) => `${namespace}/${name}${isRestart ? "" : " (new)"}`);
-  const parts: readonly (readonly [title: string, lines: readonly string[]])[] = [
+  return sections([
     ["The operator would delete:", objects.filter(({ what }) => what === "delete").map(nameOf)],
     ["The operator would create:", objects.filter(({ what }) => what === "create").map(nameOf)],
     ["The operator would change:", objects.filter(({ what }) => what === "change").flatMap(changeLines)],
@@ -18,11 +39,11 @@ export function explainPlan(plan: Plan): string {
       unknown.map(({ namespace, name }) => `${namespace}/${name}`),
     ],
     ["In the end:", statusLines(plan)],
-  ];
-  return parts
-    .filter(([, lines]) => lines.length > 0)
-    .map(([title, lines]) => `${title}\n${lines.map((line) => `  ${line}\n`).join("")}`)
-    .join("\n");
+  ]).join("\n");
+}
+
+function sections(parts: readonly (readonly [title: string, lines: readonly string[]])[]): string[] {
+  return parts.filter(([, lines]) => lines.length > 0).map(([title, lines]) => `${title}\n${lines.map((line) => `  ${line}\n`).join("")}`);
 }
 
 const nameOf = ({ kind, namespace, name }: Pick<ObjectChange, "kind" | "namespace" | "name">) => `${kind} ${namespace}/${name}`;

@@ -11,6 +11,8 @@ import {
   setClusterSpec,
 } from "../../test/crash/user-acts.ts";
 import { exampleFilesystem } from "../../test/support/example-filesystem.ts";
+import type { CephConnector } from "../ceph/ceph.ts";
+import { CephError } from "../ceph/ceph-error.ts";
 import { isMutation } from "../ceph/is-mutation.ts";
 import { CephConnection } from "../csi/ceph-connection.ts";
 import { ServiceMonitor } from "../kinds/ceph-cluster/common/service-monitor.ts";
@@ -19,17 +21,29 @@ import { Deployment, PersistentVolumeClaim, Pod, Secret } from "../kube/kinds.ts
 import type { Kind } from "../kube/object.ts";
 import { CephCluster } from "../schema/ceph-cluster.ts";
 import { explainPlan } from "./explain.ts";
-import { isEmpty, makePlan, type Plan } from "./make-plan.ts";
+import { exitCodeOf, isEmpty, makePlan, type Plan, type PlanOptions, type Progress } from "./make-plan.ts";
 
 const { namespace } = clusterKey;
 const mdss = ["mds-myfs-a", "mds-myfs-b"].map((name) => `rook-ceph-${name}`);
 const daemons = [...["mon-a", "mon-b", "mon-c", "mgr-a", "mgr-b", "osd-0", "osd-1", "osd-2"].map((name) => `rook-ceph-${name}`), ...mdss];
 
-const planIn = (world: CrashWorld): Promise<Plan> =>
+const planIn = (world: CrashWorld, more: Partial<PlanOptions> = {}): Promise<Plan> =>
   makePlan({
     ...{ kube: world.kube, connector: world.sim.ceph, now: world.clock.now(), random: (count) => new Uint8Array(count).fill(1) },
-    ...{ operatorNamespace: namespace, deviceIntervalMs: 0 },
+    ...{ operatorNamespace: namespace, deviceIntervalMs: 0, ...more },
   });
+
+/** The world's Ceph, which does not answer these commands. */
+const silentOn = (world: CrashWorld, prefixes: RegExp): CephConnector => ({
+  ...{ release: async () => {}, close: async () => {} },
+  connect: (identity) => ({
+    close: async () => {},
+    command: (command, options) =>
+      prefixes.test(command.prefix)
+        ? Promise.reject(new CephError("timedOut", command.prefix, "no answer within 15 s"))
+        : world.sim.ceph.connect(identity).command(command, options),
+  }),
+});
 
 describe("a plan", () => {
   let world: CrashWorld;
@@ -56,7 +70,7 @@ describe("a plan", () => {
     expect({ objects: made.objects, commands: made.commands, restarts: made.restarts, unknown: made.unknown }).toEqual({
       ...{ objects: [], commands: [], restarts: [], unknown: [] },
     });
-    expect(isEmpty(made)).toBe(true);
+    expect(exitCodeOf(made)).toBe(0);
     expect(explainPlan(made)).toBe(
       "The operator would change nothing.\nCephCluster rook-ceph/rook-ceph is Ready: Cluster created successfully\n",
     );
@@ -74,6 +88,43 @@ describe("a plan", () => {
     expect(isEmpty(await plan())).toBe(false);
     expect(world.sim.store.version()).toBe(before);
     expect(commands).toEqual([]);
+  });
+
+  test("asks Ceph each question once, and reports its progress", async () => {
+    world.byUser(() => letRookWrite(world));
+    await world.settle();
+    const questions: string[] = [];
+    world.sim.ceph.intercept((command, when) => {
+      if (when === "before") questions.push(JSON.stringify(command));
+    });
+    const progress: Progress[] = [];
+
+    const made = await planIn(world, { onProgress: (each) => void progress.push(each) });
+
+    expect(questions).toEqual([...new Set(questions)]);
+    expect(progress.slice(0, 2)).toEqual([{ type: "reading" }, { type: "connecting", namespace }]);
+    expect(progress.at(-1)).toEqual({ type: "planning", restarts: made.restarts.length, questions: questions.length });
+    expect(exitCodeOf(made)).toBe(2);
+  });
+
+  test("fails if the mons do not answer", async () => {
+    await expect(planIn(world, { connector: silentOn(world, /./) })).rejects.toThrow(
+      /^Cannot make a plan without Ceph in namespace rook-ceph: Ceph does not answer: ceph status: no answer within 15 s/,
+    );
+  });
+
+  test("fails if no mon runs", async () => {
+    for (const pod of world.user.list(Pod, namespace)) world.user.remove(Pod, pod, true);
+
+    await expect(plan()).rejects.toThrow("no mon of the cluster in namespace rook-ceph is running");
+  });
+
+  test("is incomplete if Ceph leaves a question unanswered", async () => {
+    const made = await planIn(world, { connector: silentOn(world, /^config dump$/) });
+
+    expect(exitCodeOf(made)).toBe(1);
+    expect(explainPlan(made)).toContain("The plan is incomplete, because Ceph did not answer:\n  ceph config dump: no answer within 15 s");
+    expect(explainPlan(made)).not.toContain("would change nothing");
   });
 
   test("for a changed spec names the fields and every daemon in its order", async () => {
@@ -125,6 +176,16 @@ It would wait for these Jobs; what follows from their results is unknown:
   rook-ceph/rook-ceph-osd-prepare-node1
 `);
   });
+});
+
+test("a plan for a new cluster needs no Ceph", async () => {
+  const world = createCrashWorld({ fault: { type: "none" }, nodes: 1 });
+  world.user.create(CephCluster, smallCluster());
+
+  const made = await planIn(world, { connector: silentOn(world, /./) });
+
+  expect(made.unknown).toEqual([{ namespace, name: "rook-ceph-detect-version" }]);
+  expect(exitCodeOf(made)).toBe(2);
 });
 
 describe("a plan for a cluster of one mon", () => {

@@ -2,17 +2,20 @@ import type { CephCommand, CephConnector } from "../ceph/ceph.ts";
 import { CephConnection } from "../csi/ceph-connection.ts";
 import { ClientProfile } from "../csi/client-profile.ts";
 import { isCsiInstalled } from "../csi/is-csi-installed.ts";
+import { isMonDeployment } from "../daemons/known-mons.ts";
 import { fieldManager } from "../daemons/names.ts";
 import { daemonTypes, dependentKinds, foreignKinds, loadCrds, operatorKinds, wantedDaemons } from "../kinds/index.ts";
+import { ConfigurationError } from "../kube/configuration-error.ts";
 import type { CachedKind } from "../kube/held-kind.ts";
 import { isFilledIn } from "../kube/is-applied.ts";
-import { Job } from "../kube/kinds.ts";
+import { Deployment, Job } from "../kube/kinds.ts";
 import type { KubeReader } from "../kube/kube.ts";
 import { isKubeError } from "../kube/kube-error.ts";
 import { silentLogger } from "../kube/logger.ts";
 import type { Kind, KubeObject } from "../kube/object.ts";
 import type { OperatorDependencies } from "../resource/dependencies.ts";
 import { heldKinds } from "../resource/held-kinds.ts";
+import { reachCeph } from "../resource/reach-ceph.ts";
 import type { Condition } from "../runtime/conditions.ts";
 import { CephCluster } from "../schema/ceph-cluster.ts";
 import { crdOf } from "../schema/crd.ts";
@@ -27,6 +30,7 @@ import {
 } from "../simkube/index.ts";
 import { type FieldChange, fieldChanges } from "./field-changes.ts";
 import { createPlanningCeph, hidden } from "./planning-ceph.ts";
+import { readOnce } from "./read-once.ts";
 import { type Restart, restartPods } from "./restart-pods.ts";
 
 /** What the operator would do to one object. */
@@ -45,6 +49,8 @@ export interface PlannedStatus {
   readonly namespace: string;
   readonly name: string;
   readonly isReady: boolean;
+  /** That of the condition Ready. */
+  readonly reason: string;
   readonly message: string;
 }
 
@@ -57,7 +63,17 @@ export interface Plan {
   /** Jobs whose answers the operator would wait for: what follows from them is unknown. */
   readonly unknown: readonly { readonly namespace: string; readonly name: string }[];
   readonly statuses: readonly PlannedStatus[];
+  /** Errors of questions that Ceph did not answer: with any, the plan is incomplete. */
+  readonly unanswered: readonly string[];
+  /** Settings that are invalid, or that Rook reads and the operator does not. */
+  readonly warnings: readonly string[];
 }
+
+/** How far a plan is. */
+export type Progress =
+  | { readonly type: "reading" }
+  | { readonly type: "connecting"; readonly namespace: string }
+  | { readonly type: "planning"; readonly restarts: number; readonly questions: number };
 
 export interface PlanOptions extends Pick<OperatorDependencies, "operatorNamespace" | "deviceIntervalMs" | "hostAccess" | "random"> {
   /** Reads the real cluster. Nothing else of it is used. */
@@ -67,6 +83,8 @@ export interface PlanOptions extends Pick<OperatorDependencies, "operatorNamespa
   readonly namespace?: string | undefined;
   /** Milliseconds since 1970. */
   readonly now: number;
+  /** Called before each stage, and after each round. */
+  readonly onProgress?: (progress: Progress) => void;
 }
 
 /** Milliseconds that pass between two rounds of the plan. */
@@ -77,8 +95,12 @@ const mostRounds = 500;
 /**
  * Runs the operator's passes on a copy of the cluster's objects until they change nothing more. After each round, the copy goes on as if
  * every write had worked, so that each daemon has its turn.
+ *
+ * @throws ConfigurationError if a cluster has mons, and they do not answer
  */
 export async function makePlan(options: PlanOptions): Promise<Plan> {
+  const { onProgress = () => {} } = options;
+  onProgress({ type: "reading" });
   const before = await copyOf(options);
   const store = createKubeStore({ now: () => clock.now(), from: before });
   const clock = createVirtualClock(options.now);
@@ -87,12 +109,15 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
   store.subscribe((resource, { object }) => void touched.add(idOf(resource, object)));
   const ceph = createPlanningCeph(options.connector);
   const copied = new Set(before.objects.keys());
-  const reconcilers = reconcilersFor(options, store, { copied, clock, connector: ceph.connector });
+  const dependencies = dependenciesFor(options, store, { copied, clock, connector: ceph.connector });
+  const running = await reachClusters(dependencies, onProgress);
+  const warnings: string[] = [];
   const restarts: Restart[] = [];
   for (let round = 0, seen = -1; round < mostRounds && seen !== store.version() + ceph.commands().length; round += 1) {
     seen = store.version() + ceph.commands().length;
-    for (const reconcile of reconcilers) await reconcile();
+    await reconcileAll(dependencies);
     restarts.push(...restartPods(typed, clock.now()));
+    onProgress({ type: "planning", restarts: restarts.length, questions: ceph.asked() });
     await clock.advance(roundMs);
   }
   return {
@@ -104,7 +129,30 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
       .filter((job) => touched.has(idOf(Job, job)) && !job.status?.succeeded)
       .map(({ metadata }) => ({ namespace: metadata.namespace ?? "", name: metadata.name ?? "" })),
     statuses: operatorKinds.flatMap(({ kind }) => typed.list(kind).map((object) => statusOf(kind, object))),
+    // the mons of a new cluster exist only in the copy
+    unanswered: ceph.unanswered().flatMap(({ namespace, error }) => (running.includes(namespace) ? [error.message] : [])),
+    warnings,
   };
+}
+
+/**
+ * The namespaces of the clusters that have mons.
+ *
+ * @throws ConfigurationError if those of one cluster do not answer: passes would wait, and the plan would be empty
+ */
+async function reachClusters(deps: OperatorDependencies, onProgress: (progress: Progress) => void): Promise<string[]> {
+  const running: string[] = [];
+  for (const namespace of new Set((await deps.kube.list(CephCluster)).map(({ metadata }) => metadata.namespace ?? ""))) {
+    if (!(await deps.kube.list(Deployment, { namespace })).some(isMonDeployment)) continue;
+    onProgress({ type: "connecting", namespace });
+    const reached = await reachCeph(deps, namespace, new AbortController().signal);
+    if (reached.state === "unreachable")
+      throw new ConfigurationError(
+        `Cannot make a plan without Ceph in namespace ${namespace}: ${reached.message}. Check its mons with "kubectl -n ${namespace} get pods -l app=rook-ceph-mon", or choose another cluster with --watch-namespace.`,
+      );
+    running.push(namespace);
+  }
+  return running;
 }
 
 const idOf = ({ apiVersion, plural }: Kind, { metadata }: KubeObject) =>
@@ -147,12 +195,13 @@ async function listIfServed(kube: KubeReader, kind: Kind, homes: readonly string
   }
 }
 
-/** A pass for each object that the operator reconciles, with clients that record instead of writing. */
-function reconcilersFor(
-  { kube: real, operatorNamespace, deviceIntervalMs, hostAccess, random }: PlanOptions,
+/** Clients that record instead of writing. */
+function dependenciesFor(
+  { kube: live, operatorNamespace, deviceIntervalMs, hostAccess, random }: PlanOptions,
   store: KubeStore,
   { copied, clock, connector }: Pick<OperatorDependencies, "clock" | "connector"> & { readonly copied: ReadonlySet<string> },
-): (() => Promise<void>)[] {
+): OperatorDependencies {
+  const real = readOnce(live);
   const copy = createFakeKube({ store, share: true, fieldManager });
   const isCopied = ({ apiVersion, plural }: Kind) => copied.has(`${apiVersion}/${plural}`);
   const reader: KubeReader = {
@@ -160,7 +209,7 @@ function reconcilersFor(
     list: (kind, selection) => (isCopied(kind) ? copy : real).list(kind, selection),
   };
   const kube = { ...copy, ...reader };
-  const dependencies: OperatorDependencies = {
+  return {
     ...{
       kube,
       live: kube,
@@ -178,14 +227,18 @@ function reconcilersFor(
     hasCsi: () => Promise.resolve(copied.has(`${CephConnection.apiVersion}/${CephConnection.plural}`)),
     events: { record: () => {} },
     log: silentLogger,
-    cephPatienceMs: 10_000,
+    cephPatienceMs: 15_000,
   };
+}
+
+/** Runs a pass for each object that the operator reconciles. */
+async function reconcileAll(dependencies: OperatorDependencies): Promise<void> {
   const signal = new AbortController().signal;
-  return operatorKinds.map((operatorKind) => async () => {
+  for (const operatorKind of operatorKinds) {
     const reconciler = operatorKind.createReconciler(dependencies);
-    for (const { metadata } of await copy.list(operatorKind.kind))
+    for (const { metadata } of await dependencies.kube.list(operatorKind.kind))
       await reconciler.reconcile({ namespace: metadata.namespace ?? "", name: metadata.name ?? "" }, signal);
-  });
+  }
 }
 
 function changesOf(before: ReturnType<typeof stateWith>["objects"], store: KubeStore, touched: readonly string[]): ObjectChange[] {
@@ -223,7 +276,18 @@ function withoutSecrets({ kind }: SimObject, change: FieldChange): FieldChange {
 function statusOf({ kind }: Kind, object: KubeObject & { status?: { conditions?: readonly Condition[] } }): PlannedStatus {
   const ready = object.status?.conditions?.find(({ type }) => type === "Ready");
   const { namespace = "", name = "" } = object.metadata;
-  return { kind, namespace, name, isReady: ready?.status === "True", message: ready?.message ?? "" };
+  return { kind, namespace, name, isReady: ready?.status === "True", reason: ready?.reason ?? "", message: ready?.message ?? "" };
+}
+
+/** The statuses of the clusters that the operator would not take over from Rook. */
+export function refusedIn({ statuses }: Plan): PlannedStatus[] {
+  return statuses.filter(({ kind, reason }) => kind === CephCluster.kind && reason === "DaemonsNotSupported");
+}
+
+/** The exit code of `jackdaw plan`: 1 if the plan is incomplete or a cluster is refused, else 2 if there is something to do, else 0. */
+export function exitCodeOf(plan: Plan): number {
+  if (plan.unanswered.length > 0 || refusedIn(plan).length > 0) return 1;
+  return isEmpty(plan) ? 0 : 2;
 }
 
 /** Whether the operator would do nothing. */

@@ -10,6 +10,8 @@ const secrets: readonly (readonly [pattern: RegExp, instead: string])[] = [
   // cephx keys in base64, which start with their type, 1 or 2, as a little-endian number
   [/(?<![A-Za-z0-9+/])A[Qg][A-D][A-Za-z0-9+/]{35,}={0,2}/g, redacted],
   [/\b(Bearer|Basic)\s+[\w.~+/=-]+/gi, `$1 ${redacted}`],
+  // the user and the password in a URL
+  [/(?<=:\/\/)[^/\s@]+@/g, `${redacted}@`],
   [/\beyJ[\w-]+\.[\w-]+\.[\w-]*/g, redacted],
   [/-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g, redacted],
 ];

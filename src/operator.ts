@@ -4,7 +4,7 @@ import { Registry } from "prom-client";
 import { assembleOperator } from "./assemble-operator.ts";
 import type { CephIdentity } from "./ceph/ceph.ts";
 import { clientFiles, writeClientFiles } from "./ceph/client-config.ts";
-import { createExecConnector } from "./ceph/exec/exec-connector.ts";
+import { createSessionConnector } from "./ceph/exec/session-connector.ts";
 import { createRadosConnector } from "./ceph/librados/rados-connector.ts";
 import { systemClock } from "./kube/clock.ts";
 import { ConfigurationError } from "./kube/configuration-error.ts";
@@ -14,7 +14,7 @@ import { createHttpKube } from "./kube/http-kube.ts";
 import type { KubeReader } from "./kube/kube.ts";
 import { isKubeError } from "./kube/kube-error.ts";
 import type { Logger } from "./kube/logger.ts";
-import { createPodExec } from "./kube/pod-exec.ts";
+import { createPodSessions } from "./kube/pod-session.ts";
 import type { RequestInfo } from "./kube/request-info.ts";
 import { createOperatorConfig, type OperatorConfig } from "./operator-config/operator-config.ts";
 import { type MetricsText, startHealthServer } from "./runtime/health-server.ts";
@@ -72,7 +72,7 @@ export async function runOperator(
     connect: (reader, triggerNamespace) =>
       usesLibrados
         ? createRadosConnector({ clock, log, onConnected: (identity) => afterConnecting(identity, { triggerNamespace, log }) })
-        : createExecConnector({ exec: createPodExec(credentials), kube: reader, clock }),
+        : createSessionConnector({ open: createPodSessions(credentials), kube: reader, clock }),
     clock,
     random: Math.random,
     randomBytes: (bytes) => randomBytes(bytes),

@@ -5,14 +5,14 @@ import { Registry } from "prom-client";
 import { assembleOperator } from "../../src/assemble-operator.ts";
 import type { CephConnector, CephIdentity } from "../../src/ceph/ceph.ts";
 import { isCephError } from "../../src/ceph/ceph-error.ts";
-import { createExecConnector } from "../../src/ceph/exec/exec-connector.ts";
+import { createSessionConnector } from "../../src/ceph/exec/session-connector.ts";
 import { systemClock } from "../../src/kube/clock.ts";
 import { loadCredentials } from "../../src/kube/credentials.ts";
 import { createHttpKube } from "../../src/kube/http-kube.ts";
 import type { Kube } from "../../src/kube/kube.ts";
 import { silentLogger } from "../../src/kube/logger.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
-import { createPodExec } from "../../src/kube/pod-exec.ts";
+import { createPodSessions } from "../../src/kube/pod-session.ts";
 import { createRuntimeMetrics } from "../../src/runtime/metrics.ts";
 import { cephCluster, readCephCluster, waitForReady } from "../e2e/support/ceph-cluster.ts";
 import { applyObjects } from "../e2e/support/kubectl.ts";
@@ -113,7 +113,7 @@ try {
   const http = createHttpKube({ credentials, clock, log: silentLogger, userAgent: "jackdaw-trace" });
   const operator = assembleOperator({
     kube: recordKube(http),
-    connect: (reader) => recordCeph(createExecConnector({ exec: createPodExec(credentials), kube: reader, clock })),
+    connect: (reader) => recordCeph(createSessionConnector({ open: createPodSessions(credentials), kube: reader, clock })),
     clock,
     random: Math.random,
     randomBytes: (count) => randomBytes(count),

@@ -1,7 +1,7 @@
-import { createInterface } from "node:readline";
-import { PassThrough } from "node:stream";
-import type { V1Status } from "@kubernetes/client-node";
+import { StringDecoder } from "node:string_decoder";
 import type { ClusterCredentials } from "./cluster-credentials.ts";
+import { createExecSessions } from "./exec-session.ts";
+import { isKubeError } from "./kube-error.ts";
 import type { ExecTarget } from "./pod-exec.ts";
 
 /** A program in a container that reads and writes lines. */
@@ -27,61 +27,50 @@ export type OpenPodSession = (target: Omit<ExecTarget, "stdin">, listener: Sessi
 const keptErrors = 2000;
 
 /**
- * Talks to programs in containers, like `kubectl exec -i`. Loads client-node with the first session.
+ * Talks to programs in containers, like `kubectl exec -i`.
  *
  * @example
  * const target = { namespace: "default", pod: "web", container: "web", command: ["cat"] };
  * createPodSessions(credentials)(target, { onLine: console.log, onEnd: console.error }).send("hello");
  */
-export function createPodSessions(credentials: Pick<ClusterCredentials, "kubeConfig">): OpenPodSession {
-  return ({ namespace, pod, container, command }, { onLine, onEnd }) => {
-    const [input, out, err] = [new PassThrough(), new PassThrough(), new PassThrough()];
-    let [isOpen, errors, hangUp] = [true, "", () => {}];
-    const close = (): void => {
-      isOpen = false;
-      hangUp();
+export function createPodSessions(credentials: ClusterCredentials): OpenPodSession {
+  const start = createExecSessions(credentials);
+  return (target, { onLine, onEnd }) => {
+    const closing = new AbortController();
+    const [out, err] = [new StringDecoder(), new StringDecoder()];
+    let [partial, errors] = ["", ""];
+    const onStdout = (chunk: Buffer): void => {
+      const lines = out.write(chunk).split("\n");
+      lines[0] = partial + lines[0];
+      partial = lines.pop() ?? "";
+      for (const line of lines) if (!closing.signal.aborted) onLine(line);
     };
-    // the streams deliver the last lines after the connection has reported its end
-    const end = (why: () => string): void =>
-      void setImmediate(() => {
-        if (!isOpen) return;
-        close();
-        onEnd(why());
+    const onStderr = (chunk: Buffer): void => {
+      errors = (errors + err.write(chunk)).slice(-keptErrors);
+    };
+    const started = start({ ...target, input: "open", onStdout, onStderr, signal: closing.signal });
+    void started
+      .then(({ exitCode }) => exitCode)
+      .then((code) => sayExit(code, errors), sayFailure)
+      .then((why) => {
+        if (!closing.signal.aborted) onEnd(why);
       });
-    createInterface({ input: out }).on("line", (line) => {
-      if (isOpen) onLine(line);
-    });
-    err.setEncoding("utf8").on("data", (text: string) => (errors = (errors + text).slice(-keptErrors)));
-    const start = async (): Promise<void> => {
-      const { Exec } = await import("@kubernetes/client-node");
-      const exec = new Exec(await credentials.kubeConfig());
-      const onStatus = (status: V1Status) => end(() => sayExit(status, errors));
-      const socket = await exec.exec(namespace, pod, container, [...command], out, err, input, false, onStatus);
-      // a polite close would wait for a server that may be gone
-      hangUp = () => socket.terminate();
-      socket.on("error", (error: unknown) => end(() => `the connection failed: ${messageOf(error)}`));
-      socket.on("close", () => end(() => "the connection was closed"));
-      if (!isOpen) hangUp();
+    return {
+      // `onEnd` reports a failed start
+      send: (line) => void started.then((session) => session.write(`${line}\n`)).catch(() => {}),
+      close: () => closing.abort(),
     };
-    start().catch((error: unknown) => end(() => sayRefusal(messageOf(error))));
-    return { send: (line) => void input.write(`${line}\n`), close };
   };
 }
 
-function sayExit({ status, message = "", details }: V1Status, errors: string): string {
-  const code = status === "Success" ? "0" : details?.causes?.find(({ reason }) => reason === "ExitCode")?.message;
+function sayExit(code: number, errors: string): string {
   const last = errors.trim().split("\n").at(-1) ?? "";
-  return `${code === undefined ? `the program failed: ${message}` : `the program exited with code ${code}`}${last === "" ? "" : `: ${last}`}`;
+  return `the program exited with code ${code}${last === "" ? "" : `: ${last}`}`;
 }
 
-/** The library for WebSockets reports only the status code of a refusal. */
-function sayRefusal(message: string): string {
-  const status = /^Unexpected server response: (\d+)$/.exec(message)?.[1];
-  if (status === undefined) return `the program could not be started: ${message}`;
-  return `the API server answers exec with status ${status}${status === "403" ? `; give this user the verbs "get" and "create" on pods/exec` : ""}`;
-}
-
-/** The errors of a WebSocket are events with a message, not instances of `Error`. */
-function messageOf(error: unknown): string {
-  return typeof error === "object" && error !== null && "message" in error ? String(error.message) : String(error);
+function sayFailure(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const isForbidden = isKubeError(error) && error.httpStatus === 403;
+  const remedy = isForbidden ? '; give this user the verbs "get" and "create" on pods/exec' : "";
+  return error.message.replace(/^Cannot exec in Pod \S+: /, "") + remedy;
 }

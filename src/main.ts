@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import { ConfigurationError } from "./kube/configuration-error.ts";
 import { isKubeError } from "./kube/kube-error.ts";
-import { asksForHelp, SettingsError } from "./read-flags.ts";
-import { readSettings } from "./settings.ts";
+import { asksForHelp, quoteArgument, readFlags, SettingsError } from "./read-flags.ts";
+import { namespaceOf, readSettings, type Setting, settings } from "./settings.ts";
 import { version } from "./version.ts";
 
 /** Same as in package.json: the libraries require features of this version. */
@@ -14,7 +14,13 @@ const usage = `usage: jackdaw operator [--kubeconfig FILE] [--context NAME] [--l
        jackdaw crds [--write FILE]                                                   prints the CustomResourceDefinitions
        jackdaw rights NAMESPACE                                                      prints the objects that a namespace needs for a CephCluster, for kubectl apply
        jackdaw ceph osd remove --osd-ids 0,3 [--force-osd-removal true]              removes OSDs that are down; Rook's Job and kubectl plugin call it
-       jackdaw version`;
+       jackdaw version                                                               prints the version; the same as --version`;
+
+/** The usage, and the flags of the operator with their variables. */
+function help(): string {
+  const flags = settings.map(({ flag, env = "" }: Setting) => `  --${flag.padEnd(32)}${env}`.trimEnd());
+  return `${usage}\n\nflags of operator and plan, each with a value, and their environment variables:\n${flags.join("\n")}\n`;
+}
 
 /** Runs the command line; resolves to the exit code. */
 async function main(args: readonly string[]): Promise<number> {
@@ -23,10 +29,7 @@ async function main(args: readonly string[]): Promise<number> {
     throw new SettingsError(
       `this is Node ${process.version}, but ${oldestNode.join(".")} or later is required; \`npm ci\` installs it in node_modules/.bin, where make uses it`,
     );
-  if (asksForHelp(args)) {
-    process.stdout.write(`${usage}\n`);
-    return 0;
-  }
+  if (asksForHelp(args)) return print(help());
   // Rook's own Deployment starts the operator with `rook ceph operator`
   const [command, ...rest] = args[0] === "ceph" ? args.slice(1) : args;
   switch (command) {
@@ -49,30 +52,53 @@ async function main(args: readonly string[]): Promise<number> {
       return runDemo(rest, process.stdout, untilStopped());
     }
     case "crds": {
+      const file = readFlags(rest, "the flags", ["write"]).write;
       const { renderCrds } = await import("./schema/crd.ts");
       const { loadCrds } = await import("./kinds/index.ts");
       const text = renderCrds(await loadCrds());
-      const [flag, file] = rest;
-      if (flag === undefined) process.stdout.write(text);
-      else if (flag === "--write" && file !== undefined) await writeFile(file, text);
-      else throw new SettingsError(`jackdaw crds does not support "${flag}"; to write to a file, use --write FILE`);
-      return 0;
+      return file === undefined ? print(text) : save(file, text);
     }
     case "rights": {
       const [namespace, ...more] = rest;
       if (namespace === undefined || namespace.startsWith("-") || more.length > 0)
         throw new SettingsError("jackdaw rights requires exactly one argument: the namespace of a CephCluster");
       const { renderRights } = await import("./rights.ts");
-      process.stdout.write(renderRights(namespace, readSettings([], process.env).namespace));
-      return 0;
+      return print(renderRights(namespaceOf("the argument", namespace), readSettings([], process.env).namespace));
     }
     case "version":
-      process.stdout.write(`rook: v${version}\njackdaw: v${version}\nnode: ${process.version}\n`);
-      return 0;
+    case "--version":
+      return print(`rook: v${version}\njackdaw: v${version}\nnode: ${process.version}\n`);
     case undefined:
     default:
-      process.stderr.write(`${usage}\n`);
+      process.stderr.write(`jackdaw: ${sayUnknown(command)}\n${usage}\n`);
       return 2;
+  }
+}
+
+function sayUnknown(command: string | undefined): string {
+  if (command === undefined) return "a command is required";
+  return command.startsWith("-") ? `the command must come before ${quoteArgument(command)}` : `unknown command ${quoteArgument(command)}`;
+}
+
+/** Prints the whole result of a command; returns its exit code. A reader such as `head` may stop early. */
+function print(text: string): number {
+  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code !== "EPIPE") throw error;
+  });
+  process.stdout.write(text);
+  return 0;
+}
+
+/** Writes the result of a command to the file of `--write`; resolves to its exit code. */
+async function save(file: string, text: string): Promise<number> {
+  try {
+    await writeFile(file, text);
+    return 0;
+  } catch (cause) {
+    const { code = "unknown error" } = cause as NodeJS.ErrnoException;
+    throw new SettingsError(`cannot write "${file}" (${code}); --write must name a file in a folder that exists and is writable`, {
+      cause,
+    });
   }
 }
 

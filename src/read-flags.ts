@@ -10,6 +10,11 @@ export function asksForHelp(args: readonly string[]): boolean {
   return args[0] === "help" || args.some((arg) => arg === "--help" || arg === "-h");
 }
 
+/** An unknown argument for a message. A flag loses its value, which may be a secret, as in kubectl's `--token=…`. */
+export function quoteArgument(argument = ""): string {
+  return JSON.stringify(argument.replace(/^(-[^=]*)=.*/s, "$1"));
+}
+
 /**
  * Reads `--name=value` and `--name value`. A flag in `switches` is `true` without a value. If a flag is repeated, the last value applies.
  *
@@ -29,7 +34,9 @@ export function readFlags<Flag extends string>(
   for (const token of tokens) {
     const flag = token.kind === "option" ? flags.find((name) => token.rawName === `--${name}`) : undefined;
     if (token.kind !== "option" || flag === undefined)
-      throw new SettingsError(`unknown argument "${args[token.index] ?? ""}"; ${what} are ${flags.map((name) => `--${name}`).join(", ")}`);
+      throw new SettingsError(
+        `unknown argument ${quoteArgument(args[token.index])}; ${what} are ${flags.map((name) => `--${name}`).join(", ")}`,
+      );
     const value = token.value ?? (switches.includes(flag) ? "true" : undefined);
     if (value === undefined) throw new SettingsError(`--${flag} requires a value`);
     given[flag] = value;

@@ -57,13 +57,39 @@ describe("settings", () => {
     expect(readSettings(["--context=a", "--context=b"], {}).context).toBe("b");
   });
 
+  test("KUBECONFIG is left to the reader of credentials, because it is a list", () => {
+    expect(readSettings([], { KUBECONFIG: "a:b" }).kubeconfig).toBeUndefined();
+    expect(readSettings(["--kubeconfig", "c"], { KUBECONFIG: "a:b" }).kubeconfig).toBe("c");
+  });
+
+  test("an empty --watch-namespace names no namespace", () => {
+    expect(readSettings(["--watch-namespace="], {}).watchNamespace).toBeUndefined();
+    expect(readSettings(["--watch-namespace=", "--current-namespace-only=true"], {}).watchNamespace).toBe("rook-ceph");
+  });
+
+  test.each([
+    ["CRITICAL", "error"],
+    ["WARNING", "warn"],
+    ["NOTICE", "info"],
+    ["TRACE", "debug"],
+    ["TRACE_INSECURE", "debug"],
+  ])("Rook's log level %s is %s", (level, logLevel) => {
+    expect(readSettings([], { ROOK_LOG_LEVEL: level })).toMatchObject({ logLevel });
+  });
+
+  test("the message for an unknown flag lists those of the command too", () => {
+    expect(() => readSettings(["--out"], {}, ["output"])).toThrow("the flags are --output, --kubeconfig, ");
+  });
+
   test("an empty variable counts as not set", () => {
     expect(readSettings([], { POD_NAMESPACE: "" }).namespace).toBe("rook-ceph");
   });
 
   test.each([
-    [["--colour=red"], {}, 'unknown argument "--colour=red"; the flags are --kubeconfig, '],
+    [["--colour=red"], {}, 'unknown argument "--colour"; the flags are --kubeconfig, '],
     [["operator"], {}, 'unknown argument "operator"; '],
+    [["--watch-namespace=a,b"], {}, '--watch-namespace is "a,b"; it must be the name of one namespace'],
+    [["--namespace", "Rook "], {}, '--namespace is "Rook "; it must be the name of one namespace'],
     [["--context"], {}, "--context requires a value"],
     [["-n", "x"], {}, 'unknown argument "-n"; '],
     [["--namespace=x", "--", "y"], {}, 'unknown argument "--"; '],

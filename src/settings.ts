@@ -1,4 +1,5 @@
 import type { HostAccess } from "./daemons/pod/host-access.ts";
+import { isDnsLabel } from "./kube/dns-names.ts";
 import { readFlags, SettingsError } from "./read-flags.ts";
 import { parseDuration } from "./schema/duration.ts";
 
@@ -27,6 +28,7 @@ export const settings = [
 type Flag = (typeof settings)[number]["flag"];
 
 export interface Settings {
+  /** One file from the flag. `loadCredentials` reads `KUBECONFIG`, which is a list. */
   readonly kubeconfig: string | undefined;
   readonly context: string | undefined;
   readonly namespace: string;
@@ -47,25 +49,29 @@ export interface Settings {
 
 export type LogLevel = "error" | "warn" | "info" | "debug";
 
-/** Reads flags (`--name=value` or `--name value`), then environment variables, then defaults, which differ inside and outside a cluster. */
-export function readSettings(args: readonly string[], env: Readonly<Record<string, string | undefined>>): Settings {
-  const given = readFlags(
-    args,
-    "the flags",
-    settings.map(({ flag }) => flag),
-  );
-  const inCluster = env["KUBERNETES_SERVICE_HOST"] !== undefined && given.kubeconfig === undefined && !env["KUBECONFIG"];
+/**
+ * Reads flags (`--name=value` or `--name value`), then environment variables, then defaults, which differ inside and outside a cluster.
+ * `ownFlags` are further flags that the command reads itself.
+ */
+export function readSettings(
+  args: readonly string[],
+  env: Readonly<Record<string, string | undefined>>,
+  ownFlags: readonly string[] = [],
+): Settings {
+  const given: Partial<Record<Flag, string>> = readFlags(args, "the flags", [...ownFlags, ...settings.map(({ flag }) => flag)]);
+  const inCluster = env["KUBERNETES_SERVICE_HOST"] !== undefined && !given.kubeconfig && !env["KUBECONFIG"];
   const read = (flag: Flag): string | undefined => {
     const setting: Setting | undefined = settings.find((each) => each.flag === flag);
     return given[flag] ?? (setting?.env === undefined ? undefined : env[setting.env] || undefined);
   };
-  const namespace = read("namespace") ?? "rook-ceph";
+  const namespace = namespaceOf("--namespace", read("namespace") || "rook-ceph");
+  const watched = read("watch-namespace");
   const isAtHome = oneOf("current-namespace-only", read("current-namespace-only") ?? "false", ["true", "false"]) === "true";
   return {
-    kubeconfig: read("kubeconfig"),
+    kubeconfig: given.kubeconfig,
     context: read("context"),
     namespace,
-    watchNamespace: read("watch-namespace") ?? (isAtHome ? namespace : undefined),
+    watchNamespace: watched ? namespaceOf("--watch-namespace", watched) : isAtHome ? namespace : undefined,
     leaderElection: oneOf("leader-election", read("leader-election") ?? "true", ["true", "false"]) === "true",
     healthPort: portOf(read("health-port") ?? (inCluster ? "8080" : "0")),
     logLevel: logLevelOf(read("log-level") ?? "info"),
@@ -80,10 +86,26 @@ export function readSettings(args: readonly string[], env: Readonly<Record<strin
   };
 }
 
-/** Rook's name for `warn` is `WARNING`. */
+/** The value, if it is a valid name of a namespace. `what` names the setting. @throws SettingsError */
+export function namespaceOf(what: string, value: string): string {
+  if (isDnsLabel(value)) return value;
+  throw new SettingsError(
+    `${what} is ${JSON.stringify(value)}; it must be the name of one namespace: at most 63 lower-case letters, digits and "-", such as rook-ceph`,
+  );
+}
+
+/** Rook's other levels. */
+const rookLevels: ReadonlyMap<string, LogLevel> = new Map([
+  ["critical", "error"],
+  ["warning", "warn"],
+  ["notice", "info"],
+  ["trace", "debug"],
+  ["trace_insecure", "debug"],
+]);
+
 function logLevelOf(value: string): LogLevel {
   const level = value.toLowerCase();
-  return oneOf("log-level", level === "warning" ? "warn" : level, ["error", "warn", "info", "debug"]);
+  return rookLevels.get(level) ?? oneOf("log-level", level, ["error", "warn", "info", "debug"]);
 }
 
 function oneOf<T extends string>(flag: string, value: string, allowed: readonly T[]): T {

@@ -19,7 +19,7 @@ describe("the demo's flags", () => {
   });
 
   test.each([
-    [["--node=3"], 'unknown argument "--node=3"; the demo\'s flags are --nodes, --osds-per-node, '],
+    [["--node=3"], 'unknown argument "--node"; the demo\'s flags are --nodes, --osds-per-node, '],
     [["3"], 'unknown argument "3"; '],
     [["--nodes"], "--nodes requires a value"],
     [["--nodes=few"], '--nodes is "few"; it must be an integer from 1 to 1000'],

@@ -175,7 +175,7 @@ describe("a user", () => {
 });
 
 describe("a plugin", () => {
-  /** A plugin beside the kubeconfig that counts its runs in `$n`, runs `script`, and prints `status`. */
+  /** A plugin next to the kubeconfig that counts its runs in `$n`, runs `script`, and prints `status`. */
   async function plugin(more: object = {}, { script = "", status = '"token":"run-$n"' } = {}) {
     const count = 'echo >>"$0.runs"; n=$(($(wc -l <"$0.runs")))';
     await write("bin/login", `#!/bin/sh\n${count}\n${script}\ncat <<END\n{"kind":"ExecCredential","status":{${status}}}\nEND\n`);
@@ -188,7 +188,7 @@ describe("a plugin", () => {
     return kubeconfigCredentials({ files: [await write("config", configOf(user))], env: {}, clock, terminal });
   };
 
-  test("is found beside the kubeconfig, gets its arguments and variables, and runs once", async () => {
+  test("is found next to the kubeconfig, gets its arguments and variables, and runs once", async () => {
     const user = await plugin({ args: ["a b"], env: [{ name: "WHO", value: "me" }] }, { status: '"token":"$1-$WHO-$n"' });
     const credentials = await load(user);
     await askInAllWays(credentials);
@@ -217,7 +217,7 @@ describe("a plugin", () => {
     expect([await readFile(join(folder, "shown"), "utf8"), ...tokens()]).toEqual(["Your code?\n", token]);
   });
 
-  test.each(["list", "watch", "exec"] as const)("runs again if the server rejects its token for a %s", async (way) => {
+  test.each(["list", "watch", "exec"] as const)("runs again if the server rejects its token: %s", async (way) => {
     rejected = ["Bearer run-1"];
     await ways[way](await load(await plugin()));
     expect(tokens()).toEqual(["run-1", "run-2"]);
@@ -260,7 +260,7 @@ describe("a plugin", () => {
   });
 });
 
-/** Proxy variables do not apply to loopback. This address is none, but a connection without the proxy would also stay on this machine. */
+/** Proxy variables do not apply to loopback. They apply to this address, and a direct connection to it would also stay on this machine. */
 const behindProxy = { server: "https://0.0.0.0:1", "tls-server-name": "localhost" };
 
 describe.each([
@@ -292,13 +292,13 @@ describe.each([
     expect(asked).toEqual(["localhost:1"]);
   });
 
-  test.each(["list", "exec"] as const)("does not stop the check of the server's certificate for a %s", async (way) => {
+  test.each(["list", "exec"] as const)("does not stop the check of the server's certificate: %s", async (way) => {
     const credentials = await load({ token: "t" }, { server: behindProxy.server, "proxy-url": (await startProxy()).url });
     expect(await complaint(ways[way](credentials))).toContain("does not match certificate");
     expect(requests).toEqual([]);
   });
 
-  test.each(["list", "watch", "exec"] as const)("that refuses a %s is named without its password", async (way) => {
+  test.each(["list", "watch", "exec"] as const)("that refuses the client is named without its password: %s", async (way) => {
     const credentials = await load({ token: "t" }, { "proxy-url": (await startProxy(`me:${secret}`)).url });
     expect(await complaint(ways[way](credentials))).toMatch(new RegExp(`through the proxy ${scheme}://127.0.0.1:\\d+: .*Authentication`));
   });

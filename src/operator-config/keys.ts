@@ -36,7 +36,7 @@ export function problemsOf(
 ): { readonly key: string; readonly value: string; readonly instead: string }[] {
   return Object.entries(config).flatMap(([key, value]) => {
     if (actingKeys.includes(key)) return [];
-    const idle = idleKeys[key];
+    const idle = Object.hasOwn(idleKeys, key) ? idleKeys[key] : undefined;
     if (idle === undefined) return [{ key, value, instead: "the operator does not know this key" }];
     return idle.usual.includes(value) ? [] : [{ key, value, instead: idle.instead }];
   });

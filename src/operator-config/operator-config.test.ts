@@ -4,6 +4,7 @@ import { ConfigurationError } from "../kube/configuration-error.ts";
 import { ConfigMap } from "../kube/kinds.ts";
 import { KubeError } from "../kube/kube-error.ts";
 import type { Logger } from "../kube/logger.ts";
+import { logValue } from "../runtime/log-value.ts";
 import { readSettings } from "../settings.ts";
 import { createFakeKube } from "../simkube/api/fake-kube.ts";
 import { createKubeStore } from "../simkube/api/store.ts";
@@ -20,7 +21,7 @@ function setUp(args: readonly string[] = []) {
   const get: typeof kube.get = (kind, at) => (failure ? Promise.reject(failure) : kube.get(kind, at));
   const clock = createVirtualClock();
   const logged: string[] = [];
-  const keep = (message: string, fields: object = {}) => void logged.push(`${message} ${JSON.stringify(fields)}`);
+  const keep = (message: string, fields: object = {}) => void logged.push(`${message} ${JSON.stringify(logValue(fields))}`);
   const log: Logger = { debug: () => {}, info: keep, warn: keep, error: keep, child: () => log };
   const config = createOperatorConfig({
     read: (more) => readSettings(args, { ROOK_LOG_LEVEL: "ERROR", ...more }),
@@ -77,6 +78,7 @@ describe("the operator's ConfigMap", () => {
       deviceIntervalMs: 300_000,
     });
     expect(logged).toEqual([expect.stringContaining('--log-level is \\"debg\\"; it must be one of error, warn, info, debug')]);
+    expect(logged[0]).toContain('"setting":"ROOK_LOG_LEVEL"');
   });
 
   test("keeps the last valid value of a key that becomes invalid while the operator runs", async () => {
@@ -134,14 +136,15 @@ describe("the operator's ConfigMap", () => {
 
   test("reports keys without effect, but not for the values that Rook's charts set", async () => {
     const { config, create, logged } = setUp();
-    await create({ ROOK_ENABLE_DISCOVERY_DAEMON: "false", ROOK_ENFORCE_HOST_NETWORK: "true", ROOK_TYPO: "1" });
+    await create({ ROOK_ENABLE_DISCOVERY_DAEMON: "false", ROOK_ENFORCE_HOST_NETWORK: "true", ROOK_TYPO: "1", constructor: "a" });
     await config.refresh();
 
     expect(logged).toEqual([
       expect.stringContaining(
-        '"key":"ROOK_ENFORCE_HOST_NETWORK","value":"true","instead":"set network.provider: host in each CephCluster"',
+        '"setting":"ROOK_ENFORCE_HOST_NETWORK","value":"true","instead":"set network.provider: host in each CephCluster"',
       ),
-      expect.stringContaining('"key":"ROOK_TYPO","value":"1","instead":"the operator does not know this key"'),
+      expect.stringContaining('"setting":"ROOK_TYPO","instead":"the operator does not know this key"'),
+      expect.stringContaining('"setting":"constructor","instead":"the operator does not know this key"'),
     ]);
   });
 

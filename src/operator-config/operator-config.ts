@@ -6,7 +6,7 @@ import { isKubeError } from "../kube/kube-error.ts";
 import type { Logger } from "../kube/logger.ts";
 import { SettingsError } from "../read-flags.ts";
 import type { Settings } from "../settings.ts";
-import { actingKeys, problemsOf } from "./keys.ts";
+import { actingKeys, idleKeys, problemsOf } from "./keys.ts";
 
 /** The ConfigMap with settings in the operator's namespace; Rook's name, which its charts and its kubectl plugin use. */
 export const configName = "rook-ceph-operator-config";
@@ -49,7 +49,11 @@ export function createOperatorConfig({ read, kube, clock, log }: OperatorConfigO
   let trouble: string | undefined;
   let valid: Readonly<Record<string, string>> = {};
   const take = (data: Readonly<Record<string, string>>): void => {
-    for (const problem of problemsOf(data)) log.warn("Setting without effect", { configMap: configName, ...problem });
+    for (const { key, value, instead } of problemsOf(data)) {
+      // the log hides fields named `key`; and the value of an unknown key may be a secret
+      const known = Object.hasOwn(idleKeys, key) ? { value } : {};
+      log.warn("Setting without effect", { configMap: configName, setting: key, ...known, instead });
+    }
     valid = validOf(data, valid, { read, log });
     settings = read(valid);
   };
@@ -106,7 +110,7 @@ function validOf(
       valid[key] = value;
     } catch (error) {
       if (!(error instanceof SettingsError)) throw error;
-      log.error("Invalid setting; it stays as it was", { configMap: configName, key, error: error.message });
+      log.error("Invalid setting; it stays as it was", { configMap: configName, setting: key, error: error.message });
       if (before[key] !== undefined) valid[key] = before[key];
     }
   return valid;

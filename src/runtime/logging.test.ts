@@ -117,6 +117,7 @@ describe("what is logged", () => {
     ["a key of type 2", keyOf(2, 32)],
     ["a JSON web token", "eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiIxIn0.c2lnbmF0dXJl"],
     ["a bearer token", "Bearer abc.def-ghi"],
+    ["a password in a URL", "https://me:open-sesame@"],
     ["a private key", "-----BEGIN RSA PRIVATE KEY-----\nMIIB\n-----END RSA PRIVATE KEY-----"],
   ])("never contains %s in any position", (_what, secret) => {
     const { log, lines } = setUp();
@@ -125,7 +126,7 @@ describe("what is logged", () => {
       list: [secret],
       error: new Error(`got ${secret}`, { cause: new Error(secret) }),
     });
-    const hidden = secret.replace("Bearer ", "");
+    const hidden = secret.replace(/^(Bearer |https:\/\/)/, "");
     for (const part of hidden.split("\n")) expect(lines().join("\n")).not.toContain(part);
     expect(lines().join("\n")).toContain("[redacted]");
     expect(lines().join("\n")).toContain(", and more");

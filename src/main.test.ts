@@ -1,0 +1,74 @@
+import { spawnSync } from "node:child_process";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { afterAll, beforeAll, expect, test } from "@jest/globals";
+import { settings } from "./settings.ts";
+import { version } from "./version.ts";
+
+const top = fileURLToPath(new URL("..", import.meta.url));
+let folder: string;
+
+beforeAll(async () => {
+  // in the repository, where Node finds the packages
+  await mkdir(join(top, "build"), { recursive: true });
+  folder = await mkdtemp(join(top, "build", "main-"));
+  const how = ["--bundle", "--splitting", "--format=esm", "--platform=node", "--packages=external", "--out-extension:.js=.mjs"];
+  const loaders = ["py", "sh", "txt"].map((ending) => `--loader:.${ending}=text`);
+  const built = spawnSync(join(top, "node_modules/.bin/esbuild"), [join(top, "src/main.ts"), `--outdir=${folder}`, ...how, ...loaders]);
+  expect(built.status).toBe(0);
+});
+afterAll(() => rm(folder, { recursive: true }));
+
+/** Runs the program without the variables of this machine. */
+function jackdaw(args: readonly string[], env: Readonly<Record<string, string>> = {}) {
+  const { status, stdout, stderr } = spawnSync(process.execPath, ["main.mjs", ...args], { cwd: folder, env, encoding: "utf8" });
+  return { status, stdout, stderr };
+}
+
+test("--version prints the version", () => {
+  expect(jackdaw(["--version"])).toEqual({ status: 0, stdout: expect.stringContaining(`jackdaw: v${version}\n`), stderr: "" });
+});
+
+test("--help lists the commands and all flags of the operator", () => {
+  const { status, stdout } = jackdaw(["operator", "--help"]);
+  expect([status, stdout.startsWith("usage: jackdaw operator")]).toEqual([0, true]);
+  expect(settings.filter(({ flag }) => !stdout.includes(`\n  --${flag}`))).toEqual([]);
+});
+
+test.each([
+  [[], "a command is required"],
+  [["apply"], 'unknown command "apply"'],
+  [["--token=secret", "plan"], 'the command must come before "--token"'],
+])("%j says why it prints the usage", (args, why) => {
+  expect(jackdaw(args)).toEqual({ status: 2, stdout: "", stderr: expect.stringMatching(new RegExp(`^jackdaw: ${why}\nusage: `)) });
+});
+
+test.each([
+  [["crds", "--write"], "--write requires a value"],
+  [["crds", "--write", "missing/crds.yaml"], 'cannot write "missing/crds.yaml" (ENOENT); --write must name a file in a folder that exists'],
+  [["rights", "My NS"], 'the argument is "My NS"; it must be the name of one namespace'],
+  [["plan", "-o"], '--output is ""; it must be text or json'],
+  [["operator", "--token=secret"], 'unknown argument "--token"; the flags are --kubeconfig'],
+])("%j fails with one line", (args, sentence) => {
+  const { status, stdout, stderr } = jackdaw(args);
+  expect([status, stdout, stderr.trimEnd().split("\n")]).toEqual([1, "", [expect.stringContaining(`jackdaw: ${sentence}`)]]);
+});
+
+test("crds --write=FILE writes the definitions", async () => {
+  expect(jackdaw(["crds", "--write=crds.yaml"])).toEqual({ status: 0, stdout: "", stderr: "" });
+  expect(await readFile(join(folder, "crds.yaml"), "utf8")).toContain("name: cephclusters.ceph.rook.io");
+});
+
+test("crds ends quietly if its reader stops early", () => {
+  const { stdout, stderr } = spawnSync("sh", ["-c", '"$0" main.mjs crds | head -c 1', process.execPath], { cwd: folder, encoding: "utf8" });
+  expect([stdout.length, stderr]).toEqual([1, ""]);
+});
+
+test.each(["operator", "plan"])("%s reads all files of KUBECONFIG", async (command) => {
+  await writeFile(join(folder, "a"), "contexts: [{name: one}]");
+  await writeFile(join(folder, "b"), "contexts: [{name: two}]");
+  expect(jackdaw([command], { KUBECONFIG: "a:b" }).stderr).toBe(
+    "jackdaw: a:b has no current context: select one with --context (available: one, two).\n",
+  );
+});

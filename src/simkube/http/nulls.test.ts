@@ -147,3 +147,88 @@ test("the CephCluster with which users of Rook start applies, and the operator m
     await server.close();
   }
 });
+
+/** Copies of a value, each with one of its parts replaced by null, and the path of that part. */
+function withEachNull(value: unknown, path = ""): [path: string, copy: unknown][] {
+  if (typeof value !== "object" || value === null) return [];
+  return Object.entries(value).flatMap(([name, part]) =>
+    [[`${path}.${name}`, null] as const, ...withEachNull(part, `${path}.${name}`)].map(([at, changed]): [string, unknown] => [
+      at,
+      Array.isArray(value) ? value.with(Number(name), changed) : { ...value, [name]: changed },
+    ]),
+  );
+}
+
+const metadata = {
+  ...{ name: "a", generateName: "a", namespace: "rook-ceph", labels: { a: "b" }, annotations: { a: "b" }, finalizers: ["example.com/a"] },
+  ownerReferences: [{ apiVersion: "v1", kind: "Node", name: "n", uid: "u", controller: true }],
+  ...{ uid: "", resourceVersion: "", creationTimestamp: "2026-01-01T00:00:00Z", deletionTimestamp: null, managedFields: [] },
+};
+const template = {
+  metadata: { labels: { a: "b" } },
+  spec: {
+    containers: [{ name: "c", image: "i", env: [{ name: "A", value: "b" }], ports: [{ containerPort: 80 }], args: ["a"] }],
+    volumes: [{ name: "v", emptyDir: {} }],
+    tolerations: [{ operator: "Exists" }],
+  },
+};
+
+test.each([
+  ["apis/ceph.rook.io/v1", "CephBlockPool", { spec: { replicated: { size: 3 }, parameters: { a: "b" } } }],
+  ["api/v1", "Secret", { data: { a: "Yg==" }, stringData: { c: "d" } }],
+  ["apis/apps/v1", "Deployment", { spec: { selector: { matchLabels: { a: "b" } }, template } }],
+])("no null anywhere in %s %s makes the server fail", async (api, kind, content) => {
+  const server = await startServer();
+  const collection = `${server.url}/${api}/namespaces/rook-ceph/${kind.toLowerCase()}s`;
+  const failures: string[] = [];
+  const send = async (at: string, method: string, path: string, type: string, object: unknown) => {
+    const response = await fetch(collection + path, {
+      method,
+      body: JSON.stringify(object),
+      headers: { "content-type": `application/${type}` },
+    });
+    const said = await response.text();
+    if (response.status >= 500) failures.push(`${method} ${type} ${at}: ${said}`);
+    return response.status;
+  };
+  try {
+    const whole = { apiVersion: api.replace(/^apis?\//, ""), kind, metadata, ...content };
+    const changed = [["the body", null] as const, ...withEachNull(whole)];
+    for (const [at, object] of changed) {
+      await send(at, "POST", "?dryRun=All", "json", object);
+      await send(at, "PATCH", "/a?dryRun=All&fieldManager=me", "apply-patch+yaml", object);
+    }
+    expect(await send("", "POST", "", "json", whole)).toBe(201);
+    for (const [at, object] of changed) {
+      await send(at, "PUT", "/a?dryRun=All", "json", object);
+      for (const type of ["apply-patch+yaml", "merge-patch+json", "strategic-merge-patch+json"])
+        await send(at, "PATCH", "/a?dryRun=All&fieldManager=me&force=true", type, object);
+    }
+    expect(failures).toEqual([]);
+  } finally {
+    await server.close();
+  }
+});
+
+test.each([
+  ["an annotation without a value is empty", "{ name: p, annotations: { a: } }", 201, { metadata: { annotations: { a: "" } } }],
+  ["a name without a value is missing", "{ name: }", 422, { message: expect.stringContaining("metadata.name: Required value") }],
+  [
+    "a label must not be a number",
+    "{ name: p, labels: { a: 1 } }",
+    400,
+    { message: expect.stringContaining("metadata.labels.a as string") },
+  ],
+])("in a custom resource, %s", async (_name, given, status, answer) => {
+  const server = await startServer();
+  try {
+    const response = await fetch(`${server.url}/apis/ceph.rook.io/v1/namespaces/rook-ceph/cephblockpools`, {
+      method: "POST",
+      body: `metadata: ${given}\nspec: { replicated: { size: 3 } }`,
+      headers: { "content-type": "application/yaml" },
+    });
+    expect([response.status, await response.json()]).toMatchObject([status, answer]);
+  } finally {
+    await server.close();
+  }
+});

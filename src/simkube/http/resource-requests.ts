@@ -10,6 +10,7 @@ import { fieldSelector, labelSelector, type Selector } from "../api/selectors.ts
 import { fieldsOf, type SimObject, wireCopy } from "../api/sim-object.ts";
 import type { KubeStore, Writing } from "../api/store.ts";
 import { strategicMerge } from "../api/strategic-merge.ts";
+import { withDecodedMetadata } from "./metadata.ts";
 import type { ResourceRoute } from "./route.ts";
 import { scaledTo, scaleOf } from "./scale.ts";
 
@@ -237,11 +238,13 @@ function inPlace(body: unknown, { resource, namespace, name }: ResourceRoute): S
   };
 }
 
-/** Validates the object's unknown fields as the request demands: rejects them, warns about them, or drops them silently. */
-function checked({ route: { resource }, query, method, bodyType }: ResourceRequest, object: SimObject, warnings: string[]): SimObject {
-  const how = query.get("fieldValidation") ?? "Warn";
+/** Decodes the object's metadata, and validates its unknown fields as the request demands: rejects them, warns about them, or drops them silently. */
+function checked({ route: { resource }, query, method, bodyType }: ResourceRequest, given: SimObject, warnings: string[]): SimObject {
   // applied objects are always validated
-  if (how === "Ignore" || bodyType === "application/apply-patch+yaml") return object;
+  if (bodyType === "application/apply-patch+yaml") return given;
+  const object = withDecodedMetadata(resource, given);
+  const how = query.get("fieldValidation") ?? "Warn";
+  if (how === "Ignore") return object;
   const unknown = unknownFields(resource, object).map((field) => `unknown field "${field}"`);
   if (unknown.length > 0 && how === "Strict") {
     const said = `strict decoding error: ${unknown.join(", ")}`;

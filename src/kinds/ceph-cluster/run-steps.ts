@@ -2,6 +2,7 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import { clusterStatus } from "../../ceph/commands/cluster.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
 import { missingRight } from "../../kube/missing-right.ts";
+import { requestedDelayMs } from "../../kube/retry.ts";
 import { ObjectGoneError } from "../../resource/guarded.ts";
 import { withoutRight } from "../../resource/without-right.ts";
 import type { Act } from "./common/act.ts";
@@ -52,7 +53,11 @@ export function failed(name: string, { context }: World, { signal, log }: Act, e
   log.warn("step failed", { step: name, error });
   const right = missingRight(error);
   if (right !== undefined) return withoutRight(right, context.operatorNamespace);
-  return blocked("StepFailed", `${name}: ${error instanceof Error ? error.message : String(error)}`, 3000);
+  return blocked(
+    "StepFailed",
+    `${name}: ${error instanceof Error ? error.message : String(error)}`,
+    Math.max(3000, requestedDelayMs(error)),
+  );
 }
 
 /** The world with a new status from Ceph after a question without an answer. */

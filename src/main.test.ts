@@ -49,6 +49,7 @@ test.each([
   [["crds", "--write", "missing/crds.yaml"], 'cannot write "missing/crds.yaml" (ENOENT); --write must name a file in a folder that exists'],
   [["rights", "My NS"], 'the argument is "My NS"; it must be the name of one namespace'],
   [["plan", "-o"], '--output is ""; it must be text or json'],
+  [["plan", "--out"], 'unknown argument "--out"; the flags are --output, --kubeconfig'],
   [["operator", "--token=secret"], 'unknown argument "--token"; the flags are --kubeconfig'],
 ])("%j fails with one line", (args, sentence) => {
   const { status, stdout, stderr } = jackdaw(args);

@@ -31,7 +31,7 @@ export async function runPlan(
   errors: Output = process.stderr,
 ): Promise<number> {
   const { format, rest } = outputOf(args);
-  const read = (config: Readonly<Record<string, string>>) => readSettings(rest, { ...env, ...config });
+  const read = (config: Readonly<Record<string, string>>) => readSettings(rest, { ...env, ...config }, ["output"]);
   const given = read({});
   const [clock, log] = [systemClock, silentLogger];
   const credentials = await loadCredentials({ kubeconfig: given.kubeconfig, context: given.context, env, clock });

@@ -130,7 +130,7 @@ function connectThroughSocks(agent: http.Agent, proxy: URL): void {
         ...{ userId: decodeURIComponent(proxy.username), password: decodeURIComponent(proxy.password) },
       },
       destination: { host: options.host ?? "", port: Number(options.port) },
-      timeout: connectTimeoutMs,
+      timeout: Math.min(connectTimeoutMs, options.timeout ?? connectTimeoutMs),
     });
     socket.setNoDelay().setKeepAlive(true, keepAliveMs);
     return secure?.({ ...options, socket } as https.RequestOptions) ?? socket;

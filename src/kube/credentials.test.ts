@@ -304,11 +304,11 @@ describe.each([
   });
 });
 
-test("a silent proxy is given up after the client's patience", async () => {
+test.each(["http", "socks5"])("a silent %s proxy is given up after the client's patience", async (scheme) => {
   const proxy = await listenOnLoopback(createTcpServer());
   toClose.push(proxy);
-  const kube = kubeOf(await load({ token: "t" }, { "proxy-url": `http://127.0.0.1:${proxy.port}` }), 20);
-  expect(await complaint(kube.listForWatch(Pod))).toContain("through the proxy");
+  const kube = kubeOf(await load({ token: "t" }, { "proxy-url": `${scheme}://127.0.0.1:${proxy.port}` }), 20);
+  expect(await complaint(kube.listForWatch(Pod))).toMatch(/through the proxy .*(timed out|no data)/);
 });
 
 test("in a Pod, HTTPS_PROXY applies unless NO_PROXY covers the API server", async () => {

@@ -61,7 +61,7 @@ function startSession() {
     expect(await session.exited).toEqual([0, null]);
   });
 
-  test("answers beside a silent mgr, on one connection without a time limit, and ends with its input", async () => {
+  test("answers while the mgr is silent, on one connection without a time limit, and ends with its input", async () => {
     const session = startSession();
 
     session.send(1, "silent", { target: "mgr" });

@@ -114,7 +114,7 @@ describe("the exec transport", () => {
     expect(sessions.map(({ target }) => target.pod)).toEqual(["mon-c", "mon-b"]);
   });
 
-  test("after a timeout the session gets no new command, and ends with its last one; the late answer reaches nobody", async () => {
+  test("after a timeout the session gets no new command, and ends with its last one; the late answer reaches no caller", async () => {
     const { sessions, clock, start, reply } = setUp();
     const slow = await start({ prefix: "osd df" }, { target: "mgr", timeoutMs: 1000 });
     const patient = await start({ prefix: "status" });

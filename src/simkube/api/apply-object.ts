@@ -1,7 +1,7 @@
 import { type FieldSet, minus, unionOf } from "../../kube/field-set.ts";
 import { throughDoor } from "./doors.ts";
 import type { Applying } from "./kube-store.ts";
-import { isApplier, managersAfterApply, saidBy, shapeOf } from "./managers.ts";
+import { isApplier, managersAfterApply, managersBeforeApply, saidBy, shapeOf } from "./managers.ts";
 import { readObject } from "./read-object.ts";
 import { conflict, notFound } from "./refused.ts";
 import type { SimResource } from "./resources.ts";
@@ -28,9 +28,9 @@ export function applyObject(core: StoreCore, resource: SimResource, object: SimO
       dryRun,
       managers: (made) => managersAfterApply(resource, { before: made, after: made, fields }, by),
     }).object;
-  const current = known.object;
+  const managers = managersBeforeApply(resource, known.object, by);
+  const current = { ...known.object, metadata: { ...known.object.metadata, managedFields: managers } };
   if (!force) refuseDisputed(resource, current, said, applying);
-  const managers = current.metadata.managedFields ?? [];
   const others = managers
     .filter((entry) => !isApplier(entry, by))
     .reduce<FieldSet>((all, { fieldsV1 }) => unionOf(all, fieldsV1) ?? all, fields);

@@ -58,11 +58,20 @@ export function managersOfNew(resource: SimResource, { given, made }: { given: S
   return said === undefined ? [] : [entryOf(resource, "Update", said, by)];
 }
 
+/**
+ * The managed fields with which an apply begins. An object without any is not tracked, such as one that is older than Kubernetes 1.18: its
+ * first apply gives all present fields to the manager `before-first-apply`.
+ */
+export function managersBeforeApply(resource: SimResource, current: SimObject, { time }: Manager): readonly ManagedFields[] {
+  const known = current.metadata.managedFields ?? [];
+  return known.length > 0 ? known : managersOfNew(resource, { given: current, made: current }, { manager: "before-first-apply", time });
+}
+
 function isFollowed({ kind }: SimResource): boolean {
   return !unfollowed.has(kind);
 }
 
-/** The same after an update or a patch. Changed fields belong only to the manager that changed them. */
+/** The same after an update or a patch. Changed fields belong only to the manager that changed them. It starts no tracking. */
 export function managersAfterUpdate(
   resource: SimResource,
   before: SimObject,
@@ -70,7 +79,7 @@ export function managersAfterUpdate(
   by: Manager,
 ): readonly ManagedFields[] | undefined {
   const known = after.metadata.managedFields;
-  if (!isFollowed(resource)) return known;
+  if (!isFollowed(resource) || known === undefined || known.length === 0) return known;
   const differences = changesBetween(shapeOf(resource), before, after);
   const changed = differences.changed && minus(differences.changed, notManaged);
   const removed = differences.removed && minus(differences.removed, notManaged);

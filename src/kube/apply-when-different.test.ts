@@ -92,6 +92,23 @@ describe("applyWhenDifferent", () => {
     expect(kube.writes().map(({ verb }) => verb)).toEqual(["patch", "apply"]);
   });
 
+  test.each([
+    ["a tool that restored it", true],
+    ["no manager", false],
+  ])("takes over an object that it has never written, and whose fields belong to %s", async (_, isTracked) => {
+    const { kube } = await createTestWorld({ devices: {} });
+    const applier = { ...options, creatorFields: [["f:metadata", "f:labels", "f:app"]] };
+    const labelled = (labels: Record<string, string>): Secret => ({ ...secret, metadata: { ...metadata, labels } });
+    await kube.writesAs("velero").create(Secret, labelled({ app: "it", old: "yes" }));
+    if (!isTracked) await kube.mergePatch(Secret, metadata, { metadata: { managedFields: [{}] } });
+
+    const first = await applyWhenDifferent(kube, Secret, labelled({ app: "it" }), applier);
+    await kube.writesAs("kubectl").mergePatch(Secret, metadata, { metadata: { labels: { app: "edited", added: "yes" } } });
+    const second = await applyWhenDifferent(kube, Secret, labelled({ app: "it" }), applier);
+
+    expect([first, second].map(({ object }) => object.metadata.labels)).toEqual([{ app: "it" }, { app: "it", added: "yes" }]);
+  });
+
   test("removes fields that an apply would keep and for which the API server would then reject it", async () => {
     const { kube } = await createTestWorld({ devices: {} });
     const deployment: Deployment = {

@@ -1,8 +1,8 @@
 import { type Applier, isApplied, isOfPredecessor } from "./is-applied.ts";
 import type { Kube } from "./kube.ts";
 import { isKubeError } from "./kube-error.ts";
-import type { Kind, KubeObject } from "./object.ts";
-import { takeOver } from "./take-over.ts";
+import type { Kind, KubeObject, ManagedFields } from "./object.ts";
+import { takeOver, withManagers } from "./take-over.ts";
 
 /**
  * Applies `desired` with server-side apply, but only if the object differs: a pass without changes sends no write. Reads through `kube`;
@@ -26,12 +26,14 @@ export async function applyWhenDifferent<T extends KubeObject>(
 ): Promise<{ object: T; changed: boolean }> {
   const { fieldManager } = applier;
   const { name = "", namespace } = desired.metadata;
-  const actual = await kube.get(kind, { name, ...(namespace === undefined ? {} : { namespace }) });
-  if (actual !== undefined && isApplied(desired, actual, applier)) return { object: actual, changed: false };
+  const found = await kube.get(kind, { name, ...(namespace === undefined ? {} : { namespace }) });
+  if (found !== undefined && isApplied(desired, found, applier)) return { object: found, changed: false };
+  const tracked = found && (await withManagers(kube, kind, found, fieldManager));
+  const from = (entry: ManagedFields) => isOfPredecessor(entry, applier, tracked?.metadata.managedFields);
   // first, so that a single change of the object includes everything
-  if (actual !== undefined) await takeOver(kube, kind, actual, { fieldManager, from: (entry) => isOfPredecessor(entry, applier) });
+  const actual = tracked && (await takeOver(kube, kind, tracked, { fieldManager, from }));
   const apply = () => kube.apply(kind, desired, { fieldManager });
-  const answer = (object: T) => ({ object, changed: object.metadata.resourceVersion !== actual?.metadata.resourceVersion });
+  const answer = (object: T) => ({ object, changed: object.metadata.resourceVersion !== found?.metadata.resourceVersion });
   try {
     const applied = await apply();
     if (isApplied(desired, applied, applier)) return answer(applied);

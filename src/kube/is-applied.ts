@@ -1,4 +1,4 @@
-import type { FieldSet } from "./field-set.ts";
+import { type FieldSet, unionOf } from "./field-set.ts";
 import type { KubeObject, ManagedFields } from "./object.ts";
 import { sameQuantity } from "./quantity.ts";
 import { withRewrittenImages } from "./rewritten-images.ts";
@@ -9,6 +9,13 @@ export interface Applier {
   readonly fieldManager: string;
   /** Field managers that created the same objects before: the applier takes over all their fields. */
   readonly predecessors?: readonly string[];
+  /**
+   * Fields that only predecessors write, as paths in the format of `managedFields`. Their owner counts as a predecessor whatever its name,
+   * such as a tool that restored the object from a backup.
+   */
+  readonly predecessorFields?: readonly (readonly string[])[];
+  /** Fields that each object has since its creation. Their owner counts as a predecessor until the applier has written the object. */
+  readonly creatorFields?: readonly (readonly string[])[];
   /** The variable in which each container has the name of its image. It shows which image was requested, whatever a webhook made of it. */
   readonly imageVariable?: string;
 }
@@ -48,7 +55,7 @@ const quantities: ReadonlySet<string> = new Set(["limits", "requests", "divisor"
  * @example if (!isApplied(wanted, found, { fieldManager: "widgets" })) await kube.apply(Deployment, wanted, { fieldManager: "widgets" });
  */
 export function isApplied<T extends KubeObject>(desired: T, actual: T, applier: Applier): boolean {
-  if (actual.metadata.managedFields?.some((entry) => isOfPredecessor(entry, applier)) === true) return false;
+  if (hasPredecessor(actual, applier)) return false;
   const owned = ownedBy(actual, applier);
   return withOrWithoutWebhook(desired, actual, applier, ({ apiVersion: _version, kind: _kind, metadata, ...content }) => {
     const { name: _name, namespace: _namespace, uid: _uid, resourceVersion: _resourceVersion, ...meta } = metadata;
@@ -77,19 +84,38 @@ function withOrWithoutWebhook<T extends KubeObject>(desired: T, actual: T, appli
 }
 
 /**
- * Whether the entry contains fields of a predecessor that the applier takes over.
+ * Whether the entry contains fields of a predecessor that the applier takes over. Without `all`, the entries of the same object,
+ * `creatorFields` do not count.
  *
  * @example managedFields.some((entry) => isOfPredecessor(entry, { fieldManager: "widgets", predecessors: ["gadgets"] }))
  */
-export function isOfPredecessor(entry: ManagedFields, { predecessors = [] }: Applier): boolean {
-  return predecessors.includes(entry.manager ?? "") && transferable(entry) !== undefined;
+export function isOfPredecessor(entry: ManagedFields, applier: Applier, all?: readonly ManagedFields[]): boolean {
+  const { fieldManager, predecessors = [], predecessorFields = [], creatorFields = [] } = applier;
+  const owns = (path: readonly string[]) =>
+    entry.manager !== fieldManager && path.reduce<FieldSet | undefined>((node, element) => node?.[element], entry.fieldsV1) !== undefined;
+  const isOne =
+    predecessors.includes(entry.manager ?? "") ||
+    predecessorFields.some(owns) ||
+    (creatorFields.some(owns) && all?.every(({ manager }) => manager !== fieldManager) === true);
+  return isOne && transferable(entry) !== undefined;
+}
+
+/**
+ * Whether a predecessor owns fields of the object, which an apply alone would not remove.
+ *
+ * @example hasPredecessor(found, { fieldManager: "widgets", predecessors: ["gadgets"] })
+ */
+export function hasPredecessor({ metadata: { managedFields = [] } }: KubeObject, applier: Applier): boolean {
+  return managedFields.some((entry) => isOfPredecessor(entry, applier, managedFields));
 }
 
 function ownedBy({ metadata: { managedFields = [] } }: KubeObject, applier: Applier): Owned {
   const of = (entry: ManagedFields, operation: string) =>
     entry.subresource === undefined && entry.manager === applier.fieldManager && entry.operation === operation;
   const applied = managedFields.find((entry) => of(entry, "Apply"))?.fieldsV1;
-  const written = managedFields.find((entry) => of(entry, "Update") || isOfPredecessor(entry, applier))?.fieldsV1;
+  const written = managedFields
+    .filter((entry) => of(entry, "Update") || isOfPredecessor(entry, applier, managedFields))
+    .reduce<FieldSet | undefined>((all, { fieldsV1 }) => unionOf(all, fieldsV1), undefined);
   return [applied, written];
 }
 

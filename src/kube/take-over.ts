@@ -45,6 +45,28 @@ export async function takeOver<T extends KubeObject>(
 }
 
 /**
+ * The object with the field managers that an apply would find. The API server does not track an object without any, such as one that is
+ * older than Kubernetes 1.18, until the first apply gives all its fields to the manager `before-first-apply`. For such an object, this asks
+ * with the dry run of an empty apply.
+ *
+ * @throws KubeError `conflict` if the object has changed since it was read
+ * @example await takeOver(kube, Deployment, await withManagers(kube, Deployment, found, "widgets"), { fieldManager: "widgets", from });
+ */
+export async function withManagers<T extends KubeObject>(
+  kube: Pick<Kube, "apply">,
+  kind: Kind<T>,
+  object: T,
+  fieldManager: string,
+): Promise<T> {
+  const { name, namespace, uid, resourceVersion, managedFields = [] } = object.metadata;
+  if (kind.keepsManagers !== true || managedFields.length > 0) return object;
+  const empty = { apiVersion: kind.apiVersion, kind: kind.kind, metadata: { name, namespace, uid, resourceVersion } } as KubeObject as T;
+  const { metadata } = await kube.apply(kind, empty, { fieldManager, dryRun: true });
+  const others = (metadata.managedFields ?? []).filter(({ manager }) => manager !== fieldManager);
+  return { ...object, metadata: { ...object.metadata, managedFields: others } };
+}
+
+/**
  * The fields of an entry that can change their manager; undefined if empty.
  *
  * @example transferable({ manager: "kubectl", subresource: "scale", fieldsV1: { "f:spec": { "f:replicas": {} } } }) // undefined

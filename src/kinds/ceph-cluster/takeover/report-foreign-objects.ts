@@ -1,5 +1,5 @@
 import { applier } from "../../../daemons/names.ts";
-import { isOfPredecessor } from "../../../kube/is-applied.ts";
+import { hasPredecessor } from "../../../kube/is-applied.ts";
 import { ConfigMap } from "../../../kube/kinds.ts";
 import { isKubeError } from "../../../kube/kube-error.ts";
 import type { Kind, KubeObject } from "../../../kube/object.ts";
@@ -10,14 +10,15 @@ import type { World } from "../common/world.ts";
 
 /**
  * Records an event about each object of Rook's kinds that this operator does not reconcile, while it takes over a cluster from Rook: their
- * daemons keep running, but no operator manages them any more. The ConfigMap of endpoints shows that Rook wrote last.
+ * daemons keep running, but no operator manages them any more. The ConfigMap of endpoints shows that this operator did not write last.
  */
 export async function reportForeignObjects(
   { kube, live, events, foreignKinds }: Pick<OperatorDependencies, "kube" | "live" | "events" | "foreignKinds">,
   { context: { namespace } }: World,
 ): Promise<void> {
   const endpoints = await kube.get(ConfigMap, { namespace, name: names.endpoints });
-  if (endpoints?.metadata.managedFields?.some((entry) => isOfPredecessor(entry, applier)) !== true) return;
+  const isOwn = endpoints?.metadata.managedFields?.some(({ manager }) => manager === applier.fieldManager) === true;
+  if (endpoints === undefined || (isOwn && !hasPredecessor(endpoints, applier))) return;
   const found = await Promise.all(foreignKinds.map(async (kind) => ({ kind, objects: await objectsOf(live, kind, namespace) })));
   for (const { kind, objects } of found)
     for (const object of objects)

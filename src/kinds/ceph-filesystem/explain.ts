@@ -20,8 +20,10 @@ export type FilesystemFact =
   | { readonly type: "noImage" }
   /** A pool in the spec belongs to another service or file system. */
   | { readonly type: "poolTaken"; readonly pool: string; readonly of: string }
-  /** It exists with another metadata pool or first data pool than in the spec. */
-  | { readonly type: "otherPools"; readonly metadata: number; readonly data: number | undefined }
+  /** It exists, and uses none of the pools in the spec. */
+  | { readonly type: "otherPools"; readonly metadata: string; readonly data: readonly string[] }
+  /** Its metadata pool, or its first data pool, is not in the spec. */
+  | { readonly type: "otherMetadataPool" | "otherFirstPool"; readonly pool: string }
   /** Names of data pools that are missing in the spec. */
   | { readonly type: "morePools"; readonly pools: readonly string[] }
   /** A user has taken it from its MDSs; `how` says how. */
@@ -46,7 +48,11 @@ export function explainFilesystem(filesystem: CephFilesystem, fact: FilesystemFa
     case "poolTaken":
       return `Pool ${fact.pool} already exists and belongs to ${fact.of}; choose another pool name in the spec`;
     case "otherPools":
-      return `File system ${name} uses pools ${fact.metadata} and ${fact.data ?? "none"}, not ${metadataPoolOf(filesystem)} and ${dataPoolsOf(filesystem)[0] ?? ""}: Ceph cannot change the metadata pool or the first data pool; set the pools in the spec back, or create a file system with another name`;
+      return `File system ${name} uses pools ${[fact.metadata, ...fact.data].join(", ")}, and none of those in the spec (${[metadataPoolOf(filesystem), ...dataPoolsOf(filesystem)].join(", ")}): Ceph cannot replace the pools of a file system; name its pools in the spec, or create a file system with another name`;
+    case "otherMetadataPool":
+      return `spec.metadataPool has no effect, because it names pool ${metadataPoolOf(filesystem)}, and Ceph cannot replace the metadata pool ${fact.pool}; name that pool in the spec`;
+    case "otherFirstPool":
+      return `the first data pool ${fact.pool} is not in the spec, and stays: Ceph cannot remove it, and uses it for files without another layout; to manage it, add it to spec.dataPools`;
     case "morePools":
       return `data pools that are not in the spec stay: ${fact.pools.join(", ")}; to remove one that contains no files, run ceph fs rm_data_pool ${name} ${shellWord(fact.pools[0] ?? "")}`;
     case "takenAway":

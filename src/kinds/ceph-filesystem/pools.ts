@@ -5,8 +5,8 @@ import { ensurePool, type PoolFindings } from "../../pools/ensure-pool.ts";
 import { isForming } from "../../pools/is-forming.ts";
 import { poolDefaultsOf, type WantedPool } from "../../pools/pool-spec.ts";
 import { blocked, done, type StepOutcome } from "../../resource/outcome.ts";
-import { dataPoolsOf, metadataPoolOf, nameOf } from "./ceph-filesystem.ts";
-import { explainFilesystem } from "./explain.ts";
+import { type CephFilesystem, dataPoolsOf, metadataPoolOf, nameOf } from "./ceph-filesystem.ts";
+import { explainFilesystem, type FilesystemFact } from "./explain.ts";
 import type { Pass, View } from "./observe.ts";
 import { poolsOfOthers } from "./own-pools.ts";
 import type { FilesystemReason } from "./reasons.ts";
@@ -32,28 +32,29 @@ export async function pools(pass: Pass, view: View): Promise<PoolsFindings> {
     const message = explainFilesystem(object, { type: "poolTaken", ...taken });
     return { outcomes: [blocked("PoolTaken", message, 30_000)], remarks: [], hasChanged: false };
   }
-  const wanted = wantedPools(pass);
+  const { filesystem } = view;
+  const used = filesystem && poolsOf(filesystem, there);
+  const [metadata, ...data] = wantedPools(pass);
+  const hasOtherMetadata = used !== undefined && used.metadata !== metadata.name;
+  // Rook creates a pool when an entry of the spec gets another name, and adds it if it is a data pool; the former one stays in use
+  if (hasOtherMetadata && !data.some(({ name }) => used.data.includes(name))) {
+    const message = explainFilesystem(object, { type: "otherPools", ...used });
+    return { outcomes: [blocked("FilesystemConflict", message, 30_000)], remarks: [], hasChanged: false };
+  }
+  const wanted = hasOtherMetadata ? data : [metadata, ...data];
   const found = await Promise.all(wanted.map((pool) => ensurePool({ ...pass, isForming: isForming(cluster, now) }, pool)));
-  const [metadata, ...data] = found.map(({ pool }) => pool);
   const outcomes: Outcome[] = found.map(({ outcome }) => outcome);
   const remarks = found.flatMap((each: PoolFindings) => each.remarks);
-  const ids = data.flatMap((pool) => pool?.pool_id ?? pool?.pool ?? []);
-  if (metadata === undefined || ids.length < data.length) return { outcomes, remarks, hasChanged: false };
-  const metadataId = metadata.pool_id ?? metadata.pool;
-  const { filesystem } = view;
-  if (filesystem !== undefined && (filesystem.mdsmap.metadata_pool !== metadataId || filesystem.mdsmap.data_pools[0] !== ids[0]))
-    return { outcomes: [...outcomes, conflict(pass, filesystem)], remarks, hasChanged: false };
+  if (found.some(({ pool }) => pool === undefined)) return { outcomes, remarks, hasChanged: false };
   try {
-    const made = filesystem === undefined;
-    if (made) await make(pass, view);
-    const has = filesystem?.mdsmap.data_pools ?? ids.slice(0, 1);
-    const more = dataPoolsOf(object).filter((_, index) => !has.includes(ids[index] ?? -1));
+    if (used === undefined) await make(pass, view);
+    const has = used?.data ?? dataPoolsOf(object).slice(0, 1);
+    const more = dataPoolsOf(object).filter((pool) => !has.includes(pool));
     for (const pool of more) await addDataPool(pass.ceph, nameOf(object), pool);
-    const extra = has.filter((id) => !ids.includes(id)).map((id) => nameIn(there, id));
     return {
       outcomes: [...outcomes, done],
-      remarks: [...remarks, ...(extra.length === 0 ? [] : [explainFilesystem(object, { type: "morePools", pools: extra })])],
-      hasChanged: made || more.length > 0,
+      remarks: [...remarks, ...(used === undefined ? [] : beyondSpec(object, used).map((fact) => explainFilesystem(object, fact)))],
+      hasChanged: used === undefined || more.length > 0,
     };
   } catch (error) {
     if (!isCephError(error, "EINVAL", "EPERM")) throw error;
@@ -61,8 +62,26 @@ export async function pools(pass: Pass, view: View): Promise<PoolsFindings> {
   }
 }
 
-function nameIn(pools: readonly PoolDetail[], id: number): string {
-  return pools.find(({ pool, pool_id }) => (pool_id ?? pool) === id)?.pool_name ?? String(id);
+/** The names of the pools that a file system uses, the data pools in Ceph's order. */
+interface UsedPools {
+  readonly metadata: string;
+  readonly data: readonly string[];
+}
+
+function poolsOf({ mdsmap }: Filesystem, pools: readonly PoolDetail[]): UsedPools {
+  const nameOfPool = (id: number) => pools.find(({ pool, pool_id }) => (pool_id ?? pool) === id)?.pool_name ?? String(id);
+  return { metadata: nameOfPool(mdsmap.metadata_pool), data: mdsmap.data_pools.map(nameOfPool) };
+}
+
+/** The pools that the file system uses although the spec does not name them. */
+function beyondSpec(object: CephFilesystem, { metadata, data }: UsedPools): FilesystemFact[] {
+  const isMore = (pool: string) => !dataPoolsOf(object).includes(pool);
+  const more = data.slice(1).filter(isMore);
+  return [
+    ...(metadata === metadataPoolOf(object) ? [] : [{ type: "otherMetadataPool", pool: metadata } as const]),
+    ...data.slice(0, 1).flatMap((pool) => (isMore(pool) ? [{ type: "otherFirstPool", pool } as const] : [])),
+    ...(more.length === 0 ? [] : [{ type: "morePools", pools: more } as const]),
+  ];
 }
 
 async function make({ ceph, object }: Pass, { map }: View): Promise<void> {
@@ -70,15 +89,7 @@ async function make({ ceph, object }: Pass, { map }: View): Promise<void> {
   await newFilesystem(ceph, nameOf(object), { metadata: metadataPoolOf(object), data: dataPoolsOf(object)[0] ?? "" });
 }
 
-function conflict({ object }: Pass, { mdsmap }: Filesystem): Outcome {
-  return blocked(
-    "FilesystemConflict",
-    explainFilesystem(object, { type: "otherPools", metadata: mdsmap.metadata_pool, data: mdsmap.data_pools[0] }),
-    30_000,
-  );
-}
-
-function wantedPools({ object, cluster }: Pass): WantedPool[] {
+function wantedPools({ object, cluster }: Pass): [metadata: WantedPool, ...data: WantedPool[]] {
   const { metadataPool, dataPools } = object.spec;
   const common = {
     application: "cephfs",

@@ -1,0 +1,60 @@
+import { describe, expect, test } from "@jest/globals";
+import { exampleFilesystem } from "../../../test/support/example-filesystem.ts";
+import { createSettledWorld } from "../../../test/support/test-world.ts";
+import { CephFilesystem } from "./ceph-filesystem.ts";
+
+const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
+const copies = { replicated: { size: 3 } };
+const named = (name: string) => ({ name, ...copies });
+
+/** A file system on myfs-metadata, myfs-data0 and myfs-replicated, whose spec then changes. */
+async function after(change: object) {
+  const world = await createSettledWorld({ devices });
+  const spec = { ...exampleFilesystem.spec, dataPools: [copies, named("replicated")] };
+  await world.kube.create(CephFilesystem, { ...exampleFilesystem, spec });
+  await world.settle();
+  await world.kube.mergePatch(CephFilesystem, { namespace: "rook-ceph", name: "myfs" }, { spec: change });
+  await world.settle();
+  const ceph = world.ceph.admin();
+  const pools = await ceph.command<{ pool_name: string }[]>({ prefix: "osd pool ls", detail: "detail" });
+  const { filesystems } = await ceph.command<{ filesystems: { mdsmap: { data_pools: number[] } }[] }>({ prefix: "fs dump" });
+  return {
+    ready: await world.conditionOf(CephFilesystem, "myfs", "Ready"),
+    created: pools.map(({ pool_name }) => pool_name).filter((name) => /^myfs-(?!metadata$|data0$|replicated$)/.test(name)),
+    dataPools: filesystems[0]?.mdsmap.data_pools.length,
+  };
+}
+
+describe("a file system whose pools differ from its spec, as Rook leaves it when an entry gets a name", () => {
+  test("is Ready without its first data pool in the spec, and gets further pools", async () => {
+    expect(await after({ dataPools: [named("replicated"), named("more")] })).toMatchObject({
+      ready: { status: "True", message: expect.stringContaining("the first data pool myfs-data0 is not in the spec, and stays") },
+      created: ["myfs-more"],
+      dataPools: 3,
+    });
+  });
+
+  test("is Ready with its data pools in another order", async () => {
+    expect(await after({ dataPools: [named("replicated"), named("data0")] })).toMatchObject({
+      ready: { status: "True", message: expect.not.stringContaining("pool") },
+      created: [],
+    });
+  });
+
+  test("is Ready with another name for the metadata pool, and gets no pool of that name", async () => {
+    expect(await after({ metadataPool: named("meta") })).toMatchObject({
+      ready: { status: "True", message: expect.stringContaining("Ceph cannot replace the metadata pool myfs-metadata") },
+      created: [],
+    });
+  });
+
+  test("is a conflict if it uses no pool of the spec; no pool is created", async () => {
+    expect(await after({ metadataPool: named("meta"), dataPools: [named("other")] })).toMatchObject({
+      ready: {
+        reason: "FilesystemConflict",
+        message: expect.stringContaining("uses pools myfs-metadata, myfs-data0, myfs-replicated, and none of those in the spec"),
+      },
+      created: [],
+    });
+  });
+});

@@ -2,6 +2,7 @@ import { expect, test } from "@jest/globals";
 import { createTestWorld } from "../../../../test/support/test-world.ts";
 import { ConfigMap } from "../../../kube/kinds.ts";
 import type { ObjectMeta } from "../../../kube/object.ts";
+import { ownerOfField } from "../../../kube/owner-of-field.ts";
 import { CephCluster } from "../../../schema/ceph-cluster.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
@@ -49,4 +50,21 @@ test("there are no marks if Helm has not installed the CephCluster", async () =>
     labels: { team: "storage" },
     annotations: {},
   });
+});
+
+test.each([
+  ["the operator", undefined, undefined],
+  ["Rook", "rook", undefined],
+  ["a user", "kubectl", "kubectl"],
+])("if %s created the empty key, no operator owns it, so that Helm 4 can apply a value", async (_who, creator, owner) => {
+  const world = await createTestWorld({ devices: {}, nodes: 1 });
+  const made: ConfigMap = { apiVersion: "v1", kind: "ConfigMap", metadata: { ...override, labels: byHelm }, data: { config: "" } };
+  if (creator !== undefined) await world.kube.writesAs(creator).create(ConfigMap, made);
+
+  await world.reconcile(key);
+
+  const found = await world.kube.get(ConfigMap, override);
+  expect(found?.data).toEqual({ config: "" });
+  expect(found?.metadata.managedFields).not.toEqual([]);
+  expect(found && ownerOfField(found, ["f:data", "f:config"])?.manager).toBe(owner);
 });

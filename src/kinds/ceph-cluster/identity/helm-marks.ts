@@ -1,4 +1,7 @@
-import type { ObjectMeta } from "../../../kube/object.ts";
+import { applier } from "../../../daemons/names.ts";
+import { minus } from "../../../kube/field-set.ts";
+import type { ConfigMap } from "../../../kube/kinds.ts";
+import type { ManagedFields, ObjectMeta } from "../../../kube/object.ts";
 
 const release = "meta.helm.sh/release-name";
 const releaseNamespace = "meta.helm.sh/release-namespace";
@@ -20,4 +23,21 @@ export function withHelmMarks(cluster: ObjectMeta, metadata: ObjectMeta): Object
     labels: { ...labels, [manager]: "Helm" },
     annotations: { [release]: name, [releaseNamespace]: namespace, ...annotations },
   };
+}
+
+/**
+ * The field managers of `rook-config-override` in which neither this operator nor Rook owns the empty key `config`; undefined if they do not
+ * own it. Pods need the key, but Helm 4 applies on the server side, and refuses to change a field of another manager.
+ */
+export function withoutEmptyConfig({ metadata: { managedFields = [] }, data }: ConfigMap): ManagedFields[] | undefined {
+  const operators = [applier.fieldManager, ...(applier.predecessors ?? [])];
+  const owns = ({ manager = "", fieldsV1 }: ManagedFields) =>
+    operators.includes(manager) && fieldsV1?.["f:data"]?.["f:config"] !== undefined;
+  if (data?.["config"] !== "" || !managedFields.some(owns)) return undefined;
+  const left = managedFields.flatMap((entry) => {
+    const fieldsV1 = owns(entry) ? minus(entry.fieldsV1 ?? {}, { "f:data": { ".": {}, "f:config": {} } }) : entry.fieldsV1;
+    return fieldsV1 === undefined ? [] : [{ ...entry, fieldsV1 }];
+  });
+  // the API server ignores an empty list
+  return left.length > 0 ? left : undefined;
 }

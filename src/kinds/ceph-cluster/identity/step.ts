@@ -16,7 +16,7 @@ import type { Versions } from "../common/versions.ts";
 import type { World } from "../common/world.ts";
 import { identitySecret, overrideConfigMap } from "./build.ts";
 import { explainIdentity } from "./explain.ts";
-import { withHelmMarks } from "./helm-marks.ts";
+import { withHelmMarks, withoutEmptyConfig } from "./helm-marks.ts";
 import { randomUuid } from "./random-uuid.ts";
 
 /**
@@ -56,15 +56,21 @@ export async function ensureIdentity(
   return { outcome: withRejections(done, "StepFailed", rejected), found: made };
 }
 
-/** Creates the ConfigMap with the user's settings of Ceph. Of an existing one, it only adds what Helm needs. */
+/** Creates the ConfigMap with the user's settings of Ceph. Of an existing one, it only changes what Helm needs. */
 async function ensureOverride({ cluster, context }: World, kube: Act["kube"]): Promise<void> {
   const key = { namespace: context.namespace, name: names.override };
-  const found = await kube.get(ConfigMap, key);
-  const { metadata, ...rest } = found ?? overrideConfigMap(context);
-  const marked = withHelmMarks(cluster.metadata, metadata);
-  if (found === undefined) await createOnce(() => kube.create(ConfigMap, { ...rest, metadata: marked }));
-  else {
-    const patch = mergePatchTo({ ...metadata }, { ...marked });
-    if (patch !== undefined) await kube.mergePatch(ConfigMap, key, { metadata: { ...patch, uid: metadata.uid } });
+  let found = await kube.get(ConfigMap, key);
+  if (found === undefined) {
+    const { metadata, ...rest } = overrideConfigMap(context);
+    await createOnce(async () => {
+      found = await kube.create(ConfigMap, { ...rest, metadata: withHelmMarks(cluster.metadata, metadata) });
+    });
   }
+  if (found === undefined) return;
+  const { metadata } = found;
+  const marks = mergePatchTo({ ...metadata }, { ...withHelmMarks(cluster.metadata, metadata) });
+  const managedFields = withoutEmptyConfig(found);
+  if (marks === undefined && managedFields === undefined) return;
+  const managers = managedFields && { managedFields, resourceVersion: metadata.resourceVersion };
+  await kube.mergePatch(ConfigMap, key, { metadata: { ...marks, ...managers, uid: metadata.uid } });
 }

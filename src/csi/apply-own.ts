@@ -1,13 +1,13 @@
 import { applier } from "../daemons/names.ts";
 import { applyWhenDifferent } from "../kube/apply-when-different.ts";
 import { createOnce } from "../kube/create-once.ts";
-import { isApplied } from "../kube/is-applied.ts";
+import { type Applier, isApplied } from "../kube/is-applied.ts";
 import type { Kube, KubeReader } from "../kube/kube.ts";
 import { isKubeError } from "../kube/kube-error.ts";
 import type { Logger } from "../kube/logger.ts";
 import type { Kind, KubeObject } from "../kube/object.ts";
 import type { CsiPlace } from "./build.ts";
-import { type Possession, possessionOf } from "./profile-owner.ts";
+import { isAsDesired, type Possession, possessionOf } from "./profile-owner.ts";
 
 /** The clients of a pass. */
 export interface CsiClients {
@@ -18,6 +18,9 @@ export interface CsiClients {
   /** Whether the kinds of ceph-csi-operator are installed. */
   readonly hasCsi: () => Promise<boolean>;
 }
+
+/** Takes over the fields of whoever wrote the spec, so that a later change can remove them. */
+const adopter: Readonly<Applier> = { ...applier, creatorFields: [["f:spec"]] };
 
 /** What became of an object for the CSI drivers. */
 export type Applied<T> =
@@ -45,11 +48,12 @@ export async function applyOwn<T extends KubeObject>(
   try {
     const found = await kube.get(kind, { namespace, name });
     const possession: Possession = found === undefined ? { type: "own" } : await possessionOf(live, found, owner);
-    if (found !== undefined && possession.type !== "own") return { ...possession, found };
-    if (found?.metadata.deletionTimestamp !== undefined) return { type: "terminating", finalizers: found.metadata.finalizers ?? [] };
     const desired = build(found);
+    const isAdopted = found !== undefined && possession.type === "foreign" && isAsDesired(found, desired);
+    if (found !== undefined && possession.type !== "own" && !isAdopted) return { ...possession, found };
+    if (found?.metadata.deletionTimestamp !== undefined) return { type: "terminating", finalizers: found.metadata.finalizers ?? [] };
     if (found !== undefined && isApplied(desired, found, applier)) return { type: "applied" };
-    if (found !== undefined) await applyWhenDifferent(kube, kind, desired, applier);
+    if (found !== undefined) await applyWhenDifferent(kube, kind, desired, isAdopted ? adopter : applier);
     else if (!(await createOnce(() => kube.create(kind, desired)))) return { type: "raced" };
     log.info("applied", { kind: kind.kind, name });
     return { type: "applied" };

@@ -51,6 +51,19 @@ describe("the ClientProfile of an object", () => {
     for (const definition of csiDefinitions) await kube.create(CustomResourceDefinition, definition);
   });
 
+  test.each([
+    ["is adopted, whoever wrote it", {}, []],
+    ["stays as it is if a tool deploys it", { "app.kubernetes.io/managed-by": "Helm" }, [expect.stringContaining("a user created")]],
+  ])("with exactly the wanted spec %s", async (_, labels, remarks) => {
+    const spec = { cephConnectionRef: { name: "rook-ceph" }, ...wanted.spec };
+    await kube.writesAs("velero").create(ClientProfile, { ...written, metadata: { ...key, labels }, spec });
+
+    expect((await ensureClientProfile(clients, wanted)).remarks).toEqual(remarks);
+    await ensureClientProfile(clients, { ...wanted, spec: {} });
+
+    expect((await find())?.spec.cephFs).toEqual(remarks.length === 0 ? undefined : wanted.spec.cephFs);
+  });
+
   test("is created with its owner, changes with it, and is removed", async () => {
     expect(await ensureClientProfile(clients, wanted)).toEqual({ outcome: { state: "done" }, remarks: [] });
     expect(await find()).toMatchObject({

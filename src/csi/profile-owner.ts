@@ -1,5 +1,5 @@
 import { applier } from "../daemons/names.ts";
-import { isOfPredecessor } from "../kube/is-applied.ts";
+import { isOfPredecessor, isPartApplied } from "../kube/is-applied.ts";
 import type { KubeReader } from "../kube/kube.ts";
 import type { Kind, KubeObject, ObjectMeta } from "../kube/object.ts";
 
@@ -36,6 +36,19 @@ export async function possessionOf(live: KubeReader, { metadata }: KubeObject, o
   const [plural = "", name = ""] = named.split("/");
   const found = await live.get({ ...owner.kind, kind: plural, plural }, { namespace, name });
   return found === undefined ? { type: "own" } : { type: "other", name: `${named} in namespace ${namespace}` };
+}
+
+/** Keys of labels and annotations with which Helm, Argo CD and Flux mark their objects. */
+const deployedByTool = /^(app\.kubernetes\.io\/(managed-by|instance)$|argocd\.argoproj\.io\/|[a-z]+\.toolkit\.fluxcd\.io\/)/;
+
+/**
+ * Whether the operator may adopt an object without its marks, whatever the field managers say: it has exactly the desired spec, and belongs
+ * to no other object or tool. Rook's objects look like this after a restore from a backup.
+ */
+export function isAsDesired<T extends KubeObject>(found: T, desired: T): boolean {
+  const { labels, annotations, ownerReferences = [] } = found.metadata;
+  const isOfOthers = ownerReferences.length > 0 || Object.keys({ ...labels, ...annotations }).some((key) => deployedByTool.test(key));
+  return !isOfOthers && isPartApplied(desired, { ...found, metadata: {} }, ["spec"], applier);
 }
 
 /** Whether the operator or Rook created the object for a Ceph cluster, by the cluster's namespace. `connection` is the one that it uses. */

@@ -3,7 +3,7 @@ import { hostPort, msgr2Port } from "../../../ceph/mon-host.ts";
 import type { CephConnection } from "../../../csi/ceph-connection.ts";
 import { csiSecrets } from "../../../csi/chosen-secret.ts";
 import type { ClientProfile } from "../../../csi/client-profile.ts";
-import { mountOptionsOf } from "../../../csi/mount-options.ts";
+import { type MountOptions, mountOptionsOf } from "../../../csi/mount-options.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import type { PlacedMon } from "../common/placed-mon.ts";
 import { topologyTypes } from "../common/topology-types.ts";
@@ -44,10 +44,13 @@ export function hasSame(one: readonly string[], other: readonly string[]): boole
 }
 
 /** The ClientProfile for StorageClasses whose `clusterID` is the cluster's namespace. */
-export function defaultProfile({ namespace, spec }: BuildContext): Omit<ClientProfile["spec"], "cephConnectionRef"> {
+export function defaultProfile(
+  { namespace, spec }: BuildContext,
+  ofDriver?: MountOptions,
+): Omit<ClientProfile["spec"], "cephConnectionRef"> {
   const secret = ({ name }: { readonly name: string }) => ({ controllerPublishSecret: { name, namespace } });
   return {
-    cephFs: { ...mountOptionsOf(spec), cephCsiSecrets: secret(csiSecrets.cephfsProvisioner) },
+    cephFs: { ...mountOptionsOf(spec, ofDriver), cephCsiSecrets: secret(csiSecrets.cephfsProvisioner) },
     rbd: { cephCsiSecrets: secret(csiSecrets.rbdProvisioner) },
   };
 }

@@ -1,9 +1,14 @@
 import type { ObjectKey } from "../../../kube/object.ts";
+import { rooksCsiConfig } from "../../../resource/rooks-csi-config.ts";
 
 /** Facts to report about the CSI drivers' objects. */
 export type CsiFact =
   /** A user created the Secret. */
   | { readonly type: "foreignSecret"; readonly key: ObjectKey }
+  /** ceph-csi-operator is installed, and runs no driver in the operator's namespace. */
+  | { readonly type: "noDriver"; readonly namespace: string }
+  /** The drivers of an earlier Rook know the addresses `gone`; the mons have those in `present`. */
+  | { readonly type: "staleConfig"; readonly namespace: string; readonly gone: readonly string[]; readonly present: readonly string[] }
   /** These ClientProfiles are being deleted. */
   | { readonly type: "profilesLeft"; readonly namespace: string; readonly names: readonly string[] };
 
@@ -12,6 +17,10 @@ export function explainCsi(fact: CsiFact): string {
   switch (fact.type) {
     case "foreignSecret":
       return `a user created Secret ${fact.key.namespace ?? ""}/${fact.key.name}, and the operator does not change it; delete it, and the operator creates its own`;
+    case "noDriver":
+      return `ceph-csi-operator is installed, but namespace ${fact.namespace} contains no Driver (drivers.csi.ceph.io), so it provides no volumes; create one for RBD or CephFS, as docs/charts.md describes`;
+    case "staleConfig":
+      return `ConfigMap ${fact.namespace}/${rooksCsiConfig} lists mons that no longer exist (${fact.gone.join(", ")}), and the operator does not update it; if CSI drivers of Rook 1.19 or earlier still run, write ${fact.present.join(", ")} into it and move to ceph-csi-operator; otherwise delete it`;
     case "profilesLeft":
       return `Waiting for ceph-csi-operator to release ClientProfile ${fact.names.join(", ")}; if it is no longer installed, run "kubectl -n ${fact.namespace} patch clientprofile ${fact.names[0] ?? ""} --type merge -p '{"metadata":{"finalizers":null}}'"`;
   }

@@ -2,6 +2,7 @@ import { applyOwn } from "../../../csi/apply-own.ts";
 import { cephConnection } from "../../../csi/build.ts";
 import { CephConnection } from "../../../csi/ceph-connection.ts";
 import { ensureClientProfile } from "../../../csi/ensure-client-profile.ts";
+import { driverMountOptions } from "../../../csi/mount-options.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { CephCluster } from "../../../schema/ceph-cluster.ts";
 import type { Act } from "../common/act.ts";
@@ -12,6 +13,7 @@ import type { StepResult } from "../common/step-result.ts";
 import type { Versions } from "../common/versions.ts";
 import type { World } from "../common/world.ts";
 import { connectionSpec, defaultProfile, hasSame } from "./build.ts";
+import { driverRemarks } from "./driver-remarks.ts";
 import { ensureCsiUsers } from "./ensure-users.ts";
 
 /** What the objects for the CSI drivers depend on. */
@@ -31,11 +33,12 @@ export async function ensureCsi(world: World, act: Act, { mons, versions }: CsiI
   if (!world.deployments.some((deployment) => appOf(deployment) === apps.osd)) return { outcome: done };
   const { namespace, clusterName: name, operatorNamespace } = world.context;
   const owner = { kind: CephCluster, namespace, name };
-  if (!(await ensureConnection(world, act, { mons, versions }))) return { outcome: done };
+  const hasKinds = await ensureConnection(world, act, { mons, versions });
+  if (!hasKinds) return { outcome: done, remarks: await driverRemarks(world, act, { mons, hasKinds }) };
   const notes = await ensureCsiUsers(world, act);
-  const wanted = { owner, operatorNamespace, clusterId: namespace, spec: defaultProfile(world.context) };
-  const { outcome, remarks } = await ensureClientProfile(act, wanted);
-  return { outcome, remarks: [...notes, ...remarks] };
+  const spec = defaultProfile(world.context, await driverMountOptions(act, world.context.spec, operatorNamespace));
+  const { outcome, remarks } = await ensureClientProfile(act, { owner, operatorNamespace, clusterId: namespace, spec });
+  return { outcome, remarks: [...notes, ...remarks, ...(await driverRemarks(world, act, { mons, hasKinds }))] };
 }
 
 /** Ensures the CephConnection. Of one that a user created it updates only the addresses. False if Kubernetes does not have that kind. */

@@ -1,0 +1,91 @@
+import { describe, expect, test } from "@jest/globals";
+import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
+import { cephfsDriver, driverDefinitions } from "../../../../test/support/csi-drivers.ts";
+import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { ClientProfile } from "../../../csi/client-profile.ts";
+import { mountOptionsOf, OperatorConfig } from "../../../csi/mount-options.ts";
+import { ConfigMap, CustomResourceDefinition } from "../../../kube/kinds.ts";
+import { Driver } from "../../../resource/csi-drivers.ts";
+import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
+import { withDefaults } from "../../../schema/defaults.ts";
+
+const namespace = "rook-ceph";
+const key = { namespace, name: "rook-ceph" };
+const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
+const msgr2 = { network: { connections: { requireMsgr2: true } } };
+const encrypted = { network: { connections: { encryption: { enabled: true } } } };
+
+async function withKinds(): Promise<TestWorld> {
+  const world = await createSettledWorld({ devices });
+  for (const definition of [...csiDefinitions, ...driverDefinitions]) await world.kube.create(CustomResourceDefinition, definition);
+  return world;
+}
+
+async function messageOf(world: TestWorld): Promise<string | undefined> {
+  await world.settle();
+  return (await world.kube.get(CephCluster, key))?.status?.conditions?.find(({ type }) => type === "Ready")?.message;
+}
+
+test("a cluster remarks that ceph-csi-operator has no Driver, until there is one", async () => {
+  const world = await withKinds();
+  expect(await messageOf(world)).toContain("namespace rook-ceph contains no Driver");
+
+  await world.kube.create(Driver, cephfsDriver(namespace));
+
+  expect(await messageOf(world)).toBe("Cluster created successfully");
+});
+
+test("a cluster remarks that the ConfigMap of Rook's earlier drivers lists a mon that no longer exists", async () => {
+  const world = await createSettledWorld({ devices });
+  const entry = "csi-cluster-config-json";
+  const listed = (await world.kube.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" }))?.data?.[entry] ?? "";
+  const metadata = { namespace, name: "rook-ceph-csi-config" };
+  await world.kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata, data: { [entry]: listed } });
+  const messageWith = async (text: string) => {
+    await world.kube.mergePatch(ConfigMap, metadata, { data: { [entry]: text } });
+    return messageOf(world);
+  };
+
+  for (const text of [listed, listed.replaceAll(":6789", ":3300"), "[null]", "{", '[{"clusterID":"other","monitors":["192.0.2.1:6789"]}]'])
+    expect(await messageWith(text)).toBe("Cluster created successfully");
+  expect(await messageWith(listed.replace(/[\d.]+:6789/, "192.0.2.1:6789"))).toContain(
+    "ConfigMap rook-ceph/rook-ceph-csi-config lists mons that no longer exist (192.0.2.1:6789)",
+  );
+});
+
+describe("the kernel mount options of a ClientProfile, which replace those of the Driver", () => {
+  const clean = { recover_session: "clean" };
+
+  test.each<[CephClusterSpec, Record<string, string>, Record<string, string> | undefined]>([
+    [{}, clean, undefined],
+    [msgr2, {}, { ms_mode: "prefer-crc" }],
+    [msgr2, clean, { ...clean, ms_mode: "prefer-crc" }],
+    [msgr2, { ...clean, ms_mode: "secure" }, undefined],
+    [msgr2, { ms_mode: "crc" }, undefined],
+    [msgr2, { ms_mode: "legacy" }, { ms_mode: "prefer-crc" }],
+    [encrypted, { ms_mode: "secure" }, undefined],
+    [encrypted, { ...clean, ms_mode: "prefer-crc" }, { ...clean, ms_mode: "secure" }],
+    [{ ...msgr2, csi: { cephfs: { kernelMountOptions: "a=b" } } }, clean, { a: "b", ms_mode: "prefer-crc" }],
+  ])("for %j and a Driver with %j are %j", (spec, ofDriver, expected) => {
+    expect(mountOptionsOf(withDefaults(spec), ofDriver).kernelMountOptions).toEqual(expected);
+  });
+
+  test("follow the defaults for all Drivers, and then the Driver's own", async () => {
+    const world = await withKinds();
+    const options = async () => {
+      await world.settle();
+      return (await world.kube.get(ClientProfile, key))?.spec.cephFs?.kernelMountOptions;
+    };
+    const driver = await world.kube.create(Driver, cephfsDriver(namespace));
+    await world.kube.create(OperatorConfig, {
+      ...{ apiVersion: OperatorConfig.apiVersion, kind: OperatorConfig.kind, metadata: { namespace, name: "ceph-csi-operator-config" } },
+      spec: { driverSpecDefaults: { kernelMountOptions: clean } },
+    });
+    await world.kube.mergePatch(CephCluster, key, { spec: msgr2 });
+    expect(await options()).toEqual({ ...clean, ms_mode: "prefer-crc" });
+
+    await world.kube.update(Driver, { ...driver, spec: { kernelMountOptions: { ms_mode: "secure" } } });
+
+    expect(await options()).toBeUndefined();
+  });
+});

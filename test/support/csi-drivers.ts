@@ -1,0 +1,25 @@
+import { OperatorConfig } from "../../src/csi/mount-options.ts";
+import { CustomResourceDefinition } from "../../src/kube/kinds.ts";
+import type { Kind, KubeObject } from "../../src/kube/object.ts";
+import { Driver, type DriverSpec } from "../../src/resource/csi-drivers.ts";
+import { defineCrd } from "./define-crd.ts";
+
+const driverSpec = { type: "object", properties: { kernelMountOptions: { type: "object", additionalProperties: { type: "string" } } } };
+
+/** The kinds of ceph-csi-operator that the operator only reads, with the fields that it uses. */
+export const driverDefinitions: readonly CustomResourceDefinition[] = [
+  defineCrd(Driver, driverSpec),
+  defineCrd(OperatorConfig, { type: "object", properties: { driverSpecDefaults: driverSpec } }),
+];
+
+/** The CephFS Driver with Rook's name. */
+export const cephfsDriver = (namespace: string, spec: DriverSpec = {}): Driver => ({
+  ...{ apiVersion: Driver.apiVersion, kind: Driver.kind },
+  ...{ metadata: { namespace, name: `${namespace}.cephfs.csi.ceph.com` }, spec },
+});
+
+/** The objects to create, in order, for a namespace with a Driver. */
+export const installDriver = (namespace: string): (readonly [Kind, KubeObject])[] => [
+  ...driverDefinitions.map((definition) => [CustomResourceDefinition, definition] as const),
+  [Driver, cephfsDriver(namespace)],
+];

@@ -6,25 +6,45 @@ import { applier } from "./names.ts";
 export type UnsupportedStorage = "claim" | "encryption" | "separateDevice" | "lvm";
 
 /** A daemon that would lose access to its data if this operator replaced its Deployment. */
-export interface UnsupportedDaemon {
+export type UnsupportedDaemon = {
   /** For example `osd.3`. */
   readonly daemon: string;
-  readonly storage: UnsupportedStorage;
+} & (
+  | { readonly storage: UnsupportedStorage }
+  /** Rook knows its node by this label (`ROOK_CUSTOM_HOSTNAME_LABEL`), whose values this operator would take for hostnames. */
+  | { readonly storage: "nodeLabel"; readonly label: string }
+);
+
+/** The version of Rook that wrote a Deployment, such as `v1.20.6`; undefined for one of this operator. */
+export function rookVersionOf({ metadata }: Deployment): string | undefined {
+  return metadata.labels?.["rook-version"];
 }
 
 /**
- * The OSDs among these Deployments that Rook wrote last and whose storage this operator does not support. Rook records an OSD's
- * storage in the variables of its containers (pkg/operator/ceph/cluster/osd/spec.go).
+ * The mons and OSDs among these Deployments whose storage this operator does not support or would not find. Rook records an OSD's storage
+ * in its labels and in the variables of its containers (pkg/operator/ceph/cluster/osd/spec.go).
  */
 export function unsupportedDaemons(deployments: readonly Deployment[]): UnsupportedDaemon[] {
   return deployments
-    .filter(({ metadata }) => metadata.managedFields?.some((entry) => isOfPredecessor(entry, applier)))
-    .flatMap((deployment) => {
-      const storage = storageOf(deployment);
-      const { ceph_daemon_type: type = "", ceph_daemon_id: id = "" } = deployment.metadata.labels ?? {};
-      return storage === undefined ? [] : [{ daemon: `${type}.${id}`, storage }];
+    .flatMap((deployment): UnsupportedDaemon[] => {
+      const { app, ceph_daemon_id: id, mon, osd } = deployment.metadata.labels ?? {};
+      if ((app !== "rook-ceph-osd" && app !== "rook-ceph-mon") || !isByRook(deployment)) return [];
+      const daemon = `${app === "rook-ceph-osd" ? "osd" : "mon"}.${id ?? osd ?? mon ?? deployment.metadata.labels?.["ceph-osd-id"] ?? ""}`;
+      const storage = app === "rook-ceph-osd" ? storageOf(deployment) : undefined;
+      if (storage !== undefined) return [{ daemon, storage }];
+      const label = otherNodeLabelOf(deployment);
+      return label === undefined ? [] : [{ daemon, storage: "nodeLabel", label }];
     })
     .sort((a, b) => a.daemon.localeCompare(b.daemon, "en", { numeric: true }));
+}
+
+/** Judges by the content too: field managers are lost in a restore from a backup. The labels of the spec may say anything on other Deployments. */
+function isByRook(deployment: Deployment): boolean {
+  return (
+    rookVersionOf(deployment) !== undefined ||
+    deployment.spec?.template.spec?.initContainers?.some(({ name }) => name === "chown-container-data-dir") === true ||
+    deployment.metadata.managedFields?.some((entry) => isOfPredecessor(entry, applier)) === true
+  );
 }
 
 function storageOf({ metadata: { labels }, spec }: Deployment): UnsupportedStorage | undefined {
@@ -34,8 +54,18 @@ function storageOf({ metadata: { labels }, spec }: Deployment): UnsupportedStora
     variables.some((variable) => variable.name === name && isSo(variable.value ?? ""));
   const isTrue = (value: string) => value === "true";
   const isSet = (value: string) => value !== "";
-  if (has("ROOK_PVC_BACKED_OSD", isTrue)) return "claim";
-  if (labels?.["encrypted"] === "true" || has("ROOK_ENCRYPTED_DEVICE", isTrue)) return "encryption";
+  if (has("ROOK_PVC_BACKED_OSD", isTrue) || labels?.["ceph.rook.io/pvc"] !== undefined) return "claim";
+  // older Deployments lack the label
+  const isOpened = has("ROOK_BLOCK_PATH", (path) => path.includes("-dmcrypt"));
+  if (labels?.["encrypted"] === "true" || has("ROOK_ENCRYPTED_DEVICE", isTrue) || isOpened) return "encryption";
   if (has("ROOK_METADATA_DEVICE", isSet) || has("ROOK_WAL_DEVICE", isSet)) return "separateDevice";
-  return has("ROOK_CV_MODE", (value) => value === "lvm") ? "lvm" : undefined;
+  // the oldest OSDs have no mode, and are on LVM volumes
+  return has("ROOK_CV_MODE", (value) => value === "lvm") || !has("ROOK_CV_MODE", isSet) ? "lvm" : undefined;
+}
+
+/** The label that pins the daemon to its node, if that is not the hostname. A mon on a volume claim needs no node. */
+function otherNodeLabelOf({ spec }: Deployment): string | undefined {
+  const { nodeSelector = {}, volumes = [] } = spec?.template.spec ?? {};
+  const isFree = volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined);
+  return isFree || "kubernetes.io/hostname" in nodeSelector ? undefined : Object.keys(nodeSelector)[0];
 }

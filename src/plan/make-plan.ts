@@ -28,6 +28,7 @@ import {
   stateWith,
   typedStore,
 } from "../simkube/index.ts";
+import { clusterWarnings } from "./cluster-warnings.ts";
 import { type FieldChange, fieldChanges } from "./field-changes.ts";
 import { createPlanningCeph, hidden } from "./planning-ceph.ts";
 import { readOnce } from "./read-once.ts";
@@ -111,7 +112,7 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
   const copied = new Set(before.objects.keys());
   const dependencies = dependenciesFor(options, store, { copied, clock, connector: ceph.connector });
   const running = await reachClusters(dependencies, onProgress);
-  const warnings: string[] = [];
+  const warnings = await clusterWarnings(dependencies.kube);
   const restarts: Restart[] = [];
   for (let round = 0, seen = -1; round < mostRounds && seen !== store.version() + ceph.commands().length; round += 1) {
     seen = store.version() + ceph.commands().length;

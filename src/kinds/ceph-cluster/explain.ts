@@ -1,7 +1,9 @@
 import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import type { UnsupportedDaemon, UnsupportedStorage } from "../../daemons/unsupported-daemons.ts";
+import type { TakeOverRefusal } from "../../resource/take-over-refusal.ts";
 import type { DemandType, UnmetDemand, UnmetOsdDemand } from "../../schema/unmet-demands.ts";
+import type { IgnoredInput } from "./takeover/ignored-inputs.ts";
 
 /** Why the operator does not support each demand, and why it cannot simply ignore it. */
 const meanings: Readonly<Record<DemandType, string>> = {
@@ -41,10 +43,38 @@ const storages: Readonly<Record<UnsupportedStorage, string>> = {
   lvm: "on LVM volumes",
 };
 
+/** What keeps the operator from taking over a cluster from Rook. */
+export function sayRefusal(refusal: TakeOverRefusal): string {
+  switch (refusal.type) {
+    case "daemons":
+      return sayUnsupportedDaemons(refusal.daemons);
+    case "hostNetwork":
+      return "Rook runs the daemons on the host network, but the spec asks for the Pod network, and ROOK_ENFORCE_HOST_NETWORK has no effect; the operator changes nothing in this cluster, because clients would lose the mons; set spec.network.provider to host";
+    case "oldCsi":
+      return `Rook ${refusal.version} runs the CSI drivers without ceph-csi-operator, and they would not learn the addresses of new mons; the operator changes nothing in this cluster; install Rook's operator again, and update it to 1.20 first`;
+  }
+}
+
+/** The remark about something that Rook reads besides the spec. */
+export function sayIgnoredInput(input: IgnoredInput): string {
+  switch (input.type) {
+    case "osdVariables":
+      return `ConfigMap ${input.configMap} has no effect: OSDs run without its variables; set options of Ceph in spec.cephConfig.osd, and delete it`;
+    case "nodeConfigs":
+      return `ceph.conf for single nodes has no effect (ConfigMap ${sayObjects(input.configMaps)}); set these options in spec.cephConfig, under "osd/host:<node>", and delete the ConfigMap`;
+    case "classLabel":
+      return `label ${input.label} has no effect on new OSDs of ${sayObjects(input.nodes)}; set config.deviceClass in spec.storage or spec.storage.nodes, or remove the label`;
+    case "osdAnnotation":
+      return `annotation ${input.annotation} in spec.annotations has no effect: OSDs run without this variable; remove it`;
+  }
+}
+
 /** Which daemons of Rook keep the operator from taking over their cluster. */
 export function sayUnsupportedDaemons(daemons: readonly UnsupportedDaemon[]): string {
-  const groups = [...Map.groupBy(daemons, ({ storage }) => storage)];
-  const named = groups.map(([storage, group]) => `${sayObjects(group.map(({ daemon }) => daemon))} (${storages[storage]})`);
+  const groups = Map.groupBy(daemons, (each) =>
+    each.storage === "nodeLabel" ? `placed by the node label ${each.label}, not by hostname` : storages[each.storage],
+  );
+  const named = [...groups].map(([what, group]) => `${sayObjects(group.map(({ daemon }) => daemon))} (${what})`);
   return `Rook created daemons that this operator cannot run yet: ${named.join(", ")}; it changes nothing in this cluster; install Rook's operator again`;
 }
 

@@ -1,0 +1,59 @@
+import { appOf } from "../../../daemons/labels.ts";
+import { names } from "../../../daemons/names.ts";
+import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
+import { ConfigMap, type Deployment, Node } from "../../../kube/kinds.ts";
+import type { KubeReader } from "../../../kube/kube.ts";
+import type { NormalizedClusterSpec } from "../../../schema/defaults.ts";
+import { apps } from "../common/names.ts";
+import { osdOfDeployment } from "../common/placed-osd.ts";
+
+/** Something besides the fields of the spec that Rook reads for a cluster, and that has no effect with this operator. */
+export type IgnoredInput =
+  /** A ConfigMap with variables for all OSDs. */
+  | { readonly type: "osdVariables"; readonly configMap: string }
+  /** ConfigMaps with another ceph.conf for the OSDs of one node each. */
+  | { readonly type: "nodeConfigs"; readonly configMaps: readonly string[] }
+  /** A label of nodes with the device class for their new OSDs. */
+  | { readonly type: "classLabel"; readonly label: string; readonly nodes: readonly string[] }
+  /** An annotation of OSDs that Rook turns into a variable. */
+  | { readonly type: "osdAnnotation"; readonly annotation: string };
+
+const variablesMap = "rook-ceph-osd-env-override";
+const nodeConfigLabel = "node.config.rook.io/osd";
+const classLabel = "osd.rook.io/device-class";
+const cacheAnnotation = "TCMALLOC_MAX_TOTAL_THREAD_CACHE_BYTES";
+
+/** The inputs of Rook that a cluster has and that have no effect. `deployments` are those of the cluster. Reads only kinds that are cached. */
+export async function ignoredInputs(
+  kube: KubeReader,
+  { namespace, spec }: { readonly namespace: string; readonly spec: NormalizedClusterSpec },
+  deployments: readonly Deployment[],
+): Promise<IgnoredInput[]> {
+  const maps = await kube.list(ConfigMap, { namespace });
+  const found: IgnoredInput[] = [];
+  if (maps.some(({ metadata, data = {} }) => metadata.name === variablesMap && Object.keys(data).length > 0))
+    found.push({ type: "osdVariables", configMap: variablesMap });
+  const configMaps = maps.flatMap(({ metadata: { name = "", labels = {} } }) =>
+    nodeConfigLabel in labels && name.startsWith(`${names.override}-`) ? [name] : [],
+  );
+  if (configMaps.length > 0) found.push({ type: "nodeConfigs", configMaps: configMaps.sort() });
+  const nodes = labelledNodes(await kube.list(Node), spec.storage, deployments);
+  if (nodes.length > 0) found.push({ type: "classLabel", label: classLabel, nodes });
+  if (spec.annotations["osd"]?.[cacheAnnotation] || spec.annotations["all"]?.[cacheAnnotation])
+    found.push({ type: "osdAnnotation", annotation: cacheAnnotation });
+  return found;
+}
+
+/** The nodes with the label that have or may get OSDs of the cluster, and for which the spec names no class. */
+function labelledNodes(nodes: readonly Node[], storage: NormalizedClusterSpec["storage"], deployments: readonly Deployment[]): string[] {
+  const labelled = nodes.filter(({ metadata }) => metadata.labels?.[classLabel]);
+  if (labelled.length === 0 || storage.config["deviceClass"]) return [];
+  const used = new Set(deployments.filter((each) => appOf(each) === apps.osd).map((each) => osdOfDeployment(each)?.hostname));
+  return labelled
+    .filter((node) => {
+      const own = storage.useAllNodes ? undefined : storage.nodes.find(({ name }) => [hostnameOf(node), node.metadata.name].includes(name));
+      return !own?.config["deviceClass"] && (storage.useAllNodes || own !== undefined || used.has(hostnameOf(node)));
+    })
+    .map(hostnameOf)
+    .sort();
+}

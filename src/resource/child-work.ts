@@ -1,7 +1,6 @@
 import { isCephError } from "../ceph/ceph-error.ts";
 import { applier } from "../daemons/names.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
-import { unsupportedDaemons } from "../daemons/unsupported-daemons.ts";
 import { applyWhenDifferent } from "../kube/apply-when-different.ts";
 import { Deployment } from "../kube/kinds.ts";
 import { isKubeError } from "../kube/kube-error.ts";
@@ -21,6 +20,7 @@ import type { DeletionState, PassResult } from "./pass-result.ts";
 import { reachCeph } from "./reach-ceph.ts";
 import { whoIs } from "./report.ts";
 import { sayProblems } from "./say-problems.ts";
+import { takeOverRefusal } from "./take-over-refusal.ts";
 
 /** Milliseconds between two checks of dependents, at least: the object is reconciled completely each time, and Ceph may respond slowly. */
 const dependentsAgainMs = 1000;
@@ -46,7 +46,8 @@ export async function workOnChild<T extends ChildObject>(kind: ChildKind<T>, hol
   }
   // as for its CephCluster: Rook's operator is to find everything as it was
   const deployments = await deps.kube.list(Deployment, { namespace, labels: { rook_cluster: namespace } });
-  if (unsupportedDaemons(deployments).length > 0) return stop(blocked("DaemonsNotSupported", ofUnsupportedCluster(cluster)));
+  if ((await takeOverRefusal(deps, cluster, deployments)) !== undefined)
+    return stop(blocked("DaemonsNotSupported", ofUnsupportedCluster(cluster)));
   if (isDeleting && object.metadata.finalizers?.includes("foregroundDeletion") === true)
     return stop(waiting("Deleting", "Foreground deletion: Kubernetes first deletes what the operator created for this object"));
   const problems = isDeleting ? [] : kind.problems(object);
@@ -101,7 +102,7 @@ function withoutCluster(cluster: "none" | "doomed", namespace: string): StepOutc
 }
 
 const ofUnsupportedCluster = ({ metadata: { name = "" } }: CephCluster) =>
-  `Rook created daemons of CephCluster ${name} that this operator cannot run yet, so it changes nothing there; install Rook's operator again`;
+  `The operator cannot take over CephCluster ${name} from Rook, so it changes nothing there; the status of the CephCluster says why`;
 
 function heldUp(object: ChildObject, dependents: readonly Dependents[]): DeletionState {
   const message = `${whoIs(object)} will not be deleted until all dependents are removed: ${dependents.map(sayDependents).join(", ")}`;

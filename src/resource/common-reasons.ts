@@ -19,8 +19,8 @@ export const commonReasons = {
   },
   DaemonsNotSupported: {
     meaning:
-      "Rook created OSDs of the CephCluster that this operator cannot run yet (on volume claims, encrypted, with a metadata device, on LVM volumes); the operator changes nothing in the cluster, and all daemons keep running",
-    helps: "install Rook's operator again ([moving from Rook](moving-from-rook.md#go-back))",
+      "Rook created daemons of the CephCluster that this operator cannot run yet (OSDs on volume claims, encrypted, with a metadata device or on LVM volumes; daemons placed by a custom hostname label, or on the host network against the spec), or a Rook older than 1.20 runs the CSI drivers; the operator changes nothing in the cluster, and all daemons keep running",
+    helps: "follow the message of the CephCluster, or install Rook's operator again ([moving from Rook](moving-from-rook.md#go-back))",
   },
   CephUnreachable: {
     meaning: "the Ceph cluster does not respond: it has no mons yet, or no quorum",

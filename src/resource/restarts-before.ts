@@ -4,7 +4,7 @@ import { doNotReconcileLabel } from "../daemons/labels.ts";
 import { applier } from "../daemons/names.ts";
 import { isReturning } from "../daemons/rollout/is-returning.ts";
 import { lackOf } from "../daemons/rollout/lack.ts";
-import { isOfPredecessor } from "../kube/is-applied.ts";
+import { hasPredecessor } from "../kube/is-applied.ts";
 import { Deployment } from "../kube/kinds.ts";
 import type { Kube } from "../kube/kube.ts";
 import { rejectionOf } from "../kube/rejection-of.ts";
@@ -58,8 +58,8 @@ async function wouldChange(
   kube: Pick<Kube, "apply">,
   { wanted, found }: { readonly wanted: Deployment; readonly found: Deployment },
 ): Promise<boolean> {
-  // an apply alone does not remove the fields of a predecessor
-  if (found.metadata.managedFields?.some((entry) => isOfPredecessor(entry, applier)) === true) return true;
+  // an apply alone does not remove the fields of a predecessor, nor those of an object without field managers
+  if (hasPredecessor(found, applier) || (found.metadata.managedFields ?? []).length === 0) return true;
   let isChanged = false;
   await rejectionOf(async () => {
     const { spec } = await kube.apply(Deployment, wanted, { fieldManager: applier.fieldManager, dryRun: true });

@@ -15,6 +15,7 @@ import {
   Service,
 } from "../../src/kube/kinds.ts";
 import type { Kube } from "../../src/kube/kube.ts";
+import { isKubeError } from "../../src/kube/kube-error.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import { builtObjects } from "../builders/built-objects.ts";
 
@@ -95,6 +96,35 @@ export function ownershipContract(subject: () => { readonly kube: Kube; readonly
       expect((await dryRun(made("1"))).spec).toEqual(spec);
       expect((await dryRun(made("2"))).spec?.template.spec?.containers[0]?.env).toEqual([{ name: "A", value: "2" }]);
       expect((await subject().kube.get(Deployment, { namespace: subject().namespace, name: "dry" }))?.spec).toEqual(spec);
+    });
+
+    test("an object without field managers is tracked from its first apply on, and can be taken over whole", async () => {
+      const { kube, namespace } = subject();
+      const key = { namespace, name: "untracked" };
+      const theirs = { env: [{ name: "A", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } }], args: ["theirs"] };
+      await kube.create(Deployment, deployment(key.name, theirs, { replicas: 0 }));
+      await kube.mergePatch(Deployment, key, { metadata: { managedFields: [{}] } });
+      const updated = await kube.mergePatch(Deployment, key, { metadata: { labels: { theirs: "too" } } });
+      const harmless = await kube.apply(Deployment, deployment(key.name), { ...applier, dryRun: true });
+      const wanted = deployment(key.name, { env: [{ name: "A", value: "1" }] });
+      const knowing = { ...applier, predecessorFields: [["f:metadata", "f:labels", "f:theirs"]] };
+
+      // Kubernetes may still write the status
+      let taken: Deployment | undefined;
+      for (let attempt = 0; taken === undefined; attempt += 1)
+        try {
+          taken = (await applyWhenDifferent(kube, Deployment, wanted, knowing)).object;
+        } catch (error) {
+          if (attempt >= 3 || !isKubeError(error, "conflict")) throw error;
+        }
+
+      expect(updated.metadata.managedFields ?? []).toEqual([]);
+      expect(harmless.metadata.managedFields).toContainEqual(
+        expect.objectContaining({ manager: "before-first-apply", operation: "Update" }),
+      );
+      const [container] = taken.spec?.template.spec?.containers ?? [];
+      expect([container?.env, container?.args, taken.spec?.replicas]).toEqual([[{ name: "A", value: "1" }], undefined, 0]);
+      expect(isApplied(wanted, taken, knowing)).toBe(true);
     });
 
     test("what a predecessor has written can be taken over whole", async () => {

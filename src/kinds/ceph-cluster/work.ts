@@ -2,7 +2,6 @@ import { crushClasses } from "../../ceph/commands/crush.ts";
 import { orUndefined, unansweredAgainMs } from "../../ceph/or-undefined.ts";
 import { harmfulFields, sayHarmfulField } from "../../daemons/diagnosis/harmful-fields.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
-import { unsupportedDaemons } from "../../daemons/unsupported-daemons.ts";
 import { usableSpec } from "../../daemons/usable-spec.ts";
 import { Secret } from "../../kube/kinds.ts";
 import { missingRight } from "../../kube/missing-right.ts";
@@ -10,6 +9,7 @@ import type { OperatorDependencies } from "../../resource/dependencies.ts";
 import { ObjectGoneError } from "../../resource/guarded.ts";
 import { isNamespaceGoing } from "../../resource/is-namespace-going.ts";
 import type { Holding, Worked } from "../../resource/managed-kind.ts";
+import { takeOverRefusal } from "../../resource/take-over-refusal.ts";
 import type { CephCluster } from "../../schema/ceph-cluster.ts";
 import type { ClusterProblem } from "../../schema/cluster-problem.ts";
 import { withDefaults } from "../../schema/defaults.ts";
@@ -20,12 +20,13 @@ import type { Act } from "./common/act.ts";
 import type { Deletion } from "./common/deletion.ts";
 import { namedByLabel } from "./common/named-by-label.ts";
 import { names } from "./common/names.ts";
-import { blocked, type Outcome, waiting } from "./common/outcome.ts";
+import { blocked, done, type Outcome, waiting } from "./common/outcome.ts";
 import type { EventReason } from "./common/reasons.ts";
 import type { World } from "./common/world.ts";
 import { removeCsi } from "./csi/remove.ts";
 import { deletion, deletionHeld } from "./deletion/step.ts";
-import { explainCluster, sayClusterDemands, sayObsolete, sayUnmanaged, sayUnsupportedDaemons } from "./explain.ts";
+import { explainCluster, sayClusterDemands, sayObsolete, sayRefusal, sayUnmanaged } from "./explain.ts";
+import { inputRemarks } from "./input-remarks.ts";
 import { judgeSpec } from "./judge-spec.ts";
 import { type Observed, observe } from "./observe.ts";
 import { type ClusterFindings, reconcileCluster } from "./reconcile.ts";
@@ -133,8 +134,8 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Fin
     const isSilent = world.ceph === undefined && world.deployments.some(isMonDeployment);
     return stop(blocked("InvalidSpec", refusal, isSilent ? unansweredAgainMs : undefined));
   }
-  const unsupported = unsupportedDaemons(world.deployments);
-  if (unsupported.length > 0) return stop(blocked("DaemonsNotSupported", sayUnsupportedDaemons(unsupported)));
+  const unsupported = await takeOverRefusal(deps, world.cluster, world.deployments);
+  if (unsupported !== undefined) return stop(blocked("DaemonsNotSupported", sayRefusal(unsupported)));
   const demands = unmetClusterDemands(spec);
   const unmet = (hasBegun: boolean) => blocked("SpecNotSupported", sayClusterDemands(demands, hasBegun));
   if (demands.length > 0 && !(await identityExists(observed))) return stop(unmet(false));
@@ -143,6 +144,7 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Fin
   const steps = [
     ...(wrong === undefined ? [] : [{ outcome: blocked("InvalidSpec", wrong) }]),
     ...findings.steps,
+    { outcome: done, remarks: await inputRemarks(act.kube, world.context, world.deployments) },
     ...(demands.length === 0 ? [] : [{ outcome: unmet(true) }]),
   ];
   return { ...findings, steps, invalid, ...(deletion === undefined ? {} : { deletion }) };

@@ -210,7 +210,7 @@ rules:
     verbs: [create, get, update]
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [rook-ceph-operator-config]
+    resourceNames: [rook-ceph-csi-config, rook-ceph-operator-config]
     verbs: [get]
   - apiGroups: [csi.ceph.io]
     resources: [cephconnections]
@@ -218,6 +218,12 @@ rules:
   - apiGroups: [csi.ceph.io]
     resources: [clientprofiles]
     verbs: [create, delete, get, list, patch]
+  - apiGroups: [csi.ceph.io]
+    resources: [drivers]
+    verbs: [list]
+  - apiGroups: [csi.ceph.io]
+    resources: [operatorconfigs]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -1,7 +1,7 @@
 import { chosenSecret } from "../../csi/chosen-secret.ts";
 import type { ProfileSecrets } from "../../csi/client-profile.ts";
 import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/ensure-client-profile.ts";
-import { mountOptionsOf } from "../../csi/mount-options.ts";
+import { driverMountOptions, type MountOptions, mountOptionsOf } from "../../csi/mount-options.ts";
 import { removeClientProfile } from "../../csi/remove-client-profile.ts";
 import type { CephCluster } from "../../schema/ceph-cluster.ts";
 import { withDefaults } from "../../schema/defaults.ts";
@@ -11,9 +11,10 @@ import { CephFilesystemSubVolumeGroup, clusterIdOf, groupNameOf } from "./subvol
 /** Ensures the ClientProfile with which the CSI drivers create volumes in the group. */
 export async function ensureProfile(pass: Pass): Promise<EnsuredProfile> {
   const { deps, object, namespace, cluster } = pass;
+  const ofDriver = await driverMountOptions(deps, withDefaults(cluster.spec), deps.operatorNamespace);
   return ensureClientProfile(deps, {
     ...placeOf(pass),
-    spec: profileSpec(object, cluster, await chosenSecret(deps.kube, namespace, "cephfsProvisioner")),
+    spec: profileSpec(object, cluster, await chosenSecret(deps.kube, namespace, "cephfsProvisioner"), ofDriver),
   });
 }
 
@@ -22,13 +23,14 @@ export function profileSpec(
   object: CephFilesystemSubVolumeGroup,
   cluster: Pick<CephCluster, "spec">,
   cephCsiSecrets: ProfileSecrets,
+  ofDriver?: MountOptions,
 ): WantedProfile["spec"] {
   const radosNamespace = object.spec.csiMetadataRadosNamespace;
   return {
     cephFs: {
       subVolumeGroup: groupNameOf(object),
       ...(radosNamespace ? { radosNamespace } : {}),
-      ...mountOptionsOf(withDefaults(cluster.spec)),
+      ...mountOptionsOf(withDefaults(cluster.spec), ofDriver),
       cephCsiSecrets,
     },
   };

@@ -32,8 +32,8 @@ export const filesystemReasons = {
     helps: "choose another pool name",
   },
   FilesystemConflict: {
-    meaning: "a file system with this name exists with another metadata pool or first data pool, which Ceph cannot change",
-    helps: "revert the spec, or create a file system with another name and move the files",
+    meaning: "a file system with this name exists, and uses none of the pools in the spec; Ceph cannot replace its pools",
+    helps: "name its pools in the spec, or create a file system with another name and move the files",
   },
   FilesystemFailed: {
     meaning: "a user has taken the file system offline (`ceph fs fail`, `ceph fs set <name> down true`); the operator does not change it",

@@ -84,7 +84,7 @@ describe("whether the operator may update the daemons to the wanted version", ()
       { wanted: "20.2.4", daemons: daemonsOf("mon", "18.2.7"), requiredRelease: "quincy" },
       undefined,
     ],
-    ["if require_osd_release is unknown", { wanted: "20.2.4", daemons: all("20.2.1"), requiredRelease: "umbrella" }, undefined],
+    ["if require_osd_release is unknown", { wanted: "20.2.4", daemons: all("20.2.1"), requiredRelease: "unheard" }, undefined],
     [
       "in HEALTH_ERR once it has started",
       { wanted: "20.2.4", daemons: daemonsOf("mon", "20.2.4", "18.2.7", "18.2.7"), health: "HEALTH_ERR" },
@@ -93,6 +93,7 @@ describe("whether the operator may update the daemons to the wanted version", ()
   ])("%s", (_what, { wanted, health, check, allowUnsupported = false, skipUpgradeChecks = false, ...rest }, message) => {
     const refusal = refusalOf({
       wanted: imageOf(wanted),
+      exists: rest.daemons.length > 0,
       versions: undefined,
       requiredRelease: undefined,
       health: health && healthOf(health, check),

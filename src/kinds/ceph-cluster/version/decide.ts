@@ -2,6 +2,7 @@ import { type CephVersion, compareCephVersions } from "../../../ceph/ceph-versio
 import type { CephVersions } from "../../../ceph/commands/cluster.ts";
 import type { HealthReport } from "../../../ceph/commands/health.ts";
 import { isAtVersion, versionsOf } from "../../../ceph/daemons-at-version.ts";
+import { faultOfUpdate, faultsOf, type KnownFault } from "../../../ceph/known-faults.ts";
 import { majorOf } from "../../../ceph/releases.ts";
 import type { CephImage, DaemonImage } from "../../../daemons/image/daemon-images.ts";
 import { isUpdate, type VersionPlan } from "../../../daemons/image/plan-versions.ts";
@@ -17,6 +18,10 @@ export type VersionRefusal =
   | { readonly type: "tooNew"; readonly oldest: CephVersion; readonly next: number }
   /** It is more than `stride` releases newer than `require_osd_release`. `running` is the release of the OSDs, if Ceph reports it. */
   | { readonly type: "requiredRelease"; readonly required: string; readonly running: string | undefined; readonly stride: number }
+  /** It has a fault that damages data. */
+  | { readonly type: "faultyVersion"; readonly fault: KnownFault }
+  /** The update from `running` to it is known to fail. */
+  | { readonly type: "faultyUpdate"; readonly fault: KnownFault; readonly running: CephVersion }
   /** Ceph is in HEALTH_ERR with these errors. */
   | { readonly type: "unhealthy"; readonly errors: readonly string[] };
 
@@ -29,6 +34,8 @@ export interface VersionQuestion {
   readonly health: HealthReport | undefined;
   /** `require_osd_release` in Ceph's OSD map, for example `reef`; undefined if Ceph does not answer. */
   readonly requiredRelease: string | undefined;
+  /** Whether the cluster was created before, even if it has no Deployments now. */
+  readonly exists: boolean;
   readonly allowUnsupported: boolean;
   readonly skipUpgradeChecks: boolean;
 }
@@ -43,7 +50,7 @@ const stride = 2;
  */
 export function refusalOf(question: VersionQuestion): VersionRefusal | undefined {
   const { wanted, daemons, versions, health, requiredRelease, allowUnsupported, skipUpgradeChecks } = question;
-  if (!isUpdate({ target: wanted, daemons })) return undefined;
+  if (!isUpdate({ target: wanted, daemons })) return question.exists ? undefined : faultRefusal(question, []);
   const running = runningVersions(question);
   const [oldest, newest] = [running[0], running.at(-1)];
   if (oldest === undefined || newest === undefined) return undefined;
@@ -51,6 +58,8 @@ export function refusalOf(question: VersionQuestion): VersionRefusal | undefined
     if (wanted.version.major < newest.major) return { type: "olderRelease", newest };
     if (!allowUnsupported) return { type: "olderVersion", newest };
   }
+  const faulty = faultRefusal(question, running);
+  if (faulty !== undefined) return faulty;
   if (wanted.version.major - oldest.major > stride) return { type: "tooNew", oldest, next: oldest.major + stride };
   const hasOsds = daemons.some(({ type }) => type === osdType.type);
   const required = requiredRelease === undefined || !hasOsds ? undefined : majorOf(requiredRelease);
@@ -62,6 +71,17 @@ export function refusalOf(question: VersionQuestion): VersionRefusal | undefined
   const isNewer = compareCephVersions(oldest, wanted.version) < 0;
   const errors = health?.status === "HEALTH_ERR" ? errorsOf(health) : [];
   return isNewer && !hasBegun && errors.length > 0 && !skipUpgradeChecks ? { type: "unhealthy", errors } : undefined;
+}
+
+/** The refusal of a fault that the wanted version would bring to the cluster. A cluster that already has it everywhere loses nothing. */
+function faultRefusal({ wanted, allowUnsupported }: VersionQuestion, running: readonly CephVersion[]): VersionRefusal | undefined {
+  for (const version of running) {
+    const fault = faultOfUpdate(version, wanted.version);
+    if (fault?.isRefused === true) return { type: "faultyUpdate", fault, running: version };
+  }
+  const isNew = (fault: KnownFault) => running.length === 0 || running.some((version) => !faultsOf(version).includes(fault));
+  const fault = faultsOf(wanted.version).find((each) => each.isRefused && isNew(each));
+  return fault === undefined || allowUnsupported ? undefined : { type: "faultyVersion", fault };
 }
 
 /** The running versions, oldest first: as Ceph reports them, or from the Deployments if it does not answer. */

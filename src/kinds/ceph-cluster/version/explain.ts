@@ -1,4 +1,5 @@
 import { type CephVersion, compareCephVersions, formatCephVersion } from "../../../ceph/ceph-version.ts";
+import type { KnownFault } from "../../../ceph/known-faults.ts";
 import { type CephImage, sayLabel } from "../../../daemons/image/daemon-images.ts";
 import { names } from "../common/names.ts";
 import type { ConditionReason } from "../common/reasons.ts";
@@ -63,12 +64,41 @@ export function explainVersionRefusal(
         message: `${image}, but require_osd_release is ${refusal.required}, and Ceph starts no OSD that is more than ${refusal.stride} releases newer; once every OSD runs ${running}, run ceph osd require-osd-release ${running}`,
       };
     }
+    case "faultyVersion":
+      return {
+        reason: "UnsupportedVersion",
+        message: `${image}, ${sayFault(refusal.fault)}; use ${refusal.fault.instead} or later, or set cephVersion.allowUnsupported to use it anyway`,
+      };
+    case "faultyUpdate":
+      return {
+        reason: "UpgradeRefused",
+        message: `${image}, ${sayFault(refusal.fault)}, but daemons run ${sayVersion(refusal.running)}; use ${refusal.fault.instead} or later`,
+      };
     case "unhealthy":
       return {
         reason: "UpgradeRefused",
         message: `The update to Ceph ${sayLabel(wanted.label)} cannot start while Ceph's health is HEALTH_ERR (${refusal.errors.join("; ")}); fix these errors, or set skipUpgradeChecks`,
       };
   }
+}
+
+const faultWords: Readonly<Record<KnownFault["type"], string>> = {
+  armCrash: "whose OSDs crash on arm64 when they start",
+  blueStoreRegression: "whose BlueStore has a critical regression",
+  elasticSharedBlobs:
+    "whose OSDs can crash if they were created with bluestore_elastic_shared_blobs, which the operator turns off by default",
+  readAffinity: "which corrupts data with read affinity, so the operator keeps that off",
+  ecOptimizations: "whose OSDs can crash if a pool has allow_ec_optimizations",
+  lacksKeyType: "which lacks the cephx key type aes256k",
+};
+
+const sayFault = ({ type, source }: KnownFault): string => `${faultWords[type]} (${source})`;
+
+/** The remark about the known faults of the cluster's version; empty without such faults. */
+export function sayFaults({ label }: CephImage, faults: readonly KnownFault[]): string[] {
+  const [first] = faults;
+  if (first === undefined) return [];
+  return [`the cluster runs Ceph ${sayLabel(label)}, ${faults.map(sayFault).join(", and ")}; update to ${first.instead} or later`];
 }
 
 /** The versions that are running if the image contains another version on some nodes; empty if all are the same. */

@@ -1,6 +1,7 @@
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import { type CephVersion, cephVersionSupport, formatCephVersion, parseCephVersion } from "../../../ceph/ceph-version.ts";
 import { osdDump } from "../../../ceph/commands/osd.ts";
+import { faultsOf } from "../../../ceph/known-faults.ts";
 import { jobTrouble } from "../../../daemons/diagnosis/job-trouble.ts";
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import { sayTrouble } from "../../../daemons/diagnosis/trouble.ts";
@@ -10,7 +11,7 @@ import { isUpdate, runningImage, type VersionPlan } from "../../../daemons/image
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { appOf, cephVersionLabel } from "../../../daemons/labels.ts";
 import { applier, fieldManager } from "../../../daemons/names.ts";
-import { Job, type Pod } from "../../../kube/kinds.ts";
+import { Job, type Pod, Secret } from "../../../kube/kinds.ts";
 import { podsOfJob } from "../../../kube/pods-of-job.ts";
 import { rejectionOf } from "../../../kube/rejection-of.ts";
 import { isOutdated, retryAfter, retryMs } from "../../../kube/renew-job.ts";
@@ -24,7 +25,7 @@ import { hasExporters } from "../common/wants-exporters.ts";
 import type { World } from "../common/world.ts";
 import { versionJob } from "./build.ts";
 import { otherVersions, refusalOf } from "./decide.ts";
-import { explainVersionRefusal, sayDetecting, sayGoingOn, sayOtherVersions, sayUnsupported } from "./explain.ts";
+import { explainVersionRefusal, sayDetecting, sayFaults, sayGoingOn, sayOtherVersions, sayUnsupported } from "./explain.ts";
 
 /**
  * Detects the Ceph version in the wanted image and decides whether the daemons may update to it. The version comes from the Pod of the
@@ -37,7 +38,11 @@ export async function detectVersion(world: World, act: Act): Promise<StepResult<
   const target = refusal === undefined ? found : undefined;
   const daemons = daemonImages(world.deployments, updatedTypes);
   const plan: VersionPlan = { target, types: updatedTypes, daemons, lasting: lastingTypes(updatedTypes, world) };
-  const remarks = sayOtherVersions(target, otherVersions(plan, world.ceph?.versions));
+  const architectures = world.nodes.flatMap(({ metadata }) => metadata.labels?.["kubernetes.io/arch"] ?? []);
+  const remarks = [
+    ...(target === undefined ? [] : sayFaults(target, faultsOf(target.version, architectures))),
+    ...sayOtherVersions(target, otherVersions(plan, world.ceph?.versions)),
+  ];
   if (found !== undefined && refusal === undefined) return { outcome, found: { plan, image: found }, remarks };
   const running = runningImage(plan);
   if (running === undefined) return { outcome: refusal ?? outcome, found: { plan }, remarks };
@@ -97,7 +102,7 @@ async function ask(world: World, act: Act, job: Job | undefined, isAnswered: boo
 
 /** Why the daemons cannot update to the detected version; undefined if they can. */
 async function refusalFor(world: World, act: Act, found: FoundVersion): Promise<Outcome | undefined> {
-  const { spec } = world.context;
+  const { spec, namespace } = world.context;
   const support = cephVersionSupport(found.version);
   if (support === "tooOld" || (support === "tooNew" && !spec.allowUnsupported))
     return blocked("UnsupportedVersion", sayUnsupported(support, found));
@@ -108,6 +113,7 @@ async function refusalFor(world: World, act: Act, found: FoundVersion): Promise<
     versions: world.ceph?.versions,
     health: world.ceph?.status.health,
     requiredRelease: isUpdate({ target: found, daemons }) ? await requiredRelease(world, act) : undefined,
+    exists: daemons.length > 0 || (await act.kube.get(Secret, { namespace, name: names.identity })) !== undefined,
     allowUnsupported: spec.allowUnsupported,
     skipUpgradeChecks: spec.upgrade.skipChecks,
   });

@@ -1,0 +1,96 @@
+import { type CephVersion, compareCephVersions } from "./ceph-version.ts";
+
+type Release = readonly [major: number, minor: number, extra: number];
+
+/** Releases from the first to the last, with all their builds. */
+type Releases = readonly [first: Release, last: Release];
+
+/** A fault of some Ceph versions that endangers data or keeps daemons from starting. */
+export interface KnownFault {
+  readonly type: "blueStoreRegression" | "armCrash" | "elasticSharedBlobs" | "readAffinity" | "ecOptimizations" | "lacksKeyType";
+  readonly versions: Releases;
+  /** Only an update from these versions has the fault; if absent, every cluster has it. */
+  readonly from?: Releases;
+  /** Only nodes with this architecture have the fault; if absent, all do. */
+  readonly architecture?: string;
+  /** Whether the operator refuses to bring a cluster to these versions. Otherwise it only warns. */
+  readonly isRefused: boolean;
+  /** The version to use instead, or a later one. */
+  readonly instead: string;
+  /** The address of the report. */
+  readonly source: string;
+  /** Defaults of options for `ceph-osd --mkfs` that spare new OSDs the fault. */
+  readonly mkfsDefaults?: Readonly<Record<string, string>>;
+}
+
+// biome-ignore format: a range of releases reads better on one line
+const knownFaults: readonly KnownFault[] = [
+  {
+    type: "armCrash",
+    versions: [[18, 2, 4], [18, 2, 4]],
+    architecture: "arm64",
+    isRefused: false,
+    instead: "18.2.7",
+    source: "https://github.com/rook/rook/issues/14502",
+  },
+  {
+    type: "blueStoreRegression",
+    versions: [[18, 2, 5], [18, 2, 6]],
+    isRefused: true,
+    instead: "18.2.7",
+    source: "https://github.com/ceph/ceph/pull/61653",
+  },
+  {
+    type: "elasticSharedBlobs",
+    versions: [[19, 2, 0], [19, 2, 3]],
+    isRefused: false,
+    instead: "19.2.4",
+    source: "https://tracker.ceph.com/issues/70390",
+    mkfsDefaults: { bluestore_elastic_shared_blobs: "false" },
+  },
+  {
+    type: "readAffinity",
+    versions: [[20, 2, 0], [20, 2, 0]],
+    isRefused: false,
+    instead: "20.2.4",
+    source: "https://github.com/rook/rook/issues/16839",
+  },
+  {
+    type: "ecOptimizations",
+    versions: [[20, 2, 0], [20, 2, 0]],
+    isRefused: false,
+    instead: "20.2.4",
+    source: "https://tracker.ceph.com/issues/71642",
+  },
+  {
+    type: "lacksKeyType",
+    versions: [[20, 2, 0], [20, 2, 3]],
+    from: [[19, 2, 6], [19, 2, Infinity]],
+    isRefused: true,
+    instead: "20.2.4",
+    source: "https://github.com/ceph/ceph/pull/71803",
+  },
+];
+
+function isAmong(version: CephVersion, [first, last]: Releases): boolean {
+  const compare = ([major, minor, extra]: Release) => compareCephVersions(version, { ...version, major, minor, extra });
+  return compare(first) >= 0 && compare(last) <= 0;
+}
+
+/** The faults of a version on nodes with these architectures, without those of single updates. */
+export function faultsOf(version: CephVersion, architectures: readonly string[] = []): KnownFault[] {
+  return knownFaults.filter(
+    ({ versions, from, architecture }) =>
+      isAmong(version, versions) && from === undefined && (architecture === undefined || architectures.includes(architecture)),
+  );
+}
+
+/** The fault of an update from one version to another; undefined if none is known. */
+export function faultOfUpdate(running: CephVersion, wanted: CephVersion): KnownFault | undefined {
+  return knownFaults.find(({ versions, from }) => from !== undefined && isAmong(running, from) && isAmong(wanted, versions));
+}
+
+/** The defaults of options with which this version has to create OSDs; empty for most versions. */
+export function mkfsDefaultsOf(version: CephVersion): Record<string, string> {
+  return Object.fromEntries(faultsOf(version).flatMap(({ mkfsDefaults = {} }) => Object.entries(mkfsDefaults)));
+}

@@ -16,6 +16,16 @@ describe("unsupported demands on a cluster", () => {
 });
 
 describe("unsupported demands on OSDs", () => {
+  const demandsOf = (encryptedDevice: string) => unmetOsdDemands({ storage: { config: { encryptedDevice } } });
+
+  test.each(["True", "TRUE", "yes", "1", "true ", "on", "enabled", "luks"])("encryptedDevice: %j asks for encryption", (value) => {
+    expect(demandsOf(value)).toMatchObject([{ type: "encryptedOsds", value }]);
+  });
+
+  test.each(["", "False", "no", "0", "false ", "off"])("encryptedDevice: %j does not", (value) => {
+    expect(demandsOf(value)).toEqual([]);
+  });
+
   test.each<[string, CephClusterSpec["storage"], string[]]>([
     ["nothing", undefined, []],
     ["what is switched off", { config: { encryptedDevice: "false", metadataDevice: "", osdsPerDevice: "1" } }, []],
@@ -46,7 +56,12 @@ describe("unsupported demands on OSDs", () => {
       },
       ['metadataDevice storage.nodes[1].config.metadataDevice {"node":"b"}'],
     ],
-    ["nodes that are not used", { useAllNodes: true, nodes: [{ name: "a", config: { encryptedDevice: "true" } }] }, []],
+    [
+      "encryption on a node whose other settings useAllNodes overrides",
+      { useAllNodes: true, nodes: [{ name: "a", config: { encryptedDevice: "true", metadataDevice: "sdz" } }] },
+      ['encryptedOsds storage.nodes[0].config.encryptedDevice {"node":"a"}'],
+    ],
+    ["a key in another case", { config: { EncryptedDevice: "true" } }, ["encryptedOsds storage.config.EncryptedDevice everywhere"]],
     [
       "those on claims",
       { storageClassDeviceSets: [{ name: "set1", count: 3, volumeClaimTemplates: [] }] },

@@ -39,14 +39,18 @@ function claimsOf(path: string, zones: readonly { readonly volumeClaimTemplate?:
 export function unmetOsdDemands({ storage }: CephClusterSpec): UnmetOsdDemand[] {
   const sets = storage?.storageClassDeviceSets ?? [];
   const all: Level = { path: "storage.config", config: storage?.config };
-  const nodes = storage?.useAllNodes === true ? [] : (storage?.nodes ?? []);
+  const nodes = storage?.nodes ?? [];
+  const usesAllNodes = storage?.useAllNodes === true;
   const demands = [
-    ...(nodes.length > 0 ? [] : ofDevices("storage", storage?.devices, [all], "everywhere")),
+    ...(nodes.length > 0 && !usesAllNodes ? [] : ofDevices("storage", storage?.devices, [all], "everywhere")),
     ...nodes.flatMap((node, index) => {
       const path = `storage.nodes[${index}]`;
-      const levels = [{ path: `${path}.config`, config: node.config }, all];
+      const own = { path: `${path}.config`, config: node.config };
+      const where = { node: node.name ?? "" };
+      // the node's settings have no effect then, but its data must not be stored in plain text for that
+      if (usesAllNodes) return ofDevices(path, node.devices, [own], where).filter(({ type }) => type === "encryptedOsds");
       const [devicesPath, devices] = (node.devices ?? []).length > 0 ? [path, node.devices] : ["storage", storage?.devices];
-      return ofDevices(devicesPath, devices, levels, { node: node.name ?? "" });
+      return ofDevices(devicesPath, devices, [own, all], where);
     }),
     ...(sets.length === 0
       ? []
@@ -83,12 +87,16 @@ function ofDevices(
 
 function ofLevels(levels: readonly Level[], where: UnmetOsdDemand["where"]): UnmetOsdDemand[] {
   const asked = (name: string, type: OsdDemandType, isDemand: (value: string) => boolean): UnmetOsdDemand[] => {
-    const level = levels.find(({ config }) => config?.[name] !== undefined);
-    const value = level?.config?.[name] ?? "";
-    return level !== undefined && isDemand(value) ? [{ type, field: `${level.path}.${name}`, value, where }] : [];
+    const [setting] = levels.flatMap(({ path, config }) =>
+      Object.entries(config ?? {}).flatMap(([key, value]) =>
+        key.toLowerCase() === name.toLowerCase() ? [{ field: `${path}.${key}`, value }] : [],
+      ),
+    );
+    return setting !== undefined && isDemand(setting.value) ? [{ type, ...setting, where }] : [];
   };
   return [
-    ...asked("encryptedDevice", "encryptedOsds", (value) => value === "true"),
+    // Rook takes only "true", but an OSD cannot be encrypted later: so everything counts that does not clearly say no
+    ...asked("encryptedDevice", "encryptedOsds", (value) => !/^\s*(?:false|f|no|n|off|0|none|disabled?)?\s*$/i.test(value)),
     ...asked("metadataDevice", "metadataDevice", (value) => value !== ""),
   ];
 }

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { RE2JS } from "re2js";
 import { CephError } from "../ceph/ceph-error.ts";
 import type { Node } from "../kube/kinds.ts";
 import { type DiskContent, partitionsOf, type SimDisk, type SimDisks, wipeCluster } from "./sim-disks.ts";
@@ -182,10 +183,12 @@ function selected(wanted: Wanted, all: readonly SimDisk[]): Selected[] {
         count: Number(osdsPerDevice ?? count),
       };
     });
+  const pattern = wanted.deviceFilter || wanted.devicePathFilter;
+  const filter = pattern === "" ? undefined : RE2JS.compile(pattern);
   return all
-    .filter(({ name, content }) => {
-      if (wanted.deviceFilter !== "") return pythonRegExp(wanted.deviceFilter).test(name);
-      if (wanted.devicePathFilter !== "") return pythonRegExp(wanted.devicePathFilter).test(`/dev/${name}`);
+    .filter(({ name, serial, content }) => {
+      const paths = [`/dev/${name}`, ...(serial === undefined ? [] : [`/dev/disk/by-id/${serial}`])];
+      if (filter !== undefined) return (wanted.deviceFilter === "" ? paths : [name]).some((text) => filter.test(text));
       return wanted.useAllDevices && !name.startsWith("loop") && !isVolume(content);
     })
     .map((disk) => ({ path: `/dev/${disk.name}`, disk, deviceClass: wanted.deviceClass, count }));
@@ -229,10 +232,4 @@ function nameUuid(namespace: string, name: string): string {
   bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80;
   const hex = bytes.toString("hex");
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join("-");
-}
-
-/** Converts a Python regular expression, as far as the scripts' filters need it. */
-function pythonRegExp(pattern: string): RegExp {
-  const [prefix = "", flags = ""] = /^\(\?([ims]+)\)/.exec(pattern) ?? [];
-  return new RegExp(pattern.slice(prefix.length).replaceAll("(?P<", "(?<").replaceAll(String.raw`\Z`, "$"), `${flags}u`);
 }

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Pod } from "../../src/kube/kinds.ts";
-import { ceph, createCephCluster, deployToolbox, readCephCluster, toolbox, waitForReady } from "./support/ceph-cluster.ts";
+import { ceph, cephCluster, deployToolbox, readCephCluster, toolbox, waitForReady } from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
-import { kubectl, listObjects } from "./support/kubectl.ts";
+import { applyObjects, kubectl, listObjects } from "./support/kubectl.ts";
 import { namespace, operator } from "./support/operator.ts";
 import { testCluster } from "./support/test-cluster.ts";
 
@@ -39,7 +39,11 @@ describe("the key of an OSD", () => {
     await testCluster.up(1);
     const devices = { node1: [await testCluster.addDisk(1), await testCluster.addDisk(1)] };
     await operator.deploy();
-    await createCephCluster({ mons: 1, mgrs: 1, devices, config: { osd_pool_default_size: "1", mon_warn_on_pool_no_redundancy: "false" } });
+    const config = { osd_pool_default_size: "1", mon_warn_on_pool_no_redundancy: "false" };
+    const { spec, ...rest } = await cephCluster({ mons: 1, mgrs: 1, devices, config });
+    // the Jobs and mkfs have to reach mons that offer only msgr2
+    const cluster = { ...rest, spec: { ...spec, network: { connections: { requireMsgr2: true } } } };
+    await applyObjects(cluster);
     await waitForReady();
     await deployToolbox();
   });

@@ -18,7 +18,11 @@ describe("two nodes with two OSDs on one disk each", () => {
     const devices = { node1: disks.slice(0, 1), node2: ["/dev/disk/by-id/node2-disk0"] };
     const { spec, ...rest } = await cephCluster({ mons: 1, mgrs: 1, devices, config: { osd_pool_default_size: "2" } });
     const storage = { ...(spec["storage"] as object), config: { osdsPerDevice: "2", deviceClass: "fast" } };
-    const cluster = { ...rest, spec: { ...spec, storage, cleanupPolicy: { confirmation: "yes-really-destroy-data" } } };
+    const cephConfig = { ...(spec["cephConfig"] as object), osd: { bluestore_min_alloc_size: "16384" } };
+    // mkfs has to reach the mons also if they accept only encrypted msgr2
+    const network = { connections: { requireMsgr2: true, encryption: { enabled: true } } };
+    const cleanupPolicy = { confirmation: "yes-really-destroy-data" };
+    const cluster = { ...rest, spec: { ...spec, storage, cephConfig, network, cleanupPolicy } };
     await applyObjects(cluster);
     await waitForReady();
     await deployToolbox();
@@ -30,6 +34,12 @@ describe("two nodes with two OSDs on one disk each", () => {
     expect((await hosts()).map(({ children }) => children?.length)).toEqual([2, 2]);
     expect(await ceph("osd", "crush", "class", "ls-osd", "fast")).toEqual([0, 1, 2, 3]);
     expect(await ceph("osd", "stat")).toMatchObject({ num_up_osds: 4 });
+  });
+
+  test("cephConfig reaches the creation of OSDs", async () => {
+    const osds = await ceph<{ bluestore_min_alloc_size: string }[]>("osd", "metadata");
+
+    expect(osds.map((osd) => osd.bluestore_min_alloc_size)).toEqual(["16384", "16384", "16384", "16384"]);
   });
 
   test("replicasPerFailureDomain: a pool has four copies on two hosts", async () => {

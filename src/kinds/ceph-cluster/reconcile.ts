@@ -24,7 +24,7 @@ import { ensureProtocols } from "./mon/protocols.ts";
 import { ensureMons, placeMons } from "./mon/step.ts";
 import type { Observed } from "./observe.ts";
 import { requireRelease } from "./osd/require-release.ts";
-import { ensureOsds } from "./osd/step.ts";
+import { checkSelection, ensureOsds } from "./osd/step.ts";
 import { stepsOf } from "./run-steps.ts";
 import { detectVersion } from "./version/step.ts";
 
@@ -72,7 +72,8 @@ export async function reconcileCluster(
   const mgrs = await run("mgrs", (world) => ensureMgrs(world, act, { daemons, mons: placed, monsAreDone: isDone(protocols) }));
   const mgrsAreDone = isDone(protocols) && isDone(mgrs);
   const demands = unmetOsdDemands(namedByLabel(begun.cluster.spec, begun.nodes));
-  const osds = await run("osds", (world) => ensureOsds(world, act, { daemons, mons: placed, mgrsAreDone, demands }));
+  const isConfigured = config.found?.isSetForOsds === true;
+  const osds = await run("osds", (world) => ensureOsds(world, act, { daemons, mons: placed, mgrsAreDone, isConfigured, demands }));
   const osdRelease = await run("osds", (world) => requireRelease(world, act, { osds: osds.found, versions }));
   const osdsAreDone = isDone(osds) && isDone(osdRelease);
   // after the OSDs, which do not depend on it: setting up the dashboard takes seconds
@@ -89,7 +90,7 @@ export async function reconcileCluster(
     seen: seen(),
     steps: [
       ...[monitoring, version, identity, keyrings, protection, drain, mons, protocols, csi, config, mgrs],
-      ...[unmet, storage, modules, collectors, exporters, logs, budgets],
+      ...[unmet, checkSelection(begun), storage, modules, collectors, exporters, logs, budgets],
     ],
     identity: identity.found,
     versions,

@@ -71,7 +71,9 @@ export const storageFields = {
       nearFullRatio: ratio("Usage ratio of an OSD above which Ceph warns."),
       nodes: z
         .array(node)
-        .describe("Nodes to use if useAllNodes is not set. A node's device selection replaces the cluster-wide one.")
+        .describe(
+          "Nodes to use if useAllNodes is not set. A node inherits each of devices, deviceFilter, devicePathFilter and useAllDevices that it does not set; the first with a value selects its devices.",
+        )
         .nullable()
         .optional(),
       onlyApplyOSDPlacement: flag("Apply only placement.osd to OSDs, not placement.all."),

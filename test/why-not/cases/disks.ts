@@ -39,6 +39,7 @@ export const diskCases: readonly WhyNotCase[] = [
   disk("a partition table", "sdc=!table", { table: "gpt" }),
   disk("partitions", "sdc sdc1 sdc2", { partitions: "sdc1, sdc2" }),
   disk("an LVM physical volume", "sdc=!pv", { type: "LVM2_member" }),
+  disk("a signature that only the node knows", "sdc=!udev", { type: "vdo" }),
   disk("a device of an unsupported type", "sdc=!crypt", { type: "crypt" }),
   disk("a device that a storage service backs, such as a mapped RBD image", "sdc=!rbd", { type: "rbd" }),
   disk("a device that device mapper or md uses", "sdc=!held", { holder: "dm-0" }),
@@ -59,10 +60,14 @@ export const diskCases: readonly WhyNotCase[] = [
   disk("an OSD that Ceph knows, on a disk whose start was wiped", "sdc=!half-wiped", { id: "7" }),
   disk("remains of an OSD that has another disk", "sdc=!other-disk", { id: "7" }),
   disk("the DB device of another OSD", "sdc=!db", { uuid: "0d9c3a52-5d8e-4f6c-9f0b-6a3f1e2d4c5b" }),
+  disk("an OSD whose label cannot be read", "sdc=!no-label", {
+    error: "bdev(/dev/sdc) _aio_start io_setup(2) failed with EAGAIN; try increasing /proc/sys/fs/aio-max-nr",
+  }),
   disk("a failing disk", "sdc=!broken", { error: "Input/output error" }),
   disk("a hanging disk", "sdc=!silent", { seconds: "30" }),
   disk("other disks of the node that hang for most of the Job's time", "sdc=!late"),
   disk("too few asynchronous I/O requests (aio-max-nr)", "sdc=!aio"),
+  disk("the creation of an OSD takes too long", "sdc=!slow", { seconds: "600" }),
   disk("Ceph refuses a new OSD", "sdc=!refused", { words: "osds may not be made now", code: "EPERM" }),
   disk("another error during the creation of an OSD", "sdc=!full", {
     error: "[Errno 28] No space left on device: '/var/lib/ceph/osd/ceph-3'",

@@ -15,6 +15,8 @@ MiB = 1024 ** 2
 GiB = 1024 ** 3
 # where BlueStore keeps copies of its label since Ceph 19.2.1. `wipefs` does not erase them, and an OSD still starts from them
 COPIES = (1 * GiB, 10 * GiB, 100 * GiB, 1000 * GiB)
+# in its first superblock; early versions share the second value with bcache
+BCACHEFS_MAGIC_AT, BCACHEFS_MAGICS = 4096 + 24, ("c68573f666ce90a9d96a60cf803df7ef", "c68573f64e1a45ca8265f57f48ba6d81")
 
 
 class Refused(Exception):
@@ -23,6 +25,13 @@ class Refused(Exception):
     def __init__(self, code, *arguments):
         super().__init__(code, *arguments)
         self.answer = [code] + list(arguments)
+
+
+class Unreadable(Refused):
+    """The device has BlueStore's label, but Ceph's tool cannot read it. It may be a healthy OSD: the tool also fails if the node lacks resources."""
+
+    def __init__(self, words: str):
+        super().__init__("labelUnreadable", words)
 
 
 def run(*command, input=None, seconds=None):
@@ -47,6 +56,18 @@ def coded(code, **facts):
     order, and has the words.
     """
     return " ".join([code] + ["%s=%s" % (name, " ".join(str(value).split())) for name, value in facts.items()])
+
+
+def last_error(log: str) -> str:
+    """The line of a Ceph program's log that says why it failed, without its time. The lines after a failed io_setup only name consequences."""
+    lines = log.strip().splitlines()
+    line = "".join(([line for line in lines if "io_setup" in line] or lines)[-1:])
+    return re.sub(r"^\d{4}-\S+ +\w+ +-?\d+ +", "", line)
+
+
+def ceph_json(answer: bytes):
+    """Parses an answer of Ceph. Some versions print `inf` and `nan`, which JSON does not have: they become None."""
+    return json.loads(re.sub(rb'("[^"\\]*(?:\\.[^"\\]*)*")|-?\b(?:inf|nan)\b', lambda found: found.group(1) or b"null", answer))
 
 
 def at_once(work, things):
@@ -171,7 +192,7 @@ def devices():
 
 
 def label(path):
-    """BlueStore's label: {"osd_uuid", "whoami", "ceph_fsid"…}, or None. Raises OSError, and Refused for a device that does not respond."""
+    """BlueStore's label: {"osd_uuid", "whoami", "ceph_fsid"…}, or None. Raises OSError, Unreadable, and Refused for a device that does not respond."""
     start = run("head", "-c", str(len(LABEL)), path, seconds=PATIENCE)
     if start.returncode != 0:
         raise OSError(start.stderr.strip().split(": ")[-1])
@@ -179,13 +200,33 @@ def label(path):
         return None
     shown = run("ceph-bluestore-tool", "show-label", "--dev", path, seconds=PATIENCE)
     try:
-        return next(iter(json.loads(shown.stdout).values()))
+        own = next(iter(json.loads(shown.stdout).values())) if shown.returncode == 0 else None
     except (ValueError, StopIteration):
-        return {}
+        own = None
+    if not own:
+        raise Unreadable(last_error(shown.stderr) or "ceph-bluestore-tool show-label exited with %d" % shown.returncode)
+    return own
 
 
-def labels(found):
-    """The labels of these devices; None for one without a label, or that cannot be read."""
+def missed_signature(path: str):
+    """
+    A signature that the image's blkid is too old to know, as a code and its argument, or None. The node's udev has a newer blkid; for nodes
+    without udev, the script itself looks for bcachefs. Raises OSError and Refused.
+    """
+    magic = run("od", "-An", "-v", "-tx1", "-j", str(BCACHEFS_MAGIC_AT), "-N", "16", path, seconds=PATIENCE)
+    if magic.returncode != 0:
+        raise OSError(errno.EIO, magic.stderr.strip().split(": ")[-1])
+    if "".join(magic.stdout.split()) in BCACHEFS_MAGICS:
+        return "fileSystem", "bcachefs"
+    kinds = re.findall(r"^E:ID_FS_TYPE=(.+)$", read("%s/data/b%s" % (UDEV, number_of(path))), re.M)
+    # the scripts read BlueStore's label themselves, and udev still lists it just after they have wiped it
+    if kinds and kinds[0] != "ceph_bluestore":
+        return "udevSignature", kinds[0]
+    return None
+
+
+def labels(found, unread=None):
+    """The labels of these devices; None for one without a label, or that cannot be read. Adds the errors to `unread`, by device."""
     def attempt(device):
         try:
             return label(device.path), None
@@ -195,6 +236,8 @@ def labels(found):
     for device, (_, why) in zip(found, read):
         if why:
             log(device.path, "could not be read:", why)
+            if unread is not None:
+                unread[device] = why
     return [own for own, _ in read]
 
 

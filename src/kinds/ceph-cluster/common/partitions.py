@@ -41,7 +41,9 @@ def divider_of(disk):
 def has_signature(device, tag="TYPE"):
     """Whether blkid finds a file system or the like (TYPE) or a partition table (PTTYPE), or cannot tell."""
     probe = run("blkid", "--probe", "--match-tag", tag, "--output", "value", device.path, seconds=PATIENCE)
-    return probe.returncode not in (0, 2) or bool(probe.stdout.strip() or probe.stderr)
+    if probe.returncode not in (0, 2) or probe.stdout.strip() or probe.stderr:
+        return True
+    return tag == "TYPE" and missed_signature(device.path) is not None
 
 
 def share_of(disk, count):
@@ -110,7 +112,10 @@ def partition_at(disk, number, folder):
 
 
 def is_blank(partition):
-    return label(partition.path) is None and not has_signature(partition) and not has_signature(partition, "PTTYPE")
+    try:
+        return label(partition.path) is None and not has_signature(partition) and not has_signature(partition, "PTTYPE")
+    except Unreadable:
+        return False
 
 
 def remove_table(disk):

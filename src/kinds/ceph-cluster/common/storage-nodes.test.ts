@@ -55,17 +55,17 @@ describe("a field of storage acts, and no longer does when it is removed:", () =
     ],
     [
       "nodes[].devicePathFilter",
-      onNode1({ devicePathFilter: "^/dev/disk/by-path/pci" }, common),
-      onNode1({}, common),
+      onNode1({ devicePathFilter: "^/dev/disk/by-path/pci" }, { useAllDevices: true }),
+      onNode1({}, { useAllDevices: true }),
       { node1: { ...nothing, devicePathFilter: "^/dev/disk/by-path/pci" } },
-      { node1: { ...nothing, deviceFilter: "^sd" } },
+      { node1: { ...nothing, useAllDevices: true } },
     ],
     [
       "nodes[].useAllDevices",
-      onNode1({ useAllDevices: true }, common),
-      onNode1({}, common),
+      onNode1({ useAllDevices: false }, { useAllDevices: true }),
+      onNode1({}, { useAllDevices: true }),
+      { node1: nothing },
       { node1: { ...nothing, useAllDevices: true } },
-      { node1: { ...nothing, deviceFilter: "^sd" } },
     ],
     [
       "nodes[].config.deviceClass",

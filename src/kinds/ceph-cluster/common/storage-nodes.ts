@@ -1,10 +1,10 @@
 import { hostnameOf, isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node } from "../../../kube/kinds.ts";
-import type { Device, NormalizedClusterSpec } from "../../../schema/defaults.ts";
+import type { Device, NormalizedClusterSpec, NormalizedNode } from "../../../schema/defaults.ts";
 
-/** Selects the devices of a node for OSDs. */
+/** Selects the devices of a node for OSDs, by at most one of the first four fields. */
 export interface DeviceSelection {
-  /** By name or path. If there are any, the other fields have no effect. */
+  /** By name or path. */
   readonly devices: readonly Readonly<Device>[];
   /** Regular expression for kernel names. */
   readonly deviceFilter: string;
@@ -24,29 +24,48 @@ export interface StorageNode {
   readonly selection: DeviceSelection;
 }
 
-/** The devices that the spec selects on nodes without settings of their own. */
-export function commonSelection({
-  devices,
-  deviceFilter,
-  devicePathFilter,
-  useAllDevices,
-  config,
-}: NormalizedClusterSpec["storage"]): DeviceSelection {
-  return { devices, deviceFilter, devicePathFilter, useAllDevices, deviceClass: config["deviceClass"] ?? "", ...osdsPerDeviceOf(config) };
+type Storage = NormalizedClusterSpec["storage"];
+
+/** The fields that select devices. The first one with a value decides, as in Rook. */
+export const selectingFields = ["devices", "deviceFilter", "devicePathFilter", "useAllDevices"] as const;
+
+export type SelectingField = (typeof selectingFields)[number];
+
+/** Whether this field of `storage`, of a node or of a selection selects devices. */
+export function isSelecting(fields: NormalizedNode | Pick<DeviceSelection, SelectingField>, field: SelectingField): boolean {
+  const value = fields[field] ?? false;
+  return typeof value === "boolean" ? value : value.length > 0;
 }
 
-function osdsPerDeviceOf({ osdsPerDevice }: Readonly<Record<string, string>>): Pick<DeviceSelection, "osdsPerDevice"> {
-  return osdsPerDevice === undefined ? {} : { osdsPerDevice };
+/**
+ * The devices that the spec selects on a node, or on nodes without settings of their own. As in Rook, a node inherits each field that it does
+ * not set. Only the field that decides has a value.
+ */
+export function selectionOf(storage: Storage, node?: NormalizedNode): DeviceSelection {
+  const all = {
+    devices: node !== undefined && node.devices.length > 0 ? node.devices : storage.devices,
+    deviceFilter: node?.deviceFilter || storage.deviceFilter,
+    devicePathFilter: node?.devicePathFilter || storage.devicePathFilter,
+    useAllDevices: node?.useAllDevices ?? storage.useAllDevices,
+  };
+  const field = selectingFields.find((each) => isSelecting(all, each));
+  const { deviceClass = "", osdsPerDevice } = { ...storage.config, ...node?.config };
+  return {
+    ...{ devices: [], deviceFilter: "", devicePathFilter: "", useAllDevices: false },
+    ...(field === undefined ? {} : { [field]: all[field] }),
+    deviceClass,
+    ...(osdsPerDevice === undefined ? {} : { osdsPerDevice }),
+  };
 }
 
 /** The nodes on which the spec selects devices, the names in the spec that match no node, and the nodes that are not schedulable. */
 export function storageNodes(
-  storage: NormalizedClusterSpec["storage"],
+  storage: Storage,
   nodes: readonly Node[],
   placement: Parameters<typeof isSchedulable>[1],
 ): { nodes: StorageNode[]; unknown: string[]; unusable: string[] } {
-  const common = commonSelection(storage);
   if (storage.useAllNodes) {
+    const common = selectionOf(storage);
     const usable = nodes.filter((node) => isSchedulable(node, placement));
     return {
       nodes: usable
@@ -68,25 +87,12 @@ export function storageNodes(
       unusable.push(wanted.name);
       return [];
     }
-    // a node's device settings replace those for all nodes
-    const own =
-      wanted.devices.length > 0 || wanted.deviceFilter !== "" || wanted.devicePathFilter !== "" || wanted.useAllDevices !== undefined;
-    const deviceClass = wanted.config["deviceClass"] ?? common.deviceClass;
-    const selection = own
-      ? {
-          devices: wanted.devices,
-          deviceFilter: wanted.deviceFilter,
-          devicePathFilter: wanted.devicePathFilter,
-          useAllDevices: wanted.useAllDevices === true,
-          deviceClass,
-        }
-      : { ...common, deviceClass };
-    return [{ node, hostname: wanted.name, selection: { ...selection, ...osdsPerDeviceOf({ ...storage.config, ...wanted.config }) } }];
+    return [{ node, hostname: wanted.name, selection: selectionOf(storage, wanted) }];
   });
   return { nodes: found, unknown, unusable };
 }
 
 /** Whether the selection can match any device at all. */
 export function selectsAnything(selection: DeviceSelection): boolean {
-  return selection.devices.length > 0 || selection.deviceFilter !== "" || selection.devicePathFilter !== "" || selection.useAllDevices;
+  return selectingFields.some((field) => isSelecting(selection, field));
 }

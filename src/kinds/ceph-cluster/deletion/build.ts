@@ -4,6 +4,7 @@ import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import { hostFolder, imageEnv, imageOf, lastMessage } from "../../../daemons/pod/pod-parts.ts";
 import type { Job } from "../../../kube/kinds.ts";
+import { escapeReferences } from "../../../kube/variable-references.ts";
 import { podTemplate, settingsOf } from "../common/component-settings.ts";
 import devicesScript from "../common/devices.py";
 import { apps, names, serviceAccounts } from "../common/names.ts";
@@ -50,7 +51,7 @@ export function cleanupJob(context: BuildContext, input: { hostname: string; fsi
               name: "host-cleanup",
               ...imageOf(context, input.image),
               command: ["python3", "-c", `${neverOpened}${devicesScript}\n${partitionsScript}\n${cleanScript}`],
-              env: [imageEnv(input.image), { name: "WANTED", value: JSON.stringify(wanted) }],
+              env: [imageEnv(input.image), { name: "WANTED", value: escapeReferences(JSON.stringify(wanted)) }],
               ...lastMessage,
               securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false },
               volumeMounts: [

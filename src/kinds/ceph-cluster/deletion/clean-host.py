@@ -10,7 +10,8 @@ import shutil
 
 DATA = "/data-dir"
 mon_key = read("/etc/ceph-identity/mon-secret")
-silent = []
+# the devices whose owner is unknown, with a code that says why
+unread = {}
 
 
 def fail(*failures):
@@ -24,15 +25,16 @@ def fail(*failures):
 
 
 def label_of(device):
-    if [device.path, "silent"] in silent:
+    if device.path in unread:
         return None
     try:
         # the data of a device that others hold belongs to them: the paths of a multipath device show its old label after it was wiped
         return None if device.is_served() or device.holders() else label(device.path)
-    except OSError as e:
+    except (OSError, Unreadable) as e:
         log(device.path, "could not be read:", e)
+        unread[device.path] = "unreadable"
     except Refused:
-        silent.append([device.path, "silent"])
+        unread[device.path] = "silent"
     return None
 
 
@@ -95,8 +97,8 @@ def failure_of(device, error):
 def is_divided_by_us(disk):
     try:
         return not disk.is_served() and not disk.holders() and divider_of(disk) == WANTED["fsid"]
-    except Refused:
-        silent.append([disk.path, "silent"])
+    except (OSError, Refused) as e:
+        unread[disk.path] = "silent" if isinstance(e, Refused) else "unreadable"
         return False
 
 
@@ -130,7 +132,7 @@ def clean_devices():
     failures = [clean(device, uuids) for device in over]
     with ThreadPoolExecutor(max_workers=32) as pool:
         failures += pool.map(lambda device: clean(device, uuids), under)
-    return [device.path for device in ours], [failure for failure in failures if failure]
+    return [device.path for device in ours if device.path not in unread], [failure for failure in failures if failure]
 
 
 def key_in(keyring):
@@ -216,7 +218,7 @@ def main():
         removed, kept = clean_folders()
     except OSError as e:
         fail(coded("folderStays", path=str(e.filename).replace(DATA, WANTED["dataDir"], 1), words=e.strerror))
-    text = json.dumps({"wiped": wiped + emptied, "removed": removed, "kept": sorted(silent) + divided + kept}, separators=(",", ":"))
+    text = json.dumps({"wiped": wiped + emptied, "removed": removed, "kept": sorted(unread.items()) + divided + kept}, separators=(",", ":"))
     log(text)
     with open(ANSWER, "w") as f:
         f.write(text if len(text) <= 4000 else json.dumps({"wiped": [], "removed": [], "kept": []}))

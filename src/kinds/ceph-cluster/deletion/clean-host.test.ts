@@ -9,7 +9,7 @@ import devicesScript from "../common/devices.py";
 import neverOpened from "../common/never-opened.sh";
 import partitionsScript from "../common/partitions.py";
 import cleanScript from "./clean-host.py";
-import { failureCodes, keptWords, sayCleaned } from "./explain.ts";
+import { type CleanupFindings, failureCodes, keptWords, sayCleaned } from "./explain.ts";
 
 const fsid = "11111111-2222-4333-8444-555555555555";
 const dataDir = "/var/lib/rook";
@@ -19,7 +19,7 @@ const onTree = `
 DEV, SYS, UDEV, ANSWER, DATA = [os.environ["ROOT"] + path for path in ("/dev", "/sys", "/udev", "/answer", "/data-dir")]
 FAILS = json.loads(os.environ["FAILS"])
 mon_key = os.environ["KEY"]
-opened, written = set(), []
+opened, labelled, written = set(), set(), []
 def number_of(path):
     return read(path) or None
 def fails(device, how):
@@ -28,6 +28,11 @@ def label(path):
     opened.add(os.path.basename(path))
     if fails(path, "silent"):
         raise Refused("silent", "30")
+    if fails(path, "ioError"):
+        raise OSError("Input/output error")
+    if fails(path, "noLabel") or fails(path, "noLabelLater") and path in labelled:
+        raise Unreadable("bad crc")
+    labelled.add(path)
     return {"ceph_fsid": WANTED["fsid"], "osd_uuid": path}
 def partition_names(disk):
     opened.add(disk.name)
@@ -104,7 +109,20 @@ withPython("the script that cleans a node", () => {
     });
   });
 
-  test("removes the cluster's folders, and answers a known code for each that stays", () => {
+  test("reports each disk whose label cannot be read, and leaves it as it is", () => {
+    const devices = ["sdb", "sdc", "sdd", "sde"].map((name) => ({ name }));
+    const { answer, wiped } = clean({ devices, fails: { sdb: "noLabel", sdc: "ioError", sdd: "noLabelLater" } });
+    const kept = (name: string) => `kept /dev/${name}, which could not be read, so it may still contain an OSD of this cluster`;
+
+    expect(wiped).toEqual(["sde"]);
+    expect(sayCleaned("node1", JSON.parse(answer) as CleanupFindings)).toBe(
+      `node1: wiped /dev/sde; ${["sdb", "sdc", "sdd"].map(kept).join("; ")}`,
+    );
+  });
+});
+
+withPython("the answer of the script that cleans a node", () => {
+  test("names the cluster's folders that it removed, and has a known code for each that stays", () => {
     const { answer } = clean({}, ({ root }) => {
       const write = (path: string, text = "") => {
         mkdirSync(join(root, "data-dir", path, ".."), { recursive: true });
@@ -126,7 +144,7 @@ withPython("the script that cleans a node", () => {
     );
   });
 
-  test("answers each failure as a code with its facts", () => {
+  test("has each failure as a code with its facts", () => {
     const lvm = { name: "ceph--1-osd--block--2", uuid: "LVM-1" };
     const devices = [{ name: "sdb" }, { name: "sdc" }, { name: "sdd" }, { name: "sde" }, { name: "sdf" }, { name: "dm-0", dm: lvm }];
     const fails = { sdb: "inUse", sdc: "unopenable", sdd: "unwritable", sdf: "hangs" };

@@ -134,6 +134,7 @@ export interface CleanupFindings {
 /** Why clean-host.py leaves something as it is, by its codes. */
 export const keptWords: ReadonlyMap<string, string> = new Map([
   ["silent", "does not answer"],
+  ["unreadable", "could not be read, so it may still contain an OSD of this cluster"],
   ["foreignMon", "belongs to a mon of another cluster"],
   ["unknownOwner", "contains a mon store without a keyring, so its owner is unknown"],
   ["otherData", "has a partition with data of others"],

@@ -5,6 +5,7 @@ import { daemonDeployment } from "../../../daemons/pod/daemon-deployment.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { bindFlags, connectionFlags, daemonSecurity, hostFolder, loggingFlags, rangeFlags } from "../../../daemons/pod/pod-parts.ts";
 import type { ConfigMap, Container, Deployment, EnvVar, ResourceRequirements, Volume } from "../../../kube/kinds.ts";
+import { escapeReferences } from "../../../kube/variable-references.ts";
 import { settingsOf } from "../common/component-settings.ts";
 import { osdType } from "../common/daemon-types.ts";
 import { apps, names, serviceAccounts } from "../common/names.ts";
@@ -130,7 +131,7 @@ function osdVariables({ id, uuid, hostname, device, deviceClass }: PlacedOsd): E
     { name: "ROOK_OSD_ID", value: String(id) },
     { name: "ROOK_OSD_UUID", value: uuid },
     { name: "ROOK_OSD_STORE_TYPE", value: "bluestore" },
-    { name: "ROOK_BLOCK_PATH", value: device },
+    { name: "ROOK_BLOCK_PATH", value: escapeReferences(device) },
     { name: "ROOK_CV_MODE", value: "raw" },
     { name: "ROOK_PVC_BACKED_OSD", value: "false" },
     { name: "ROOK_OSD_DEVICE_CLASS", value: deviceClass },

@@ -35,7 +35,7 @@ def ask(cluster, prefix, data=b"", **arguments):
         return None
     if code:
         raise RuntimeError(coded("cephRefused", command=prefix, errno=errno.errorcode.get(abs(code), code), words=words))
-    return json.loads(out) if out else None
+    return ceph_json(out) if out else None
 
 
 def write(device, key):

@@ -35,12 +35,13 @@ class Rados:
         asked = json.loads(text)
         prefix = asked["prefix"]
         if prefix == "osd dump":
-            return 0, json.dumps({"osds": SCENE["osds"]}), ""
+            # as Squid prints the score of a small pool in a large cluster
+            return 0, b'{"pools": [{"score_acting": inf}], "osds": %s}' % json.dumps(SCENE["osds"]).encode(), ""
         if prefix == "auth get":
             key = SCENE.get("key")
-            return (0, json.dumps([{"entity": asked["entity"], "key": key}]), "") if key else (-errno.ENOENT, "", "no such user")
+            return (0, json.dumps([{"entity": asked["entity"], "key": key}]).encode(), "") if key else (-errno.ENOENT, "", "no such user")
         print(prefix, data.decode().replace("\\n\\t", " ").strip())
-        return (0, json.dumps([{"key": "new-key"}]), "") if prefix == "auth get-or-create" else (SCENE.get("importEnds", 0), "", "refused")
+        return (0, json.dumps([{"key": "new-key"}]).encode(), "") if prefix == "auth get-or-create" else (SCENE.get("importEnds", 0), "", "refused")
 sys.modules["rados"] = types.SimpleNamespace(Rados=Rados)
 `;
 

@@ -8,8 +8,8 @@ const scripts = ["../common/devices.py", "./prepare-osds.py"]
   .join("\n");
 
 /** The codes in the scripts: in a refusal, for a signature, and next to a device's path. */
-const answered = [/Refused\("(\w+)"/g, /super\(\).__init__\("(\w+)", fsid\)/g, /return \(?"(\w+)", /g, /attempt\("(\w+)"/g].flatMap(
-  (pattern) => [...scripts.matchAll(pattern)].flatMap(([, code]) => code ?? []),
+const answered = [/Refused\("(\w+)"/g, /super\(\).__init__\("(\w+)", /g, /return \(?"(\w+)", /g, /attempt\("(\w+)"/g].flatMap((pattern) =>
+  [...scripts.matchAll(pattern)].flatMap(([, code]) => code ?? []),
 );
 
 describe("why a device is not used", () => {
@@ -51,7 +51,7 @@ describe("why a device is not used", () => {
     for (const code of Object.keys(refusalCodes)) {
       const refusal = readAnswer(refusalCodes, code, ["one", "two"]);
       expect(refusal === undefined ? "" : explainRefusal(refusal).what).toMatch(
-        /^(is|are|has|contains|could not|cannot|did not|does not|were) /,
+        /^(is|are|has|contains|could not|cannot|did not|does not|were|may) /,
       );
     }
   });

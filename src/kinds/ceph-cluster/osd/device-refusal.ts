@@ -24,6 +24,7 @@ export const refusalCodes = {
   fileSystem: ["name"],
   signature: ["name"],
   signatureFields: ["names"],
+  udevSignature: ["name"],
   partitionTable: ["name"],
   readOnly: [],
   tooSmall: ["gib"],
@@ -32,7 +33,9 @@ export const refusalCodes = {
   inUse: [],
   unopenable: ["words"],
   unreadable: ["words"],
+  labelUnreadable: ["words"],
   mkfsFailed: ["status", "words"],
+  mkfsSilent: ["seconds"],
   cephRefused: ["command", "errno", "words"],
   unmade: ["words"],
   unreached: [],
@@ -61,8 +64,14 @@ const say = (what: string, help: string): ExplainedRefusal => ({ what, help, isO
 /** The same for an error of Ceph or the system, which may have a remedy of its own. */
 const sayError = (what: string, error: string, help: string): ExplainedRefusal => say(`${what}: ${error}`, remedyFor(error) ?? help);
 
+/** The remedy for a label that could not be read because of this error. The OSD may be healthy. */
+export const helpWithLabel = (error: string): string => `keep the disk as it is; ${remedyFor(error) ?? "check the node's kernel log"}`;
+
 /** Devices that would be OSDs if no error had occurred. */
-type Failure = Extract<DeviceRefusal, { code: "silent" | "unreadable" | "mkfsFailed" | "cephRefused" | "unmade" | "unreached" }>;
+type Failure = Extract<
+  DeviceRefusal,
+  { code: "silent" | "unreadable" | "labelUnreadable" | "mkfsFailed" | "mkfsSilent" | "cephRefused" | "unmade" | "unreached" }
+>;
 
 function explainFailure(failure: Failure): ExplainedRefusal {
   switch (failure.code) {
@@ -70,11 +79,18 @@ function explainFailure(failure: Failure): ExplainedRefusal {
       return say(`did not answer within ${failure.seconds} s`, "check the node's kernel log: the disk may be failing");
     case "unreadable":
       return sayError("could not be inspected", failure.words, "check the node's kernel log: the disk may be failing");
+    case "labelUnreadable":
+      return say(`may contain an OSD, but its label could not be read: ${failure.words}`, helpWithLabel(failure.words));
     case "mkfsFailed":
       return sayError(
         `could not be set up as an OSD: ceph-osd --mkfs exited with ${failure.status}`,
         failure.words,
         "check the log of the Job's Pod",
+      );
+    case "mkfsSilent":
+      return say(
+        `could not be set up as an OSD: ceph-osd --mkfs did not finish within ${failure.seconds} s`,
+        "check the node's kernel log, and that the node reaches the mons; Ceph 21 first discards the whole device, unless bluestore_discard_on_mkfs is false in cephConfig.osd",
       );
     case "cephRefused":
       return say(
@@ -94,7 +110,19 @@ function explainFailure(failure: Failure): ExplainedRefusal {
 /** Devices that contain data or are used by other devices. */
 type Content = Extract<
   DeviceRefusal,
-  { code: "partitions" | "held" | "path" | "stray" | "ambivalent" | "fileSystem" | "signature" | "signatureFields" | "partitionTable" }
+  {
+    code:
+      | "partitions"
+      | "held"
+      | "path"
+      | "stray"
+      | "ambivalent"
+      | "fileSystem"
+      | "signature"
+      | "signatureFields"
+      | "udevSignature"
+      | "partitionTable";
+  }
 >;
 
 function explainContent(content: Content): ExplainedRefusal {
@@ -122,6 +150,11 @@ function explainContent(content: Content): ExplainedRefusal {
       return say(`has a signature of ${content.name}`, wipe);
     case "signatureFields":
       return say(`has a signature (${content.names})`, wipe);
+    case "udevSignature":
+      return say(
+        `has a signature of ${content.name}, according to the node's udev`,
+        `${wipe}; if it is already wiped, run udevadm trigger on the node`,
+      );
     case "partitionTable":
       return say(`has a partition table (${content.name})`, wipe);
   }
@@ -171,7 +204,9 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
   switch (refusal.code) {
     case "silent":
     case "unreadable":
+    case "labelUnreadable":
     case "mkfsFailed":
+    case "mkfsSilent":
     case "cephRefused":
     case "unmade":
     case "unreached":
@@ -185,6 +220,7 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
     case "fileSystem":
     case "signature":
     case "signatureFields":
+    case "udevSignature":
     case "partitionTable":
       return explainContent(refusal);
     case "absent":

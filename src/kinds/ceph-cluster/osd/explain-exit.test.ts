@@ -8,6 +8,11 @@ test.each([
     expect.stringMatching(/^reattach the disk/),
   ],
   ["diskMissing node=node1 osd=3 uuid=u-3 device=", "no device on node node1 contains OSD 3 (uuid u-3)", expect.anything()],
+  [
+    "labelUnreadable node=node1 osd=3 device=/dev/sdb words=try increasing aio-max-nr",
+    "/dev/sdb on node node1 may contain OSD 3, but its label could not be read: try increasing aio-max-nr",
+    "keep the disk as it is; raise fs.aio-max-nr on the node, for example: sysctl -w fs.aio-max-nr=1048576",
+  ],
   ["cephSilent command=osd dump", "Ceph does not answer osd dump", "see its log"],
   ["cephRefused command=auth import errno=EINVAL words=bad key", "Ceph refuses auth import: bad key (EINVAL)", "see its log"],
   [

@@ -16,22 +16,24 @@ import { placementOf } from "../common/placement.ts";
 import type { ClusterEvent } from "../common/reasons.ts";
 import { sayRestartBlocker } from "../common/restart-blocker.ts";
 import { sayHeld } from "../common/say-held.ts";
-import { commonSelection, type DeviceSelection, type StorageNode, selectsAnything } from "../common/storage-nodes.ts";
+import { type DeviceSelection, type StorageNode, selectionOf, selectsAnything } from "../common/storage-nodes.ts";
 import { whyNotStop } from "../common/why-not-stop.ts";
 import type { World } from "../common/world.ts";
 import { type DeviceRefusal, explainRefusal } from "./device-refusal.ts";
-import { explainOsdExit } from "./explain-exit.ts";
+import { explainOsdExit, isLabelUnreadable } from "./explain-exit.ts";
 import type { OsdHold } from "./hold.ts";
 import type { KeyFinding } from "./keys.ts";
 import type { OthersKept } from "./others-kept.ts";
+import type { OverriddenField } from "./overridden-selection.ts";
 import type { Preparation } from "./prepare.ts";
-import { prepareJobNames } from "./prepare-job.ts";
+import { mostRequestBytes, prepareJobNames } from "./prepare-job.ts";
 import { sayKey } from "./say-key.ts";
 import { osdTrouble } from "./trouble.ts";
 
 /** A device that was inspected and is not used. */
 export interface RefusedDevice {
   readonly hostname: string;
+  /** Empty if the Job's answer had no room for its name. */
   readonly device: string;
   readonly refusal: DeviceRefusal;
   /** The spec names it, so the spec is not fulfilled without it. */
@@ -75,11 +77,11 @@ function sayProgressOf(findings: OsdFindings): Outcome {
   const { held, pending, progress } = rollout;
   const preparations = looks.map(({ preparation }) => preparation);
   const preparing = sayTroubles(
-    preparations.flatMap((look) => (look.state === "prepared" ? [] : (look.troubled ?? []))),
+    preparations.flatMap((look) => ("troubled" in look ? (look.troubled ?? []) : [])),
     world.now,
   );
   const named = findings.refused.filter((device) => device.named);
-  const unfulfilled = [...sayRefused(named), ...sayLooks(findings, named), ...sayUnusable(findings), ...sayNotWiped(findings, named)];
+  const unfulfilled = sayUnfulfilled(findings, named);
   const failed = preparations.find((look) => look.state === "failed");
   const rechecks = preparations.flatMap((look) => (look.state === "failed" ? look.recheckAfterMs : []));
   if (running.length < wanted.length) {
@@ -112,7 +114,7 @@ function sayProgressOf(findings: OsdFindings): Outcome {
     return waiting("PreparingOSDs", `Preparing OSDs: ${[...said, ...preparing, ...unfulfilled].join("; ")}`);
   }
   // a missing node would have at least one
-  const lacking = findings.unknown.length + findings.unusable.length;
+  const lacking = findings.unknown.length + findings.unusable.length + sayTooLarge(findings).length;
   if (unfulfilled.length > 0)
     return blocked(
       "DevicesRefused",
@@ -123,11 +125,32 @@ function sayProgressOf(findings: OsdFindings): Outcome {
       60_000,
     );
   if (wanted.length === 0) {
+    // an earlier step reports why no Job has started
+    if (preparations.some(({ state }) => state === "preparing")) return notYet;
     const why = sayNone(findings);
     if (why.length > 0) return blocked("NoUsableDevices", ["Starting OSDs: no device can be used", ...why].join("; "), 60_000);
   }
   // the step before reports daemons that wait for their turn
   return held !== undefined || pending.length > 0 ? notYet : done;
+}
+
+/** What the spec names and the operator cannot use; `named` are the devices among that. */
+function sayUnfulfilled(findings: OsdFindings, named: readonly RefusedDevice[]): string[] {
+  const ofNodes = [...sayUnusable(findings), ...sayTooLarge(findings)];
+  return [...sayRefused(named), ...sayLooks(findings, named), ...ofNodes, ...sayNotWiped(findings, named)];
+}
+
+/** The nodes whose selection no Job can get; empty without such nodes. */
+function sayTooLarge({ looks }: OsdFindings): string[] {
+  const large = looks.flatMap(({ node, preparation }) => (preparation.state === "tooLarge" ? [{ ...node, ...preparation }] : []));
+  const [first] = large;
+  if (first === undefined) return [];
+  const [field] = decisiveField(first.selection);
+  const help = field === "devices" ? "list fewer devices, or use devicePathFilter" : "use a simpler regular expression";
+  const [bytes, most] = [first.bytes, mostRequestBytes].map((count) => count.toLocaleString("en-US"));
+  return [
+    `the operator cannot inspect ${sayObjects(large.map(({ hostname }) => hostname))}: ${field} needs ${bytes} bytes in a variable of the Job, and Linux allows ${most}; ${help}`,
+  ];
 }
 
 /** For OSDs that are changing, or that the API server keeps from changing. */
@@ -152,7 +175,9 @@ function sayOsdHold(hold: OsdHold): string {
       const named = hold.lost.map(({ daemon, trouble }) =>
         trouble === undefined ? daemon : `${daemon} ${sayShortly(explainOsdExit(trouble))}`,
       );
-      return `OSDs updated earlier did not come back: ${named.join(", ")}; fix these errors, or revert the spec change; purge OSDs whose disks are lost (ceph osd purge ID --yes-i-really-mean-it), and delete their Deployments`;
+      const said = `OSDs updated earlier did not come back: ${named.join(", ")}; fix these errors, or revert the spec change`;
+      if (hold.lost.some(({ trouble }) => isLabelUnreadable(trouble))) return said;
+      return `${said}; purge OSDs whose disks are lost (ceph osd purge ID --yes-i-really-mean-it), and delete their Deployments`;
     }
     case "settling":
       return "PG states are still settling after the last restart";
@@ -179,13 +204,15 @@ export function sayRemoved(id: number, hostname: string): string {
   return `Removed osd.${id} of node ${hostname}: it was down, and Ceph had copied its data`;
 }
 
-/** These two refusals describe devices in words; all others name one. */
-const nameOf = (device: string, { code }: RefusedDevice["refusal"]): string =>
-  code === "untold" || code === "removed" ? device : visible(device);
+function sayDevice(refused: RefusedDevice): string {
+  const { what, help, isOwn } = explainRefusal(refused.refusal);
+  return `${nameOf(refused)} ${isOwn ? `${what}; ${help}` : what}`;
+}
 
-function sayDevice({ hostname, device, refusal }: RefusedDevice): string {
-  const { what, help, isOwn } = explainRefusal(refusal);
-  return `${hostname} ${nameOf(device, refusal)} ${isOwn ? `${what}; ${help}` : what}`;
+/** `node1 /dev/sdb` */
+function nameOf({ hostname, device, refusal }: RefusedDevice): string {
+  if (refusal.code === "untold") return `${hostname} ${refusal.count} more devices`;
+  return `${hostname} ${refusal.code === "removed" && device === "" ? `the device of osd.${refusal.id}` : visible(device)}`;
 }
 
 /** The remark about devices that are not used; empty without such devices. */
@@ -193,6 +220,23 @@ export function sayNotUsed(refused: readonly RefusedDevice[]): string[] {
   if (refused.length === 0) return [];
   const some = refused.slice(0, 3).map(sayDevice).join(", ");
   return [`not used: ${some}${refused.length > 3 ? ` and ${refused.length - 3} more, see the events` : ""}`];
+}
+
+/** The remark about fields that select no devices because of others; empty without such fields. */
+export function sayOverridden(overridden: readonly OverriddenField[]): string[] {
+  const groups = [...Map.groupBy(overridden, ({ by }) => by)];
+  const said = groups.slice(0, 3).map(([by, group]) => `${by} overrides ${sayObjects(group.map(({ field }) => field))}`);
+  return said.length === 0 ? [] : [`selection of devices: ${said.join(", ")}${groups.length > 3 ? `, and ${groups.length - 3} more` : ""}`];
+}
+
+/** The same as an event. */
+export function tellOverridden(overridden: readonly OverriddenField[]): ClusterEvent[] {
+  const help = "remove the fields that you do not mean";
+  return sayOverridden(overridden).map((remark) => ({
+    type: "Warning",
+    reason: "SelectionOverridden",
+    message: `In the ${remark}; ${help}`,
+  }));
 }
 
 /** The remark that the operator wipes no OSD of another cluster although the spec allows it; empty if it does wipe them. */
@@ -231,9 +275,9 @@ function sayDown({ world, wanted, running, dump, keys }: OsdFindings): { told: R
 }
 
 function sayRefused(refused: readonly RefusedDevice[]): string[] {
-  const troubled = refused.map(({ hostname, device, refusal }): Troubled => {
-    const { what, help } = explainRefusal(refusal);
-    return { object: `${hostname} ${nameOf(device, refusal)}`, trouble: { what, since: undefined, help } };
+  const troubled = refused.map((device): Troubled => {
+    const { what, help } = explainRefusal(device.refusal);
+    return { object: nameOf(device), trouble: { what, since: undefined, help } };
   });
   return sayTroubles(troubled, 0, 5);
 }
@@ -292,7 +336,7 @@ function sayNone(findings: OsdFindings): string[] {
 /** For a spec that selects devices but no usable node. */
 function sayNoNodes(world: World): string[] {
   const { storage } = world.context.spec;
-  const selection = commonSelection(storage);
+  const selection = selectionOf(storage);
   if (!selectsAnything(selection)) return [];
   if (storage.useAllNodes)
     return [
@@ -305,9 +349,9 @@ function sayNoNodes(world: World): string[] {
 
 /** The field of a selection that the operator uses, and its value. */
 function decisiveField({ devices, deviceFilter, devicePathFilter }: DeviceSelection): readonly [field: string, value: string] {
-  if (devices.length > 0) return ["devices", sayObjects(devices.map(({ name, fullpath }) => fullpath ?? name ?? ""))];
-  if (deviceFilter !== "") return ["deviceFilter", deviceFilter];
-  return devicePathFilter === "" ? ["useAllDevices", "true"] : ["devicePathFilter", devicePathFilter];
+  if (devices.length > 0) return ["devices", sayObjects(devices.map(({ name, fullpath }) => visible(fullpath ?? name ?? "")))];
+  if (deviceFilter !== "") return ["deviceFilter", visible(deviceFilter)];
+  return devicePathFilter === "" ? ["useAllDevices", "true"] : ["devicePathFilter", visible(devicePathFilter)];
 }
 
 function refusals(world: World, hostnames: readonly string[]): Troubled[] {

@@ -3,6 +3,7 @@ import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { configVolume, hostFolder, imageEnv, imageOf, keyringVolume, lastMessage, monEnv } from "../../../daemons/pod/pod-parts.ts";
 import type { Job } from "../../../kube/kinds.ts";
+import { escapeReferences } from "../../../kube/variable-references.ts";
 import { podTemplate, settingsOf } from "../common/component-settings.ts";
 import devicesScript from "../common/devices.py";
 import { apps, names, serviceAccounts } from "../common/names.ts";
@@ -50,7 +51,7 @@ export function keyJob(context: DaemonContext, { id, uuid, hostname }: PlacedOsd
               command: ["python3", "-c", `${neverOpened}${devicesScript}\n${compareScript}`],
               env: [
                 imageEnv(image),
-                { name: "WANTED", value: JSON.stringify({ fsid: context.fsid, node: hostname, osd: id, uuid, device }) },
+                { name: "WANTED", value: escapeReferences(JSON.stringify({ fsid: context.fsid, node: hostname, osd: id, uuid, device })) },
                 ...monEnv,
                 { name: "CEPH_ARGS", value: "--mon-host $(ROOK_CEPH_MON_HOST)" },
               ],

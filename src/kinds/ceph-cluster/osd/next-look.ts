@@ -13,7 +13,15 @@ import { isDevice } from "./requested-class.ts";
 export const refusedAgainMs = 600_000;
 
 /** Refusals of devices that would be OSDs if no error had occurred. */
-const failures: ReadonlySet<DeviceRefusal["code"]> = new Set(["silent", "mkfsFailed", "cephRefused", "unmade", "unreached"]);
+const failures: ReadonlySet<DeviceRefusal["code"]> = new Set([
+  "silent",
+  "labelUnreadable",
+  "mkfsFailed",
+  "mkfsSilent",
+  "cephRefused",
+  "unmade",
+  "unreached",
+]);
 
 /**
  * Whether to inspect a node's devices again. If the spec may select any device: periodically, because no event reports new disks, and after

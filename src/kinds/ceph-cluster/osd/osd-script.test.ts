@@ -18,6 +18,8 @@ interface Scene {
   readonly version?: string;
   /** Exit code of `ceph-bluestore-tool bluefs-bdev-expand`. */
   readonly expansion?: number;
+  /** How much BlueStore manages afterwards; as much as before if absent. */
+  readonly expanded?: number;
   /** In the kernel's format. */
   readonly limit?: string;
   readonly request?: number;
@@ -28,6 +30,8 @@ interface Scene {
   readonly holder?: string;
   /** The one with a removed OSD that had the same uuid and the id 1. */
   readonly replaced?: string;
+  /** How `show-label` fails on the device with the OSD. */
+  readonly failure?: { readonly status: number; readonly log: string };
 }
 
 let root: string;
@@ -43,11 +47,12 @@ ceph-bluestore-tool() {
   case $1 in
     show-label)
       echo "$3" >>"$LABELS"
+      if [ "$3" = "$HOLDER" ] && [ -n "\${FAILURE:-}" ]; then echo '{}'; echo "$FAILURE_LOG" >&2; return "$FAILURE"; fi
       [ "$3" = "$HOLDER" ] || [ "$3" = "$REPLACED" ] || return 1
       printf '{ "%s": {\\n "osd_uuid": "uuid-of-3",\\n "whoami": "%s",\\n "size": 1, "bfm_size": "%s",\\n "require_osd_release": "20" } }' "$3" "$([ "$3" = "$HOLDER" ] && echo 3 || echo 1)" "$MANAGED"
       ;;
     prime-osd-dir) [ "$3" = "$HOLDER" ] ;;
-    bluefs-bdev-expand) say "$1 $2 $3"; return "$EXPANSION" ;;
+    bluefs-bdev-expand) say "$1 $2 $3"; MANAGED=$EXPANDED; return "$EXPANSION" ;;
   esac
 }
 ceph-osd() { echo "ceph version $VERSION (0123) release (stable)"; }
@@ -62,11 +67,12 @@ exec() { say "$1 aims at \${POD_MEMORY_LIMIT:-its own}"; }
 /** Runs the script with a folder instead of the machine's root. Returns its calls, the devices whose labels it read, and its output. */
 function start(scene: Scene, ends = 0): { readonly calls: string[]; readonly read: string[]; readonly said: string } {
   const { size = 10 * GiB, managed = size, version = "20.2.4", expansion = 0, limit = "max", request = 0, memory = 64 * GiB, osds } = scene;
-  const { known = "sdb", holder = "sdb", replaced = "none" } = scene;
+  const { known = "sdb", holder = "sdb", replaced = "none", failure } = scene;
   for (const folder of ["dev", "tmp", "proc/self", "sys/fs/cgroup", "sys/class/block/held/holders/dm-0"])
     mkdirSync(join(root, folder), { recursive: true });
   const write = (path: string, text: string) => writeFileSync(join(root, path), text);
-  for (const device of ["sda", "sr0", "rbd0", "held", "sdb"]) write(`dev/${device}`, "");
+  for (const device of ["sda", "sr0", "rbd0", "held", "sdb"])
+    write(`dev/${device}`, device === holder ? "bluestore block device\n" : "\0".repeat(22));
   write("calls", "");
   write("labels", "");
   write("proc/self/cgroup", "0::/\n");
@@ -90,8 +96,10 @@ function start(scene: Scene, ends = 0): { readonly calls: string[]; readonly rea
       NODE_NAME: "node1",
       SIZE: String(size),
       MANAGED: String(managed),
+      EXPANDED: String(scene.expanded ?? managed),
       VERSION: version,
       EXPANSION: String(expansion),
+      ...(failure === undefined ? {} : { FAILURE: String(failure.status), FAILURE_LOG: failure.log }),
       POD_MEMORY_REQUEST: String(request),
       ...(osds === undefined ? {} : { OSDS_ON_NODE: String(osds) }),
     },
@@ -108,7 +116,15 @@ test.each<[string, Scene, string[], RegExp]>([
   ["without changes", {}, [starts], /^$/],
   ["that is slightly larger than BlueStore manages because of rounding", { managed: 10 * GiB - 8192 }, [starts], /^$/],
   ["that has grown", { managed: 6 * GiB }, [expands, starts], /^$/],
-  ["that has grown, but that Ceph cannot expand", { managed: 6 * GiB, expansion: 1 }, [expands, starts], /sdb has grown.*OSD 3/],
+  ["that has grown, but that Ceph cannot expand", { managed: 6 * GiB, expansion: 1 }, [expands, starts], /sdb has grown.*OSD 3.*old size/],
+  [
+    "that has grown, if Ceph's tool aborts after it has expanded it",
+    { managed: 6 * GiB, expansion: 134, expanded: 10 * GiB },
+    [expands, starts],
+    /OSD 3 has the new size/,
+  ],
+  ["that has grown, with a vendor's build that fails to expand it", { managed: 6 * GiB, version: "19.2.0-53.el9cp" }, [starts], /19\.2\.3/],
+  ["that has grown, with a later version of two digits", { managed: 6 * GiB, version: "19.2.10" }, [expands, starts], /^$/],
   [
     "that has grown, with a Ceph version that fails to expand it",
     { managed: 6 * GiB, version: "19.2.1" },
@@ -148,6 +164,23 @@ test("an OSD whose disk is missing answers what it looked for", () => {
     osd: "3",
     uuid: "uuid-of-3",
     device: "/dev/sdb",
+  });
+});
+
+const aio = "io_setup(2) failed with EAGAIN; try increasing /proc/sys/fs/aio-max-nr";
+
+test.each<[string, Scene, string]>([
+  ["is damaged", { failure: { status: 1, log: "bad crc\nunable to read label" } }, "unable to read label"],
+  ["needs resources that the node lacks", { failure: { status: 1, log: `-1 bdev ${aio}\nunable to read label` } }, aio],
+  ["is on a disk with a new name", { known: "sda", failure: { status: 1, log: "bad crc" } }, "bad crc"],
+  ["is on a disk that hangs", { failure: { status: 124, log: "" } }, "no answer within 30 s"],
+])("an OSD whose label %s does not answer that its disk is missing", (_what, scene, words) => {
+  expect(readAnswerLine(osdCodes, start(scene, 1).said.trim())).toEqual({
+    code: "labelUnreadable",
+    node: "node1",
+    osd: "3",
+    device: "/dev/sdb",
+    words,
   });
 });
 

@@ -22,9 +22,23 @@ is_free() {
   sys=/sys/class/block/$(basename "$(readlink -f "$1")")
   [ -z "$(ls "$sys/holders" 2>/dev/null)" ] && ! is_served "$sys"
 }
+# Ceph's tool fails for a device without a label, but also for a healthy OSD, for example if the node lacks resources. Notes the first device
+# that may have a label. Arguments: the device, and the tool's exit code.
+unreadable= errors=/tmp/label-errors
+note_unreadable() {
+  local start
+  [ -z "$unreadable" ] || return 0
+  if (($2 == 124 || $2 == 137)); then
+    unreadable=$1 error="no answer within 30 s"
+  elif ! start=$(set -o pipefail; timeout --kill-after 5 30 head -c 22 "$1" 2>>"$errors" | tr -d '\0'); then
+    unreadable=$1 error=$(tail -n 1 "$errors")
+  elif [ "$start" = "bluestore block device" ]; then
+    unreadable=$1 error=$(grep -m 1 -o 'io_setup.*' "$errors" || tail -n 1 "$errors")
+  fi
+}
 is_mine() {
   is_free "$1" || return 1
-  label=$(timeout --kill-after 5 30 ceph-bluestore-tool show-label --dev "$1" 2>/dev/null) || return 1
+  label=$(timeout --kill-after 5 30 ceph-bluestore-tool show-label --dev "$1" 2>"$errors") || { note_unreadable "$1" $?; return 1; }
   # In earlier releases, a new disk could get the uuid of a removed one. If that one had the same id too, its key differs: the OSD does not
   # start, and compare-key.py names both disks.
   [[ $label == *"\"osd_uuid\": \"$ROOK_OSD_UUID\""* && $label == *"\"whoami\": \"$ROOK_OSD_ID\""* ]]
@@ -41,6 +55,7 @@ else
     if is_mine "$candidate"; then device=$candidate; break; fi
   done
 fi
+[ -n "$device" ] || [ -z "$unreadable" ] || fail "labelUnreadable node=$NODE_NAME osd=$ROOK_OSD_ID device=$unreadable words=${error:-unknown error}"
 [ -n "$device" ] || fail "diskMissing node=$NODE_NAME osd=$ROOK_OSD_ID uuid=$ROOK_OSD_UUID device=$ROOK_BLOCK_PATH"
 rm -f "$data/block"
 ceph-bluestore-tool prime-osd-dir --dev "$device" --path "$data" --no-mon-config >/dev/null
@@ -49,10 +64,19 @@ ln -sfn "$device" "$data/block"
 # than BlueStore manages. Some versions do not update the label's own "size".
 size=$(blockdev --getsize64 "$device" 2>/dev/null || echo 0)
 if [[ $label =~ \"bfm_size\":\ \"([0-9]+)\" ]] && ((size - BASH_REMATCH[1] >= 1 << 20)); then
-  if [[ $(ceph-osd --version) =~ \ 19\.2\.[0-2]\  ]]; then
+  managed=${BASH_REMATCH[1]}
+  # vendors append their own builds: 19.2.0-53.el9cp
+  if [[ $(ceph-osd --version) =~ \ 19\.2\.[0-2][^0-9] ]]; then
     echo "$device has grown, but OSD $ROOK_OSD_ID keeps its size: this version of Ceph fails to expand it; 19.2.3 can" >&2
-  else
-    ceph-bluestore-tool bluefs-bdev-expand --path "$data" --no-mon-config >&2 || echo "$device has grown, but Ceph cannot expand OSD $ROOK_OSD_ID; it starts with its old size" >&2
+  # Before 20.2.5, the tool aborts for an OSD on flash that was not stopped cleanly, after it has recorded the new size
+  # (https://tracker.ceph.com/issues/75852). Waiting for a clean stop would be worse: the OSD's recovery already takes the new space as
+  # free, so the tool would abort then too, but with data in that space.
+  elif ! ceph-bluestore-tool bluefs-bdev-expand --path "$data" --no-mon-config >&2; then
+    if (is_mine "$device" && [[ $label != *"\"bfm_size\": \"$managed\""* ]]); then
+      echo "$device has grown, and OSD $ROOK_OSD_ID has the new size, although Ceph's tool failed afterwards" >&2
+    else
+      echo "$device has grown, but Ceph cannot expand OSD $ROOK_OSD_ID; it starts with its old size" >&2
+    fi
   fi
 fi
 chown ceph:ceph "$device"

@@ -5,7 +5,8 @@ import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import { configVolume, hostFolder, imageEnv, imageOf, keyringVolume, lastMessage, monEnv } from "../../../daemons/pod/pod-parts.ts";
 import type { Job } from "../../../kube/kinds.ts";
-import { pythonRegex } from "../../../schema/python-regex.ts";
+import { escapeReferences, expandReferences } from "../../../kube/variable-references.ts";
+import { regexAutomaton } from "../../../schema/regex-automaton.ts";
 import { podTemplate, settingsOf } from "../common/component-settings.ts";
 import devicesScript from "../common/devices.py";
 import { apps, names, serviceAccounts } from "../common/names.ts";
@@ -13,6 +14,7 @@ import neverOpened from "../common/never-opened.sh";
 import partitionsScript from "../common/partitions.py";
 import { placementOf } from "../common/placement.ts";
 import type { DeviceSelection } from "../common/storage-nodes.ts";
+import { askedOf } from "./findings.ts";
 import prepareScript from "./prepare-osds.py";
 
 /** Annotation of a device Job with the boot ID of the node that it inspected. */
@@ -31,6 +33,8 @@ export interface PrepareInput {
   readonly hostname: string;
   /** The Ceph image that creates the OSDs. */
   readonly image: string;
+  /** Defaults of Ceph's options for new OSDs; none if absent. */
+  readonly mkfsDefaults?: Readonly<Record<string, string>>;
   readonly selection: DeviceSelection;
   readonly keyType: CephxKeyType;
   /** The Job wipes OSDs of other clusters except those with these fsids. If absent, it wipes none. */
@@ -79,7 +83,7 @@ export function prepareJob(context: DaemonContext, input: PrepareInput): Job {
               command: ["python3", "-c", program],
               env: [
                 imageEnv(input.image),
-                { name: "WANTED", value: JSON.stringify(wantedOf(context, input)) },
+                { name: "WANTED", value: escapeReferences(JSON.stringify(wantedOf(context, input))) },
                 ...monEnv,
                 { name: "CEPH_ARGS", value: "--mon-host $(ROOK_CEPH_MON_HOST)" },
               ],
@@ -104,19 +108,26 @@ export function prepareJob(context: DaemonContext, input: PrepareInput): Job {
 }
 
 /** The script's input. */
-function wantedOf({ fsid }: DaemonContext, { hostname, keyType, selection, wipeOthersBut, findOnly }: PrepareInput) {
-  const deviceFilter = pythonRegex(selection.deviceFilter);
-  const devicePathFilter = pythonRegex(selection.devicePathFilter);
+function wantedOf({ fsid }: DaemonContext, { hostname, keyType, selection, mkfsDefaults = {}, wipeOthersBut, findOnly }: PrepareInput) {
+  const filter = selection.deviceFilter || selection.devicePathFilter;
   return {
     fsid,
     node: hostname,
     keyType,
     ...selection,
-    deviceFilter,
-    devicePathFilter,
+    ...(filter === "" ? {} : { automaton: regexAutomaton(filter) }),
+    ...(Object.keys(mkfsDefaults).length > 0 ? { mkfsDefaults } : {}),
     ...(wipeOthersBut ? { wipeOthersBut } : {}),
     ...(findOnly ? { findOnly } : {}),
   };
+}
+
+/** Linux starts no program with a variable of more than 128 KiB, including its name and its last byte. */
+export const mostRequestBytes = 128 * 1024 - "WANTED=\0".length;
+
+/** The size of a Job's request in its container. */
+export function requestBytes(job: Job): number {
+  return Buffer.byteLength(expandReferences(askedOf(job) ?? ""));
 }
 
 /** The names of a node's two Jobs: one that Rook's tools know, and one to inspect the node again while the first answer is still valid. */

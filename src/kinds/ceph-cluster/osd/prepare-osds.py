@@ -59,10 +59,10 @@ def mounts():
 
 
 def signature(path):
-    """What libblkid finds on the device: a code and its argument, or None. Distinguishes an empty device from a failed probe."""
+    """What libblkid or udev finds on the device: a code and its argument, or None. Distinguishes an empty device from a failed probe."""
     probe = run("blkid", "--probe", "--output", "export", path, seconds=PATIENCE)
     if probe.returncode == 2:
-        return None
+        return missed_signature(path)
     if probe.returncode != 0 and not probe.stdout:
         return "ambivalent", probe.stderr.strip() or "ambivalent result"
     values = dict(line.split("=", 1) for line in probe.stdout.splitlines() if "=" in line)
@@ -75,7 +75,7 @@ def signature(path):
         return "partitionTable", values["PTTYPE"]
     # the partition itself does not contain its entry in the partition table
     others = [name for name in sorted(values) if name != "DEVNAME" and not name.startswith("PART_ENTRY_")]
-    return ("signatureFields", ", ".join(others)) if others else None
+    return ("signatureFields", ", ".join(others)) if others else missed_signature(path)
 
 
 def held_by(device):
@@ -207,6 +207,37 @@ def make_room(device, foreign, asked_by_name):
         os.close(handle)
 
 
+def matches(text: str) -> bool:
+    """
+    Whether the spec's filter matches a part of the text. The filter comes as an automaton (see schema/regex-automaton.ts): following all its
+    states at once takes linear time, whereas `re` may backtrack for hours.
+    """
+    automaton = WANTED["automaton"]
+    states, waiting = automaton["states"], []
+    for before, after in zip(["", *text], [*text, ""]):
+        is_boundary = bool(re.match(r"\w", before, re.A)) != bool(re.match(r"\w", after, re.A))
+        conditions = (before in ("", "\n"), after in ("", "\n"), not before, not after, is_boundary, not is_boundary)
+        holds = sum(1 << bit for bit, is_true in enumerate(conditions) if is_true)
+        seen, todo, waiting = set(), [automaton["start"], *waiting], []
+        while todo:
+            index = todo.pop()
+            if index in seen:
+                continue
+            seen.add(index)
+            kind, *facts = states[index]
+            if kind == "match":
+                return True
+            if kind == "go":
+                todo += facts
+            elif kind == "if" and facts[1] & ~holds == 0:
+                todo.append(facts[0])
+            elif kind == "read" and after:
+                bounds = automaton["classes"][facts[1]]
+                if any(first <= ord(after) <= last for first, last in zip(bounds[::2], bounds[1::2])):
+                    waiting.append(facts[0])
+    return False
+
+
 def selected():
     """Pairs of a selected device (or the name of a missing one) and the settings of its entry."""
     found, seen = [], set()
@@ -221,9 +252,9 @@ def selected():
         return found
     for device in devices():
         if WANTED["deviceFilter"]:
-            wanted = re.search(WANTED["deviceFilter"], device.name)
+            wanted = matches(device.name)
         elif WANTED["devicePathFilter"]:
-            wanted = any(re.search(WANTED["devicePathFilter"], path) for path in [device.path] + device.links())
+            wanted = any(map(matches, [device.path] + device.links()))
         else:
             wanted = WANTED["useAllDevices"]
         # do not report these unless a filter matches them: a node has many that are not for Ceph, such as the mapped volumes of its Pods
@@ -249,7 +280,7 @@ class Cluster:
             raise Unreachable(coded("cephSilent", command=prefix))
         if code:
             raise Refused("cephRefused", prefix, errno.errorcode.get(abs(code), str(code)), words)
-        return json.loads(out) if out else None
+        return ceph_json(out) if out else None
 
 
 def make_key():
@@ -298,6 +329,24 @@ def mkfs_seconds():
     return int(max(LEAST_SECONDS, min(MKFS_SECONDS, seconds_left())))
 
 
+def mkfs(number: int, uuid: str, data: str, key: str) -> None:
+    """
+    Creates the OSD's store. ceph-osd asks the mons for its options, because some cannot be changed later. They and ceph.conf override
+    `mkfsDefaults`. Raises Refused.
+    """
+    defaults = ["--default-%s=%s" % option for option in WANTED.get("mkfsDefaults", {}).items()]
+    command = ["ceph-osd", "--mkfs", "-i", str(number), "--osd-uuid", uuid, "--osd-data", data, "--osd-objectstore", "bluestore", *defaults,
+               "--fsid", WANTED["fsid"], "--keyring", data + "/keyring", "--keyfile", "-", "--setuser", "ceph", "--setgroup", "ceph"]
+    seconds = mkfs_seconds()
+    try:
+        made = run(*command, input=key, seconds=seconds)
+    except Refused:
+        raise Refused("mkfsSilent", str(seconds))
+    if made.returncode != 0:
+        log(made.stdout, made.stderr)
+        raise Refused("mkfsFailed", str(made.returncode), last_error(made.stderr))
+
+
 def make(device, entry, cluster, taken):
     value, ids = begin(device, cluster, taken)
     key = make_key()
@@ -318,12 +367,7 @@ def make(device, entry, cluster, taken):
         os.fchmod(f.fileno(), 0o600)
         f.write("[osd.%d]\n\tkey = %s\n" % (number, key))
     shutil.chown(data + "/keyring", "ceph", "ceph")
-    command = ["ceph-osd", "--mkfs", "--no-mon-config", "-i", str(number), "--osd-uuid", value, "--osd-data", data, "--osd-objectstore", "bluestore",
-               "--fsid", WANTED["fsid"], "--keyfile", "-", "--setuser", "ceph", "--setgroup", "ceph"]
-    made = run(*command, input=key, seconds=mkfs_seconds())
-    if made.returncode != 0:
-        log(made.stdout, made.stderr)
-        raise Refused("mkfsFailed", str(made.returncode), "".join(made.stderr.strip().splitlines()[-1:]))
+    mkfs(number, value, data, key)
     return [number, value, device.shown, device_class or ""]
 
 
@@ -361,21 +405,28 @@ class Findings:
 
     def __init__(self):
         self.osds, self.refused, self.names, self.disks = [], [], set(), {}
+        # why the labels of devices could not be read, by their kernel names
+        self.unread = {}
 
     def add(self, device, osd, why=None):
         """Adds the OSD on a device, or why the device is refused. `device` is a name if there is no such device."""
         if why:
             self.refused.append((device, [getattr(device, "shown", device)] + why))
+            if why[0] in ("labelUnreadable", "unreadable", "silent") and not isinstance(device, str):
+                self.add_unread(device, why)
             return
         self.names.add(device.name)
         self.disks.setdefault(osd[1], set()).add(device.serial())
         if all(osd[1] != other[1] for other in self.osds):
             self.osds.append(osd)
 
+    def add_unread(self, device: Device, why: list) -> None:
+        self.unread[device.name] = "no answer within %s s" % why[-1] if why[0] == "silent" else why[-1]
+
     def check_disk_of(self, device):
         """Raises Refused for a partition whose disk has already hung: its partitions would use up the time of the other disks."""
         for other, (_, *why) in self.refused if device.is_partition() else ():
-            if why[0] == "silent" and os.path.dirname(other.sys) == os.path.dirname(device.sys):
+            if why[0] in ("silent", "mkfsSilent") and os.path.dirname(other.sys) == os.path.dirname(device.sys):
                 raise Refused(*why)
 
     def unused(self):
@@ -384,10 +435,13 @@ class Findings:
         return [[shown, *self.final(device, why)] for device, (shown, *why) in unused]
 
     def final(self, device, why):
-        """Why a device is refused, now that all OSDs are known: a user must not wipe a disk that has some on its partitions."""
+        """Why a device is refused, now that all OSDs are known: a user must not wipe a disk that has some on it, or may have."""
         used = sorted(self.names.intersection(entries(device.sys))) if why[0] == "partitions" else []
         if used:
             return "osdPartitions", ", ".join(used[:4])
+        over = entries(device.sys) + entries(device.sys + "/holders") if why[0] in ("partitions", "held") else []
+        for name in sorted(self.unread.keys() & over):
+            return "labelUnreadable", "%s: %s" % (name, self.unread[name])
         return why
 
     def is_below(self, folder):
@@ -522,9 +576,12 @@ def main():
     # existing OSDs stay in the cluster, whatever the spec selects now
     seen = {device.number for device, *_ in chosen if not isinstance(device, str)}
     others = [device for device in devices() if device.number not in seen and not device.is_served() and not device.holders()]
-    for device, own in zip(others, labels(others)):
+    unread = {}
+    for device, own in zip(others, labels(others, unread)):
         if own and own.get("ceph_fsid") == WANTED["fsid"] and "whoami" in own:
             findings.add(device, osd_on(device, own))
+    for device, why in unread.items():
+        findings.add_unread(device, why.answer if isinstance(why, Refused) else ["unreadable", str(why)])
     if empty:
         cluster = Cluster()
         for device, entry in new_ones_first(empty, cluster):

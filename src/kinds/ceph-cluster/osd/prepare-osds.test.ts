@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { deviceTree, type RecordedDevice } from "../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../test/support/has-python.ts";
 import onTree from "../../../../test/support/prepare-on-tree.py";
+import { regexAutomaton } from "../../../schema/regex-automaton.ts";
 import devicesScript from "../common/devices.py";
 import neverOpened from "../common/never-opened.sh";
 import partitionsScript from "../common/partitions.py";
@@ -31,12 +32,14 @@ const ends = `\nmain()\nprint("OPENED " + json.dumps(sorted(set(opened))))\n`;
 type On = Readonly<Record<string, unknown>>;
 
 /** Runs the script on recorded devices; returns its answer and the devices that it opened. */
-function look(devices: readonly RecordedDevice[], wanted: object, on: On = {}) {
+function look(devices: readonly RecordedDevice[], asked: On, on: On = {}, changes = "") {
   const tree = deviceTree(devices);
+  const { deviceFilter } = asked;
+  const wanted = typeof deviceFilter === "string" ? { ...asked, automaton: regexAutomaton(deviceFilter) } : asked;
   try {
     const env = { ...process.env, ROOT: tree.root, ON: JSON.stringify(on), WANTED: JSON.stringify({ ...everything, ...wanted }) };
     // without site packages (-S), which the script does not use, Python starts in half the time
-    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program + onTree + ends], { env, encoding: "utf8" });
+    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program + onTree + changes + ends], { env, encoding: "utf8" });
     expect(stderr).toBe("");
     const answer = readFileSync(join(tree.root, "answer"), "utf8");
     return {
@@ -173,6 +176,26 @@ def make(*arguments):
       osds: [],
       refused: [{ device: "/dev/sdb", refusal: { code: "companion", part: "DB", uuid: "0d9c" } }],
     });
+  });
+
+  withPython("never suggests to wipe a disk with a partition or a volume whose label cannot be read", () => {
+    const volume = { name: "dm-0", over: ["sdc"], dm: { name: "vg-data", uuid: "LVM-1" } };
+    const disks = [{ name: "sdb" }, { name: "sdb1", partOf: "sdb" }, { name: "sdc" }, volume];
+    const changes = `
+def label(path):
+    if os.path.basename(path) in ("sdb1", "dm-0"):
+        raise Unreadable("bad crc")
+`;
+    const unreadable = (device: string, words: string) => ({ device, refusal: { code: "labelUnreadable", words } });
+
+    expect(look(disks, { devices: [{ name: "sdb" }, { name: "sdc" }] }, {}, changes).findings?.refused).toEqual([
+      unreadable("/dev/sdb", "sdb1: bad crc"),
+      unreadable("/dev/sdc", "dm-0: bad crc"),
+    ]);
+    expect(look(disks, { deviceFilter: "^sdb" }, {}, changes).findings?.refused).toEqual([
+      unreadable("/dev/sdb", "sdb1: bad crc"),
+      unreadable("/dev/sdb1", "bad crc"),
+    ]);
   });
 
   withPython("what fails for one device is its answer, and the others become OSDs", () => {

@@ -1,6 +1,8 @@
+import { mkfsDefaultsOf } from "../../../ceph/known-faults.ts";
 import { jobTrouble } from "../../../daemons/diagnosis/job-trouble.ts";
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Trouble, Troubled } from "../../../daemons/diagnosis/trouble.ts";
+import type { CephImage } from "../../../daemons/image/daemon-images.ts";
 import { keyTypeOf } from "../../../daemons/key-type.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { applier, fieldManager } from "../../../daemons/names.ts";
@@ -23,7 +25,7 @@ import { askedOf, type Findings, findingsOf } from "./findings.ts";
 import { isNodeGone } from "./is-node-gone.ts";
 import { isLookDue, looksAtATime, refusedAgainMs } from "./next-look.ts";
 import type { OthersKept } from "./others-kept.ts";
-import { prepareJob, prepareJobNames } from "./prepare-job.ts";
+import { mostRequestBytes, prepareJob, prepareJobNames, requestBytes } from "./prepare-job.ts";
 
 /** The progress of inspecting one node's devices. */
 export type Preparation =
@@ -31,10 +33,22 @@ export type Preparation =
   | { state: "prepared"; findings: Findings | undefined; again?: Job; remarks?: readonly string[] }
   /** `hasStarted`: false while other steps come first. */
   | { state: "preparing"; hasStarted: boolean; troubled?: Troubled | undefined }
-  | { state: "failed"; troubled: Troubled; recheckAfterMs: number };
+  | { state: "failed"; troubled: Troubled; recheckAfterMs: number }
+  /** The request has more bytes than a Job can get. */
+  | { state: "tooLarge"; bytes: number };
 
 /** Milliseconds after which a running Job is reported and no longer delays other Jobs. */
 const lateMs = 600_000;
+
+/** What a node's Job depends on besides its devices. */
+interface PrepareSettings {
+  readonly daemons: DaemonInputs;
+  readonly image: CephImage;
+  readonly kept: OthersKept;
+  /** Whether a Job may start. */
+  readonly isConfigured: boolean;
+  readonly findOnly: boolean;
+}
 
 /** A Job with the current request, and its answer. */
 interface Look {
@@ -49,12 +63,7 @@ interface Look {
 export async function prepareNode(
   world: World,
   act: Act,
-  {
-    daemons,
-    image,
-    kept,
-    findOnly,
-  }: { readonly daemons: DaemonInputs; readonly image: string; readonly kept: OthersKept; readonly findOnly: boolean },
+  { daemons, image, kept, isConfigured, findOnly }: PrepareSettings,
   storage: StorageNode,
   osds: readonly PlacedOsd[],
 ): Promise<Preparation> {
@@ -66,7 +75,8 @@ export async function prepareNode(
   const bootId = node.status?.nodeInfo?.bootID || undefined;
   const asked = {
     hostname,
-    image,
+    image: image.image,
+    mkfsDefaults: mkfsDefaultsOf(image.version),
     selection,
     keyType: keyTypeOf({ context, version: daemons.image, versions: daemons.plan }),
     wipeOthersBut: kept.type === "these" ? kept.fsids : undefined,
@@ -97,7 +107,9 @@ export async function prepareNode(
   if (current !== undefined) return follow(world, act, storage, osds, current.job);
   if (others.length > 0) return { state: "preparing", hasStarted: true };
   if (hasNothingToFind(world, storage, osds)) return { state: "prepared", findings: undefined };
-  if (world.ceph === undefined || first === undefined) return { state: "preparing", hasStarted: false };
+  const bytes = first === undefined ? 0 : requestBytes(first);
+  if (bytes > mostRequestBytes) return { state: "tooLarge", bytes };
+  if (world.ceph === undefined || !isConfigured || first === undefined) return { state: "preparing", hasStarted: false };
   const why = await rejectionOf(() => act.kube.apply(Job, first, { fieldManager }));
   return why === undefined
     ? { state: "preparing", hasStarted: true }

@@ -4,7 +4,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import type { UnmetOsdDemand } from "../../../schema/unmet-demands.ts";
 import type { Act } from "../common/act.ts";
 import { apps } from "../common/names.ts";
-import { notYet } from "../common/outcome.ts";
+import { done, notYet } from "../common/outcome.ts";
 import type { PlacedMon } from "../common/placed-mon.ts";
 import { osdOfDeployment, type PlacedOsd } from "../common/placed-osd.ts";
 import { placementOf } from "../common/placement.ts";
@@ -13,7 +13,16 @@ import type { StorageNode } from "../common/storage-nodes.ts";
 import { storageNodes } from "../common/storage-nodes.ts";
 import type { DaemonInputs } from "../common/versions.ts";
 import type { World } from "../common/world.ts";
-import { type RefusedDevice, sayKept, sayLooksRejected, sayNotUsed, sayOsds, tellRefused } from "./explain.ts";
+import {
+  type RefusedDevice,
+  sayKept,
+  sayLooksRejected,
+  sayNotUsed,
+  sayOsds,
+  sayOverridden,
+  tellOverridden,
+  tellRefused,
+} from "./explain.ts";
 import type { Findings } from "./findings.ts";
 import { isNews } from "./is-news.ts";
 import { isNodeGone } from "./is-node-gone.ts";
@@ -21,6 +30,7 @@ import { ensureOsdKeys } from "./keys.ts";
 import { locateOsds } from "./locate-osds.ts";
 import { maintainOsds } from "./maintain.ts";
 import { othersKept } from "./others-kept.ts";
+import { overriddenFields } from "./overridden-selection.ts";
 import { lookAgain, type Preparation, prepareNode, remarksOf } from "./prepare.ts";
 import { classOf, isDevice } from "./requested-class.ts";
 import { withOwnResources } from "./resources.ts";
@@ -36,22 +46,23 @@ export interface FoundOsds {
   readonly isUpdated: boolean;
 }
 
+/** What earlier steps found. */
+interface OsdInputs {
+  readonly daemons: DaemonInputs | undefined;
+  readonly mons: readonly PlacedMon[] | undefined;
+  readonly mgrsAreDone: boolean;
+  /** Whether the mons have the spec's options for OSDs. Until then no Job starts: an OSD keeps some options from its creation. */
+  readonly isConfigured: boolean;
+  /** Unsupported requests of the spec for OSDs: the operator finds the existing OSDs there but creates no new ones. */
+  readonly demands: readonly UnmetOsdDemand[];
+}
+
 /**
  * Ensures the OSDs: inspects every storage node's devices and creates a Deployment for every OSD found. The step is done when each OSD is
  * up and in.
  */
-export async function ensureOsds(
-  world: World,
-  act: Act,
-  input: {
-    daemons: DaemonInputs | undefined;
-    mons: readonly PlacedMon[] | undefined;
-    mgrsAreDone: boolean;
-    /** Unsupported requests of the spec for OSDs: the operator finds the existing OSDs there but creates no new ones. */
-    demands: readonly UnmetOsdDemand[];
-  },
-): Promise<StepResult<FoundOsds>> {
-  const { daemons } = input;
+export async function ensureOsds(world: World, act: Act, input: OsdInputs): Promise<StepResult<FoundOsds>> {
+  const { daemons, isConfigured } = input;
   if (daemons === undefined || input.mons === undefined) return { outcome: notYet };
   const { context, plan } = daemons;
   const { storage } = context.spec;
@@ -59,16 +70,14 @@ export async function ensureOsds(
   const isDemanded = (hostname: string) => input.demands.some((demand) => isOf(demand, hostname));
   const deployed = world.deployments.filter((d) => appOf(d) === apps.osd).flatMap((d) => osdOfDeployment(d) ?? []);
   // a new OSD gets the image that OSDs run now
-  const { image } = imageFor(plan, "osd", undefined, input.mgrsAreDone) ?? daemons.image;
+  const image = imageFor(plan, "osd", undefined, input.mgrsAreDone) ?? daemons.image;
   const kept = await othersKept(world, act);
+  const settingsOf = ({ hostname }: StorageNode) => ({ daemons, image, kept, isConfigured, findOnly: isDemanded(hostname) });
   const looks = await Promise.all(
-    selected.nodes.map(async (node) => ({
-      node,
-      preparation: await prepareNode(world, act, { daemons, image, kept, findOnly: isDemanded(node.hostname) }, node, deployed),
-    })),
+    selected.nodes.map(async (node) => ({ node, preparation: await prepareNode(world, act, settingsOf(node), node, deployed) })),
   );
   const preparations = looks.map(({ preparation }) => preparation);
-  const rejected = await lookAgain(world, act, preparations);
+  const rejected = isConfigured ? await lookAgain(world, act, preparations) : [];
   if (world.ceph === undefined) return { outcome: notYet };
 
   const { dump, existing } = await maintainOsds(world, act, { deployed, nodes: selected.nodes });
@@ -92,7 +101,7 @@ export async function ensureOsds(
     running,
     dump,
     rollout,
-    keys: await ensureOsdKeys(world, act, { context, image, wanted, dump }),
+    keys: await ensureOsdKeys(world, act, { context, image: image.image, wanted, dump }),
     isDue: input.mgrsAreDone,
   });
   const ratios = sayRatios(world, dump);
@@ -103,6 +112,13 @@ export async function ensureOsds(
     notes: refused.filter((device) => isNews(world, device, wanted.length)).map(tellRefused),
     remarks: [...preparations.flatMap(remarksOf), ...sayLooksRejected(rejected), ...sayNotUsed(refused), ...sayKept(kept), ...ratios],
   };
+}
+
+/** Reports fields of the spec that select no devices: with an event as soon as the spec is new, which is before a Job takes a disk. */
+export function checkSelection({ cluster: { metadata, status }, context }: World): StepResult<never> {
+  const overridden = overriddenFields(context.spec.storage);
+  const isNew = status?.observedGeneration !== metadata.generation;
+  return { outcome: done, remarks: sayOverridden(overridden), notes: isNew ? tellOverridden(overridden) : [] };
 }
 
 /** The OSDs found on all nodes. */
@@ -141,14 +157,13 @@ function placed(
   const { hostname } = node;
   const { more, at: foundAt } = findings;
   for (const { device, refusal } of findings.refused) refused.push({ hostname, device, refusal, named, foundAt });
-  if (more > 0)
-    refused.push({ hostname, device: `${more} more devices`, refusal: { code: "untold", count: String(more) }, named, foundAt });
+  if (more > 0) refused.push({ hostname, device: "", refusal: { code: "untold", count: String(more) }, named, foundAt });
   return findings.osds.flatMap(({ id, uuid: beginning, device = "", deviceClass: told }) => {
     const uuid = dump.osds.find((o) => o.osd === id && o.uuid.startsWith(beginning))?.uuid;
     if (uuid === undefined) {
       refused.push({
         hostname,
-        device: device || `the device of osd.${id}`,
+        device,
         refusal: { code: "removed", id: String(id) },
         named: isNamed(node, device),
         foundAt,

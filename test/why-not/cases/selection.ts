@@ -2,6 +2,7 @@ import type { WhyNotCase } from "../why-not-case.ts";
 import { changeSpec, fewDaemons, taint } from "./plant.ts";
 
 const mayGoAnywhere = [{ operator: "Exists" as const }];
+const longNames = Array.from({ length: 600 }, (_, index) => ({ fullpath: `/dev/disk/by-id/${"x".repeat(200)}${index}` }));
 const usual = { storage: { useAllNodes: true, useAllDevices: true } };
 
 /** Causes that lie in what the spec selects. */
@@ -43,6 +44,14 @@ export const selectionCases: readonly WhyNotCase[] = [
     plant: () => {},
     cure: (world) => changeSpec(world, usual),
     values: { field: "useAllDevices", value: "true" },
+  },
+  {
+    cause: "a selection that is too large for a Job",
+    isThereBefore: true,
+    spec: { ...fewDaemons, storage: { nodes: [{ name: "node1", devices: longNames }] } },
+    plant: () => {},
+    cure: (world) => changeSpec(world, { storage: { nodes: [1, 2, 3].map((n) => ({ name: `node${n}`, devices: [{ name: "sdb" }] })) } }),
+    values: { node: "node1" },
   },
   {
     cause: "an unknown name in storage.nodes",

@@ -37,6 +37,8 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   image("a Ceph older than the running one", tentacle, reef, { version: "18.2.7" }),
   image("a Ceph that is too old", tentacle, "quay.io/ceph/ceph:v17.2.7", { version: "17.2.7" }),
+  image("a Ceph that is known to damage data", "quay.io/ceph/ceph:v18.2.4", "quay.io/ceph/ceph:v18.2.6", { version: "18.2.6" }),
+  image("an update that is known to fail", "quay.io/ceph/ceph:v19.2.6", "quay.io/ceph/ceph:v20.2.3", { version: "20.2.3" }),
   {
     ...image("an update while Ceph is in HEALTH_ERR", reef, tentacle, {}),
     plant: (world) => {

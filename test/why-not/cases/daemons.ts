@@ -114,6 +114,12 @@ export const daemonCases: readonly WhyNotCase[] = [
     values: { osd: "osd.1", node: "node2" },
   },
   {
+    cause: "an OSD that cannot read its label",
+    plant: (world) =>
+      failAs(world, osdOf, { type: "crash", exitCode: 1, message: "labelUnreadable node=node2 osd=1 device=/dev/sdb words=bad crc" }),
+    values: { osd: "osd.1", node: "node2", device: "/dev/sdb", id: "1", error: "bad crc" },
+  },
+  {
     cause: "a purged OSD whose Pod restarts",
     plant: (world) => {
       const ceph = world.sim.ceph.state();

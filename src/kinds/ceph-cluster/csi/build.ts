@@ -1,4 +1,5 @@
 import type { CephVersion } from "../../../ceph/ceph-version.ts";
+import { faultsOf } from "../../../ceph/known-faults.ts";
 import { hostPort, msgr2Port } from "../../../ceph/mon-host.ts";
 import type { CephConnection } from "../../../csi/ceph-connection.ts";
 import { csiSecrets } from "../../../csi/chosen-secret.ts";
@@ -35,8 +36,7 @@ export function connectionSpec({ spec }: BuildContext, { mons, versions, found }
   };
 }
 
-/** Reading from the nearest OSD corrupts data with Ceph 20.2.0: https://github.com/rook/rook/issues/16839 */
-const readsWrongData = ({ major, minor, extra }: CephVersion) => major === 20 && minor === 2 && extra === 0;
+const readsWrongData = (version: CephVersion) => faultsOf(version).some(({ type }) => type === "readAffinity");
 
 /** Whether two lists have the same addresses; their order does not matter. */
 export function hasSame(one: readonly string[], other: readonly string[]): boolean {

@@ -1,6 +1,6 @@
 import { CephError } from "../../../src/ceph/ceph-error.ts";
 import { CephClient } from "../../../src/kinds/ceph-client/ceph-client.ts";
-import { Deployment, Namespace } from "../../../src/kube/kinds.ts";
+import { ConfigMap, Deployment, Namespace } from "../../../src/kube/kinds.ts";
 import { CephCluster } from "../../../src/schema/ceph-cluster.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
 import { giveHomeRights, takeHomeRights } from "../../support/give-rights.ts";
@@ -12,6 +12,16 @@ const reef = "quay.io/ceph/ceph:v18.2.7";
 const tentacle = "quay.io/ceph/ceph:v20.2.4";
 const want = (world: CrashWorld, image: string): void => changeSpec(world, { cephVersion: { image } });
 const end = { type: "crash", exitCode: 1, message: "" } as const;
+
+/** Lets this version of Rook write every Deployment. */
+function asRook(world: CrashWorld, version: string, edit: (deployment: Deployment) => void = () => {}): void {
+  const { store } = world.sim;
+  for (const found of structuredClone(world.user.list(Deployment, namespace))) {
+    edit(found);
+    const metadata = { ...found.metadata, labels: { ...found.metadata.labels, "rook-version": version } };
+    world.byUser(() => store.update(store.resource(Deployment), { ...found, metadata }, { fieldManager: "rook" }));
+  }
+}
 
 /** An image that is asked for and not taken. */
 const image = (cause: string, from: string, to: string, values: Record<string, string>): WhyNotCase => ({
@@ -151,6 +161,27 @@ export const clusterCases: readonly WhyNotCase[] = [
       return () => setEncrypted("false");
     },
     values: { osd: "osd.0" },
+  },
+  {
+    cause: "Rook runs the daemons on the host network, against the spec",
+    spec: { mon: { count: 1 } },
+    plant: (world) =>
+      asRook(world, "v1.20.6", ({ metadata, spec }) => {
+        if (spec?.template.spec !== undefined && metadata.labels?.["app"] !== "rook-ceph-mon") spec.template.spec.hostNetwork = true;
+      }),
+    incurable: "with the remedy, the operator replaces the mon",
+    values: {},
+  },
+  {
+    cause: "a Rook older than 1.20 runs the CSI drivers",
+    plant: (world) => {
+      asRook(world, "v1.17.9");
+      const metadata = { namespace, name: "rook-ceph-csi-config" };
+      const data = { "csi-cluster-config-json": JSON.stringify([{ clusterID: namespace, monitors: ["192.0.2.1:6789"] }]) };
+      world.user.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata, data });
+      return () => asRook(world, "v1.20.6");
+    },
+    values: { version: "v1.17.9" },
   },
   {
     cause: "a CephCluster with the label do-not-reconcile",

@@ -13,7 +13,7 @@ export interface DaemonState {
   readonly serves: boolean;
   /** Whether it must be back before another daemon is stopped. False for an OSD that is out: its data has been copied elsewhere. */
   readonly isAwaited: boolean;
-  /** The API server has just rejected its Deployment, or the same change of several others. */
+  /** The API server has just rejected its Deployment or the same change of several others, or its new Pod could not start. */
   readonly isRejected?: boolean;
   /** It runs, but cannot serve before its Deployment changes. */
   readonly isStuck?: boolean;
@@ -67,7 +67,7 @@ const isTroubled = ({ trouble }: DaemonState) => trouble !== undefined;
 const rules: readonly Rule[] = [
   {
     fate: "leave",
-    because: "the API server rejects its Deployment: the next pass tries again, and the others go on",
+    because: "its Deployment or its new Pod is refused: the next pass tries again, and the others go on",
     holds: ({ isRejected = false }) => isRejected,
   },
   { fate: "make", because: "it is missing, and creating it stops nothing", holds: ({ lacks }) => lacks === "deployment" },

@@ -1,4 +1,5 @@
 import { formatCephVersion } from "../../ceph/ceph-version.ts";
+import { sayUnfitNodes } from "../diagnosis/say-misfit.ts";
 import { sayLabel } from "../image/daemon-images.ts";
 import type { BehindReason } from "../image/plan-versions.ts";
 import { doNotReconcileLabel } from "../labels.ts";
@@ -20,6 +21,11 @@ function sayReason<Own>(reason: Held<Own>["why"], sayOwn: (why: Own) => string):
       return "the operator's cache is behind the API server";
     case "behind":
       return sayBehind(reason.why);
+    case "noNode": {
+      const { hostname, nodes, fields } = reason;
+      if (hostname === undefined) return `${sayUnfitNodes(nodes, fields)}, so it could not start again`;
+      return `its node ${nodes.length === 0 ? `${hostname} is gone` : sayUnfitNodes(nodes, fields)}, so it could not start there again`;
+    }
     case "own":
       return sayOwn(reason.why);
   }

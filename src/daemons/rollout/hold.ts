@@ -1,3 +1,4 @@
+import type { FitFields, UnfitNode } from "../diagnosis/say-misfit.ts";
 import type { BehindReason } from "../image/plan-versions.ts";
 
 /**
@@ -12,6 +13,8 @@ export type HoldReason<Own> =
   | { readonly type: "justChanged" }
   /** No change is left to apply, but the type has not reached the target version. */
   | { readonly type: "behind"; readonly why: BehindReason }
+  /** No node takes its new Pod now. `hostname`: the node to which it is bound; that one is gone if `nodes` is empty. */
+  | { readonly type: "noNode"; readonly hostname: string | undefined; readonly nodes: readonly UnfitNode[]; readonly fields: FitFields }
   | { readonly type: "own"; readonly why: Own };
 
 /** A daemon with a pending change, and why it has to wait. */

@@ -4,15 +4,19 @@ import type { Kind, KubeObject } from "../../kube/object.ts";
 import { rejectionOf } from "../../kube/rejection-of.ts";
 import { specVersionOf } from "../../kube/spec-version.ts";
 import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
+import { type FitFields, unfitTrouble } from "../diagnosis/say-misfit.ts";
 import type { SettingFields } from "../diagnosis/setting-fields.ts";
 import type { Troubled } from "../diagnosis/trouble.ts";
 import { type BuiltImage, imageOfDeployment } from "../image/daemon-images.ts";
 import type { Behind } from "../image/plan-versions.ts";
 import { cephVersionLabel, doNotReconcileLabel } from "../labels.ts";
+import { selects } from "../pod/label-selector.ts";
 import { isSettled } from "../pod/pods.ts";
-import { type DaemonState, decideRollout, type RolloutDecision } from "./decide.ts";
+import { type DaemonState, decideRollout, isProven, type RolloutDecision } from "./decide.ts";
 import type { Held, HoldReason } from "./hold.ts";
 import { type BuiltDaemon, type DaemonFacts, statesOf } from "./observe.ts";
+import { podRefusal } from "./pod-refusal.ts";
+import { type RestartBlocker, restartBlockers } from "./restart-blockers.ts";
 
 /** The observed state that a roll-out decides on. */
 export interface RolloutWorld {
@@ -27,7 +31,7 @@ export interface RolloutWorld {
 
 /** The clients through which a roll-out makes its changes. */
 export interface RolloutAct {
-  readonly kube: Pick<Kube, "mergePatch">;
+  readonly kube: Pick<Kube, "get" | "list" | "apply" | "mergePatch">;
   readonly live: KubeReader;
   /** Applies an object if it differs, and returns the result. */
   readonly apply: <T extends KubeObject>(kind: Kind<T>, object: T) => Promise<KubeObject>;
@@ -53,8 +57,10 @@ export interface Rollout<Own> {
   /** Those of them that are starting or stopping, or that this pass changed. */
   readonly moving: readonly string[];
   readonly held?: Held<Own>;
-  /** Deployments that the API server rejects; absent without any. */
+  /** Deployments that stay as they are, because the API server rejects them or their new Pods could not start; absent without any. */
   readonly rejected?: readonly Troubled[];
+  /** Those of `rejected` whose new Pods no node would take; absent without any. */
+  readonly unfit?: readonly Troubled[];
   /** Progress, while daemons of this type are being changed. */
   readonly progress?: Progress;
 }
@@ -77,6 +83,8 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
   readonly behind?: () => Behind | undefined;
   /** The fields of the spec that configure a daemon; those of the type if absent. */
   readonly fieldsOf?: (daemon: string) => SettingFields;
+  /** The field of the spec with a rule of their placement; below that of the type if absent. */
+  readonly ruleField?: FitFields["ruleField"];
   /** Whether a daemon that Ceph does not report up holds no unique data: it is changed at once. */
   readonly changesIdle?: boolean;
   /** Whether all daemons that update before this type have finished. */
@@ -97,7 +105,7 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
  * type's turn. Daemons in `unmanaged` are neither created nor changed.
  *
  * If the API server rejects a Deployment, or an admission webhook reverts its change, it stays as it was. This does not hold up other
- * daemons: the next one has its turn in the same pass.
+ * daemons: the next one has its turn in the same pass. The same holds if no node would take its new Pod, or the API server would refuse it.
  */
 export async function rollOut<Own>(
   world: RolloutWorld,
@@ -143,7 +151,10 @@ async function takeTurn<Own>(
       return { daemon, wanted: deployment, found: current.get(deployment.metadata.name) };
     });
   const { asGiven, rejected } = unmoved;
-  const states = statesOf(world, managed, { ...options, asGiven, isRejected: isRejectedBy(managed, rejected, options) });
+  const seen = statesOf(world, managed, { ...options, asGiven, isRejected: isRejectedBy(managed, rejected, options) });
+  const blockers = await restartBlockers(act, { namespace: world.context.namespace, pods: world.pods, daemons: managed, states: seen });
+  const states = seen.map((state) => (blockers.get(state.daemon)?.type === "spec" ? { ...state, isRejected: true } : state));
+  const unfit = options.mayChange ? unfitOf(managed, blockers, options) : [];
   const decision = decideRollout(states, options);
   const apply = (daemons: readonly string[]) =>
     Promise.all(managed.filter(({ daemon }) => daemons.includes(daemon)).map((each) => applyOne(act, each, options, unmoved)));
@@ -153,13 +164,16 @@ async function takeTurn<Own>(
     pending,
     moving: [...new Set([...decision.awaited, ...decision.cure, ...changed])].filter((daemon) => !rejected.has(daemon)),
     ...(held === undefined ? {} : { held }),
-    ...(rejected.size === 0 ? {} : { rejected: [...rejected.values()] }),
+    ...(rejected.size + unfit.length === 0 ? {} : { rejected: [...rejected.values(), ...unfit] }),
+    ...(unfit.length === 0 ? {} : { unfit }),
     ...(progress === undefined ? {} : { progress }),
   });
 
   const atOnce = [...decision.make, ...decision.relabel, ...decision.cure];
   const [hasty] = atOnce;
   if (hasty !== undefined && options.asSeen !== undefined && !(await options.asSeen())) return result(justChanged(hasty));
+  const isRefused = (daemons: readonly string[]) => refusesPod(world, act, { daemons, managed, states }, options, unmoved);
+  if (await isRefused(decision.cure)) return result();
   const lost = options.asSeen === undefined ? await goneIndeed(act, managed, decision.make) : decision.make;
   await apply([...lost, ...decision.relabel, ...decision.cure]);
 
@@ -170,14 +184,63 @@ async function takeTurn<Own>(
   if (next === undefined) return result();
   const obstacle = obstacleTo<Own>(decision, options.mayChange);
   if (obstacle !== undefined) return result({ daemon: next, why: obstacle });
-  const choice: StopChoice<Own> = decision.candidates.length === 0 ? { stop: [] } : await choose(decision.candidates, states, options);
+  const choice = await choose(decision.candidates, states, blockers, options);
   const stop = "held" in choice ? [] : choice.stop;
   // daemons that no other waits for come last, or when the others may need them
   const isDueForLast = "held" in choice ? choice.isRefused : stop.length === 0;
   const change = isDueForLast ? decision.last : stop;
   if (change.length > 0 && !(await (options.asSeen?.() ?? areAsSeen(world, act, options, managed)))) return result(justChanged(next));
+  if (await isRefused(stop)) return result();
   await apply(change);
-  return result("held" in choice ? { ...choice.held, why: { type: "own", why: choice.held.why } } : undefined, change);
+  return result("held" in choice ? choice.held : undefined, change);
+}
+
+const fitFieldsOf = (daemon: string, { type, fieldsOf, ruleField }: Pick<RolloutOptions<unknown>, FieldOptions>): FitFields => ({
+  ...(fieldsOf?.(daemon) ?? type.fields),
+  ruleField,
+});
+
+type FieldOptions = "type" | "fieldsOf" | "ruleField";
+
+/** The Deployments whose new Pods no node would take, whatever the state of the nodes. */
+function unfitOf(
+  managed: readonly BuiltDaemon[],
+  blockers: ReadonlyMap<string, RestartBlocker>,
+  options: Pick<RolloutOptions<unknown>, FieldOptions>,
+): Troubled[] {
+  return managed.flatMap(({ daemon, wanted }) => {
+    const blocker = blockers.get(daemon);
+    if (blocker?.type !== "spec") return [];
+    return [{ object: `Deployment ${wanted.metadata.name ?? ""}`, trouble: unfitTrouble(blocker.nodes, fitFieldsOf(daemon, options)) }];
+  });
+}
+
+/**
+ * Whether the API server would refuse the new Pod of one of these daemons, which is then recorded. Asks only about a change that no daemon has
+ * proven yet, and only for a daemon that has a Pod to lose.
+ */
+async function refusesPod(
+  { pods }: RolloutWorld,
+  { kube }: RolloutAct,
+  { daemons, managed, states }: { daemons: readonly string[]; managed: readonly BuiltDaemon[]; states: readonly DaemonState[] },
+  options: Pick<RolloutOptions<unknown>, "changeKey" | FieldOptions>,
+  { rejected }: Unmoved,
+): Promise<boolean> {
+  for (const [key, [daemon]] of Map.groupBy(daemons, (each) => options.changeKey?.(each))) {
+    const { wanted } = managed.find((each) => each.daemon === daemon) ?? {};
+    const present = pods.find(({ metadata }) => selects(wanted?.spec?.selector, metadata.labels));
+    if (daemon === undefined || wanted === undefined || present === undefined) continue;
+    if (isProven(states.filter((state) => state.changeKey === key))) continue;
+    const why = await podRefusal(kube, wanted, present);
+    if (why === undefined) continue;
+    const trouble = {
+      ...rejectionTrouble(why, fitFieldsOf(daemon, options)),
+      what: "is not updated, because the API server would refuse its new Pod",
+    };
+    rejected.set(daemon, { object: `Deployment ${wanted.metadata.name ?? ""}`, trouble });
+    return true;
+  }
+  return false;
 }
 
 /** Applies a daemon's Deployment, and records if it does not change. */
@@ -263,7 +326,24 @@ async function areAsSeen(
   return managed.every(({ found }) => found === undefined || versions.get(found.metadata.name) === specVersionOf(found));
 }
 
+/** Candidates whose nodes take no Pods now come last, and do not delay the others. */
 async function choose<Own>(
+  candidates: readonly string[],
+  states: readonly DaemonState[],
+  blockers: ReadonlyMap<string, RestartBlocker>,
+  options: RolloutOptions<Own>,
+): Promise<StopChoice<HoldReason<Own>>> {
+  const [first] = candidates;
+  if (first === undefined) return { stop: [] };
+  const free = candidates.filter((daemon) => !blockers.has(daemon));
+  const blocker = blockers.get(first);
+  if (free.length === 0 && blocker?.type === "nodes")
+    return { held: { daemon: first, why: { ...blocker, type: "noNode", fields: fitFieldsOf(first, options) } }, isRefused: true };
+  const choice = await askKind(free, states, options);
+  return "held" in choice ? { ...choice, held: { ...choice.held, why: { type: "own", why: choice.held.why } } } : choice;
+}
+
+async function askKind<Own>(
   candidates: readonly string[],
   states: readonly DaemonState[],
   { choose: ask, mayStop }: RolloutOptions<Own>,

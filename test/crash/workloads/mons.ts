@@ -93,6 +93,18 @@ function monsAreInZones(world: CrashWorld): string | undefined {
   return zones.join() === "a,b,c" ? undefined : `the mons are in the zones ${zones.join()}`;
 }
 
+const nodeSelectorTerms = [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["node3", "node4"] }] }];
+const onLastNodes = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+const oneOsd = { storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }] }] } };
+
+/** The mons are these, and all of them are in quorum. */
+const serve =
+  (...ids: string[]) =>
+  (world: CrashWorld): string | undefined => {
+    const quorum = [...(world.sim.ceph.state()?.quorum ?? [])].sort().join();
+    return areMons(...ids)(world) ?? (quorum === ids.join() ? undefined : `the quorum is ${quorum}`);
+  };
+
 /** How many mons there are, which they are, and what becomes of lost ones. */
 export const monWorkloads: readonly Workload[] = [
   change("mon-count-1-to-3", { mon: { count: 3 } }, { from: clusterOf({ mon: { count: 1 } }), wants: areMons("a", "b", "c") }),
@@ -128,6 +140,22 @@ export const monWorkloads: readonly Workload[] = [
     act: (world) => setSpec(world, { mon: { failureDomainLabel: "room", zones: ["a", "b", "c"].map((name) => ({ name })) } }),
     wants: monsAreInZones,
   },
+  change("move-the-only-mon", { placement: { mon: onLastNodes } }, { nodes: 3, from: smallCluster(oneOsd), wants: serve("b") }),
+  change(
+    "move-mons-to-fewer-nodes-than-they-need",
+    { placement: { mon: onLastNodes } },
+    { nodes: 4, from: smallCluster({ ...oneOsd, mon: { count: 3 } }), ends: "NotEnoughNodes", wants: serve("b", "c", "d") },
+  ),
+  change(
+    "place-the-only-mon-on-no-node",
+    { placement: { all: onLastNodes } },
+    { nodes: 2, from: smallCluster(oneOsd), ends: "NotEnoughNodes", wants: serve("a") },
+  ),
+  change(
+    "give-the-only-mon-a-missing-priority-class",
+    { priorityClassNames: { mon: "misspelt" } },
+    { nodes: 2, from: smallCluster(oneOsd), ends: "UpdatingMons", wants: serve("a") },
+  ),
   change("mon-count-3-to-1", { mon: { count: 1 } }, { wants: areMons("a") }),
   change("mon-count-beyond-the-nodes", { mon: { count: 5 } }, { nodes: 4, ends: "NotEnoughNodes", wants: areMons("a", "b", "c", "d") }),
   change(

@@ -20,7 +20,8 @@ import { clusterExistsKey, initialModulesKey, joiningKey } from "./build-endpoin
 import { dataVolume } from "./claim.ts";
 import monScript from "./mon.sh";
 
-const labelsOf = (context: BuildContext, id: string) => ({
+/** The labels of a mon's objects and of its Pods. */
+export const monLabels = (context: BuildContext, id: string) => ({
   ...daemonLabels({
     namespace: context.namespace,
     clusterName: context.clusterName,
@@ -36,7 +37,7 @@ export function monService(context: BuildContext, { id, port }: Pick<PlacedMon, 
   return {
     apiVersion: "v1",
     kind: "Service",
-    metadata: ownedBy(context, names.mon(id), labelsOf(context, id)),
+    metadata: ownedBy(context, names.mon(id), monLabels(context, id)),
     spec: {
       ...(clusterIP === undefined ? {} : { clusterIP }),
       ipFamilies: [context.spec.network.ipFamily],
@@ -59,7 +60,7 @@ export function monClaim(context: BuildContext, id: string, { size, storageClass
   return {
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
-    metadata: { name: names.mon(id), namespace: context.namespace, labels: labelsOf(context, id) },
+    metadata: { name: names.mon(id), namespace: context.namespace, labels: monLabels(context, id) },
     spec: {
       accessModes: ["ReadWriteOnce"],
       volumeMode: "Filesystem",
@@ -86,7 +87,7 @@ export function monDeployment(
     name: names.mon(mon.id),
     image,
     ...(isStopped ? { replicas: 0 } : {}),
-    labels: labelsOf(context, mon.id),
+    labels: monLabels(context, mon.id),
     // Rook replaces a mon on a claim that lacks this label
     ...(mon.isOnClaim === true ? { ownLabels: { pvc_name: names.mon(mon.id) } } : {}),
     settings: settingsOf(context, "mon"),

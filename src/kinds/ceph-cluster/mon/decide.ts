@@ -92,7 +92,7 @@ function decide(seen: ObservedMons): MonDecision {
 
   const [joiner] = joining.filter((mon) => !lost.includes(mon));
   // a healthy mon that has to be replaced keeps running until its successor is in quorum
-  const replaced = members.length === wanted + 1 && joiner?.outdated === undefined ? outdatedMon(members, joiner?.hostname) : undefined;
+  const replaced = members.length === wanted + 1 && !(joiner && hasToGo(joiner)) ? outdatedMon(members, joiner?.hostname) : undefined;
   if (members.length > wanted && (joiner === undefined || replaced === undefined)) {
     const surplus = serving.length >= wanted ? leastNeeded(seen, members) : lostSurplus(seen, joining, lost);
     if (surplus !== undefined) return dismiss(seen, surplus);
@@ -124,15 +124,17 @@ function decide(seen: ObservedMons): MonDecision {
   return { type: "settled", ...(times.length === 0 ? {} : { lostAt: Math.min(...times) }) };
 }
 
-/** A mon that uses another network than the spec requests; preferably the one on this node. */
+/** Whether the spec requests another network, another place for its data, or another node. */
+const hasToGo = ({ outdated, misplaced }: MonView): boolean => outdated !== undefined || misplaced !== undefined;
+
+/** A mon that has to be replaced although it is healthy; preferably the one on this node. Misplaced mons come last. */
 function outdatedMon(members: readonly MonView[], hostname: string | undefined): MonView | undefined {
-  const outdated = members.filter((mon) => mon.outdated !== undefined && mon.isInMap && !mon.isUnmanaged);
-  return outdated.find((mon) => mon.hostname === hostname) ?? outdated[0];
+  const going = members.filter((mon) => hasToGo(mon) && mon.isInMap && !mon.isUnmanaged);
+  const outdated = going.filter((mon) => mon.outdated !== undefined);
+  return outdated.find((mon) => mon.hostname === hostname) ?? outdated[0] ?? going[0];
 }
 
-/**
- * Replaces a mon that uses another network than the spec requests, because its address cannot change. The new mon joins the quorum first.
- */
+/** Replaces a mon that does not match the spec, because neither its address nor its data can move. The new mon joins the quorum first. */
 function replaceOutdated({ next }: ObservedMons, members: readonly MonView[]): MonDecision | undefined {
   const hostname = "hostname" in next ? next.hostname : next.onSameNode;
   const instead = outdatedMon(members, hostname)?.id;
@@ -256,11 +258,12 @@ function takeIn({ mons, wanted }: ObservedMons): MonDecision | undefined {
 
 /**
  * Which surplus member leaves once enough mons are in quorum: first one that is out of quorum, then one that shares its node or zone, then
- * the last one. If some use another network than the spec requests, a lost mon leaves first and then one of those.
+ * the last one. If some do not match the spec, a lost mon leaves first and then one of those.
  */
 function leastNeeded(seen: ObservedMons, members: readonly MonView[]): MonView | undefined {
-  const isReplacing = members.some((mon) => mon.outdated !== undefined);
-  const rank = (mon: MonView) => (!isReplacing || isLost(seen, mon) ? 0 : mon.outdated === undefined ? 2 : 1);
+  const isReplacing = members.some(hasToGo);
+  const replaced = outdatedMon(members, undefined);
+  const rank = (mon: MonView) => (!isReplacing || isLost(seen, mon) ? 0 : mon.outdated !== undefined ? 1 : mon === replaced ? 2 : 3);
   const sharing = (mon: MonView, field: "hostname" | "zone") =>
     mon[field] === undefined ? 0 : members.filter((other) => other[field] === mon[field]).length;
   return [...members]

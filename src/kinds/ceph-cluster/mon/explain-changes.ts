@@ -1,5 +1,6 @@
 import type { ClusterEvent } from "../common/reasons.ts";
 import { nameMon, sayOut } from "./explain.ts";
+import { fieldOfMisplaced, type MonFields } from "./explain-placement.ts";
 import type { MonView } from "./observe.ts";
 
 /** A change to the set of mons that the operator has just made. */
@@ -9,23 +10,21 @@ export type MonChange =
   | { readonly type: "leftMap"; readonly id: string };
 
 /** The event about a change. */
-export function sayMonChange(change: MonChange): ClusterEvent {
+export function sayMonChange(change: MonChange, fields: MonFields): ClusterEvent {
   switch (change.type) {
     case "added":
-      return sayAdded(nameMon(change), change.instead);
+      return sayAdded(nameMon(change), change.instead, fields);
     case "leftMap":
       return { type: "Normal", reason: "MonRemoved", message: `mon ${change.id} has left the monmap` };
   }
 }
 
-function sayAdded(mon: string, lost: MonView | undefined): ClusterEvent {
+function sayAdded(mon: string, lost: MonView | undefined, fields: MonFields): ClusterEvent {
   if (lost === undefined) return { type: "Normal", reason: "MonAdded", message: `${mon} is added` };
-  if (lost.outdated !== undefined && lost.out === undefined)
-    return {
-      type: "Normal",
-      reason: "MonAdded",
-      message: `${mon} is added to replace ${nameMon(lost)}, as ${lost.hasOtherData === true ? "spec.mon" : "spec.network"} requests`,
-    };
+  const outdatedBy = lost.outdated && (lost.hasOtherData === true ? "mon" : "network");
+  const field = outdatedBy ?? (lost.misplaced && fieldOfMisplaced(lost.misplaced, fields));
+  if (field !== undefined && lost.out === undefined)
+    return { type: "Normal", reason: "MonAdded", message: `${mon} is added to replace ${nameMon(lost)}, as spec.${field} requests` };
   const state = lost.out === undefined ? "lost" : sayOut(lost.out);
   return { type: "Warning", reason: "MonFailover", message: `${nameMon(lost)} is ${state}; ${mon} replaces it` };
 }

@@ -13,7 +13,6 @@ import { monType } from "../common/daemon-types.ts";
 import { apps, names } from "../common/names.ts";
 import { blocked, done, type Outcome, recheckDelay, waiting } from "../common/outcome.ts";
 import type { PlacedMon } from "../common/placed-mon.ts";
-import { sayRestartBlocker } from "../common/restart-blocker.ts";
 import { sayHeld } from "../common/say-held.ts";
 import type { StepResult } from "../common/step-result.ts";
 import type { World } from "../common/world.ts";
@@ -21,6 +20,7 @@ import { type HoldReason, lostAt } from "./decide.ts";
 import { settledQuorumMs } from "./endpoints.ts";
 import { explainMonExit } from "./explain-exit.ts";
 import { sayOutdated, sayWayOut } from "./explain-network.ts";
+import { fieldOfMisplaced, monFields, sayMisplaced } from "./explain-placement.ts";
 import type { MonHold } from "./hold.ts";
 import { askedNetwork } from "./network.ts";
 import { monIpAnnotation } from "./node-address.ts";
@@ -97,9 +97,34 @@ export function explainRejectedService(id: string, family: IpFamily, message: st
 
 /** Reports the progress of the mons. */
 export function sayMons(world: World, plan: MonPlan, placed: readonly PlacedMon[], rollout: Rollout<MonHold>): StepResult<never> {
-  const outcome = withRejections(outcomeOf(world, plan, placed, rollout), "StartingMons", rollout.rejected);
+  const stranded = sayStranded(world, plan);
+  const isMoving = stranded !== undefined || (plan.decision !== undefined && "id" in plan.decision && plan.decision.type !== "awaitReturn");
+  // the message about a mon that moves also explains why it is not updated
+  const rejected = rollout.rejected?.filter((each) => !isMoving || rollout.unfit?.includes(each) !== true);
+  const own =
+    stranded === undefined
+      ? outcomeOf(world, plan, placed, rollout)
+      : rollout.unfit === undefined
+        ? sayStanding(world, plan, placed, rollout, undefined)
+        : blocked("NotEnoughNodes", stranded);
+  const outcome = withRejections(own, "StartingMons", rejected);
+  if (outcome.state !== "done") return { outcome };
   const { count } = world.context.spec.mon;
-  return outcome.state === "done" && count % 2 === 0 ? { outcome, ...remarkEven(count) } : { outcome };
+  const { notes = [], remarks = [] } = count % 2 === 0 ? remarkEven(count) : {};
+  return { outcome, notes, remarks: [...(stranded === undefined ? [] : [stranded]), ...remarks] };
+}
+
+/** For a healthy mon that has to move while no node can take its successor; undefined without such a mon. */
+function sayStranded({ context }: World, { decision, views }: MonPlan): string | undefined {
+  if (decision?.type !== "noPlace") return undefined;
+  const mon = views.find(({ id, out, outdated }) => id === decision.instead && (out ?? outdated) === undefined);
+  if (mon?.misplaced === undefined) return undefined;
+  const fields = monFields(context);
+  const stays = `${nameMon(mon)} keeps running there, although its node ${sayMisplaced(mon.misplaced, fields)}`;
+  const field = fieldOfMisplaced(mon.misplaced, fields);
+  const remedy =
+    field === "mon.allowMultiplePerNode" ? "set it, add a node, or lower mon.count" : `change ${field}, or provide a node that it allows`;
+  return `${stays}; no node can take a new mon: ${sayNodes(decision.nodes, fields)}; ${remedy}`;
 }
 
 function outcomeOf(world: World, plan: MonPlan, placed: readonly PlacedMon[], rollout: Rollout<MonHold>): Outcome {
@@ -127,13 +152,13 @@ function outcomeOf(world: World, plan: MonPlan, placed: readonly PlacedMon[], ro
       if (lost !== undefined)
         return blocked(
           "MonFailoverBlocked",
-          `Replacing ${nameMon(lost)}: ${whyLost(lost)}; no node can take a new mon: ${sayNodes(decision.nodes)}; add a node, or bring ${lost.hostname ?? "its node"} back`,
+          `Replacing ${nameMon(lost)}: ${whyLost(lost)}; no node can take a new mon: ${sayNodes(decision.nodes, monFields(world.context))}; add a node, or bring ${lost.hostname ?? "its node"} back`,
           // the operator records that a mon is out of quorum only after the quorum of the others has been stable for a while
           settledQuorumMs,
         );
       return blocked(
         "NotEnoughNodes",
-        `mon.count is ${count}, but no node can take another mon: ${sayNodes(decision.nodes)}; add nodes, lower mon.count, or set mon.allowMultiplePerNode (not for production)`,
+        `mon.count is ${count}, but no node can take another mon: ${sayNodes(decision.nodes, monFields(world.context))}; add nodes, lower mon.count, or set mon.allowMultiplePerNode (not for production)`,
       );
     }
     case "adopt":
@@ -168,7 +193,7 @@ function sayNoSuccessor(
   if (!plan.mayShare)
     return blocked(
       "NetworkChangeBlocked",
-      `${why}; no node can take the new mon: ${sayNodes(nodes)}; ${sayWayOut(mon, askedNetwork(world.context.spec), nodes)}`,
+      `${why}; no node can take the new mon: ${sayNodes(nodes, monFields(world.context))}; ${sayWayOut(mon, askedNetwork(world.context.spec), nodes)}`,
     );
   // the successor starts on the same node as soon as the mon's Pod allows others there
   const standing = sayStanding(world, plan, placed, rollout, undefined);
@@ -247,10 +272,6 @@ function sayHold(reason: HoldReason): string {
 /** Why the operator must not stop a mon to update its Pod. */
 function sayMonHold(hold: MonHold): string {
   switch (hold.type) {
-    case "sharesNode":
-      return `it shares ${hold.hostname} with mon ${hold.with}, and mon.allowMultiplePerNode is not set: set it, or lower mon.count`;
-    case "restartBlocker":
-      return sayRestartBlocker(hold.restartBlocker);
     case "endpointsLack":
       return "the endpoints do not list all mons yet";
     case "monChanges":
@@ -269,7 +290,7 @@ function sayMonHold(hold: MonHold): string {
 function whyGoes(world: World, { views }: MonPlan, id: string): string {
   const mon = views.find((each) => each.id === id);
   const { out } = mon ?? {};
-  if (mon !== undefined && isOnlyOutdated(mon)) return sayOutdated(mon, askedNetwork(world.context.spec));
+  if (mon !== undefined && out === undefined && (mon.outdated ?? mon.misplaced) !== undefined) return whyReplaced(world, mon);
   const serving = views.filter((mon) => mon.isMember && mon.isInQuorum).length;
   return `${out === undefined ? "" : `${sayOut(out)}, and ${serving} others are in quorum; `}mon.count is ${world.context.spec.mon.count}`;
 }
@@ -289,7 +310,10 @@ const sayMoved = ({ address, hostname, movedTo }: MonView): string =>
 const isOnlyOutdated = (mon: MonView): boolean => mon.outdated !== undefined && mon.out === undefined;
 
 function whyReplaced({ context }: World, mon: MonView): string {
-  return isOnlyOutdated(mon) ? sayOutdated(mon, askedNetwork(context.spec)) : whyLost(mon);
+  if (isOnlyOutdated(mon)) return sayOutdated(mon, askedNetwork(context.spec));
+  return mon.misplaced === undefined || mon.out !== undefined
+    ? whyLost(mon)
+    : `its node ${sayMisplaced(mon.misplaced, monFields(context))}`;
 }
 
 function whyLost(mon: MonView): string {

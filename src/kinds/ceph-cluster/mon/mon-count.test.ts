@@ -34,7 +34,7 @@ describe("the number of mons", () => {
     await live(world, 120);
     expect(await monsOf(world)).toEqual(allAre("abcde", "4"));
     expect((await sayOf(world)).message).toMatch(
-      /mon\.[a-e] waits: it shares node\d with mon [a-e], and mon.allowMultiplePerNode is not set/,
+      /^mon d on node1 keeps running there, although its node also has mon a, and mon.allowMultiplePerNode is not set; .*; set it, /,
     );
 
     await setMon({ count: 3 });

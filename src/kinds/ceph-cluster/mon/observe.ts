@@ -9,6 +9,7 @@ import type { ConfigMap, Deployment, Node, Pod, Service } from "../../../kube/ki
 import { apps } from "../common/names.ts";
 import { locationOf, type MonLocation } from "./location.ts";
 import { mayStartSince } from "./may-start-since.ts";
+import type { Misplaced } from "./misplaced.ts";
 import { type MonNetwork, networkOfMon, type Outdated, outdatedBy, outdatedByData } from "./network.ts";
 import { nodeAddress, nodeAddresses } from "./node-address.ts";
 
@@ -43,6 +44,8 @@ export interface MonView extends MonLocation {
   readonly network?: MonNetwork;
   /** It uses another network or another place for its data than the spec requests, so the operator has to replace it. */
   readonly outdated?: Outdated;
+  /** The spec does not allow it on its node, so the operator has to replace it; see `judgePlaces`. */
+  readonly misplaced?: Misplaced;
   /** It is outdated only because of its data. */
   readonly hasOtherData?: true;
   /**

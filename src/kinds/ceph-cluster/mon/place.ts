@@ -2,6 +2,7 @@ import { hostnameOf, isNodeReady, isSchedulable } from "../../../daemons/pod/sch
 import type { IpFamily } from "../../../kube/ip-family.ts";
 import type { Node } from "../../../kube/kinds.ts";
 import { findPlaces } from "./known.ts";
+import type { Misplaced } from "./misplaced.ts";
 import type { MonNetwork } from "./network.ts";
 import { nodeAddress } from "./node-address.ts";
 import type { MonView } from "./observe.ts";
@@ -16,6 +17,7 @@ export type NodeRefusal =
   | { readonly type: "notReady" }
   | { readonly type: "cordoned" }
   | { readonly type: "placement" }
+  | { readonly type: "rule"; readonly why: Misplaced }
   /** The spec requires the next mon in one of these zones. */
   | { readonly type: "zone"; readonly next: readonly string[] }
   /** On the host network a mon needs an address of this family. */
@@ -48,7 +50,8 @@ export type MonPlace =
 
 /**
  * Finds the node for one more mon, `id`. A node whose mon is out of quorum is used only if there is no other. Equally suitable nodes rotate
- * with the letters of the mons: if a mon fails to start on one node, the next mon starts on another one.
+ * with the letters of the mons: if a mon fails to start on one node, the next mon starts on another one. A node that `refuses` names comes
+ * last, and never takes the successor of a mon that only has to move.
  */
 export function placeForMon(input: PlaceInput): MonPlace {
   const { id, mons, nodes, placement, allowMultiplePerNode, asked, zones } = input;
@@ -57,7 +60,9 @@ export function placeForMon(input: PlaceInput): MonPlace {
   const shunned = new Set(hostsOf(present.filter((mon) => mon.out !== undefined)));
   const open = openNodes(input, present);
   const inTurn = zonesInTurn(input);
-  for (const candidates of [open.filter((node) => !shunned.has(hostnameOf(node))), open]) {
+  const allowed = (some: readonly Node[]) => some.filter((node) => input.refuses(node) === undefined);
+  const apart = open.filter((node) => !shunned.has(hostnameOf(node)));
+  for (const candidates of isOnlyMoving(input) ? [allowed(open)] : [allowed(apart), apart, open]) {
     const placed = findPlaces({
       ids: [id],
       taken,
@@ -100,6 +105,21 @@ interface PlaceInput {
   /** The network for the mon. */
   readonly asked: MonNetwork;
   readonly zones: MonZones;
+  /** `mon.count` */
+  readonly wanted: number;
+  /** See `JudgedMons`. */
+  readonly refuses: (node: Node) => Misplaced | undefined;
+}
+
+/** Whether the only use of a new mon is to replace a misplaced one. */
+function isOnlyMoving({ mons, wanted }: PlaceInput): boolean {
+  const members = mons.filter((mon) => mon.isMember);
+  const managed = members.filter((mon) => !mon.isUnmanaged);
+  return (
+    members.length >= wanted &&
+    managed.some((mon) => mon.misplaced !== undefined) &&
+    managed.every((mon) => mon.out === undefined && mon.outdated === undefined)
+  );
 }
 
 /** The candidates are already in the right zones. */
@@ -110,9 +130,9 @@ const hostsOf = (mons: readonly MonView[]): string[] => mons.flatMap((mon) => mo
 /** Whether a mon could not listen on the node: on the host network it needs an address of its family. */
 export const lacksAddress = (node: Node, { onHost, family }: MonNetwork): boolean => onHost && nodeAddress(node, family) === undefined;
 
-/** The zones for the next mon. Mons that are out of quorum or outdated do not count: the next mon replaces them. */
+/** The zones for the next mon. Mons that are out of quorum, outdated or misplaced do not count: the next mon replaces them. */
 function zonesInTurn({ zones, mons }: PlaceInput): NextZones {
-  const staying = mons.filter((mon) => (mon.isMember || mon.isInMap) && mon.out === undefined && mon.outdated === undefined);
+  const staying = mons.filter((mon) => (mon.isMember || mon.isInMap) && (mon.out ?? mon.outdated ?? mon.misplaced) === undefined);
   return nextZones(
     zones,
     staying.map((mon) => mon.zone),
@@ -167,6 +187,9 @@ function refusalOf(node: Node, mons: readonly MonView[], input: PlaceInput): Ref
   const refuse = (refusal: NodeRefusal): RefusingNode => ({ hostname, refusal });
   if (lacksAddress(node, asked)) return refuse({ type: "noAddress", family: asked.family });
   if (keeper !== undefined && allowMultiplePerNode) return refuse({ type: "keepsOthersOff", id: keeper.id });
+  const why = isOnlyMoving(input) ? input.refuses(node) : undefined;
+  // the mon that has to move is not what keeps another one from its node
+  if (why !== undefined && (why.type !== "crowded" || why.rule !== "allowMultiplePerNode")) return refuse({ type: "rule", why });
   if (here.length > 0) return refuse({ type: "hasMons", ids: here.map((mon) => mon.id) });
   const { names, include } = zonesInTurn(input);
   if (!include(node)) return refuse({ type: "zone", next: names });

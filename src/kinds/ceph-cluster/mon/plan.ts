@@ -13,6 +13,7 @@ import { newMonIds } from "./known.ts";
 import { askedNetwork } from "./network.ts";
 import { lastMonIndex, type MonObjects, type MonQuorum, type MonView, monViews } from "./observe.ts";
 import { placeForMon } from "./place.ts";
+import { judgePlaces } from "./placement-rules.ts";
 import { monQuorum } from "./quorum.ts";
 import { zonesIn } from "./zones.ts";
 
@@ -58,11 +59,12 @@ function hasOtherPorts({ context }: World, { endpoints }: MonObjects): boolean {
 function decideFrom(world: World, { objects, quorum }: Pick<MonPlan, "objects" | "quorum">, mayChange: boolean): Omit<MonPlan, "isLive"> {
   const { spec } = world.context;
   const asked = askedNetwork(spec);
-  const views = monViews({
+  const observed = monViews({
     ...{ objects, quorum, unmanaged: world.unmanaged, now: world.now, asked },
     zoneLabel: spec.mon.zoneLabel,
     claimsIn: (zone) => requestedClaim(spec, zone) !== undefined,
   });
+  const { views, refuses } = judgePlaces(world.context, objects, world.pods, observed);
   const lastIndex = lastMonIndex(objects, views);
   const id = newMonIds(1, [], lastIndex)[0] ?? daemonLetters(lastIndex + 1);
   const place = placeForMon({
@@ -73,6 +75,8 @@ function decideFrom(world: World, { objects, quorum }: Pick<MonPlan, "objects" |
     allowMultiplePerNode: spec.mon.allowMultiplePerNode,
     asked,
     zones: zonesIn(spec),
+    wanted: spec.mon.count,
+    refuses,
   });
   const mayShare = spec.mon.allowMultiplePerNode || ("nowhere" in place && place.wouldBeOnSameNode === true) || shareForNow(views);
   const known = { objects, quorum, views, lastIndex, mayShare };

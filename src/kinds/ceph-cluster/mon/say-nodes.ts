@@ -1,16 +1,17 @@
+import { type MonFields, sayMisplaced } from "./explain-placement.ts";
 import type { NodeRefusal, RefusingNode } from "./place.ts";
 
 /** Maximum number of nodes in a sentence. */
 export const mostNodesNamed = 6;
 
 /** The nodes that cannot take another mon; at most `mostNodesNamed` of them by name. */
-export function sayNodes(nodes: readonly RefusingNode[]): string {
+export function sayNodes(nodes: readonly RefusingNode[], fields: MonFields): string {
   if (nodes.length === 0) return "there are no nodes";
-  const named = nodes.slice(0, mostNodesNamed).map(({ hostname, refusal }) => `${hostname} ${sayNode(refusal)}`);
+  const named = nodes.slice(0, mostNodesNamed).map(({ hostname, refusal }) => `${hostname} ${sayNode(refusal, fields)}`);
   return `${named.join(", ")}${nodes.length > mostNodesNamed ? ` and ${nodes.length - mostNodesNamed} more` : ""}`;
 }
 
-function sayNode(refusal: NodeRefusal): string {
+function sayNode(refusal: NodeRefusal, fields: MonFields): string {
   switch (refusal.type) {
     case "keepsOthersOff":
       return `has mon ${refusal.id}, whose Pod still keeps other mons off the node`;
@@ -26,6 +27,8 @@ function sayNode(refusal: NodeRefusal): string {
       return `has no ${refusal.family} address`;
     case "zone":
       return `is not in zone ${refusal.next.join(" or ")}, where mon.zones requires the next mon`;
+    case "rule":
+      return sayMisplaced(refusal.why, fields);
     case "placement":
       return "has a taint that placement.mon does not tolerate, or does not match its node affinity";
   }

@@ -22,7 +22,6 @@ import { apps, names } from "../common/names.ts";
 import { blocked, done, notYet, waiting } from "../common/outcome.ts";
 import type { PlacedMon } from "../common/placed-mon.ts";
 import { placementOf } from "../common/placement.ts";
-import { restartBlocker } from "../common/restart-blocker.ts";
 import type { StepResult } from "../common/step-result.ts";
 import type { DaemonInputs } from "../common/versions.ts";
 import type { World } from "../common/world.ts";
@@ -34,6 +33,7 @@ import { writeEndpoints } from "./endpoints.ts";
 import { ensureClaims } from "./ensure-claims.ts";
 import { explainMons, explainRejectedService, sayMons } from "./explain.ts";
 import { sayMonChange } from "./explain-changes.ts";
+import { monFields } from "./explain-placement.ts";
 import type { MonHold } from "./hold.ts";
 import { findPlaces, newMonIds } from "./known.ts";
 import { type KnownLocation, locateMon } from "./locate-mon.ts";
@@ -171,26 +171,19 @@ async function bringAbout(
   }
   kept.push(...(await ensureClaims(context, act, placed)));
   const inQuorum = plan.quorum?.inQuorum ?? new Set();
-  const blockedRestarts = new Map(placed.map(({ id, hostname }) => [id, restartBlocker(world, "mon", hostname)]));
   const rollout = await rollOut<MonHold>(
     world,
     act,
-    // mons that could not start again come last and do not delay the others
     placed
       .filter(({ id }) => !stopped.includes(id))
-      .toSorted((a, b) => Number(blockedRestarts.get(a.id) !== undefined) - Number(blockedRestarts.get(b.id) !== undefined))
       .map((mon) => ({ daemon: `mon.${mon.id}`, build: (image) => monDeployment(contextOf(mon), mon, image) })),
     {
       type: monType,
+      ruleField: monFields(context).ruleField,
       ...followPlan(daemons.plan, monType.type, { ...world, image, mayChange: true, versions: world.ceph?.versions }),
       serves: (daemon) => inQuorum.has(daemon.slice("mon.".length)),
       isStuck: (daemon) => hasOtherPorts(world, placed, daemon.slice("mon.".length)),
-      mayStop: async (daemon) => {
-        const id = daemon.slice("mon.".length);
-        const home = blockedRestarts.get(id);
-        const lost: MonHold | undefined = home && { type: "restartBlocker", restartBlocker: home };
-        return sharedNode(plan, id) ?? lost ?? holdOf(plan, id) ?? (await askToStopMon(world, act, daemon, placed.length));
-      },
+      mayStop: async (daemon) => holdOf(plan, daemon.slice("mon.".length)) ?? (await askToStopMon(world, act, daemon, placed.length)),
     },
   );
   const changed = await changeMons(world, act, plan, placed);
@@ -198,7 +191,7 @@ async function bringAbout(
     ...rollout,
     rejected: [...rejected, ...kept, ...(rollout.rejected ?? [])],
   });
-  return { ...said, notes: [...(changed === undefined ? [] : [sayMonChange(changed)]), ...notes] };
+  return { ...said, notes: [...(changed === undefined ? [] : [sayMonChange(changed, monFields(context))]), ...notes] };
 }
 
 /**
@@ -301,18 +294,6 @@ async function locate(
   if (why !== undefined) return { address: mon.address, rejected: explainRejectedService(mon.id, network.family, why) };
   if (address === undefined || address === "") throw new Error(explainMons({ type: "serviceWithoutAddress", id: mon.id }));
   return { address };
-}
-
-/**
- * A mon that shares its node without permission could not start again: it stays unchanged until one of the two leaves, or until it can move to
- * another node.
- */
-function sharedNode({ views, mayShare, seen }: MonPlan, id: string): MonHold | undefined {
-  const { hostname, isMovable } = views.find((mon) => mon.id === id) ?? {};
-  if (isMovable === true && seen !== undefined && "hostname" in seen.next) return undefined;
-  const other = views.find((mon) => mon.isMember && mon.id !== id && mon.hostname === hostname);
-  if (mayShare || hostname === undefined || other === undefined) return undefined;
-  return { type: "sharesNode", hostname, with: other.id };
 }
 
 /** Why the operator must not stop a mon: the set of mons is changing, or another mon is not in quorum. */

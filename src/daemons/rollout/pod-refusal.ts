@@ -1,0 +1,54 @@
+import { Deployment, Pod } from "../../kube/kinds.ts";
+import type { Kube } from "../../kube/kube.ts";
+import { missingRight } from "../../kube/missing-right.ts";
+import { parseQuantity } from "../../kube/quantity.ts";
+import { rejectionOf } from "../../kube/rejection-of.ts";
+import { applier } from "../names.ts";
+
+/**
+ * Why the API server would refuse the Pod of a wanted Deployment, which it accepts without such a check: its PriorityClass does not exist,
+ * or a LimitRange, a quota or a policy forbids it. `present` is the Pod that it replaces. Undefined if the API server would accept it, or
+ * does not tell. This is a dry run: it creates nothing.
+ */
+export async function podRefusal(kube: Pick<Kube, "apply">, wanted: Deployment, present: Pod | undefined): Promise<string | undefined> {
+  const { namespace = "", name = "" } = wanted.metadata;
+  const { metadata, spec } = wanted.spec?.template ?? {};
+  if (spec === undefined) return undefined;
+  const { labels = {}, annotations = {} } = metadata ?? {};
+  // policies may exempt Pods by their owner
+  const ownerReferences = present?.metadata.ownerReferences?.map(({ blockOwnerDeletion: _needsRights, ...owner }) => owner) ?? [];
+  const pod: Pod = { apiVersion: "v1", kind: "Pod", metadata: { namespace, name, labels, annotations, ownerReferences }, spec };
+  const asDryRun = { fieldManager: applier.fieldManager, dryRun: true } as const;
+  const why = await rejectionOf(() => kube.apply(Pod, pod, asDryRun)).catch((error: unknown) => {
+    // the Role may be older than the operator
+    if (missingRight(error) === undefined) throw error;
+    return undefined;
+  });
+  if (why === undefined || onlyInDryRun.test(why) || fitsQuotaWithout(why, present)) return undefined;
+  // a Deployment that is rejected itself stops nothing, and its error is the first to mend
+  return (await rejectionOf(() => kube.apply(Deployment, wanted, asDryRun))) === undefined ? why : undefined;
+}
+
+/** Refusals that concern the operator's request, not the Pod that a ReplicaSet would create. */
+const onlyInDryRun = /does not support dry run|security context constraint/;
+
+/** Whether a quota refused the Pod only because it still counts the one that it replaces. */
+function fitsQuotaWithout(refusal: string, present: Pod | undefined): boolean {
+  const lists = /exceeded quota: .*requested: (\S+), used: (\S+), limited: (\S+)/.exec(refusal);
+  if (lists === null) return false;
+  const [requested, used, limited] = lists.slice(1).map((list) => new Map(list.split(",").map(amountOf)));
+  return [...(requested ?? [])].every(([name, amount]) => {
+    const [, side = "requests", resource = ""] = /^(?:(requests|limits)\.)?(.*)$/.exec(name) ?? [];
+    const amounts = (present?.spec?.containers ?? []).map(
+      ({ resources }) => resources?.[side === "limits" ? side : "requests"]?.[resource],
+    );
+    const freed = resource.endsWith("pods") ? 1 : amounts.reduce((sum, each) => sum + (parseQuantity(each ?? "0") ?? 0), 0);
+    // fractions of a CPU do not add up exactly
+    return amount + (used?.get(name) ?? 0) - freed <= (limited?.get(name) ?? 0) + 1e-6;
+  });
+}
+
+function amountOf(entry: string): [name: string, amount: number] {
+  const [name = "", quantity = ""] = entry.split("=");
+  return [name, parseQuantity(quantity) ?? 0];
+}

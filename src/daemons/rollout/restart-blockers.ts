@@ -1,0 +1,77 @@
+import { type Deployment, Node, Pod } from "../../kube/kinds.ts";
+import type { KubeReader } from "../../kube/kube.ts";
+import type { UnfitNode } from "../diagnosis/say-misfit.ts";
+import { asIfInService, type PodFit, podFit } from "../pod/pod-fit.ts";
+import { hostnameOf } from "../pod/schedulable-nodes.ts";
+import type { DaemonState } from "./decide.ts";
+import type { BuiltDaemon } from "./observe.ts";
+
+/** Why no node would take the Pod that a daemon gets with its pending change. */
+export type RestartBlocker =
+  /** The Pod's own rules or requests exclude every node: a user has to change the spec or the nodes. */
+  | { readonly type: "spec"; readonly nodes: readonly UnfitNode[] }
+  /** The nodes that would take it are cordoned, tainted or not ready. `hostname`: the node to which it is bound, which may be gone. */
+  | { readonly type: "nodes"; readonly hostname: string | undefined; readonly nodes: readonly UnfitNode[] };
+
+interface Asked {
+  readonly namespace: string;
+  /** Those of the Ceph cluster. */
+  readonly pods: readonly Pod[];
+  readonly daemons: readonly BuiltDaemon[];
+  readonly states: readonly DaemonState[];
+}
+
+/**
+ * The daemons with a pending change of their Pods that could not start afterwards. One that does not run counts only if its present Pod
+ * could start: then the change would keep it from coming back.
+ */
+export async function restartBlockers(
+  { kube, live }: { readonly kube: KubeReader; readonly live: KubeReader },
+  asked: Asked,
+): Promise<ReadonlyMap<string, RestartBlocker>> {
+  if (!asked.states.some(({ lacks }) => lacks === "template")) return new Map();
+  const nodes = await kube.list(Node);
+  const blockers = blockersAmong(nodes, asked);
+  const mayNeedOthers = ({ misfit }: UnfitNode) => misfit.type === "podAffinity" || misfit.type === "topologySpreadConstraints";
+  if (![...blockers.values()].some((blocker) => blocker.nodes.some(mayNeedOthers))) return blockers;
+  // Pods that do not belong to the Ceph cluster may satisfy these rules
+  return blockersAmong(nodes, { ...asked, pods: await live.list(Pod, { namespace: asked.namespace }) });
+}
+
+function blockersAmong(nodes: readonly Node[], { namespace, pods, daemons, states }: Asked): Map<string, RestartBlocker> {
+  const fit = podFit(namespace, nodes, pods);
+  const byHostname = Map.groupBy(nodes, hostnameOf);
+  const nodesFor = (deployment: Deployment) => {
+    const hostname = boundTo(deployment);
+    return hostname === undefined ? nodes : (byHostname.get(hostname) ?? []);
+  };
+  const changing = new Map(states.flatMap((state) => (state.lacks === "template" ? [[state.daemon, state] as const] : [])));
+  const blockers = new Map<string, RestartBlocker>();
+  for (const { daemon, wanted, found } of daemons) {
+    const state = changing.get(daemon);
+    if (state === undefined || found === undefined) continue;
+    const now = unfitNodes(fit, wanted, nodesFor(wanted));
+    if (now === undefined) continue;
+    const tolerations = found.spec?.template.spec?.tolerations ?? [];
+    const inService = (deployment: Deployment) => nodesFor(deployment).map((node) => asIfInService(node, tolerations));
+    const lasting = nodesFor(wanted).length === 0 ? undefined : unfitNodes(fit, wanted, inService(wanted));
+    const runs = state.isBack || state.serves;
+    if (lasting !== undefined && (runs || unfitNodes(fit, found, inService(found)) === undefined))
+      blockers.set(daemon, { type: "spec", nodes: lasting });
+    else if (runs) blockers.set(daemon, { type: "nodes", hostname: boundTo(wanted), nodes: now });
+  }
+  return blockers;
+}
+
+const boundTo = ({ spec }: Deployment): string | undefined => spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"];
+
+/** The reason for each node that the node selector allows; undefined if one of them would take the Deployment's Pod. */
+function unfitNodes(fit: PodFit, { spec }: Deployment, nodes: readonly Node[]): UnfitNode[] | undefined {
+  const unfit: UnfitNode[] = [];
+  for (const node of nodes) {
+    const misfit = fit({ template: spec?.template ?? {}, replaces: spec?.selector }, node);
+    if (misfit === undefined) return undefined;
+    if (misfit.type !== "nodeSelector") unfit.push({ hostname: hostnameOf(node), misfit });
+  }
+  return unfit;
+}

@@ -52,10 +52,10 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [create, delete, get, list, patch]
-  # patch: the label that tells the active mgr
+  # create: only in a dry run, before a daemon is stopped; patch: the label that tells the active mgr
   - apiGroups: [""]
     resources: [pods]
-    verbs: [list, patch, watch]
+    verbs: [create, list, patch, watch]
   - apiGroups: [""]
     resources: [events]
     verbs: [create, get, list, patch]

@@ -23,7 +23,7 @@ const rights: readonly Right[] = [
   { apiGroups: [""], resources: ["configmaps"], verbs: ["create", "get", "list", "patch", "watch"] },
   { apiGroups: [""], resources: ["secrets", "services"], verbs: all },
   { apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: ["create", "delete", "get", "list", "patch"] },
-  { apiGroups: [""], resources: ["pods"], verbs: ["list", "patch", "watch"] },
+  { apiGroups: [""], resources: ["pods"], verbs: ["create", "list", "patch", "watch"] },
   { apiGroups: [""], resources: ["events"], verbs: ["create", "get", "list", "patch"] },
   { apiGroups: ["apps"], resources: ["deployments"], verbs: all },
   { apiGroups: ["batch"], resources: ["jobs"], verbs: ["create", "delete", "list", "patch", "watch"] },

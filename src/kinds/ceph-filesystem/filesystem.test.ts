@@ -190,7 +190,7 @@ describe("a CephFilesystem", () => {
     expect(await ready()).toMatchObject({ status: "True" });
   });
 
-  test("reports an MDS that cannot come back, and its problem", async () => {
+  test("stops no MDS for a placement that no node matches, and names the field", async () => {
     await change({
       metadataServer: {
         placement: {
@@ -206,9 +206,9 @@ describe("a CephFilesystem", () => {
     const { status, reason, message } = (await ready()) ?? {};
     expect([status, reason]).toEqual(["False", "UpdatingMDSs"]);
     expect(message).toMatch(
-      /mds\.myfs-[ab] waits: mds\.myfs-[ab] is not back yet; mds myfs-[ab] cannot be scheduled \(since \d\d:\d\d:\d\dZ\): .*; bring back a matching node, or change metadataServer\.placement/,
+      /is not updated, because no node could run its new Pod: .* does not match metadataServer\.placement\.nodeAffinity/,
     );
-    expect(mdss()).toHaveLength(1);
+    expect(mdss()).toHaveLength(2);
 
     await change({ metadataServer: { placement: null } });
     await world.settle();

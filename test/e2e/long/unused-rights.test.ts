@@ -9,6 +9,7 @@ import { testCluster } from "../support/test-cluster.ts";
 /** Rights that a run may make no use of, and what the operator needs them for. */
 const unused: ReadonlyMap<string, string> = new Map([
   ["patch persistentvolumeclaims", "only to enlarge the claim of a mon; no storage class here can do that"],
+  ["create pods", "only for a dry run of an apply, which the audit log records as a patch"],
   ["get services", "while a namespace cannot be followed, what is applied is compared with what the API server has"],
   ["get events", "an event that an operator before this one has written is counted on"],
   ...operatorKinds.map(

@@ -141,7 +141,18 @@ export const daemonCases: readonly WhyNotCase[] = [
       changeSpec(world, { resources: { osd: { requests: { memory: "64Gi" } } } });
       return () => changeSpec(world, { resources: {} });
     },
-    values: { osd: "osd.0", resource: "memory" },
+    values: { deployment: "rook-ceph-osd-0", resource: "memory" },
+  },
+  {
+    cause: "a placement of mons that no node matches",
+    plant: (world) => {
+      const nodeSelectorTerms = [{ matchExpressions: [{ key: "example.com/fast", operator: "Exists" }] }];
+      changeSpec(world, {
+        placement: { mon: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } } },
+      });
+      return () => changeSpec(world, { placement: {} });
+    },
+    values: { mon: "a" },
   },
   {
     cause: "OSDs with a limit below their request",

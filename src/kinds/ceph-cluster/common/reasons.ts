@@ -37,8 +37,9 @@ export const clusterReasons = {
     helps: "fix what the message names, or update in two steps",
   },
   NotEnoughNodes: {
-    meaning: "fewer nodes than `mon.count` can take a mon; the message names the reason for each other node",
-    helps: "add nodes, lower `mon.count`, or set `mon.allowMultiplePerNode`",
+    meaning:
+      "fewer nodes than `mon.count` can take a mon, or none can take a mon that the spec no longer allows on its node; the message names the reason for each other node",
+    helps: "add nodes, lower `mon.count`, set `mon.allowMultiplePerNode`, or change the field that the message names",
   },
   NodeDrained: {
     meaning: "a node is cordoned, and daemons that cannot run elsewhere are down",
@@ -55,7 +56,7 @@ export const clusterReasons = {
   },
   ReplacingMon: {
     meaning:
-      "a mon is lost, or uses another network than `spec.network` now requests ([mons](design/0003-mons.md)); a new mon is joining to replace it",
+      "a mon is lost, or uses another network or node than the spec now requests ([mons](design/0003-mons.md)); a new mon is joining to replace it",
     helps: "nothing, unless the message names a problem of the new mon",
   },
   RemovingMon: {

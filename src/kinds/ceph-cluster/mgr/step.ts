@@ -14,6 +14,7 @@ import { mgrType } from "../common/daemon-types.ts";
 import { apps, names } from "../common/names.ts";
 import { done, notYet, type Outcome, recheckDelay, waiting } from "../common/outcome.ts";
 import type { PlacedMon } from "../common/placed-mon.ts";
+import { ruleFieldOf } from "../common/rule-field.ts";
 import { sayHeld } from "../common/say-held.ts";
 import type { DaemonInputs } from "../common/versions.ts";
 import type { World } from "../common/world.ts";
@@ -41,6 +42,7 @@ export async function ensureMgrs(
     wantedMgrs(context).toSorted((a, b) => Number(a.daemon === `mgr.${active}`) - Number(b.daemon === `mgr.${active}`)),
     {
       type: mgrType,
+      ruleField: ruleFieldOf(context, "mgr"),
       ...followPlan(plan, mgrType.type, { ...world, image, mayChange: input.monsAreDone, versions: world.ceph?.versions }),
       serves: (daemon) => available && (running >= count || daemon === `mgr.${active}` || isMissedOther(world, daemon)),
       mayStop: () => Promise.resolve(count === 1 || standbys > 0 || context.spec.upgrade.skipChecks ? undefined : "noStandby"),

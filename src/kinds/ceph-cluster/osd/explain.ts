@@ -14,7 +14,6 @@ import { blocked, done, notYet, type Outcome, recheckDelay, waiting } from "../c
 import type { PlacedOsd } from "../common/placed-osd.ts";
 import { placementOf } from "../common/placement.ts";
 import type { ClusterEvent } from "../common/reasons.ts";
-import { sayRestartBlocker } from "../common/restart-blocker.ts";
 import { sayHeld } from "../common/say-held.ts";
 import { type DeviceSelection, type StorageNode, selectionOf, selectsAnything } from "../common/storage-nodes.ts";
 import { whyNotStop } from "../common/why-not-stop.ts";
@@ -169,8 +168,6 @@ function sum(refused: readonly RefusedDevice[]): number {
 /** Why the operator must not stop an OSD to update its Pod. */
 function sayOsdHold(hold: OsdHold): string {
   switch (hold.type) {
-    case "restartBlocker":
-      return sayRestartBlocker(hold.restartBlocker);
     case "othersLost": {
       const named = hold.lost.map(({ daemon, trouble }) =>
         trouble === undefined ? daemon : `${daemon} ${sayShortly(explainOsdExit(trouble))}`,

@@ -1,11 +1,9 @@
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import type { OsdStopRefusal } from "../common/osd-stop-verdict.ts";
-import type { RestartBlocker } from "../common/restart-blocker.ts";
 
 /** Why the operator must not stop an OSD to update its Pod. */
 export type OsdHold =
-  | { readonly type: "restartBlocker"; readonly restartBlocker: RestartBlocker }
   /** OSDs that got the same change went down with it and did not come back. */
   | { readonly type: "othersLost"; readonly lost: readonly { readonly daemon: string; readonly trouble: Trouble | undefined }[] }
   /** Ceph has not updated its PG states since the last change. */

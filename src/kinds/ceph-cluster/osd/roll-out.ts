@@ -17,7 +17,7 @@ import { osdType } from "../common/daemon-types.ts";
 import { apps, names } from "../common/names.ts";
 import { newestEpochBefore } from "../common/newest-epoch-before.ts";
 import { osdOfDeployment, type PlacedOsd } from "../common/placed-osd.ts";
-import { restartBlocker } from "../common/restart-blocker.ts";
+import { ruleFieldOf } from "../common/rule-field.ts";
 import type { DaemonInputs } from "../common/versions.ts";
 import type { World } from "../common/world.ts";
 import { osdDeployment, osdsPerNode } from "./build.ts";
@@ -70,6 +70,7 @@ export async function rollOutOsds(
   const moved = findMoved(world, wanted);
   const rollout = await rollOut<OsdHold>(world, act, built, {
     type: osdType,
+    ruleField: ruleFieldOf(context, "osd"),
     ...followed,
     serves: (daemon) => up.has(daemon),
     isAwaited: (daemon) => isIn.has(daemon),
@@ -93,17 +94,16 @@ interface Choosing {
 }
 
 async function choose(world: World, act: Act, asked: Choosing): Promise<StopChoice<OsdHold>> {
-  const blockedRestarts = withoutReturn(world, asked);
   const neverOkToStop = await findNeverOkToStop(world, act, asked);
   const choosing = {
     ...asked,
-    candidates: asked.candidates.filter((daemon) => !blockedRestarts.has(daemon) && !neverOkToStop.has(daemon)),
+    candidates: asked.candidates.filter((daemon) => !neverOkToStop.has(daemon)),
   };
   const { candidates, dump } = choosing;
   const [kept] = asked.candidates;
-  const whyKept = kept === undefined ? undefined : (neverOkToStop.get(kept) ?? blockedRestarts.get(kept));
+  const whyKept = kept === undefined ? undefined : neverOkToStop.get(kept);
   if (candidates.length === 0 && kept !== undefined && whyKept !== undefined)
-    return { held: { daemon: kept, why: whyKept }, isRefused: !neverOkToStop.has(kept) };
+    return { held: { daemon: kept, why: whyKept }, isRefused: false };
   const { upgrade } = world.context.spec;
   const [first] = candidates;
   if (first === undefined) return { stop: [] };
@@ -204,18 +204,6 @@ function findMoved({ deployments }: World, wanted: readonly PlacedOsd[]): Readon
 /** Groups OSDs that get the same change. */
 function groupsOf(states: readonly DaemonState[]): readonly (readonly DaemonState[])[] {
   return [...Map.groupBy(states, ({ changeKey }) => changeKey).values()];
-}
-
-/** Candidates whose nodes currently accept no Pods, each with the reason. */
-function withoutReturn(world: World, { candidates, wanted }: Choosing): ReadonlyMap<string, OsdHold> {
-  const hosts = new Map(wanted.map((osd) => [`osd.${osd.id}`, osd.hostname]));
-  const reasons = new Map([...new Set(hosts.values())].map((hostname) => [hostname, restartBlocker(world, "osd", hostname)]));
-  return new Map(
-    candidates.flatMap((daemon) => {
-      const lost = reasons.get(hosts.get(daemon) ?? "");
-      return lost === undefined ? [] : [[daemon, { type: "restartBlocker", restartBlocker: lost }] as const];
-    }),
-  );
 }
 
 async function askCeph(

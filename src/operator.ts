@@ -56,7 +56,7 @@ export async function runOperator(
   const http = createHttpKube(client);
   // a user on the command line gets an error at once; a Pod keeps trying, and reports in its log and at /readyz what it waits for
   if (!given.inCluster) await checkAccess(http, given.watchNamespace);
-  config = createOperatorConfig({ read, kube: http, clock, log });
+  config = createOperatorConfig({ read, env, kube: http, clock, log });
   const metricsText = async () => ({ text: await registry.metrics(), contentType: registry.contentType });
   if (!given.inCluster) await config.refresh();
   else if (!(await waitForConfig(config, { port: given.healthPort, metrics: metricsText, stop }))) {

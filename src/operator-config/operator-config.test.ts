@@ -14,7 +14,7 @@ import { configName, createOperatorConfig } from "./operator-config.ts";
 
 const key = { namespace: "rook-ceph", name: configName };
 
-function setUp(args: readonly string[] = []) {
+function setUp(args: readonly string[] = [], env: Record<string, string> = {}) {
   const kube = createFakeKube({ store: createKubeStore() });
   let failure: Error | undefined;
   const failWith = (error: Error | undefined) => void (failure = error);
@@ -25,6 +25,7 @@ function setUp(args: readonly string[] = []) {
   const log: Logger = { debug: () => {}, info: keep, warn: keep, error: keep, child: () => log };
   const config = createOperatorConfig({
     read: (more) => readSettings(args, { ROOK_LOG_LEVEL: "ERROR", ...more }),
+    env,
     kube: { get },
     clock,
     log,
@@ -33,6 +34,12 @@ function setUp(args: readonly string[] = []) {
   const create = (data: Record<string, string>) => kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: key, data });
   return { clock, config, logged, set, create, failWith };
 }
+
+test("the log names variables of Rook that have no effect, unless they have their usual values", () => {
+  const { logged } = setUp([], { ROOK_MON_OUT_TIMEOUT: "5m", ROOK_UNREACHABLE_NODE_TOLERATION_SECONDS: "5", HOME: "/" });
+
+  expect(logged).toEqual([expect.stringMatching(/^Setting without effect .*ROOK_MON_OUT_TIMEOUT.*healthCheck.daemonHealth.mon.timeout/)]);
+});
 
 describe("the operator's ConfigMap", () => {
   test("comes before the environment and after the flags", async () => {
@@ -150,7 +157,7 @@ describe("the operator's ConfigMap", () => {
 
   test("has all its keys in docs/reference.md", () => {
     const page = readFileSync(new URL("../../docs/reference.md", import.meta.url), "utf8");
-    const rows = [...page.matchAll(/^\| `(ROOK_\w+)` \| (.+) \|$/gm)].map(([, name, instead]) => [name, instead]);
+    const rows = [...page.matchAll(/^\| `((?:CSI|ROOK)_\w+)` \| (.+) \|$/gm)].map(([, name, instead]) => [name, instead]);
 
     expect(rows).toEqual(Object.entries(idleKeys).map(([name, { instead }]) => [name, instead]));
     expect(actingKeys.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);

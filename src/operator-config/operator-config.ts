@@ -33,6 +33,8 @@ export interface OperatorConfig {
 export interface OperatorConfigOptions {
   /** Reads the settings with these additional variables. @throws SettingsError */
   readonly read: (config: Readonly<Record<string, string>>) => Settings;
+  /** The operator's variables; the log names those of Rook that have no effect. */
+  readonly env?: Readonly<Record<string, string | undefined>>;
   readonly kube: Pick<KubeReader, "get">;
   readonly clock: Clock;
   readonly log: Logger;
@@ -43,8 +45,11 @@ export interface OperatorConfigOptions {
  *
  * @throws SettingsError if flags or environment are invalid
  */
-export function createOperatorConfig({ read, kube, clock, log }: OperatorConfigOptions): OperatorConfig {
+export function createOperatorConfig({ read, env = {}, kube, clock, log }: OperatorConfigOptions): OperatorConfig {
   let settings = read({});
+  const ofRook = Object.keys(idleKeys).flatMap((key) => (env[key] ? [[key, env[key]] as const] : []));
+  for (const { key, value, instead } of problemsOf(Object.fromEntries(ofRook)))
+    log.warn("Setting without effect", { variable: key, value, instead });
   let seen: string | undefined;
   let trouble: string | undefined;
   let valid: Readonly<Record<string, string>> = {};

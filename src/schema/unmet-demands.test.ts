@@ -61,6 +61,11 @@ describe("unsupported demands on OSDs", () => {
       { useAllNodes: true, nodes: [{ name: "a", config: { encryptedDevice: "true", metadataDevice: "sdz" } }] },
       ['encryptedOsds storage.nodes[0].config.encryptedDevice {"node":"a"}'],
     ],
+    [
+      "also a node whose own value is empty",
+      { config: { encryptedDevice: "true" }, nodes: [{ name: "a", config: { encryptedDevice: "" } }] },
+      ['encryptedOsds storage.config.encryptedDevice {"node":"a"}'],
+    ],
     ["a key in another case", { config: { EncryptedDevice: "true" } }, ["encryptedOsds storage.config.EncryptedDevice everywhere"]],
     [
       "those on claims",

@@ -86,17 +86,18 @@ function ofDevices(
 }
 
 function ofLevels(levels: readonly Level[], where: UnmetOsdDemand["where"]): UnmetOsdDemand[] {
-  const asked = (name: string, type: OsdDemandType, isDemand: (value: string) => boolean): UnmetOsdDemand[] => {
-    const [setting] = levels.flatMap(({ path, config }) =>
+  const settingsOf = (name: string) =>
+    levels.flatMap(({ path, config }) =>
       Object.entries(config ?? {}).flatMap(([key, value]) =>
         key.toLowerCase() === name.toLowerCase() ? [{ field: `${path}.${key}`, value }] : [],
       ),
     );
-    return setting !== undefined && isDemand(setting.value) ? [{ type, ...setting, where }] : [];
-  };
+  const encryption = settingsOf("encryptedDevice").find(({ value }) => value.trim() !== "");
+  const [metadata] = settingsOf("metadataDevice");
+  // Rook takes only "true", but an OSD cannot be encrypted later: so everything counts that does not clearly say no
+  const isEncrypted = encryption !== undefined && !/^(?:false|f|no|n|off|0|none|disabled?)$/i.test(encryption.value.trim());
   return [
-    // Rook takes only "true", but an OSD cannot be encrypted later: so everything counts that does not clearly say no
-    ...asked("encryptedDevice", "encryptedOsds", (value) => !/^\s*(?:false|f|no|n|off|0|none|disabled?)?\s*$/i.test(value)),
-    ...asked("metadataDevice", "metadataDevice", (value) => value !== ""),
+    ...(isEncrypted ? [{ type: "encryptedOsds" as const, ...encryption, where }] : []),
+    ...(metadata !== undefined && metadata.value !== "" ? [{ type: "metadataDevice" as const, ...metadata, where }] : []),
   ];
 }

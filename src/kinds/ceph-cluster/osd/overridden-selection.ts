@@ -27,7 +27,7 @@ function ofNode(storage: NormalizedStorage, node: NormalizedNode, path: string):
   const decisive = selectingFields.find((field) => isSelecting(selection, field));
   if (decisive === undefined) return [];
   const isOwn = isSelecting(node, decisive);
-  // `useAllDevices: false` beside a field of the node itself means what happens; alone, it may mean that the node is to have no OSD
+  // `useAllDevices: false` next to a field of the node itself means what happens; alone, it may mean that the node is to have no OSD
   const asked = ownFields(node).filter((field) => field !== decisive && (isSelecting(node, field) || !isOwn));
   return asked.map((field) => ({ field: `${path}.${field}`, by: `${isOwn ? path : "storage"}.${decisive}` }));
 }

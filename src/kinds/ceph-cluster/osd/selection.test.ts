@@ -104,7 +104,7 @@ describe("a field that another one overrides is reported, and the disks are thos
 
   test.each<[string, Storage, string[], string]>([
     [
-      "nodes beside useAllNodes",
+      "nodes next to useAllNodes",
       { useAllNodes: true, useAllDevices: true, nodes: [{ name: "node1", devices: sdb }] },
       ["node1 nvme0n1", "node1 sdb", "node2 nvme0n1", "node2 sdb"],
       "storage.useAllNodes overrides storage.nodes[0]",
@@ -128,7 +128,7 @@ describe("a field that another one overrides is reported, and the disks are thos
       "storage.devices overrides storage.nodes[0].deviceFilter",
     ],
     [
-      "devicePathFilter beside deviceFilter",
+      "devicePathFilter next to deviceFilter",
       { useAllNodes: true, deviceFilter: "^sd", devicePathFilter: "nvme" },
       ["node1 sdb", "node2 sdb"],
       "storage.deviceFilter overrides storage.devicePathFilter",
@@ -154,7 +154,7 @@ describe("a field that another one overrides is reported, and the disks are thos
       "the devices of a node, which replace the cluster's",
       { useAllDevices: true, nodes: [{ name: "node1", useAllDevices: false, devices: sdb }] },
     ],
-    ["the resources of a node beside useAllNodes", { useAllNodes: true, devices: sdb, nodes: [{ name: "node1", resources: {} }] }],
+    ["the resources of a node next to useAllNodes", { useAllNodes: true, devices: sdb, nodes: [{ name: "node1", resources: {} }] }],
   ])("but not %s", async (_what, storage) => {
     expect((await started(storage)).message).toBe("Cluster created successfully");
   });

@@ -71,7 +71,7 @@ recording: dist/main.mjs ## records `make demo` into docs/demo.svg, which README
 demo: dist/main.mjs ## runs the operator on a simulated cluster, with nothing but Node; ARGS="--nodes 100 --osds-per-node 10", ARGS=--once
 	@exec node dist/main.mjs demo $(ARGS)
 
-crash_sources = $(wildcard test/crash/*.ts test/crash/workloads/*.ts test/crash/*.mjs)
+crash_sources = $(wildcard test/crash/*.ts test/crash/workloads/*.ts test/crash/releases/*.ts test/crash/*.mjs)
 
 build/crash.mjs build/properties.mjs build/write-golden.mjs: build/%.mjs: dist/main.mjs $(crash_sources)
 	@node test/support/bundle.mjs test/crash/$*.ts $@
@@ -82,7 +82,7 @@ golden: build/write-golden.mjs ## writes the expected objects (test/builders/gol
 	@node --enable-source-maps build/write-golden.mjs $(ARGS)
 
 .PHONY: record-release
-record-release: ## records the objects of this release, for the tests of later ones; FILE=test/crash/releases/0.2.0.txt
+record-release: ## records the clusters, offers and example tests of a release, for the tests of later ones; COMMIT=v0.2.0 (HEAD by default), FILE=test/crash/releases/0.2.0.txt
 	@node test/support/bundle.mjs test/crash/releases/record.ts build/record-release.mjs
 	@node --enable-source-maps build/record-release.mjs $(FILE)
 

@@ -40,7 +40,7 @@ export function beginningOf(workload: Workload): Promise<Beginning> {
 }
 
 async function begin(workload: Workload): Promise<Beginning> {
-  if (workload.from === undefined) return { state: undefined, problems: [] };
+  if (workload.from === undefined) return { state: await workload.takesOver?.(), problems: [] };
   const cluster = await clusterOfWorkload(workload);
   if (workload.before === undefined || cluster.state === undefined) return cluster;
   const world = createCrashWorld({ ...optionsOf(workload), fault: { type: "none" }, from: cluster.state });

@@ -37,7 +37,7 @@ export async function runPlan(workload: Workload, fault: Fault): Promise<Outcome
   const intervals = workload.onlyCephTells === undefined ? "off" : "on";
   const world = createCrashWorld({ ...optionsOf(workload), fault, intervals, ...(before.state ? { from: before.state } : {}) });
   world.startOperator();
-  if (before.state !== undefined) await settleOrSay(world, problems, "before the workload");
+  if (workload.from !== undefined) await settleOrSay(world, problems, "before the workload");
   world.begin();
   const began = world.clock.now();
   const tally = startTally(world);

@@ -4,7 +4,7 @@ import type { IpFamily } from "../../src/kube/ip-family.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import type { Condition } from "../../src/runtime/conditions.ts";
 import { CephCluster, type CephClusterSpec } from "../../src/schema/ceph-cluster.ts";
-import { type CrashWorld, clusterKey, clusterOf } from "./crash-world.ts";
+import { type CrashWorld, type CrashWorldState, clusterKey, clusterOf } from "./crash-world.ts";
 import type { FaultKind } from "./fault.ts";
 import type { Otherwise } from "./otherwise.ts";
 
@@ -40,6 +40,8 @@ export interface Workload {
   readonly exportersSince?: number;
   /** What there is before: a cluster that is Ready, or nothing. */
   readonly from?: CephCluster;
+  /** Instead of `from`: a world that another operator has left. The start of this operator is part of the workload. */
+  readonly takesOver?: () => Promise<CrashWorldState>;
   /** What a user does before, and what has come to rest when the workload begins. */
   readonly before?: (world: CrashWorld) => void;
   /** What a user does; the operator's doings count from here on. */

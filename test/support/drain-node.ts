@@ -20,13 +20,23 @@ export interface Drain {
 
 /**
  * `kubectl drain` of a simulated node: cordons it, and evicts its Pods in the order of their names until none is left. As there, an answer
- * other than that a budget is used up ends it: that is in `refused`.
+ * other than that a budget is used up ends it: that is in `refused`. Other tools mark the node with a taint instead of the cordon, or not at
+ * all: these evict only the Pods that they found at first.
  */
-export function drainNode(store: KubeStore, clock: Clock, name: string, user: TypedStore = typedStore(store)): Drain {
+export function drainNode(
+  store: KubeStore,
+  clock: Clock,
+  name: string,
+  user: TypedStore = typedStore(store),
+  by: "cordon" | "taint" | "evictionsAlone" = "cordon",
+): Drain {
   let refused: string[] = [];
   let cancel = () => {};
-  cordon(user, name, true);
-  const podsLeft = () => user.list(Pod).filter((pod) => pod.spec?.nodeName === name);
+  if (by === "cordon") cordon(user, name, true);
+  if (by === "taint") taint(user, name, true);
+  const onNode = () => user.list(Pod).filter((pod) => pod.spec?.nodeName === name);
+  const first = new Set(onNode().map(({ metadata }) => metadata.uid));
+  const podsLeft = () => onNode().filter(({ metadata }) => by !== "evictionsAlone" || first.has(metadata.uid));
   const attempt = (): void => {
     refused = [];
     const pods = podsLeft();
@@ -43,6 +53,15 @@ export function drainNode(store: KubeStore, clock: Clock, name: string, user: Ty
   };
   attempt();
   return { isDone: () => podsLeft().length === 0, refused: () => refused, stop: () => cancel() };
+}
+
+/** Sets or removes a taint with which an autoscaler marks a node that it drains. */
+export function taint(user: TypedStore, name: string, isSet: boolean): void {
+  const key = "example.com/disrupted";
+  const node = user.get(Node, { name });
+  if (node === undefined) return;
+  const taints = [...(node.spec?.taints ?? []).filter((each) => each.key !== key), ...(isSet ? [{ key, effect: "NoSchedule" }] : [])];
+  user.change(Node, node, (n) => ({ ...n, spec: { ...n.spec, taints } }));
 }
 
 /** `kubectl cordon` and `kubectl uncordon`; a node that is not there is left alone. */

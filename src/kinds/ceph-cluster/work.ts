@@ -70,7 +70,12 @@ export async function workOnCluster(holding: Holding<CephCluster>): Promise<Work
       ...(invalid === undefined ? [] : [{ type: "Warning", reason: "InvalidSpec", message: invalid } as const]),
     ],
     remarks: [...steps.flatMap(({ remarks = [] }) => remarks), ...sayObsolete(obsoleteFields(cluster.spec))],
-    additions: [...(invalid === undefined ? [] : [invalid]), ...sayUnmanaged(seen.unmanaged), ...sayHarmfulFields(seen)],
+    additions: [
+      ...(invalid === undefined ? [] : [invalid]),
+      ...steps.flatMap(({ additions = [] }) => additions),
+      ...sayUnmanaged(seen.unmanaged),
+      ...sayHarmfulFields(seen),
+    ],
     deletion: how?.state === "released" ? undefined : how,
     rechecks: [...unanswered(observed.world), ...classes.rechecks, ...(how?.state === "blocked" ? [blockersAgainMs] : [])],
   };

@@ -9,4 +9,6 @@ export interface StepResult<T> {
   readonly notes?: readonly ClusterEvent[];
   /** Remarks that follow the message when all steps are done. */
   readonly remarks?: readonly string[];
+  /** Sentences that follow the message in any case. */
+  readonly additions?: readonly string[];
 }

@@ -2,7 +2,7 @@ import { Deployment, PodDisruptionBudget, Secret, Service } from "../../../src/k
 import type { Kind, KubeObject } from "../../../src/kube/object.ts";
 import { clusterKey, clusterOf } from "../crash-world.ts";
 import type { Otherwise } from "../otherwise.ts";
-import { hasNothingOfRook, letRookWrite } from "../rook-objects.ts";
+import { hasNothingOfRook, letRookWrite, recordedKinds } from "../rook-objects.ts";
 import { smallCluster } from "../small-cluster.ts";
 import { editObject, withMetadata } from "../user-acts.ts";
 import type { Workload } from "../workload.ts";
@@ -55,6 +55,21 @@ export const takenOverWorkloads: readonly Workload[] = [
         why: "the operator keeps what only Rook writes into the status, and cannot write it again",
       },
     ],
+  },
+  {
+    name: "take-over-objects-without-field-managers",
+    nodes: 1,
+    underFaults: ["write:kill"],
+    from: smallCluster(),
+    act: (world) => {
+      world.stopOperators();
+      world.byUser(() => letRookWrite(world));
+      for (const kind of recordedKinds)
+        for (const { metadata } of world.user.list(kind, namespace))
+          editObject(world, kind, metadata.name ?? "", (object) => ({ ...object, metadata: { ...object.metadata, managedFields: [{}] } }));
+      world.startOperator();
+    },
+    wants: hasNothingOfRook,
   },
   {
     ...editEvery(Deployment, (deployment) => {

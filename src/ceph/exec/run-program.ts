@@ -1,11 +1,11 @@
 import { spawn } from "node:child_process";
-import type { PodExec } from "./pod-exec.ts";
+import type { ExecResult } from "../../kube/pod-exec.ts";
 
 /** Runs a program on this machine and waits until it exits. Rejects if it cannot be started. Killed if `signal` aborts. */
 export type RunProgram = (
   program: { readonly command: readonly string[]; readonly stdin: string },
   options: { readonly signal: AbortSignal },
-) => ReturnType<PodExec>;
+) => Promise<ExecResult>;
 
 /** See `RunProgram`. */
 export const runProgram: RunProgram = ({ command: [program = "", ...parameters], stdin }, { signal }) =>

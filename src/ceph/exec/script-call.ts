@@ -1,10 +1,10 @@
+import type { ExecResult } from "../../kube/pod-exec.ts";
 import { type CephAnswer, connectError, decodeAnswer, encodeCommand } from "../answer.ts";
 import type { CephCommand, CephCommandOptions, CephIdentity } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
 import { defaultTimeoutMs } from "../limits.ts";
 import { parseTarget } from "../target.ts";
 import clientCommands from "./client-commands.py";
-import type { PodExec } from "./pod-exec.ts";
 import script from "./run-command.py";
 import twoStepRule from "./two-step-rule.py";
 
@@ -51,11 +51,11 @@ export function decodeScriptAnswer(command: CephCommand, answer: ScriptAnswer): 
  *
  * @throws CephError `unreachable` if the program gave no answer
  */
-export function readScriptAnswer(command: CephCommand, where: string, result: Awaited<ReturnType<PodExec>>): unknown {
+export function readScriptAnswer(command: CephCommand, where: string, result: ExecResult): unknown {
   return decodeScriptAnswer(command, parseAnswer(command, where, result));
 }
 
-function parseAnswer(command: CephCommand, where: string, result: Awaited<ReturnType<PodExec>>): ScriptAnswer {
+function parseAnswer(command: CephCommand, where: string, result: ExecResult): ScriptAnswer {
   const line = result.stdout.trim().split("\n").at(-1) ?? "";
   try {
     return JSON.parse(line) as ScriptAnswer;

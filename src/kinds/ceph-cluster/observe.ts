@@ -7,6 +7,7 @@ import { appOf, doNotReconcileLabel } from "../../daemons/labels.ts";
 import { applier } from "../../daemons/names.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { runningSince } from "../../daemons/pod/pods.ts";
+import { usableSpec } from "../../daemons/usable-spec.ts";
 import { applyWhenDifferent } from "../../kube/apply-when-different.ts";
 import { Deployment, Job, Node, Pod } from "../../kube/kinds.ts";
 import type { Kind, KubeObject } from "../../kube/object.ts";
@@ -57,7 +58,7 @@ export async function observe(
       operatorNamespace: deps.operatorNamespace,
       ...(deps.hostAccess ? { hostAccess: deps.hostAccess } : {}),
       owner: ownerReference(cluster),
-      spec: withDefaults(namedByLabel(cluster.spec, nodes)),
+      spec: withDefaults(usableSpec(namedByLabel(cluster.spec, nodes), deployments)),
     },
     pods,
     deployments,

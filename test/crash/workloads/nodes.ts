@@ -1,7 +1,7 @@
 import { Deployment, Node, Pod } from "../../../src/kube/kinds.ts";
 import { CephCluster, type CephClusterSpec } from "../../../src/schema/ceph-cluster.ts";
 import { disksAnnotation, powerAnnotation } from "../../../src/simkube/controllers/nodes.ts";
-import { cordon, drainNode } from "../../support/drain-node.ts";
+import { cordon, drainNode, taint } from "../../support/drain-node.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";
 import type { Workload } from "../workload.ts";
@@ -62,6 +62,19 @@ const hasFourOsds = (world: CrashWorld) =>
 /** Drains, disks that come, and nodes that go and come back. */
 export const nodeWorkloads: readonly Workload[] = [
   { name: "drain-a-node", disks, restForMs, from: clusterOf(), act: (world) => maintain(world, "node2", 2) },
+  {
+    name: "drain-by-a-taint",
+    disks,
+    restForMs,
+    from: clusterOf(),
+    act: (world) => {
+      const work = drainNode(world.sim.store, world.clock, "node2", world.user, "taint");
+      world.clock.after(2 * minute, () => {
+        work.stop();
+        taint(world.user, "node2", false);
+      });
+    },
+  },
   {
     name: "drain-two-nodes-at-once",
     mayLack: {

@@ -1,6 +1,7 @@
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
+import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
 import { isOwnedBy } from "../../../kube/is-owned-by.ts";
 import { PodDisruptionBudget } from "../../../kube/kinds.ts";
 import { rejectionOf } from "../../../kube/rejection-of.ts";
@@ -17,7 +18,7 @@ import { monAllowance } from "./mon-allowance.ts";
 export async function ensureBudgets(world: World, act: Act, { mons }: { mons: readonly PlacedMon[] | undefined }): Promise<Outcome> {
   const { context } = world;
   if (mons === undefined) return notYet;
-  const { managePodBudgets } = context.spec.disruptionManagement;
+  const managePodBudgets = hasBudgets(context.spec.disruptionManagement.managePodBudgets, world.nodes);
   const ofApp = (app: string) => world.deployments.filter((d) => appOf(d) === app);
   const rejected: Troubled[] = [];
   const apply = async (budget: PodDisruptionBudget) => {

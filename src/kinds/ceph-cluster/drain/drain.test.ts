@@ -3,10 +3,11 @@ import type { CrushRule } from "../../../ceph/commands/crush.ts";
 import type { OsdMapEntry } from "../../../ceph/commands/osd.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
 import type { Deployment, Node, Pod } from "../../../kube/kinds.ts";
+import { closureOf } from "./closure.ts";
 import { explainDrain } from "./explain.ts";
 import { failureDomainsOf } from "./failure-domain.ts";
 import { monAllowance } from "./mon-allowance.ts";
-import { cordonedSince, decisiveEpochs, type OsdOutage, osdOutages, withDownTimes } from "./osd-outages.ts";
+import { decisiveEpochs, type OsdOutage, osdOutages, withDownTimes } from "./osd-outages.ts";
 import { pgHealthOf } from "./pg-health.ts";
 
 describe("what PGs allow", () => {
@@ -108,12 +109,19 @@ describe("a cordon", () => {
 
   test("has the time of its taint, if recorded", () => {
     const taint = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
-    expect(cordonedSince(node({ unschedulable: true, taints: [{ ...taint, timeAdded: "2026-01-01T12:00:00Z" }] }))).toBe(
+    expect(closureOf(node({ unschedulable: true, taints: [{ ...taint, timeAdded: "2026-01-01T12:00:00Z" }] }))?.since).toBe(
       Date.UTC(2026, 0, 1, 12),
     );
-    expect(cordonedSince(node({ unschedulable: true, taints: [taint] }))).toBe(0);
-    expect(cordonedSince(node({ unschedulable: true }))).toBe(0);
-    expect(cordonedSince(node({}))).toBeUndefined();
+    expect(closureOf(node({ unschedulable: true, taints: [taint] }))?.since).toBe(0);
+    expect(closureOf(node({ unschedulable: true }))?.since).toBe(0);
+    expect(closureOf(node({}))?.since).toBeUndefined();
+  });
+
+  test("may be a tool's taint, unless Pods tolerate it or it reports a condition of the node", () => {
+    const tainted = (key: string) => node({ taints: [{ key, effect: "NoSchedule" }] });
+    expect(closureOf(tainted("example.com/leaving"))).toEqual({ taint: "example.com/leaving", since: 0 });
+    expect(closureOf(tainted("example.com/leaving"), [{ operator: "Exists" }])).toBeUndefined();
+    expect(closureOf(tainted("node.kubernetes.io/unreachable"))).toBeUndefined();
   });
 });
 
@@ -198,12 +206,6 @@ describe("the time since when OSDs are down", () => {
 describe("the report about a drain", () => {
   const at = Date.UTC(2026, 0, 1, 12, 4, 31);
   const until = at + 1_800_000;
-  const node = (n: number): Node => ({
-    apiVersion: "v1",
-    kind: "Node",
-    metadata: { name: `node${n}`, labels: { "kubernetes.io/hostname": `node${n}` } },
-    spec: { unschedulable: n > 1 },
-  });
   const osd = (id: number, n: number, downSince?: number): OsdOutage => ({
     id,
     hostname: `node${n}`,
@@ -217,7 +219,7 @@ describe("the report about a drain", () => {
   });
   const story = (more: Partial<Parameters<typeof explainDrain>[0]>) =>
     explainDrain({
-      nodes: [node(1), node(2), node(3)],
+      closed: new Map(["node2", "node3"].map((name) => [name, { since: 0 }])),
       osds: [],
       monsOut: new Map(),
       regime: undefined,

@@ -1,15 +1,18 @@
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
+import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
 import { timeOfDay } from "../../../daemons/pod/pods.ts";
-import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { Node } from "../../../kube/kinds.ts";
+import { names } from "../common/names.ts";
 import type { OsdStopRefusal } from "../common/osd-stop-verdict.ts";
 import { whyNotStop } from "../common/why-not-stop.ts";
+import type { Closure } from "./closure.ts";
 import type { DrainRegime } from "./decide.ts";
+import type { ExhaustedBudget } from "./exhausted-budgets.ts";
 import type { OsdOutage } from "./osd-outages.ts";
 
 /** The facts to report about a drain. */
 export interface DrainStory {
-  readonly nodes: readonly Node[];
+  /** The nodes that may be being drained, by hostname. */
+  readonly closed: ReadonlyMap<string, Closure>;
   readonly osds: readonly OsdOutage[];
   /** Mons that are not in quorum, by the hostname of their node. */
   readonly monsOut: ReadonlyMap<string, readonly string[]>;
@@ -21,19 +24,17 @@ export interface DrainStory {
   readonly now: number;
 }
 
-/** One sentence for each cordoned node whose daemons are down, and for what waits for it; empty without a drain. */
+/** One sentence for each cordoned or tainted node whose daemons are down, and for what waits for it; empty without a drain. */
 export function explainDrain(story: DrainStory): string[] {
-  const { nodes, osds, monsOut, regime, restStaysFor } = story;
-  const sentences = nodes
-    .filter((node) => node.spec?.unschedulable === true)
-    .map(hostnameOf)
-    .sort()
-    .flatMap((hostname) => {
-      // an OSD that never held data does not belong to the drain: the OSD step reports it
-      const away = osds.filter((osd) => osd.hostname === hostname && osd.isAway && osd.data !== "none");
-      const gone = [...sayOsds(away), ...(monsOut.get(hostname) ?? []).map((id) => `mon.${id} is out of quorum`)];
-      return gone.length === 0 ? [] : [`${hostname} is cordoned: ${gone.join(", ")}${sayData(story, away)}`];
-    });
+  const { closed, osds, monsOut, regime, restStaysFor } = story;
+  const sentences = [...closed.keys()].sort().flatMap((hostname) => {
+    // an OSD that never held data does not belong to the drain: the OSD step reports it
+    const away = osds.filter((osd) => osd.hostname === hostname && osd.isAway && osd.data !== "none");
+    const gone = [...sayOsds(away), ...(monsOut.get(hostname) ?? []).map((id) => `mon.${id} is out of quorum`)];
+    const { taint } = closed.get(hostname) ?? {};
+    const how = taint === undefined ? "is cordoned" : `has the taint ${taint}`;
+    return gone.length === 0 ? [] : [`${hostname} ${how}: ${gone.join(", ")}${sayData(story, away)}`];
+  });
   if (sentences.length === 0) return [];
   if (restStaysFor !== undefined) sentences.push(`no more OSDs may be evicted: ${whyNotStop(restStaysFor.refusal, restStaysFor.pools)}`);
   if (regime?.type === "domain" && regime.waiting.length > 0)
@@ -45,7 +46,39 @@ export function explainDrain(story: DrainStory): string[] {
 
 /** The remark about PGs that are not clean although no OSD is down. */
 export function sayUnclean(): string {
-  return "no OSD may be evicted until every PG is active+clean";
+  return `PodDisruptionBudget ${names.osdBudget} allows no eviction until every PG is active+clean; ${ifNeverClean}`;
+}
+
+const ifNeverClean = "if a pool has more copies than there are nodes for them, add nodes or lower its size";
+
+/** The budgets that drains wait for, each with its remedy. `hasQuorum`: Ceph answers. */
+export function sayExhausted(budgets: readonly ExhaustedBudget[], { hasQuorum }: { readonly hasQuorum: boolean }): string[] {
+  const awaited = budgets.filter(({ hostnames }) => hostnames.length > 0);
+  const sentences = [...Map.groupBy(awaited, (budget) => remedyOf(budget, hasQuorum))].map(([remedy, alike]) => {
+    const hostnames = sayObjects([...new Set(alike.flatMap((budget) => budget.hostnames))]);
+    return `PodDisruptionBudget ${namesOf(alike)} ${alike.length === 1 ? "allows" : "allow"} no eviction from ${hostnames}: ${remedy}`;
+  });
+  if (awaited.some(({ of }) => of !== "foreign"))
+    return [...sentences, "to evict anyway, which may interrupt Ceph, set disruptionManagement.managePodBudgets to false"];
+  if (awaited.length > 0 || budgets.length === 0) return sentences;
+  return [`no drain can evict the Pods of PodDisruptionBudget ${namesOf(budgets)} until the missing ones are back`];
+}
+
+const namesOf = (budgets: readonly ExhaustedBudget[]): string => sayObjects(budgets.map(({ name }) => name));
+
+function remedyOf({ of, awaitsPods }: ExhaustedBudget, hasQuorum: boolean): string {
+  if (!hasQuorum && of !== "foreign")
+    return "that cannot change without a quorum of mons; bring the mons back, and run three on different nodes";
+  switch (of) {
+    case "osd":
+      return awaitsPods ? "bring the other OSDs back first" : `it waits until every PG is active+clean; ${ifNeverClean}`;
+    case "mon":
+      return "a majority of the mons has to keep running; run three or more in quorum, on different nodes";
+    case "movable":
+      return "another node has to run the Pods that were evicted before; uncordon or add one";
+    case "foreign":
+      return "the operator does not manage it; change or delete it";
+  }
 }
 
 function sayOsds(away: readonly OsdOutage[]): string[] {
@@ -58,10 +91,10 @@ function sayOsds(away: readonly OsdOutage[]): string[] {
 }
 
 function list(osds: readonly OsdOutage[]): string {
-  const names = osds.map(({ id }) => id).sort((a, b) => a - b);
-  const shown = names.slice(0, 4).map((id) => `osd.${id}`);
-  const more = names.length - shown.length;
-  return `${[...shown, ...(more > 0 ? [`${more} more`] : [])].join(", ").replace(/, ([^,]*)$/, " and $1")} ${names.length === 1 ? "is" : "are"} down`;
+  const ids = osds.map(({ id }) => id).sort((a, b) => a - b);
+  const shown = ids.slice(0, 4).map((id) => `osd.${id}`);
+  const more = ids.length - shown.length;
+  return `${[...shown, ...(more > 0 ? [`${more} more`] : [])].join(", ").replace(/, ([^,]*)$/, " and $1")} ${ids.length === 1 ? "is" : "are"} down`;
 }
 
 /** What happens to the data, as far as it is known. */

@@ -1,9 +1,9 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
-import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Deployment, Node, Pod } from "../../../kube/kinds.ts";
 import { osdOfDeployment } from "../common/placed-osd.ts";
 import { topologyLabel } from "../common/topology-label.ts";
+import { closedNodes } from "./closure.ts";
 
 /** An OSD that should run, and the facts about its outage. Times are in milliseconds since 1970, from Ceph's maps and the Node. */
 export interface OsdOutage {
@@ -25,17 +25,8 @@ export interface OsdOutage {
    * without data: when its Deployment was created.
    */
   readonly downSince: number | undefined;
-  /** Since when its node has been cordoned; 0 if the time is unknown, undefined if the node is not cordoned. */
+  /** Since when its node has been cordoned or tainted for a drain; 0 if the time is unknown, undefined if the node is neither. */
   readonly cordonedSince: number | undefined;
-}
-
-const unschedulable = "node.kubernetes.io/unschedulable";
-
-/** Since when a node has been cordoned, in milliseconds since 1970; 0 if no time is recorded, undefined if it is not cordoned. */
-export function cordonedSince(node: Node): number | undefined {
-  if (node.spec?.unschedulable !== true) return undefined;
-  const at = node.spec.taints?.find((taint) => taint.key === unschedulable)?.timeAdded;
-  return at === undefined ? 0 : Date.parse(at);
 }
 
 /** Lists every OSD with a Deployment, up or down. `withDownTimes` adds when each went down. */
@@ -45,7 +36,7 @@ export function osdOutages(
   domainType: string,
 ): OsdOutage[] {
   const serving = new Set(world.pods.filter(isReady).map((pod) => pod.metadata.labels?.["ceph-osd-id"]));
-  const cordons = new Map(world.nodes.map((node) => [hostnameOf(node), cordonedSince(node)]));
+  const cordons = closedNodes(world.nodes, world.deployments);
   return world.deployments.flatMap((deployment) => {
     const { labels } = deployment.metadata;
     const { id, hostname } = osdOfDeployment(deployment) ?? {};
@@ -62,7 +53,7 @@ export function osdOutages(
         data,
         downAt: known === undefined || known.up === 1 || known.down_at === 0 ? undefined : known.down_at,
         downSince: data === "none" ? Date.parse(deployment.metadata.creationTimestamp ?? "") || 0 : undefined,
-        cordonedSince: cordons.get(hostname),
+        cordonedSince: cordons.get(hostname)?.since,
       },
     ];
   });

@@ -256,7 +256,7 @@ describe("draining nodes", () => {
     expect(await allowed(world, "rook-ceph-osd")).toBe(0);
     expect(await world.condition("Ready")).toMatchObject({
       status: "True",
-      message: "Cluster created successfully; no OSD may be evicted until every PG is active+clean",
+      message: expect.stringContaining("; PodDisruptionBudget rook-ceph-osd allows no eviction until every PG is active+clean;"),
     });
   });
 

@@ -4,7 +4,7 @@ import { crushRules, setBucketFlag, unsetBucketFlag } from "../../../ceph/comman
 import { type OsdMap, osdDump, osdMapTime, osdTree } from "../../../ceph/commands/osd.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { applier } from "../../../daemons/names.ts";
-import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
+import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
 import { applyWhenDifferent } from "../../../kube/apply-when-different.ts";
 import { type Deployment, Node, type Pod, PodDisruptionBudget } from "../../../kube/kinds.ts";
 import type { KubeReader } from "../../../kube/kube.ts";
@@ -15,8 +15,10 @@ import { done, doneFor, type Outcome, waiting } from "../common/outcome.ts";
 import type { StepResult } from "../common/step-result.ts";
 import type { World } from "../common/world.ts";
 import { blockingOsdBudget, osdBudget } from "./build.ts";
+import { closedNodes, pinnedTo } from "./closure.ts";
 import { type DrainRegime, decideDrain, drainedDomain, questionableRest } from "./decide.ts";
-import { type DrainStory, explainDrain, sayUnclean } from "./explain.ts";
+import { exhaustedBudgets } from "./exhausted-budgets.ts";
+import { type DrainStory, explainDrain, sayExhausted, sayUnclean } from "./explain.ts";
 import { type FailureDomains, failureDomainsOf } from "./failure-domain.ts";
 import { isPlacedAsLabelled } from "./is-placed-as-labelled.ts";
 import { leftOpen } from "./left-open.ts";
@@ -35,12 +37,29 @@ import {
 /**
  * Decides which OSDs a drain may evict: one at a time while all is well, and all of one failure domain once a node of that domain is
  * drained. Ceph leaves the data of that domain in place for a while. Everything depends on the cordoned nodes, the OSDs, the PGs and the
- * existing budgets.
+ * existing budgets. Also reports every budget of the cluster's Pods that a drain waits for.
  */
 export async function ensureOsdBudgets(world: World, act: Act): Promise<StepResult<never>> {
+  const { outcome, remarks = [] } = await followDrains(world, act);
+  const exhausted = exhaustedBudgets(await act.kube.list(PodDisruptionBudget, { namespace: world.context.namespace }), world);
+  if (outcome.state !== "waiting") {
+    const isUncleanSaid = exhausted.some(({ of, hostnames }) => of === "osd" && hostnames.length > 0);
+    return { outcome, remarks: isUncleanSaid ? [] : remarks, additions: sayExhausted(exhausted, { hasQuorum: world.ceph !== undefined }) };
+  }
+  // the message about a drain already says which Pods are missing
+  const said = sayExhausted(
+    exhausted.filter(({ hostnames }) => hostnames.length > 0),
+    { hasQuorum: true },
+  );
+  return { outcome: { ...outcome, message: [outcome.message, ...said].join("; ") } };
+}
+
+async function followDrains(world: World, act: Act): Promise<StepResult<never>> {
   const { ceph, context } = world;
   const deployments = world.deployments.filter((d) => appOf(d) === apps.osd);
-  const { managePodBudgets, pgHealthyRegex } = context.spec.disruptionManagement;
+  const { pgHealthyRegex } = context.spec.disruptionManagement;
+  const managePodBudgets = hasBudgets(context.spec.disruptionManagement.managePodBudgets, world.nodes);
+  if (ceph === undefined && !managePodBudgets) return { outcome: await leaveUnasked(world, act) };
   if (ceph === undefined || deployments.length === 0) return { outcome: done };
   const pgs = pgHealthOf(ceph.status.pgmap.pgs_by_state, pgHealthyRegex);
   const cached = await budgetsOf(world, act.kube);
@@ -98,7 +117,7 @@ async function manage(world: World, act: Act, deployments: readonly Deployment[]
 async function asCordoned(world: World, act: Act, actions: readonly BudgetAction[]): Promise<readonly BudgetAction[]> {
   const { nodes } = world;
   if (!actions.some(({ type }) => type === "setNoout")) return actions;
-  const cordons = (those: readonly Node[]) => those.flatMap((node) => (node.spec?.unschedulable === true ? hostnameOf(node) : [])).sort();
+  const cordons = (those: readonly Node[]) => [...closedNodes(those, world.deployments).keys()].sort();
   const isSo = isDeepStrictEqual(cordons(await act.live.list(Node)), cordons(nodes));
   return isSo ? actions : actions.filter(({ type }) => type !== "setNoout");
 }
@@ -114,6 +133,15 @@ async function leave(world: World, act: Act, deployments: readonly Deployment[])
   return story.length === 0 ? done : waiting("NodeDrained", story.join("; "), 10_000);
 }
 
+/** The same while Ceph does not answer. The budgets of a drain stay: only they show that its flag is the operator's. */
+async function leaveUnasked(world: World, act: Act): Promise<Outcome> {
+  if ((await budgetsOf(world, act.kube)).length === 0) return done;
+  const budgets = await budgetsOf(world, act.live);
+  if (budgets.some(({ type }) => type === "domain")) return done;
+  await carryOut(world, act, planNoBudgets({ budgets, domains: [], domainType: "host", noout: new Set(), leftOpen: [] }), "host");
+  return done;
+}
+
 /** The current state of every OSD and failure domain. */
 async function look(
   world: World,
@@ -123,7 +151,7 @@ async function look(
   budgets: readonly OsdBudget[],
 ): Promise<{ seen: BudgetWorld; osds: OsdOutage[]; poolsOverOsds: readonly string[] }> {
   const pods = world.pods.filter((pod) => appOf(pod) === apps.osd);
-  const isDraining = budgets.some((budget) => budget.type === "domain") || world.nodes.some((node) => node.spec?.unschedulable === true);
+  const isDraining = budgets.some((budget) => budget.type === "domain") || closedNodes(world.nodes, deployments).size > 0;
   const { type, poolsOverOsds } = await failureDomains(act, map, [...deployments, ...pods], isDraining && world.ceph !== undefined);
   const osds = await timed(world, act, osdOutages({ deployments, pods, nodes: world.nodes }, map, type));
   const domains = [...new Set(osds.flatMap((osd) => osd.domain ?? []))].sort();
@@ -212,17 +240,12 @@ async function budgetsOf(world: World, reader: KubeReader): Promise<OsdBudget[]>
 /** Whether no daemon is down or about to be, according to Kubernetes and Ceph's status. */
 function allServe({ ceph, nodes, deployments }: World, ofOsds: readonly Deployment[]): boolean {
   const { num_osds, num_up_osds } = ceph?.status.osdmap ?? { num_osds: 0, num_up_osds: -1 };
-  const cordoned = new Set(nodes.filter((node) => node.spec?.unschedulable === true).map(hostnameOf));
+  const cordoned = closedNodes(nodes, deployments);
   return (
     num_up_osds === num_osds &&
     ofOsds.every((d) => (d.status?.readyReplicas ?? 0) >= (d.spec?.replicas ?? 1)) &&
     !deployments.some((d) => cordoned.has(pinnedTo(d) ?? ""))
   );
-}
-
-/** Hostname of the node to which a daemon is bound. */
-function pinnedTo({ spec }: Deployment): string | undefined {
-  return spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"];
 }
 
 function tell(
@@ -239,7 +262,7 @@ function tell(
     const hostname = pinnedTo(deployment);
     if (id !== undefined && hostname !== undefined && !inQuorum.has(id)) monsOut.set(hostname, [...(monsOut.get(hostname) ?? []), id]);
   }
-  return explainDrain({ nodes: world.nodes, osds, monsOut, regime, restStaysFor, now: world.now });
+  return explainDrain({ closed: closedNodes(world.nodes, world.deployments), osds, monsOut, regime, restStaysFor, now: world.now });
 }
 
 /** No OSD is down. PGs that are not clean yet only delay drains. */

@@ -1,0 +1,45 @@
+import { appOf } from "../../../daemons/labels.ts";
+import { hostnameOf, untoleratedTaint } from "../../../daemons/pod/schedulable-nodes.ts";
+import type { Deployment, Node, Toleration } from "../../../kube/kinds.ts";
+import { apps } from "../common/names.ts";
+
+/** How a tool keeps evicted Pods from coming back to a node that it drains: by a cordon, or by a taint, as autoscalers do. */
+export interface Closure {
+  /** The key of the taint; absent for a cordon. */
+  readonly taint?: string;
+  /** Milliseconds since 1970; 0 if no time is recorded. */
+  readonly since: number;
+}
+
+const unschedulable = "node.kubernetes.io/unschedulable";
+
+/** Kubernetes sets these taints for a node that has failed or is short of resources. */
+const ofConditions = /^node\.(cloudprovider\.)?kubernetes\.io\/(?!unschedulable$)/;
+
+/** Undefined if the node is neither cordoned nor has a tool's taint that keeps Pods with these tolerations off it. */
+export function closureOf(node: Node, tolerations: readonly Toleration[] = []): Closure | undefined {
+  const taints = (node.spec?.taints ?? []).filter(({ key }) => !ofConditions.test(key));
+  const timeOf = (at: string | undefined) => (at === undefined ? 0 : Date.parse(at));
+  if (node.spec?.unschedulable === true) return { since: timeOf(taints.find(({ key }) => key === unschedulable)?.timeAdded) };
+  // the cordon's taint outlasts it by a moment
+  const taint = untoleratedTaint({ ...node, spec: { taints: taints.filter(({ key }) => key !== unschedulable) } }, tolerations);
+  return taint && { taint: taint.key, since: timeOf(taint.timeAdded) };
+}
+
+/** The nodes that may be being drained, by hostname: all cordoned ones, and those with a taint that one of their mons or OSDs does not tolerate. */
+export function closedNodes(nodes: readonly Node[], deployments: readonly Deployment[]): ReadonlyMap<string, Closure> {
+  const daemons = deployments.filter((each) => appOf(each) === apps.mon || appOf(each) === apps.osd);
+  const byNode = Map.groupBy(daemons, pinnedTo);
+  return new Map(
+    nodes.flatMap((node) => {
+      const tolerations = (byNode.get(hostnameOf(node)) ?? []).map(({ spec }) => spec?.template.spec?.tolerations ?? []);
+      const [closure] = [...tolerations, [{ operator: "Exists" }]].flatMap((each) => closureOf(node, each) ?? []);
+      return closure === undefined ? [] : [[hostnameOf(node), closure] as const];
+    }),
+  );
+}
+
+/** Hostname of the node to which a daemon is bound. */
+export function pinnedTo({ spec }: Deployment): string | undefined {
+  return spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"];
+}

@@ -1,4 +1,4 @@
-import { parseOwner, parseSetting } from "./config-rules.ts";
+import { describeOption, parseOwner, parseSetting } from "./config-rules.ts";
 import { refuse, type SimCall, type SimHandlers, text } from "./sim-command.ts";
 import { globalSetting, type SimState } from "./sim-state.ts";
 
@@ -8,6 +8,7 @@ export const configHandlers: Readonly<SimHandlers> = {
     [...state.config.values()].sort(
       (a, b) => a.section.localeCompare(b.section) || a.name.localeCompare(b.name) || a.mask.localeCompare(b.mask),
     ),
+  "config help": (call) => describeOption(call, text(call, "key")),
   "config set": (call) => {
     const { section, mask, name, key } = place(call);
     const value = parseSetting(call, name, text(call, "value"));
@@ -43,7 +44,7 @@ export const configHandlers: Readonly<SimHandlers> = {
 function place(call: SimCall): { section: string; mask: string; name: string; key: string } {
   const { section, mask } = parseOwner(call, text(call, "who"));
   // Ceph treats blanks in names as underscores, but not dashes
-  const name = text(call, "name").replaceAll(" ", "_");
+  const name = text(call, "name").trim().replaceAll(/\s+/g, "_");
   return { section, mask, name, key: `${section}/${mask}/${name}` };
 }
 

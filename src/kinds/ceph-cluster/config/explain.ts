@@ -1,3 +1,4 @@
+import { insecureReclaim, oldClientsCheck } from "./default-options.ts";
 import { mclockSwitch } from "./overridden-by-mclock.ts";
 import type { WantedOption } from "./wanted-options.ts";
 
@@ -22,6 +23,11 @@ export function sayOverridden(options: readonly WantedOption[]): string[] {
   return [
     `${names} ${names.includes(",") ? "have" : "has"} no effect, because Ceph's scheduler mClock chooses the value; to set it, also set ${mclockSwitch} to true in cephConfig.osd`,
   ];
+}
+
+/** The remark while old clients keep the operator from forbidding the insecure reclaim. */
+export function sayOldClients(): string {
+  return `${insecureReclaim} stays true while Ceph reports ${oldClientsCheck}; update the clients that ceph health detail names, or set it in cephConfig.mon`;
 }
 
 function sayRefused({ option, words }: Extract<ConfigProblem, { type: "refused" }>): string {

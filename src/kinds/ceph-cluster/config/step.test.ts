@@ -1,7 +1,10 @@
 import { describe, expect, test } from "@jest/globals";
+import { storedValues } from "../../../../test/contract/stored-values.ts";
 import { createSettledWorld, createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import type { Ceph } from "../../../ceph/ceph.ts";
 import { clusterStatus } from "../../../ceph/commands/cluster.ts";
-import { configDump, configSet } from "../../../ceph/commands/config.ts";
+import { configDump, configRemove, configSet } from "../../../ceph/commands/config.ts";
+import { muteHealth } from "../../../ceph/commands/health.ts";
 import { Secret, Service } from "../../../kube/kinds.ts";
 import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
 
@@ -23,6 +26,88 @@ const secretOf = (value: string): Secret => ({
   kind: "Secret",
   metadata: { ...key, name: "options" },
   data: { password: Buffer.from(value).toString("base64") },
+});
+
+const setsOf = (world: TestWorld) => world.ceph.mutations().filter(({ prefix }) => prefix === "config set");
+
+describe("values that Ceph shows in another form", () => {
+  test("are set once, for every type of option and every way to write its name and section", async () => {
+    const sections = Object.fromEntries(storedValues.map(([name, value], index) => [`client.c${index}`, { [name]: value }]));
+    const world = await clusterWith({ cephConfig: { ...sections, "class:ssd/osd/host:node1": { " debug  rbd ": "1" } } });
+    await world.reconcile(key);
+
+    expect(await world.condition("Ready")).toMatchObject({ status: "True" });
+    expect(setsOf(world)).toEqual([]);
+  });
+
+  test.each([
+    ["rgw_dns_name", "Example", "example", "example"],
+    ["rgw_dns_name", "true", "1", "1"],
+    ["osd_pool_default_pg_num", "1024", "1K", "1000"],
+    ["osd_max_write_size", "1000", "1K", "1024"],
+  ])("%s changes from %s to %s, although that is the same for another type", async (name, before, value, stored) => {
+    const world = await clusterWith({});
+    await configSet(world.ceph.admin(), "global", name, before);
+    await world.kube.mergePatch(CephCluster, key, { spec: { cephConfig: { global: { [name]: value } } } });
+    await world.reconcile(key);
+
+    expect(await options(world, new RegExp(name))).toEqual([`global ${name}=${stored}`]);
+  });
+});
+
+describe("the operator's defaults", () => {
+  const reclaim = "auth_allow_insecure_global_id_reclaim";
+
+  /** As a cluster of Rook's with old clients. */
+  async function withReclaim(): Promise<TestWorld> {
+    const world = await clusterWith({});
+    await configRemove(world.ceph.admin(), "mon", reclaim);
+    return world;
+  }
+
+  test("leave the insecure reclaim allowed until the last old client is gone", async () => {
+    const world = await withReclaim();
+    world.ceph.setHealth("AUTH_INSECURE_GLOBAL_ID_RECLAIM", { severity: "HEALTH_WARN", message: "2 clients are using insecure reclaim" });
+    await world.settle();
+    expect(await options(world, /^auth_allow/)).toEqual([]);
+    expect(await world.condition("Ready")).toMatchObject({
+      status: "True",
+      message: expect.stringContaining(`${reclaim} stays true while Ceph reports AUTH_INSECURE_GLOBAL_ID_RECLAIM`),
+    });
+
+    world.ceph.setHealth("AUTH_INSECURE_GLOBAL_ID_RECLAIM", undefined);
+    await world.settle();
+    expect(await options(world, /^auth_allow/)).toEqual([`mon ${reclaim}=false`]);
+  });
+
+  test.each<[string, (ceph: Ceph) => Promise<void>]>([
+    ["switched off", (ceph) => configSet(ceph, "mon", "mon_warn_on_insecure_global_id_reclaim", "false")],
+    ["muted", (ceph) => muteHealth(ceph, "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED", { sticky: true })],
+  ])("leave it allowed if a user has %s a check about it", async (_how, silence) => {
+    const world = await withReclaim();
+    await silence(world.ceph.admin());
+    await world.settle();
+
+    expect(await options(world, /^auth_allow/)).toEqual([]);
+  });
+
+  test.each([
+    ["mon", reclaim, "true"],
+    ["global", "mon_allow_pool_delete", "false"],
+    ["global", "mon_allow_pool_size_one", "false"],
+  ])("do not replace a value that a user has set: %s %s", async (section, name, value) => {
+    const world = await clusterWith({});
+    await configSet(world.ceph.admin(), section, name, value);
+    await world.settle();
+
+    expect(await options(world, new RegExp(name))).toEqual([`${section} ${name}=${value}`]);
+  });
+
+  test("do not override the spec from a narrower section", async () => {
+    const world = await clusterWith({ cephConfig: { global: { [reclaim]: "true" } } });
+
+    expect(await options(world, /^auth_allow/)).toEqual([`global ${reclaim}=true`]);
+  });
 });
 
 describe("options that fields of the spec request", () => {

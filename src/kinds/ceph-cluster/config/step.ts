@@ -2,8 +2,9 @@ import type { Ceph } from "../../../ceph/ceph.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import type { CephStatus } from "../../../ceph/commands/cluster.ts";
 import { type ConfigSetting, configDump, configRemove, configSet, settingOwner } from "../../../ceph/commands/config.ts";
+import { optionType } from "../../../ceph/commands/config-help.ts";
 import { muteHealth, unmuteHealth } from "../../../ceph/commands/health.ts";
-import { sameValue } from "../../../ceph/config-value.ts";
+import { isStoredAs } from "../../../ceph/stored-value.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { Secret } from "../../../kube/kinds.ts";
 import type { Act } from "../common/act.ts";
@@ -13,7 +14,8 @@ import type { StepResult } from "../common/step-result.ts";
 import type { Versions } from "../common/versions.ts";
 import { hasExporters } from "../common/wants-exporters.ts";
 import type { World } from "../common/world.ts";
-import { type ConfigProblem, explainConfig, sayOverridden } from "./explain.ts";
+import { defaultOptions } from "./default-options.ts";
+import { type ConfigProblem, explainConfig, sayOldClients, sayOverridden } from "./explain.ts";
 import { keptOptions, leftOver } from "./leftovers.ts";
 import { overriddenByMclock } from "./overridden-by-mclock.ts";
 import { secretOptions } from "./secret-options.ts";
@@ -36,7 +38,8 @@ export async function ensureConfig(
   const requested = wantedOptions(spec, { fromSecrets: fromSecrets.options, hasExporter: versions?.image?.hasExporter });
   const overridden = overriddenByMclock(requested);
   const wanted = requested.filter((option) => !overridden.includes(option));
-  const missing = missingOptions(wanted, current);
+  const defaults = defaultOptions(status, current, requested);
+  const missing = [...defaults.options, ...(await missingOptions(act.ceph, wanted, current))];
   // the mons get the options of mgr modules from the active mgr
   const now = missing.filter(({ name }) => status.mgrmap.available || !name.startsWith("mgr/"));
   // in parallel, because all of them wait for the same Paxos round of the mons
@@ -51,7 +54,11 @@ export async function ensureConfig(
   return {
     found,
     outcome: now.length < missing.length ? notYet : done,
-    remarks: [...sayOverridden(overridden), ...sayLeftovers(keptOptions(requested, current))],
+    remarks: [
+      ...(defaults.awaitsOldClients ? [sayOldClients()] : []),
+      ...sayOverridden(overridden),
+      ...sayLeftovers(keptOptions(requested, current)),
+    ],
   };
 }
 
@@ -79,10 +86,15 @@ async function refusal(connection: Ceph, option: WantedOption): Promise<ConfigPr
 }
 
 /** The wanted options that are missing or have another value. An option with a mask (host, device class) is a different option. */
-export function missingOptions(wanted: readonly WantedOption[], current: readonly ConfigSetting[]): WantedOption[] {
-  return wanted.filter(
-    ({ section, name, value }) => !current.some((o) => settingOwner(o) === section && o.name === name && sameValue(o.value, value)),
+async function missingOptions(ceph: Ceph, wanted: readonly WantedOption[], current: readonly ConfigSetting[]): Promise<WantedOption[]> {
+  const stored = new Map(current.map((option) => [`${settingOwner(option)} ${option.name}`, option.value]));
+  const areThere = await Promise.all(
+    wanted.map(async (option) => {
+      const value = stored.get(`${option.section} ${option.name}`);
+      return value !== undefined && (await isStoredAs(option, value, () => optionType(ceph, option.name)));
+    }),
   );
+  return wanted.filter((_option, index) => areThere[index] !== true);
 }
 
 /** Mutes and unmutes health warnings as the spec requests. */

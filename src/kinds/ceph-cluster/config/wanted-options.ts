@@ -30,12 +30,21 @@ export const countersOfMgrs: Readonly<WantedOption> = {
 };
 
 /** The name of an option as Ceph stores it. */
-export const withUnderscores = (name: string): string => name.replaceAll(" ", "_");
+export const withUnderscores = (name: string): string => name.trim().replaceAll(/\s+/g, "_");
+
+/** A section with its masks in the order in which Ceph shows them: `osd/host:node1/class:ssd`. */
+function withMasksInOrder(section: string): string {
+  const rank = (part: string) => (part.startsWith("class:") ? 2 : Number(part.includes(":")));
+  return section
+    .split("/")
+    .sort((a, b) => rank(a) - rank(b))
+    .join("/");
+}
 
 const secondsInDay = 86_400;
 
 /**
- * The options that the spec requests, and those that a cluster in Kubernetes needs; at most one entry for each name and section. Values of
+ * The options that the spec requests; at most one entry for each name and section. Values of
  * `cephConfig` override `fromSecrets`, and both override the others, except for options that have their own field.
  */
 export function wantedOptions(spec: NormalizedClusterSpec, { fromSecrets, hasExporter }: OptionFacts): WantedOption[] {
@@ -43,10 +52,6 @@ export function wantedOptions(spec: NormalizedClusterSpec, { fromSecrets, hasExp
   const add = (option: WantedOption) => options.set(`${option.section}/${option.name}`, option);
   const want = (section: string, name: string, value: string) => add({ section, name, value });
   const wantOfModule = (name: string, value: string) => add({ section: "mgr", name: `mgr/${name}`, value, mayLackModule: true });
-  want("global", "mon_allow_pool_delete", "true");
-  want("global", "mon_allow_pool_size_one", "true");
-  // all clients of supported versions reclaim their global id securely; the insecure mode would cause a health warning
-  want("mon", "auth_allow_insecure_global_id_reclaim", "false");
   for (const [name, value] of connectionOptions(spec.network)) want("global", name, value);
   if (!spec.monitoring.metricsDisabled && spec.monitoring.port !== 9283)
     wantOfModule("prometheus/server_port", String(spec.monitoring.port));
@@ -69,7 +74,8 @@ export function wantedOptions(spec: NormalizedClusterSpec, { fromSecrets, hasExp
   const named = Object.entries(spec.cephConfig).flatMap(([section, values]) =>
     Object.entries(values).map(([name, value]) => ({ section, name: withUnderscores(name), value })),
   );
-  for (const option of [...fromSecrets, ...named]) if (fieldOfOption(option.name) === undefined) add(option);
+  for (const option of [...fromSecrets, ...named])
+    if (fieldOfOption(option.name) === undefined) add({ ...option, section: withMasksInOrder(option.section) });
   return [...options.values()];
 }
 

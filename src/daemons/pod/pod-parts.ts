@@ -95,6 +95,11 @@ export function bindFlags({ spec }: BuildContext): string[] {
   return [`--ms-bind-ipv4=${String(ipFamily === "IPv4")}`, `--ms-bind-ipv6=${String(ipFamily === "IPv6")}`];
 }
 
+/** Connections to and among mons and mgrs have modes of their own. Clients prefer `secure` for these unless they are told otherwise. */
+const secureModes: readonly string[] = ["ms", "ms-mon"].flatMap((prefix) =>
+  ["cluster", "service", "client"].map((side) => `--${prefix}-${side}-mode=secure`),
+);
+
 /**
  * The protocol, encryption and compression of the daemon's connections. A daemon reads these options only when it starts, so they are
  * flags: a change restarts it.
@@ -102,7 +107,7 @@ export function bindFlags({ spec }: BuildContext): string[] {
 export function connectionFlags({ spec: { network }, isMsgr2Only }: DaemonContext): string[] {
   return [
     ...(isMsgr2Only ? ["--ms-bind-msgr1=false"] : []),
-    ...(network.isEncrypted ? ["--ms-cluster-mode=secure", "--ms-service-mode=secure", "--ms-client-mode=secure"] : []),
+    ...(network.isEncrypted ? secureModes : []),
     ...(network.isCompressed ? ["--ms-osd-compress-mode=force"] : []),
   ];
 }

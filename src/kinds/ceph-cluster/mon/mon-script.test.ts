@@ -16,12 +16,11 @@ install() {
 monmaptool() {
   case $1 in
     --help) echo "\${MONMAP_FLAGS:-}" ;;
-    *) touch "\${@: -1}" ;;
+    *) echo "$@" >"\${@: -1}" ;;
   esac
 }
 ceph-mon() {
   case $1 in
-    --version) echo "ceph version 20.2.4 (0123) tentacle (stable)" ;;
     --mkfs) [ -z "\${MAKES_STORE:-}" ] || mkdir "$5/store.db" ;;
   esac
 }
@@ -40,7 +39,7 @@ function start(env: Readonly<Record<string, string>>, storeOf?: "its cluster" | 
     mkdirSync(join(root, path, ".."), { recursive: true });
     writeFileSync(join(root, path), `[mon.]\n\tkey = ${key}\n`);
   };
-  write("etc/ceph/keyring-store/keyring", "its cluster");
+  write("etc/ceph/keyring-store/keyring", env["KEY"] ?? "its cluster");
   if (storeOf !== undefined) {
     mkdirSync(join(root, "var/lib/ceph/mon/ceph-a/store.db"), { recursive: true });
     writeFileSync(join(root, "var/lib/ceph/mon/ceph-a/store.db/000013.sst"), `cluster_uuid\0${fsid}\n`);
@@ -78,6 +77,19 @@ test.each([
 ])("a mon whose key was rotated starts, and %s", (_name, env, key) => {
   expect(start({ NODE_NAME: "node1", ...env }, "another cluster", "its-fsid")).toBe("ceph-mon --id=a");
   expect(readFileSync(join(root, "var/lib/ceph/mon/ceph-a/keyring"), "utf8")).toContain(`[mon.]\n\tkey = ${key}\n`);
+});
+
+const ciphers = "[--auth-allowed-ciphers <cipher1,cipher2,...>]";
+
+test.each([
+  ["accepts aes keys if the cluster has them", "AQBz", ciphers, " --auth-allowed-ciphers aes,aes256k"],
+  ["keeps Ceph's default with aes256k keys", "AgBz", ciphers, ""],
+  ["names no key types with a Ceph release that has none", "AQBz", "", ""],
+])("the first monmap %s", (_name, KEY, MONMAP_FLAGS, flag) => {
+  start({ NODE_NAME: "node1", MGR_MODULES: "iostat", MAKES_STORE: "yes", KEY, MONMAP_FLAGS });
+
+  const path = join(root, "tmp/monmap");
+  expect(readFileSync(path, "utf8")).toBe(`--create --clobber --fsid its-fsid --addv a [v2:192.0.2.1:3300]${flag} ${path}\n`);
 });
 
 const claim = { MON_CLAIM: "rook-ceph-mon-a" };

@@ -47,8 +47,10 @@ else
   if [ -n "${CLUSTER_EXISTS:-}" ] && ! has_quorum "$others"; then
     fail "lostStore mon=$MON_ID node=$NODE_NAME claim=${MON_CLAIM:-}"
   fi
-  release=$(ceph-mon --version | sed 's/^ceph version \([0-9]*\).*/\1/')
-  [ "$release" -lt 19 ] || add+=(--set-min-mon-release "$release")
+  # where Ceph has key types, a new monmap accepts only aes256k. Keys of the type aes begin with AQ.
+  if grep --quiet '^[[:space:]]*key *= *AQ' "$keyring" && [[ $(monmaptool --help 2>&1) == *--auth-allowed-ciphers* ]]; then
+    add+=(--auth-allowed-ciphers aes,aes256k)
+  fi
   monmaptool --create --clobber --fsid "$FSID" "${add[@]}" /tmp/monmap >/dev/null
   chmod 644 /tmp/monmap
   ceph-mon --mkfs -i "$MON_ID" --mon-data "$store/new" --monmap /tmp/monmap --keyring "$keyring" --setuser ceph --setgroup ceph

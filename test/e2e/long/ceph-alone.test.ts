@@ -1,0 +1,47 @@
+import { join } from "node:path";
+import { describe, expect, test } from "@jest/globals";
+import { makeCephxKey } from "../../../src/ceph/cephx-key.ts";
+import monScript from "../../../src/kinds/ceph-cluster/mon/mon.sh";
+import { storedValues } from "../../contract/stored-values.ts";
+import { run } from "../support/run.ts";
+import { top } from "../support/test-cluster.ts";
+
+/** Sets each option, and prints it with the value that Ceph then shows. */
+const showValues = `
+import json, rados, sys
+cluster = rados.Rados(conffile="/etc/ceph/ceph.conf")
+cluster.connect()
+def ask(**command):
+    return cluster.mon_command(json.dumps(dict(command, format="json")), b"")[1]
+def show(name, value, _):
+    ask(prefix="config set", who="client.forms", name=name, value=value)
+    return [name, value] + [option["value"] for option in json.loads(ask(prefix="config dump")) if option["name"] == name]
+print(json.dumps([show(*row) for row in json.loads(sys.argv[1])]))
+`;
+
+const fsid = "11111111-2222-3333-4444-555555555555";
+
+/** Starts the first mon of another cluster with the mon's script ($1) and this key ($2), and asks it as the admin. */
+const startMon = `
+mkdir -p /etc/ceph/keyring-store
+keyring=/etc/ceph/keyring-store/keyring
+printf '[%s]\\n\\tkey = %s\\n\\tcaps mon = "allow *"\\n' mon. "$2" client.admin "$2" >$keyring
+export MON_ID=z MON_MEMBERS=z MON_JOINING=z MON_HOST='[v2:127.0.0.2:3300]' FSID=${fsid} MGR_MODULES=iostat
+printf '[global]\\nfsid = %s\\nmon_host = %s\\nkeyring = %s\\nmon_data_avail_crit = 0\\n' $FSID "$MON_HOST" $keyring >/etc/ceph/ceph.conf
+bash -c "$1" mon --id=z --setuser=ceph --setgroup=ceph >&2
+ceph --connect-timeout=30 fsid
+`;
+
+describe.each(["sid", "trixie"])("the Ceph of Debian %s", (suite) => {
+  const beside = (...command: string[]) => run(join(top, "test/cluster/ceph-alone"), [suite, ...command], { seconds: 180 });
+
+  test("shows the values of options as the simulation does", async () => {
+    expect(JSON.parse(await beside("python3", "-c", showValues, JSON.stringify(storedValues)))).toEqual(storedValues);
+  });
+
+  test("lets the admin of a new cluster in with an aes key", async () => {
+    const key = makeCephxKey({ type: "aes", random: (n) => new Uint8Array(n).fill(7), nowSeconds: 1 });
+
+    expect((await beside("bash", "-c", startMon, "start", monScript, key)).trim()).toBe(fsid);
+  });
+});

@@ -6,6 +6,7 @@ import { isMutation } from "./is-mutation.ts";
 const reading = [
   "auth get",
   "config dump",
+  "config help",
   "config-key exists",
   "dashboard ac-user-show",
   "df",

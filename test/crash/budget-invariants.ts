@@ -1,4 +1,5 @@
-import type { Pod } from "../../src/kube/kinds.ts";
+import { hasBudgets } from "../../src/daemons/pod/has-budgets.ts";
+import { Node, type Pod } from "../../src/kube/kinds.ts";
 import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import { hasQuorum } from "../../src/simceph/observe.ts";
 import { pgState, poolsThatNeed } from "../../src/simceph/placement-groups.ts";
@@ -24,7 +25,7 @@ export function dangerousBudgets(sim: SimCluster, namespace: string, live: LiveD
     .list(CephCluster, namespace)
     .some(({ metadata, spec }) => metadata.deletionTimestamp === undefined && spec?.disruptionManagement?.managePodBudgets === true);
   const state = sim.ceph.state(namespace);
-  if (!areManaged || state === undefined || !hasQuorum(state)) return { what: [], toldBy: "cephToCluster" };
+  if (!hasBudgets(areManaged, store.list(Node)) || state === undefined || !hasQuorum(state)) return { what: [], toldBy: "cephToCluster" };
   return {
     what: [...ofMons(sim, state, [...live.of("mon")], namespace), ...ofOsds(sim, state, [...live.of("osd")], namespace)],
     toldBy: live.toldBy,

@@ -1,6 +1,7 @@
 import { rejectionTrouble } from "../../daemons/diagnosis/rejection-trouble.ts";
+import { hasBudgets } from "../../daemons/pod/has-budgets.ts";
 import { isOwnedBy } from "../../kube/is-owned-by.ts";
-import { PodDisruptionBudget } from "../../kube/kinds.ts";
+import { Node, PodDisruptionBudget } from "../../kube/kinds.ts";
 import { rejectionOf } from "../../kube/rejection-of.ts";
 import { done, type StepOutcome } from "../../resource/outcome.ts";
 import { withRejections } from "../../resource/with-rejections.ts";
@@ -12,7 +13,7 @@ import { contextFor, type Pass, type View } from "./observe.ts";
 export async function budget(pass: Pass, { target, oldest }: View): Promise<StepOutcome<"StepFailed">> {
   const { deps, object, namespace, owner, cluster } = pass;
   const image = target ?? oldest;
-  const isManaged = cluster.spec.disruptionManagement?.managePodBudgets === true;
+  const isManaged = hasBudgets(cluster.spec.disruptionManagement?.managePodBudgets === true, await deps.kube.list(Node));
   const wanted = isManaged && image !== undefined ? mdsBudget(contextFor(pass), object) : undefined;
   if (wanted !== undefined) {
     const why = await rejectionOf(() => pass.apply(PodDisruptionBudget, wanted));

@@ -16,8 +16,11 @@ export interface Restarts {
   end(): void;
 }
 
-/** Watches the Pods that come from now on: each daemon starts once at most, in the order of an update, and crash collectors come last. */
-export function watchRestarts({ sim }: CrashWorld): Restarts {
+/**
+ * Watches the Pods that come from now on: each daemon starts once at most, in the order of an update, and crash collectors come last.
+ * `monsTwice`: the mons also move to another port, which restarts them once more.
+ */
+export function watchRestarts({ sim }: CrashWorld, { monsTwice = false }: { readonly monsTwice?: boolean } = {}): Restarts {
   const started: Started[] = [];
   const problems: string[] = [];
   const end = sim.store.subscribe(({ kind }, { type, object }) => {
@@ -25,7 +28,9 @@ export function watchRestarts({ sim }: CrashWorld): Restarts {
     if (now === undefined) return;
     const later = started.find(({ turn }) => turn > now.turn);
     if (later !== undefined) problems.push(`${now.name} was restarted after ${later.name}`);
-    if (started.some(({ name }) => name === now.name)) problems.push(`${now.name} was restarted more than once`);
+    const most = monsTwice && now.name.startsWith("mon.") ? 2 : 1;
+    if (started.filter(({ name }) => name === now.name).length >= most)
+      problems.push(`${now.name} was restarted more than ${most === 1 ? "once" : "twice"}`);
     started.push(now);
   });
   return { problems: () => problems, end };

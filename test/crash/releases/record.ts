@@ -1,26 +1,57 @@
-import { writeFileSync } from "node:fs";
-import { stringify } from "yaml";
-import { CephCluster } from "../../../src/schema/ceph-cluster.ts";
-import { filesystemChild } from "../children.ts";
-import { createCrashWorld } from "../crash-world.ts";
-import { objectsOfOperator, recorded, releaseCluster, valuesOf } from "./made-by-release.ts";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, relative } from "node:path";
+import { withCheckout } from "../../releases/check-out.ts";
+import { exampleTests } from "../../releases/example-tests.ts";
+import { offersOf } from "../../releases/offers.ts";
+import { releases, releasesFile } from "../../releases/releases.ts";
+import { recordClusters } from "./record-clusters.ts";
+import { writeClusters } from "./recorded-cluster.ts";
 
-// Writes the objects that this operator makes, for operators to come: `make record-release FILE=test/crash/releases/0.2.0.txt`
-const [, , file] = process.argv;
-if (file === undefined) throw new Error("name the file to write, such as test/crash/releases/0.2.0.txt");
-const world = createCrashWorld({ fault: { type: "none" }, nodes: 1 });
-world.startOperator();
-world.user.create(CephCluster, releaseCluster);
-await world.settle(20_000);
-filesystemChild.create(world);
-await world.settle(20_000);
-world.stopOperators();
+// `make record-release COMMIT=v0.2.0` records a release from the git history (HEAD unless set), and adds it to the list of releases.
+// FILE names the file for its clusters. With a FILE outside the repository and no COMMIT, it only writes the working tree's clusters.
 
-const values = valuesOf(world);
-const documents = objectsOfOperator(world).map(({ object }) => {
-  const text = stringify(recorded(object), { lineWidth: 0, aliasDuplicateObjects: false });
-  return [...values].reduce((masked, [word, value]) => masked.replaceAll(value, word), text);
-});
-writeFileSync(file, documents.join("---\n"));
-process.stdout.write(`${documents.length} objects in ${file}\n`);
+function write(file: string, text: string): void {
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, text);
+  process.stdout.write(`wrote ${file}\n`);
+}
+
+/** The abbreviation of a commit; the one in the list, if it is there. */
+function commitOf(revision: string): string {
+  const full = execFileSync("git", ["rev-parse", "--verify", "--end-of-options", `${revision}^{commit}`], {
+    encoding: "utf8",
+    stdio: "pipe",
+  });
+  return releases.find(({ commit }) => full.startsWith(commit))?.commit ?? full.slice(0, 8);
+}
+
+async function recordRelease(commit: string, file: string | undefined): Promise<void> {
+  const clusters = file ?? releases.find((each) => each.commit === commit)?.clusters ?? `test/crash/releases/${commit}.txt`;
+  const other = releases.find((each) => each.clusters === clusters && each.commit !== commit);
+  if (other !== undefined) throw new Error(`${clusters} is the record of release ${other.commit}; choose another FILE`);
+  await withCheckout(commit, async (tree) => {
+    const [text, offers] = [writeClusters(await recordClusters(tree)), await offersOf(tree)];
+    write(clusters, text);
+    write(`test/releases/${commit}/offers.txt`, `${offers.join("\n")}\n`);
+    for (const [name, code] of exampleTests(tree)) write(`test/releases/${commit}/${name}`, code);
+  });
+  const all = new Map([...releases, { commit, clusters }].map((each) => [each.commit, each]));
+  write(releasesFile, `${JSON.stringify([...all.values()], undefined, 2)}\n`);
+  // the imports have another order at their new place
+  execFileSync("node_modules/.bin/biome", ["check", "--write", `test/releases/${commit}`, releasesFile]);
+  process.stdout.write(`now run: make golden ARGS=update-the-operator-from-${commit}\n`);
+}
+
+const [, , given] = process.argv;
+const revision = process.env["COMMIT"] || undefined;
+const file = given === undefined ? undefined : relative(".", given);
+try {
+  if (file?.startsWith("..") !== true) await recordRelease(commitOf(revision ?? "HEAD"), file);
+  else if (revision === undefined) write(file, writeClusters(await recordClusters(".")));
+  else throw new Error(`FILE is ${given ?? ""}, but the tests of a release read it: choose a file in test/crash/releases`);
+} catch (error) {
+  process.stderr.write(`record-release: ${error instanceof Error ? error.message : String(error)}\n`);
+  process.exit(1);
+}
 process.exit(0);

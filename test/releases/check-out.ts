@@ -1,0 +1,18 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+
+/** Calls `use` with a temporary directory that has the files of a commit, and today's npm packages. Requires the git history. */
+export async function withCheckout<T>(commit: string, use: (tree: string) => Promise<T>): Promise<T> {
+  const tree = mkdtempSync(join(tmpdir(), "jackdaw-release-"));
+  try {
+    const archive = join(tree, "release.tar");
+    execFileSync("git", ["archive", "--output", archive, "--end-of-options", commit]);
+    execFileSync("tar", ["-x", "-f", archive, "-C", tree]);
+    symlinkSync(resolve("node_modules"), join(tree, "node_modules"));
+    return await use(tree);
+  } finally {
+    rmSync(tree, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,24 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join, posix } from "node:path";
+
+/** The tests that a release shows its users, by their names in `test/releases/COMMIT`. */
+const examples = { "kit.test.ts": "test/kit.test.ts", "readme.test.ts": "src/kinds/ceph-cluster/readme.test.ts" };
+
+/** The example tests of a source tree as they are, except that their imports lead from `test/releases/COMMIT` to today's modules. */
+export function exampleTests(tree: string): Map<string, string> {
+  const found = Object.entries(examples).filter(([, path]) => existsSync(join(tree, path)));
+  const tests = new Map(found.map(([name, path]) => [name, moved(readFileSync(join(tree, path), "utf8"), posix.dirname(path))]));
+  if (!tests.has("readme.test.ts")) tests.set("readme.test.ts", shownInReadme(tree));
+  return tests;
+}
+
+function moved(code: string, folder: string): string {
+  return code.replaceAll(/(?<=from ")\.[^"]+/g, (path) => posix.relative("test/releases/commit", posix.join(folder, path)));
+}
+
+/** A README whose test is no file of its own leaves out the imports of jest and of the kinds. */
+function shownInReadme(tree: string): string {
+  const [, code] = /^```ts\n([\s\S]*?)^```$/m.exec(readFileSync(join(tree, "README.md"), "utf8")) ?? [];
+  if (code === undefined) throw new Error("README.md shows no test");
+  return moved(`import { expect, test } from "@jest/globals";\nimport { Deployment } from "../kube/kinds.ts";\n${code}`, "src/cluster");
+}

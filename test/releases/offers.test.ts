@@ -1,0 +1,49 @@
+import { readFileSync } from "node:fs";
+import { beforeAll, expect, test } from "@jest/globals";
+import { offersOf } from "./offers.ts";
+import { releases } from "./releases.ts";
+
+/** What a release listed and today's tree does not, and why no user misses it. */
+const gone: Readonly<Record<string, string>> = {
+  "reason CrushRuleMissing": "it refused pools with replicasPerFailureDomain, which now work",
+  "reason ReconcileSkipped": "a condition has one reason, and the next release has NotReconciled; the event of this name stays",
+};
+
+const offeredBy = (commit: string) => readFileSync(`test/releases/${commit}/offers.txt`, "utf8").trimEnd().split("\n");
+
+let today: ReadonlySet<string>;
+
+beforeAll(async () => {
+  today = new Set(await offersOf("."));
+}, 120_000);
+
+test.each(releases)("everything that release $commit offered is still offered", ({ commit }) => {
+  expect(offeredBy(commit).filter((offer) => !today.has(offer) && gone[offer] === undefined)).toEqual([]);
+});
+
+test("the exceptions are needed", () => {
+  const offered = new Set(releases.flatMap(({ commit }) => offeredBy(commit)));
+
+  expect(Object.keys(gone).filter((offer) => today.has(offer) || !offered.has(offer))).toEqual([]);
+});
+
+test("the next release would record offers of every sort", () => {
+  expect([...today]).toEqual(
+    expect.arrayContaining([
+      "command ceph osd remove",
+      "flag operator --log-format",
+      "flag plan --output",
+      "variable ROOK_LOG_LEVEL",
+      "configmap-key ROOK_LOG_LEVEL",
+      "make record-release",
+      "value rook-ceph .image.tag",
+      "kind CephCluster v1 cephclusters",
+      "field CephCluster .spec.storage.nodes[].name string",
+      "reason ClusterCreated",
+      "event MonFailover",
+      "metric workqueue_depth",
+      "export kube Kube",
+      "export simkube createFakeKube",
+    ]),
+  );
+});

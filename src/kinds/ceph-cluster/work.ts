@@ -2,7 +2,6 @@ import { crushClasses } from "../../ceph/commands/crush.ts";
 import { orUndefined, unansweredAgainMs } from "../../ceph/or-undefined.ts";
 import { harmfulFields, sayHarmfulField } from "../../daemons/diagnosis/harmful-fields.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
-import { usableSpec } from "../../daemons/usable-spec.ts";
 import { Secret } from "../../kube/kinds.ts";
 import { missingRight } from "../../kube/missing-right.ts";
 import type { OperatorDependencies } from "../../resource/dependencies.ts";
@@ -11,14 +10,11 @@ import { isNamespaceGoing } from "../../resource/is-namespace-going.ts";
 import type { Holding, Worked } from "../../resource/managed-kind.ts";
 import { takeOverRefusal } from "../../resource/take-over-refusal.ts";
 import type { CephCluster } from "../../schema/ceph-cluster.ts";
-import type { ClusterProblem } from "../../schema/cluster-problem.ts";
-import { withDefaults } from "../../schema/defaults.ts";
 import { unmetClusterDemands } from "../../schema/unmet-demands.ts";
 import { obsoleteFields } from "../../schema/unsupported.ts";
 import { validateCluster } from "../../schema/validate-cluster.ts";
 import type { Act } from "./common/act.ts";
 import type { Deletion } from "./common/deletion.ts";
-import { namedByLabel } from "./common/named-by-label.ts";
 import { names } from "./common/names.ts";
 import { blocked, done, type Outcome, waiting } from "./common/outcome.ts";
 import type { EventReason } from "./common/reasons.ts";
@@ -145,7 +141,7 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Fin
   const unmet = (hasBegun: boolean) => blocked("SpecNotSupported", sayClusterDemands(demands, hasBegun));
   if (demands.length > 0 && !(await identityExists(observed))) return stop(unmet(false));
   if (!isDeleting) await reportForeignObjects(deps, world);
-  const findings = await reconcileCluster({ world: withUsableSpec(world, problems), act }, { patienceMs: deps.cephPatienceMs, isDeleting });
+  const findings = await reconcileCluster(observed, { patienceMs: deps.cephPatienceMs, isDeleting });
   const steps = [
     ...(wrong === undefined ? [] : [{ outcome: blocked("InvalidSpec", wrong) }]),
     ...findings.steps,
@@ -153,14 +149,6 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Fin
     ...(demands.length === 0 ? [] : [{ outcome: unmet(true) }]),
   ];
   return { ...findings, steps, invalid, ...(deletion === undefined ? {} : { deletion }) };
-}
-
-/** The world in which no step sees an invalid setting. */
-function withUsableSpec(world: World, problems: readonly ClusterProblem[]): World {
-  if (problems.length === 0) return world;
-  const { cluster, context, deployments, nodes } = world;
-  const spec = usableSpec(namedByLabel(cluster.spec, nodes), deployments);
-  return { ...world, cluster: { ...cluster, spec }, context: { ...context, spec: withDefaults(spec) } };
 }
 
 /** Whether the cluster has its fsid and keys: then it already existed and has data. */

@@ -2,7 +2,8 @@ import { isDeepStrictEqual } from "node:util";
 import type { Container, Deployment, ResourceRequirements } from "../kube/kinds.ts";
 import { parseQuantity } from "../kube/quantity.ts";
 import type { CephClusterSpec } from "../schema/ceph-cluster.ts";
-import { type ClusterProblem, leastMemory, type ResourcesKey } from "../schema/cluster-problem.ts";
+import { type ClusterProblem, type ResourcesKey } from "../schema/cluster-problem.ts";
+import { leastMemory } from "../schema/memory-problems.ts";
 import { validateCluster } from "../schema/validate-cluster.ts";
 import { appOf } from "./labels.ts";
 

@@ -30,6 +30,3 @@ export type ProblemScope =
 
 /** A key of `resources`, or the name of an entry of `storage.nodes`. */
 export type ResourcesKey = { readonly component: string } | { readonly node: string };
-
-/** Bytes below which container runtimes refuse a memory limit. */
-export const leastMemory = 6 * 2 ** 20;

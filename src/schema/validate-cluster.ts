@@ -3,13 +3,13 @@ import { posix } from "node:path";
 import { isLabelValue } from "../kube/dns-names.ts";
 import type { IpFamily } from "../kube/ip-family.ts";
 import type { ResourceRequirements } from "../kube/kinds.ts";
-import { parseQuantity } from "../kube/quantity.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
-import { type ClusterProblem, leastMemory, type ProblemScope, type ResourcesKey } from "./cluster-problem.ts";
+import { type ClusterProblem, type ProblemScope, type ResourcesKey } from "./cluster-problem.ts";
 import type { Device } from "./defaults.ts";
 import { type NormalizedClusterSpec, withDefaults } from "./defaults.ts";
 import { parseDuration } from "./duration.ts";
 import { goRegex } from "./go-regex.ts";
+import { memoryProblems } from "./memory-problems.ts";
 
 /** Adds a problem; the value is any JSON. */
 type Add = (field: string, value: unknown, message: string) => void;
@@ -127,17 +127,11 @@ function checkDaemons(spec: CephClusterSpec, normal: NormalizedClusterSpec, with
   });
 }
 
-/** Kubernetes reads `512m` as 0.512 bytes, and `4096` as bytes. A limit of 0 means none. */
 function checkMemory(path: string, resources: ResourceRequirements | undefined, of: ResourcesKey, within: Within): void {
   for (const amounts of ["limits", "requests"] as const) {
-    const value = resources?.[amounts]?.["memory"];
-    const bytes = parseQuantity(String(value ?? 0)) ?? 0;
-    if (bytes <= 0 || bytes >= leastMemory) continue;
-    within(amounts === "limits" ? { type: "memoryLimit", of } : { type: "memoryRequest" })(
-      `${path}.${amounts}.memory`,
-      value,
-      `Kubernetes reads this as ${Number(bytes.toFixed(3)).toLocaleString("en")} bytes, too little for a container; use the unit Mi or Gi, such as 512Mi`,
-    );
+    const add = within(amounts === "limits" ? { type: "memoryLimit", of } : { type: "memoryRequest" });
+    for (const { field, value, message } of memoryProblems(`${path}.${amounts}.memory`, resources?.[amounts]?.["memory"]))
+      add(field, value, message);
   }
 }
 

@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, relative } from "node:path";
 import { withCheckout } from "../../releases/check-out.ts";
@@ -19,10 +19,11 @@ function write(file: string, text: string): void {
 
 /** The abbreviation of a commit; the one in the list, if it is there. */
 function commitOf(revision: string): string {
-  const full = execFileSync("git", ["rev-parse", "--verify", "--end-of-options", `${revision}^{commit}`], {
+  const { status, stdout: full } = spawnSync("git", ["rev-parse", "--verify", "--end-of-options", `${revision}^{commit}`], {
     encoding: "utf8",
-    stdio: "pipe",
   });
+  if (status !== 0)
+    throw new Error(`COMMIT is "${revision}", but git finds no such commit here; use a tag or commit of a clone with its history`);
   return releases.find(({ commit }) => full.startsWith(commit))?.commit ?? full.slice(0, 8);
 }
 

@@ -1,5 +1,6 @@
 import { poolProblems } from "../../pools/pool-problems.ts";
 import { isErasureCoded, type PoolSpec } from "../../pools/pool-spec.ts";
+import { memoryProblems } from "../../schema/memory-problems.ts";
 import type { SpecProblem } from "../../schema/spec-problem.ts";
 import { type CephFilesystem, dataPoolsOf, mdsNamesOf, metadataPoolOf, nameOf } from "./ceph-filesystem.ts";
 
@@ -12,7 +13,11 @@ const longestLabel = 63;
  */
 export function filesystemProblems(filesystem: CephFilesystem): SpecProblem[] {
   const dataPools = filesystem.spec.dataPools ?? [];
-  return [...(dataPools.length === 0 ? [] : problemsOfPools(filesystem, dataPools)), ...problemsOfName(filesystem)];
+  return [
+    ...(dataPools.length === 0 ? [] : problemsOfPools(filesystem, dataPools)),
+    ...problemsOfName(filesystem),
+    ...memoryProblems("metadataServer.resources.limits.memory", filesystem.spec.metadataServer.resources?.limits?.["memory"]),
+  ];
 }
 
 /** Problems that only prevent the creation of a new file system. An existing one, such as one from an older Ceph, may have them. */

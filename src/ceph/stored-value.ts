@@ -80,7 +80,7 @@ const rbdFeatures = [
   "data-pool",
 ] as const;
 
-/** Options of the type `str` that Ceph rewrites all the same. */
+/** Options of the type `str` that Ceph rewrites anyway. */
 const formsByName: readonly (readonly [name: RegExp, form: Form])[] = [
   [
     /^debug_/,

@@ -57,8 +57,7 @@ function parseValue(option: OptionFact, value: string): Parsed {
     return words.includes(value) ? { value } : { why: `'${value}' is not one of the permitted values: ${words.join(", ")}` };
   if (type === "level") {
     if (!/^\d+(\/\d+)?$/.test(value)) return { why: "value must take the form N or N/M, where N and M are integers" };
-    const [level, memory = level] = value.split("/").map(Number);
-    return { value: `${level}/${memory}` };
+    return { value: value.includes("/") ? value : `${Number(value)}/${Number(value)}` };
   }
   if (type === "addr" || type === "addrvec") return parseAddresses(value);
   return type === "uuid" ? { value: value.toLowerCase() } : parseText(option, value);

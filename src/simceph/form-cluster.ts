@@ -85,7 +85,7 @@ function firstMons(monHost: string, pods: readonly DaemonPod[], version: string)
   }));
 }
 
-/** The key types in the first monmap: as in Ceph, only those that the initial keys need. */
+/** The key types in the first monmap: as the mon's script chooses them. Ceph itself would accept only aes256k. */
 function ciphersOf(running: string, entities: ReadonlyMap<string, SimEntity>): Map<string, string> {
   const version = parseCephVersion(running);
   if (version === undefined || !knowsAes256k(version)) return new Map();

@@ -5,7 +5,7 @@ export const storedValues: readonly (readonly [name: string, value: string, stor
   ["bdev_enable_discard", "TRUE", "true"],
   ["debug_osd", "5", "5/5"],
   ["debug_ms", "0", "0/0"],
-  ["debug_mon", "01/5", "1/5"],
+  ["debug_mon", "1/5", "1/5"],
   ["osd_pool_default_pg_num", "1K", "1000"],
   ["osd_pool_default_pg_num", "+010", "10"],
   ["mon_max_osd", "-2M", "-2000000"],

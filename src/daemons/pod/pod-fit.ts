@@ -56,7 +56,7 @@ export function podFit(namespace: string, nodes: readonly Node[], pods: readonly
   const keysOfOthers = [...new Set(all.flatMap(({ pod }) => antiAffinityOf(pod.spec).map(({ topologyKey }) => topologyKey)))];
   return ({ template, replaces }, node) => {
     const staying = (some: readonly Neighbour[]) => some.flatMap(({ pod }) => (selects(replaces, pod.metadata.labels) ? [] : [pod]));
-    const around: Around = {
+    const around: OtherPods = {
       ...{ namespace, nodes, keysOfOthers },
       everywhere: () => staying(all),
       near: (key) => staying(near(node, key)),
@@ -81,7 +81,7 @@ export function asIfInService(node: Node, tolerations: readonly Toleration[]): N
 }
 
 /** The other Pods, as seen from one node. */
-interface Around {
+interface OtherPods {
   readonly namespace: string;
   readonly nodes: readonly Node[];
   /** The topology keys of their anti-affinities. */
@@ -129,7 +129,7 @@ export function concerns(rule: Omit<AffinityTerm, "topologyKey">, namespace: str
   );
 }
 
-function affinityMisfit({ metadata, spec }: PodTemplateSpec, node: Node, around: Around): Misfit | undefined {
+function affinityMisfit({ metadata, spec }: PodTemplateSpec, node: Node, around: OtherPods): Misfit | undefined {
   const { namespace } = around;
   const labels = metadata?.labels;
   const isMeant = (term: AffinityTerm) => (pod: Pod) => concerns(term, namespace, labels, pod.metadata.labels);
@@ -158,7 +158,7 @@ function affinityMisfit({ metadata, spec }: PodTemplateSpec, node: Node, around:
 export const requiredSpreadOf = (spec: Pick<PodSpec, "topologySpreadConstraints"> | undefined): readonly Spread[] =>
   (spec?.topologySpreadConstraints ?? []).filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule");
 
-function spreadMisfit({ metadata, spec }: PodTemplateSpec, node: Node, around: Around): Misfit | undefined {
+function spreadMisfit({ metadata, spec }: PodTemplateSpec, node: Node, around: OtherPods): Misfit | undefined {
   const spreads = requiredSpreadOf(spec);
   const unmet = spreads.find((spread) => {
     const { topologyKey, maxSkew, minDomains = 1, nodeAffinityPolicy, nodeTaintsPolicy } = spread;

@@ -95,7 +95,7 @@ export function bindFlags({ spec }: BuildContext): string[] {
   return [`--ms-bind-ipv4=${String(ipFamily === "IPv4")}`, `--ms-bind-ipv6=${String(ipFamily === "IPv6")}`];
 }
 
-/** Connections to and among mons and mgrs have modes of their own. Clients prefer `secure` for these unless they are told otherwise. */
+/** Connections to and among mons and mgrs have modes of their own. Clients prefer `secure` for these by default. */
 const secureModes: readonly string[] = ["ms", "ms-mon"].flatMap((prefix) =>
   ["cluster", "service", "client"].map((side) => `--${prefix}-${side}-mode=secure`),
 );

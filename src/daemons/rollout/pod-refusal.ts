@@ -3,6 +3,9 @@ import type { Kube } from "../../kube/kube.ts";
 import { missingRight } from "../../kube/missing-right.ts";
 import { parseQuantity } from "../../kube/quantity.ts";
 import { rejectionOf } from "../../kube/rejection-of.ts";
+import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
+import type { SettingFields } from "../diagnosis/setting-fields.ts";
+import type { Trouble } from "../diagnosis/trouble.ts";
 import { applier } from "../names.ts";
 
 /**
@@ -27,6 +30,11 @@ export async function podRefusal(kube: Pick<Kube, "apply">, wanted: Deployment, 
   if (why === undefined || onlyInDryRun.test(why) || fitsQuotaWithout(why, present)) return undefined;
   // a Deployment that is rejected itself stops nothing, and its error is the first to mend
   return (await rejectionOf(() => kube.apply(Deployment, wanted, asDryRun))) === undefined ? why : undefined;
+}
+
+/** The trouble of a Deployment that keeps its template because of this answer of `podRefusal`. */
+export function refusedPodTrouble(refusal: string, fields: SettingFields): Trouble {
+  return { ...rejectionTrouble(refusal, fields), what: "is not updated, because the API server would refuse its new Pod" };
 }
 
 /** Refusals that concern the operator's request, not the Pod that a ReplicaSet would create. */

@@ -15,7 +15,7 @@ import { isSettled } from "../pod/pods.ts";
 import { type DaemonState, decideRollout, isProven, type RolloutDecision } from "./decide.ts";
 import type { Held, HoldReason } from "./hold.ts";
 import { type BuiltDaemon, type DaemonFacts, statesOf } from "./observe.ts";
-import { podRefusal } from "./pod-refusal.ts";
+import { podRefusal, refusedPodTrouble } from "./pod-refusal.ts";
 import { type RestartBlocker, restartBlockers } from "./restart-blockers.ts";
 
 /** The observed state that a roll-out decides on. */
@@ -233,10 +233,7 @@ async function refusesPod(
     if (isProven(states.filter((state) => state.changeKey === key))) continue;
     const why = await podRefusal(kube, wanted, present);
     if (why === undefined) continue;
-    const trouble = {
-      ...rejectionTrouble(why, fitFieldsOf(daemon, options)),
-      what: "is not updated, because the API server would refuse its new Pod",
-    };
+    const trouble = refusedPodTrouble(why, fitFieldsOf(daemon, options));
     rejected.set(daemon, { object: `Deployment ${wanted.metadata.name ?? ""}`, trouble });
     return true;
   }

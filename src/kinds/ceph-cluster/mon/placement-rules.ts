@@ -26,7 +26,7 @@ export interface JudgedMons {
 }
 
 /**
- * Finds the mons that have to move: the spec's rules exclude their nodes, or allow fewer mons there, of which the oldest stay. A node's
+ * Finds the mons that have to move: the spec's rules exclude their nodes, or allow fewer mons there: then the oldest stay. A node's
  * maintenance moves no mon. `pods` are those of the Ceph cluster.
  */
 export function judgePlaces(context: BuildContext, objects: MonObjects, pods: readonly Pod[], mons: readonly MonView[]): JudgedMons {

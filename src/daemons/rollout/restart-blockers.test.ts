@@ -67,3 +67,16 @@ test("an mgr is not stopped while every node is cordoned", async () => {
   expect(await podsOf(world, "mgr")).toEqual(before);
   expect((await sayOf(world)).message).toContain("mgr.a waits: node1 (also node2) is cordoned, so it could not start again");
 });
+
+test.each([
+  ["resources.crashcollector", { resources: { crashcollector: { requests: { memory: "64Gi" } } } }],
+  ["priorityClassNames", { priorityClassNames: { crashcollector: "misspelt" } }],
+])("crash collectors keep running, and a remark names %s", async (field, spec) => {
+  const world = await start();
+  const before = await podsOf(world, "crashcollector");
+  await setSpec(world, spec);
+  await live(world, 30);
+
+  expect(await podsOf(world, "crashcollector")).toEqual(before);
+  expect(await sayOf(world)).toMatchObject({ status: "True", message: expect.stringContaining(field) });
+});

@@ -9,13 +9,13 @@ export type Scheduling = { readonly type: "placed"; readonly node: Node } | { re
 
 /**
  * Chooses the suitable node with the fewest Pods. Considers the node selector, required node affinity on labels, taints, cordons, required
- * anti-affinity by host, host ports, and requests for CPU and memory. Ignores preferences, preemption, spread constraints and other
- * topologies.
+ * affinity and anti-affinity to Pods, host ports, and requests for CPU and memory. Of required spread constraints it considers only that the
+ * node has their label. Ignores preferences and preemption.
  */
 export function schedule(pod: Pod, nodes: readonly Node[], podsOn: (node: string) => readonly Pod[]): Scheduling {
   const refused = new Map<string, number>();
   const fitting = nodes.filter((node) => {
-    const why = misfit(pod, node, podsOn(node.metadata.name ?? ""));
+    const why = misfit(pod, node, podsOn(node.metadata.name ?? "")) ?? topologyMisfit(pod, node, nodes, podsOn);
     if (why !== undefined) refused.set(why, (refused.get(why) ?? 0) + 1);
     return why === undefined;
   });
@@ -66,6 +66,33 @@ function misfit(pod: Pod, node: Node, others: readonly Pod[]): string | undefine
     return taken + wanted > (parseQuantity(node.status?.allocatable?.[resource] ?? "0") ?? 0);
   });
   return scarce === undefined ? undefined : `Insufficient ${scarce}`;
+}
+
+/** The Pod's own rules that concern other nodes, too. */
+function topologyMisfit(pod: Pod, node: Node, nodes: readonly Node[], podsOn: (node: string) => readonly Pod[]): string | undefined {
+  const { affinity, topologySpreadConstraints = [] } = pod.spec ?? {};
+  const labels = node.metadata.labels ?? {};
+  type Term = { readonly topologyKey: string; readonly labelSelector?: unknown };
+  const isMeant = ({ labelSelector }: Term, other: Pod) =>
+    other.metadata.namespace === pod.metadata.namespace && specSelector(labelSelector)(other as unknown as SimObject);
+  const isOn = (term: Term, some: readonly Node[]) =>
+    some.some(({ metadata }) => podsOn(metadata.name ?? "").some((other) => isMeant(term, other)));
+  const isNear = (term: Term) =>
+    term.topologyKey in labels &&
+    isOn(
+      term,
+      nodes.filter(({ metadata }) => metadata.labels?.[term.topologyKey] === labels[term.topologyKey]),
+    );
+  const apart = affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  if (apart.some((term) => term.topologyKey !== "kubernetes.io/hostname" && isNear(term)))
+    return "node(s) didn't match pod anti-affinity rules";
+  const together = affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  if (!together.every((term) => isNear(term) || (isMeant(term, pod) && !isOn(term, nodes))))
+    return "node(s) didn't match pod affinity rules";
+  const lacksLabel = topologySpreadConstraints.some(
+    ({ whenUnsatisfiable, topologyKey }) => whenUnsatisfiable === "DoNotSchedule" && !(topologyKey in labels),
+  );
+  return lacksLabel ? "node(s) didn't match pod topology spread constraints (missing required label)" : undefined;
 }
 
 /** Whether a Pod's anti-affinity excludes another Pod of its namespace from its node. */

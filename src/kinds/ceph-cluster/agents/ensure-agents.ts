@@ -1,6 +1,6 @@
 import { daemonTrouble } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import type { SettingFields } from "../../../daemons/diagnosis/setting-fields.ts";
-import { sayTroubles } from "../../../daemons/diagnosis/trouble.ts";
+import { sayTroubles, type Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { type CephImage, imageOfDeployment } from "../../../daemons/image/daemon-images.ts";
 import { imageFor, isDone } from "../../../daemons/image/plan-versions.ts";
 import { appOf } from "../../../daemons/labels.ts";
@@ -9,6 +9,7 @@ import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import { isSettled } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
+import { blockedRestarts } from "../../../daemons/rollout/blocked-restarts.ts";
 import { isLabelValue } from "../../../kube/dns-names.ts";
 import { isApplied, isPartApplied } from "../../../kube/is-applied.ts";
 import { Deployment, type Toleration } from "../../../kube/kinds.ts";
@@ -73,8 +74,8 @@ export async function ensureAgents(
     return { hostname, found, deployment: agent.build(context, place) };
   });
   const keep = new Set(wanted.map(nameOn));
-  const [{ first, refusals, restarted }] = await Promise.all([
-    applyAgents(world, act, places),
+  const [{ first, refusals, kept, restarted }] = await Promise.all([
+    applyAgents(world, act, places, agent),
     ...current
       .filter(({ metadata: { name = "" } }) => !keep.has(name) && !world.unmanaged.has(name))
       .map((surplus) => remove(context, act, surplus)),
@@ -82,6 +83,7 @@ export async function ensureAgents(
   const late = places.filter(({ hostname, found }) => restarted.has(hostname) || !isUp(found));
   const troubles = new Map(late.map(({ hostname }) => [hostname, daemonTrouble(world, nameOn(hostname), agent.fields)]));
   for (const [hostname, detail] of refusals) troubles.set(hostname, refusedBecause(detail, agent.disabledBy));
+  for (const [hostname, trouble] of kept) troubles.set(hostname, trouble);
   const troubled = [...troubles].flatMap(([hostname, trouble]) =>
     trouble === undefined ? [] : [{ object: `the ${agent.what} on ${hostname}`, trouble }],
   );
@@ -105,18 +107,27 @@ interface Applied {
   readonly first: string | undefined;
   /** Errors of the API server, by node. */
   readonly refusals: ReadonlyMap<string, string>;
+  /** Why agents keep their present Pods although it is their turn, by node. */
+  readonly kept: ReadonlyMap<string, Trouble>;
   /** The nodes whose agents now restart. */
   readonly restarted: ReadonlySet<string>;
 }
 
-async function applyAgents(world: World, act: Act, places: readonly Place[]): Promise<Applied> {
+async function applyAgents(world: World, act: Act, places: readonly Place[], { fields }: Agent): Promise<Applied> {
   const running = places.filter((place) => isRestart(place) && !world.unmanaged.has(place.deployment.metadata.name ?? ""));
   const first = running.length === 0 ? undefined : await act.restarts();
+  const due = first === undefined ? running : [];
+  const kept = await blockedRestarts(
+    world,
+    act,
+    new Map(due.map(({ hostname, deployment, found }) => [hostname, { wanted: deployment, found }])),
+    fields,
+  );
   const refusals = new Map<string, string>();
   const restarted = new Set<string>();
   const apply = async (place: Place): Promise<void> => {
     const { hostname, found, deployment } = place;
-    if (found !== undefined && isApplied(deployment, found, applier)) return;
+    if (kept.has(hostname) || (found !== undefined && isApplied(deployment, found, applier))) return;
     let version: string | undefined;
     const why = await rejectionOf(async () => {
       // a Deployment's selector is immutable, and that of Rook differs if the user chose another node label for hostnames
@@ -127,7 +138,7 @@ async function applyAgents(world: World, act: Act, places: readonly Place[]): Pr
     else if (running.includes(place) && version !== found?.metadata.resourceVersion) restarted.add(hostname);
   };
   await Promise.all(places.filter((place) => first === undefined || !running.includes(place)).map(apply));
-  return { first, refusals, restarted };
+  return { first, refusals, kept, restarted };
 }
 
 async function remove({ namespace }: World["context"], act: Act, { metadata: { name = "", uid = "" } }: Deployment): Promise<void> {

@@ -42,3 +42,46 @@ users:
   - system:serviceaccount:rook-ceph:rook-ceph-osd
   - system:serviceaccount:rook-ceph:rook-ceph-purge-osd
   - system:serviceaccount:rook-ceph:rook-ceph-system
+---
+# For the CSI drivers, which mount volumes on the nodes. Add other accounts that your Drivers use to `users`.
+apiVersion: security.openshift.io/v1
+kind: SecurityContextConstraints
+metadata:
+  name: rook-ceph-csi
+allowPrivilegedContainer: true
+allowPrivilegeEscalation: true
+allowHostDirVolumePlugin: true
+allowHostNetwork: true
+allowHostPorts: true
+allowHostPID: true
+allowHostIPC: true
+readOnlyRootFilesystem: false
+allowedCapabilities: [SYS_ADMIN]
+runAsUser:
+  type: RunAsAny
+seLinuxContext:
+  type: RunAsAny
+fsGroup:
+  type: RunAsAny
+supplementalGroups:
+  type: RunAsAny
+volumes:
+  - configMap
+  - emptyDir
+  - hostPath
+  - projected
+users:
+  # of Jackdaw's charts
+  - system:serviceaccount:rook-ceph:rook-ceph-csi-cephfs-ctrlplugin
+  - system:serviceaccount:rook-ceph:rook-ceph-csi-cephfs-nodeplugin
+  - system:serviceaccount:rook-ceph:rook-ceph-csi-nfs-ctrlplugin
+  - system:serviceaccount:rook-ceph:rook-ceph-csi-nfs-nodeplugin
+  - system:serviceaccount:rook-ceph:rook-ceph-csi-rbd-ctrlplugin
+  - system:serviceaccount:rook-ceph:rook-ceph-csi-rbd-nodeplugin
+  # of Rook's csi-operator.yaml
+  - system:serviceaccount:rook-ceph:ceph-csi-cephfs-ctrlplugin-sa
+  - system:serviceaccount:rook-ceph:ceph-csi-cephfs-nodeplugin-sa
+  - system:serviceaccount:rook-ceph:ceph-csi-nfs-ctrlplugin-sa
+  - system:serviceaccount:rook-ceph:ceph-csi-nfs-nodeplugin-sa
+  - system:serviceaccount:rook-ceph:ceph-csi-rbd-ctrlplugin-sa
+  - system:serviceaccount:rook-ceph:ceph-csi-rbd-nodeplugin-sa

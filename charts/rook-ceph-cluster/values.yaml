@@ -1,4 +1,4 @@
-# Values of Rook's chart rook-ceph-cluster, with the same defaults.
+# Values of Rook's chart rook-ceph-cluster, with the same defaults, and `csi`.
 
 # Namespace of the operator. The names of the CSI drivers begin with it.
 operatorNamespace: rook-ceph
@@ -287,3 +287,18 @@ cephObjectStoreUsers: []
 
 # Prefix of the names of the CSI drivers; operatorNamespace by default.
 csiDriverNamePrefix:
+
+csi:
+  # The CSI drivers, in operatorNamespace. All clusters of an operator share them, so Helm and Argo CD never delete them.
+  drivers:
+    # Empty: create them unless there are others. Argo CD and `helm template` cannot look for others, and need true.
+    enabled:
+    # driverSpecDefaults of the OperatorConfig.
+    defaults:
+      snapshotPolicy: volumeSnapshot
+      nodePlugin: { priorityClassName: system-node-critical }
+      controllerPlugin: { priorityClassName: system-cluster-critical }
+    # `spec` is that of the Driver.
+    rbd: { enabled: true, spec: {} }
+    cephfs: { enabled: true, spec: {} }
+    nfs: { enabled: false, spec: {} }

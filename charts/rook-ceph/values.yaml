@@ -41,6 +41,8 @@ hostpathRequiresPrivileged: false
 # How often the operator inspects the nodes' devices again.
 discoveryDaemonInterval: 60m
 useOperatorHostNetwork:
+# Port of the operator's probes and metrics. With useOperatorHostNetwork, it must be free on the nodes.
+healthPort: 8080
 # Stop the operator; all daemons keep running.
 scaleDownOperator: false
 
@@ -50,7 +52,7 @@ monitoring:
 csi:
   # Install ceph-csi-operator, which starts the CSI drivers. Without drivers, PersistentVolumeClaims get no volumes.
   installCsiOperator: true
-  # The drivers. Rook's users install them with the chart ceph-csi-drivers: then leave this disabled.
+  # Lets this release own the drivers. By default, the chart rook-ceph-cluster creates them: see docs/charts.md.
   drivers:
     enabled: false
     # driverSpecDefaults of the OperatorConfig.
@@ -62,7 +64,7 @@ csi:
     rbd: { enabled: true, spec: {} }
     cephfs: { enabled: true, spec: {} }
     nfs: { enabled: false, spec: {} }
-  # A ServiceMonitor for the drivers' metrics, if monitoring.enabled is set.
+  # No effect: the ServiceMonitor selects no Service, because ceph-csi-operator sets no labels on those of the drivers.
   serviceMonitor: { enabled: false, namespace: "", labels: {}, interval: 5s }
   # Images of the drivers.
   cephcsi: { repository: quay.io/cephcsi/cephcsi, tag: v3.17.0 }
@@ -77,10 +79,23 @@ csi:
 ceph-csi-operator:
   nameOverride: ceph-csi
   fullnameOverride: ceph-csi
+  # In addition to the operator's imagePullSecrets.
+  imagePullSecrets: []
   controllerManager:
+    replicas: 1
+    nodeSelector: {}
+    tolerations: []
+    topologySpreadConstraints: []
+    priorityClassName: ""
+    podSecurityContext: { runAsNonRoot: true }
     manager:
       image: { repository: quay.io/cephcsi/ceph-csi-operator, tag: v1.0.4 }
-      env: { csiServiceAccountPrefix: "" }
+      args: [--leader-elect]
+      env: { csiServiceAccountPrefix: "", watchNamespace: "" }
       resources:
         limits: { cpu: 500m, memory: 128Mi }
         requests: { cpu: 10m, memory: 64Mi }
+      containerSecurityContext:
+        allowPrivilegeEscalation: false
+        readOnlyRootFilesystem: true
+        capabilities: { drop: [ALL] }

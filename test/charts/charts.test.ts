@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { parse } from "yaml";
 import { chartFiles } from "../support/chart-files.ts";
+import { gitOpsExamples } from "./git-ops-examples.ts";
 
 const textOf = (path: string) => readFileSync(path, "utf8");
 
@@ -20,5 +21,26 @@ describe("the Helm charts", () => {
     const { version } = JSON.parse(textOf("package.json")) as { readonly version: string };
 
     expect(parse(textOf(`charts/${name}/Chart.yaml`))).toMatchObject({ name, version, appVersion: version });
+  });
+});
+
+describe("the examples in docs/charts.md", () => {
+  const specsOf = (kind: string) => gitOpsExamples().flatMap(({ object }) => (object.kind === kind ? [object.spec] : []));
+
+  test("let Flux neither wait for Ceph, nor uninstall or roll back a release", () => {
+    const retry = { strategy: { name: "RetryOnFailure" }, remediation: { retries: 0 } };
+    const noWait = { ...retry, disableWait: true };
+
+    expect(specsOf("HelmRelease")).toMatchObject([
+      { timeout: "15m", install: retry, upgrade: retry },
+      { timeout: "30m", install: noWait, upgrade: noWait, dependsOn: [{ name: "rook-ceph" }] },
+    ]);
+  });
+
+  test("let Argo CD delete nothing", () => {
+    const spec = { syncPolicy: { automated: { prune: false } } };
+
+    expect(specsOf("Application")).toMatchObject([spec, spec]);
+    expect(gitOpsExamples().flatMap(({ object }) => object.metadata.finalizers ?? [])).toEqual([]);
   });
 });

@@ -5,7 +5,8 @@ import { beforeAll, describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import type { Deployment } from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
-import { renderChart } from "./support/helm.ts";
+import { gitOpsExamples } from "../charts/git-ops-examples.ts";
+import { renderChart, renderValues } from "./support/helm.ts";
 import { run } from "./support/run.ts";
 import { testCluster, top } from "./support/test-cluster.ts";
 
@@ -22,6 +23,7 @@ const objectsIn = (text: string) => parseAllDocuments(text).map((document) => do
 const objectsOf = (path: string) => objectsIn(readFileSync(join(top, path), "utf8"));
 const nameOf = ({ kind, metadata: { name = "" } }: KubeObject) => `${kind} ${name}`;
 const byName = (objects: readonly KubeObject[]) => Object.fromEntries(objects.map((object) => [nameOf(object), object]));
+const podOf = (object: unknown) => (object as Deployment).spec?.template.spec;
 
 describe("the objects of the chart rook-ceph-cluster", () => {
   test("are those of Rook's chart with the same defaults", async () => {
@@ -112,6 +114,95 @@ describe("the objects of the chart rook-ceph-cluster", () => {
     expect(await kindsOf("rook-ceph-cluster", ...known)).toEqual([]);
     expect(await kindsOf("rook-ceph", ...drivers)).toEqual(["Driver", "Driver"]);
     expect(await kindsOf("rook-ceph", ...drivers, ...known)).toEqual([]);
+    expect(await kindsOf("rook-ceph-cluster", ...drivers)).toEqual(["CephObjectStore", "Driver", "Driver"]);
+  });
+
+  test("include drivers that match the StorageClasses, in the operator's namespace, where nothing prunes them", async () => {
+    const values = { csi: { drivers: { enabled: true } }, operatorNamespace: "operator", csiDriverNamePrefix: "home" };
+    const objects = await renderValues("rook-ceph-cluster", values);
+    const shared = Object.values(objects).filter(({ metadata }) => metadata.labels?.["app.kubernetes.io/component"] === "csi-driver");
+
+    expect(objects["StorageClass ceph-block"]).toMatchObject({ provisioner: "home.rbd.csi.ceph.com" });
+    expect(shared.map(nameOf)).toEqual(
+      expect.arrayContaining(["Driver home.rbd.csi.ceph.com", "ClusterRole rook-ceph-csi-rbd-nodeplugin"]),
+    );
+    for (const { metadata } of shared) {
+      expect(metadata.namespace ?? "operator").toBe("operator");
+      expect(metadata.annotations).toMatchObject({ "argocd.argoproj.io/sync-options": "Prune=false,Delete=false" });
+    }
+  });
+
+  test("apply all values of an erasure coded pool's class, unless the pool has Rook's parameters", async () => {
+    const storageClass = { enabled: true, name: "ec", volumeBindingMode: "WaitForFirstConsumer", parameters: { mounter: "rbd-nbd" } };
+    const objects = await renderValues("rook-ceph-cluster", { cephECBlockPools: [{ name: "ec", storageClass }] });
+
+    expect(objects["StorageClass ec"]).toMatchObject({
+      volumeBindingMode: "WaitForFirstConsumer",
+      parameters: { mounter: "rbd-nbd", clusterID: "rook-ceph", imageFeatures: "layering" },
+    });
+  });
+
+  test.each([
+    [{}, "example.com:5000/ceph:v19.2.3@sha256:12"],
+    [{ tag: "v20" }, "example.com:5000/ceph:v20"],
+    [{ repository: "mirror/ceph" }, "mirror/ceph:v19.2.3@sha256:12"],
+    [{ image: "tools:1" }, "tools:1"],
+  ])("give the toolbox %j the image %s, if the spec names the cluster's", async (toolbox, image) => {
+    const cephClusterSpec = { cephVersion: { image: "example.com:5000/ceph:v19.2.3@sha256:12" } };
+    const objects = await renderValues("rook-ceph-cluster", { toolbox: { enabled: true, ...toolbox }, cephClusterSpec });
+
+    expect(podOf(objects["Deployment rook-ceph-tools"])?.containers).toMatchObject([{ image }]);
+  });
+});
+
+describe("the operator of the chart rook-ceph", () => {
+  const containerWith = async (values: object) =>
+    podOf((await renderValues("rook-ceph", values))["Deployment rook-ceph-operator"])?.containers[0];
+  const defaults = { runAsNonRoot: true, runAsUser: 2016, runAsGroup: 2016, readOnlyRootFilesystem: true, capabilities: { drop: ["ALL"] } };
+
+  test.each([
+    [{ privileged: true }, { privileged: true }],
+    [{ readOnlyRootFilesystem: false }, { readOnlyRootFilesystem: false, allowPrivilegeEscalation: false }],
+    [
+      { runAsUser: 0, runAsNonRoot: null },
+      { runAsUser: 0, runAsNonRoot: false, allowPrivilegeEscalation: false },
+    ],
+  ])("gets the security context %j without contradictions", async (containerSecurityContext, expected) => {
+    expect((await containerWith({ containerSecurityContext }))?.securityContext).toEqual({ ...defaults, ...expected });
+  });
+
+  test("listens on healthPort, which must be a port", async () => {
+    expect(await containerWith({ useOperatorHostNetwork: true, healthPort: 18_080 })).toMatchObject({
+      ports: [{ name: "health", containerPort: 18_080 }],
+      env: expect.arrayContaining([{ name: "JACKDAW_HEALTH_PORT", value: "18080" }]),
+    });
+    await expect(containerWith({ healthPort: 0 })).rejects.toThrow("healthPort is 0; use a port from 1 to 65535");
+  });
+});
+
+test("the values of the examples for Flux and Argo CD protect the CephCluster, and give Argo CD drivers", async () => {
+  const examples = gitOpsExamples().filter(({ object }) => object.metadata.name === "rook-ceph-cluster");
+  const [flux, argo] = await Promise.all(examples.map(({ values }) => renderValues("rook-ceph-cluster", values)));
+
+  expect(flux?.["CephCluster rook-ceph"]?.metadata.annotations).toEqual({ "helm.sh/resource-policy": "keep" });
+  expect(argo?.["CephCluster rook-ceph"]?.metadata.annotations).toEqual({ "argocd.argoproj.io/sync-options": "Prune=false,Delete=false" });
+  expect(argo).toHaveProperty(["Driver rook-ceph.rbd.csi.ceph.com"]);
+});
+
+describe("on OpenShift", () => {
+  const args = ["--api-versions", "security.openshift.io/v1", "--namespace", "storage"];
+
+  test.each([
+    ["rook-ceph", ["rook-ceph", "rook-ceph-csi"], ["ceph-csi"]],
+    ["rook-ceph-cluster", ["rook-cluster-storage"], []],
+  ] as const)("%s has constraints for the accounts of all Pods that need privileges", async (name, constraints, unprivileged) => {
+    const objects = Object.values(await renderValues(name, { csi: { drivers: { enabled: name === "rook-ceph" } } }, { args }));
+    const ofKind = (wanted: string) => objects.filter(({ kind }) => kind === wanted) as (KubeObject & { readonly users: string[] })[];
+    const users = ofKind("SecurityContextConstraints").flatMap((each) => each.users);
+    const accounts = ofKind("ServiceAccount").map(({ metadata }) => metadata.name ?? "");
+
+    expect(ofKind("SecurityContextConstraints").map(({ metadata }) => metadata.name)).toEqual(constraints);
+    expect(accounts.filter((account) => !users.includes(`system:serviceaccount:storage:${account}`))).toEqual(unprivileged);
   });
 });
 
@@ -139,6 +230,17 @@ describe("the CSI objects of the chart rook-ceph", () => {
         template: { spec: { serviceAccountName: "ceph-csi", containers: [{ image: "example.com/csi:v9", command: ["/manager"] }] } },
       },
     });
+  });
+
+  test("place ceph-csi-operator as the values of Rook's subchart say", async () => {
+    const placement = { nodeSelector: { role: "storage" }, tolerations: [{ operator: "Exists" }], priorityClassName: "high" };
+    const controllerManager = { ...placement, replicas: 2, manager: { env: { watchNamespace: "$(HOME)" } } };
+    const values = { "ceph-csi-operator": { fullnameOverride: "", imagePullSecrets: [{ name: "csi" }], controllerManager } };
+    const deployment = (await renderValues("rook-ceph", values))["Deployment rook-ceph-ceph-csi-controller-manager"];
+
+    expect(deployment).toMatchObject({ spec: { replicas: 2 } });
+    expect(podOf(deployment)).toMatchObject({ ...placement, imagePullSecrets: [{ name: "csi" }] });
+    expect(podOf(deployment)?.containers[0]?.env).toContainEqual({ name: "WATCH_NAMESPACE", value: "$$(HOME)" });
   });
 
   test.each(["rbd", "cephfs"])("give the %s driver its service accounts and its images", (type) => {

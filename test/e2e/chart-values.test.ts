@@ -8,7 +8,7 @@ import { crdOf } from "../../src/schema/crd.ts";
 import { createKubeStore } from "../../src/simkube/api/store.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { type ApiServer, startApiServer } from "../../src/simkube/http/api-server.ts";
-import { type ChartName, chart, helm, helmProgram } from "./support/helm.ts";
+import { type ChartName, chart, helm, helmPrograms, helmVersions } from "./support/helm.ts";
 import { run } from "./support/run.ts";
 import { top } from "./support/test-cluster.ts";
 
@@ -16,18 +16,18 @@ import { top } from "./support/test-cluster.ts";
 const given = (values: Readonly<Record<string, unknown>>) =>
   Object.entries(values).flatMap(([path, value]) => ["--set-json", `${path}=${JSON.stringify(value)}`]);
 
-describe("helm lint", () => {
+describe.each(helmVersions)("helm lint of Helm %i", (version) => {
   /** The paths of the values that it refuses. */
   async function refused(name: ChartName, values: Readonly<Record<string, unknown>>): Promise<string[]> {
-    const printed = await run("sh", ["-c", '"$0" "$@" || true', helmProgram, "lint", "--quiet", chart(name), ...given(values)]);
-    return [...new Set([...printed.matchAll(/at '(\S+)': (?:got|'.*' does not match)/g)].map(([, path = ""]) => path))].sort();
+    const printed = await run("sh", ["-c", '"$0" "$@" || true', helmPrograms[version], "lint", "--quiet", chart(name), ...given(values)]);
+    return [...new Set([...printed.matchAll(/at '(\S+)': got/g)].map(([, path = ""]) => path))].sort();
   }
 
   test.each(["rook-ceph", "rook-ceph-cluster"] as const)("accepts the defaults of %s, and every other value", async (name) => {
     const values = join(top, `test/charts/all-values/${name}.yaml`);
 
-    expect(await helm(["lint", chart(name)])).toContain("0 chart(s) failed");
-    expect(await helm(["lint", chart(name), "--values", values])).toContain("0 chart(s) failed");
+    expect(await helm(["lint", chart(name)], { version })).toContain("0 chart(s) failed");
+    expect(await helm(["lint", chart(name), "--values", values], { version })).toContain("0 chart(s) failed");
   });
 
   test("accepts what users of Rook's charts have in their files: null, empty maps for lists, numbers as text, unknown values", async () => {
@@ -41,12 +41,12 @@ describe("helm lint", () => {
 
   test("refuses a value of the wrong type, also in lists, in specs, and where the default is empty", async () => {
     const operator = {
-      rbacEnable: "yes",
+      rbacEnable: "perhaps",
       priorityClassName: true,
       unreachableNodeTolerationSeconds: "soon",
       imagePullSecrets: ["registry"],
     };
-    const pool = { name: "images", spec: { replicated: { size: "3" } }, storageClass: { enabled: "yes" } };
+    const pool = { name: "images", spec: { replicated: { size: "3 copies" } }, storageClass: { enabled: "perhaps" } };
     const cluster = { cephBlockPools: [pool], "cephClusterSpec.mon.count": "three", "ingress.dashboard.host": "ceph.example.com" };
 
     expect(await refused("rook-ceph", operator)).toEqual([
@@ -134,8 +134,21 @@ describe("the notes after the installation", () => {
     expect(await notesOf("rook-ceph-cluster", { cephObjectStores: [] })).not.toMatch(sentence);
   });
 
-  test("say that the CSI drivers need a second command", async () => {
-    expect(await notesOf("rook-ceph", { "csi.drivers.enabled": true })).toContain("Run the same command again with `helm upgrade`.");
-    expect(await notesOf("rook-ceph")).not.toContain("helm upgrade");
+  test("say who creates the CSI drivers, or why nobody does", async () => {
+    expect(await notesOf("rook-ceph")).toContain("The chart rook-ceph-cluster creates them");
+    expect(await notesOf("rook-ceph", { "csi.drivers.enabled": true })).toContain("run the same command again with `helm upgrade`.");
+    expect(await notesOf("rook-ceph-cluster")).toContain("the CSI drivers need ceph-csi-operator");
+  });
+
+  test("name the ServiceMonitor of the drivers, which selects nothing", async () => {
+    expect(withoutEffect(await notesOf("rook-ceph", { "csi.serviceMonitor.enabled": true }))).toEqual(["csi.serviceMonitor"]);
+  });
+
+  test("name what the class of an erasure coded pool ignores, and a quoted false that counts as true", async () => {
+    const storageClass = { enabled: true, name: "ec", isDefault: "false", parameters: { encrypted: "true" }, mountOptions: ["discard"] };
+    const notes = await notesOf("rook-ceph-cluster", { cephECBlockPools: [{ name: "ec", parameters: { clusterID: "a" }, storageClass }] });
+
+    expect(withoutEffect(notes)).toEqual(["cephECBlockPools[0].storageClass.mountOptions", "cephECBlockPools[0].storageClass.parameters"]);
+    expect(notes).toContain("counts as true, as in Rook's chart: cephECBlockPools[0].storageClass.isDefault.");
   });
 });

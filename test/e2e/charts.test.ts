@@ -9,6 +9,7 @@ import { serviceMonitorDefinition } from "../support/service-monitor-definition.
 import { ceph, toolbox } from "./support/ceph-cluster.ts";
 import { expectQuietUpgrade, expectUninstalled, namesOf, waitForCharts } from "./support/chart-release.ts";
 import { eventually } from "./support/eventually.ts";
+import { helmPrograms } from "./support/helm.ts";
 import { applyObjects, getObject, kubectl } from "./support/kubectl.ts";
 import { namespace } from "./support/operator.ts";
 import { commandsOf, filledIn, Reader } from "./support/reader.ts";
@@ -16,12 +17,18 @@ import { testCluster, top } from "./support/test-cluster.ts";
 
 /** The registry of the pages is the nodes' own store of images, which has the operator under this name. */
 const image = { "REGISTRY/jackdaw": "jackdaw/operator", [`image.tag=${version}`]: "image.tag=dev" };
+/** Helm 4 applies on the server side, so it conflicts with each field that the operator owns. */
+const program = { "helm ": `${helmPrograms[4]} ` };
 /** The commands of a section: the first for the operator's chart, the second for the cluster's. */
 const commandsIn = (page: string, section: string) =>
-  commandsOf(page, section).flatMap((block) => filledIn(block, image).trimEnd().split("\n"));
+  commandsOf(page, section).flatMap((block) =>
+    filledIn(block, { ...image, ...program })
+      .trimEnd()
+      .split("\n"),
+  );
 
-// long/home-cluster.test.ts also has a browser and a Prometheus
-describe("a cluster that Helm installs", () => {
+// long/home-cluster.test.ts uses Helm 3, and also has a browser and a Prometheus
+describe("a cluster that Helm 4 installs", () => {
   let reader: Reader;
   const nodes: object[] = [];
   /** The values of the cluster, with the nodes' disks; `more` are further values. */
@@ -55,6 +62,7 @@ describe("a cluster that Helm installs", () => {
     await waitForCharts();
 
     expect(await namesOf("storageclasses")).toEqual(["ceph-block", "ceph-filesystem"]);
+    expect(await namesOf("drivers.csi.ceph.io")).toEqual([`${namespace}.cephfs.csi.ceph.com`, `${namespace}.rbd.csi.ceph.com`]);
     await kubectl(["rollout", "status", "-n", namespace, "deploy/rook-ceph-tools", "--timeout=60s"]);
     await eventually("a browser finds the dashboard", async () => {
       const page = await toolbox(["curl", "--silent", "--location", `http://rook-ceph-mgr-dashboard.${namespace}:7000`]);
@@ -75,5 +83,11 @@ describe("a cluster that Helm installs", () => {
     );
   });
 
-  test("is gone after helm uninstall, except for the CRDs", () => expectUninstalled());
+  test("is gone after helm uninstall, except for the CRDs, and the drivers after the documented commands", async () => {
+    await expectUninstalled({ version: 4 });
+    await reader.follow("docs/charts.md", "Uninstall");
+
+    expect(await namesOf("drivers.csi.ceph.io,operatorconfigs.csi.ceph.io")).toEqual([]);
+    expect((await namesOf("clusterroles,clusterrolebindings,roles,serviceaccounts")).filter((name) => name.includes("ceph"))).toEqual([]);
+  });
 });

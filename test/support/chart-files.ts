@@ -1,9 +1,13 @@
 import { readFile } from "node:fs/promises";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { renderRights } from "../../src/rights.ts";
-import { type FieldSchema, type ValuesSchema, valuesSchema } from "./values-schema.ts";
+import { type FieldSchema, type ValueType, valueTypes } from "./value-types.ts";
+import { valuesSchema } from "./values-schema.ts";
 
 const textOf = (path: string) => readFile(path, "utf8");
+
+/** Files of rook-ceph that rook-ceph-cluster has, too. */
+const shared = ["templates/_common.tpl", "templates/_csi.tpl", "templates/_values.tpl", "files/csi-rights.yaml"];
 
 /** Files of the Helm charts that are generated, or copies of other files; their templates read them. `make manifests` writes them. */
 export async function chartFiles(): Promise<Readonly<Record<string, string>>> {
@@ -11,6 +15,8 @@ export async function chartFiles(): Promise<Readonly<Record<string, string>>> {
   const operator = await textOf("manifests/operator.yaml");
   const rules = parse(await textOf("manifests/monitoring/ceph-rules.yaml")) as { readonly spec: unknown };
   const fields = fieldsOf(crds);
+  const constraints = await textOf("manifests/openshift.yaml");
+  const copies = shared.map(async (path) => [`charts/rook-ceph-cluster/${path}`, await textOf(`charts/rook-ceph/${path}`)] as const);
   return {
     ...(await valueFiles("rook-ceph", fields)),
     ...(await valueFiles("rook-ceph-cluster", fields)),
@@ -22,25 +28,29 @@ export async function chartFiles(): Promise<Readonly<Record<string, string>>> {
     "charts/rook-ceph-cluster/files/rules.yaml": stringify(rules.spec, { lineWidth: 0 }),
     // the templates replace the two names
     "charts/rook-ceph-cluster/files/namespace.yaml": renderRights("CLUSTER-NAMESPACE", "OPERATOR-NAMESPACE"),
-    "charts/rook-ceph-cluster/templates/_common.tpl": await textOf("charts/rook-ceph/templates/_common.tpl"),
+    "charts/rook-ceph/files/openshift.yaml": constraints,
+    "charts/rook-ceph-cluster/files/openshift.yaml": constraints,
+    ...Object.fromEntries(await Promise.all(copies)),
   };
 }
 
-/** The schema of a chart's values, and their names. */
+/** The schema of a chart's values, and what its templates need to know about them: Helm hides values.yaml and the schema from them. */
 async function valueFiles(chart: string, fields: Readonly<Record<string, FieldSchema>>): Promise<Readonly<Record<string, string>>> {
   const defaults: unknown = parse(await textOf(`charts/${chart}/values.yaml`));
   const examples: unknown = parse(await textOf(`test/charts/all-values/${chart}.yaml`));
-  const schema = valuesSchema({ defaults, examples, fields });
+  const types = valueTypes({ defaults, examples, fields });
   return {
-    [`charts/${chart}/values.schema.json`]: `${JSON.stringify({ $schema: "http://json-schema.org/draft-07/schema#", ...schema })}\n`,
+    [`charts/${chart}/values.schema.json`]: `${JSON.stringify(valuesSchema(types))}\n`,
+    [`charts/${chart}/files/value-types.json`]: `${JSON.stringify(types)}\n`,
+    [`charts/${chart}/files/value-defaults.json`]: `${JSON.stringify(defaults)}\n`,
     // Helm adds `global` if the chart is part of another one
-    [`charts/${chart}/files/value-names.yaml`]: stringify({ ...namesOf(schema), global: {} }),
+    [`charts/${chart}/files/value-names.yaml`]: stringify({ ...namesOf(types), global: {} }),
   };
 }
 
 /** The names of values, nested like the values, except for those in lists and in the CephCluster. */
-function namesOf({ properties = {} }: ValuesSchema): object {
-  return Object.fromEntries(Object.entries(properties).map(([name, value]) => [name, name === "cephClusterSpec" ? {} : namesOf(value)]));
+function namesOf({ fields = {} }: ValueType): object {
+  return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, name === "cephClusterSpec" ? {} : namesOf(value)]));
 }
 
 /** The values of the charts that are fields of a CRD, by their paths. */

@@ -84,4 +84,17 @@ cephObjectZoneGroups: {}
 cephObjectZones: {}
 cephObjectStoreUsers: {}
 csiDriverNamePrefix: {}
+csi:
+  drivers:
+    enabled: {}
+    defaults: {}
+    rbd:
+      enabled: {}
+      spec: {}
+    cephfs:
+      enabled: {}
+      spec: {}
+    nfs:
+      enabled: {}
+      spec: {}
 global: {}

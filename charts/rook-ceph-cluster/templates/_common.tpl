@@ -4,10 +4,10 @@
 operator: rook
 storage-backend: ceph
 app.kubernetes.io/name: rook-ceph
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/part-of: rook-ceph-operator
-app.kubernetes.io/managed-by: {{ .Release.Service }}
+app.kubernetes.io/managed-by: {{ .Release.Service | quote }}
 app.kubernetes.io/created-by: helm
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name (.Chart.Version | replace "+" "_") }}
 {{- end }}
@@ -23,7 +23,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ . }}
-  namespace: {{ $.Release.Namespace }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- include "common.labels" $ | nindent 4 }}
 {{- with $.Values.imagePullSecrets }}
@@ -33,23 +33,39 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
-{{- /* The values that no template reads, each after a space: `dict "given" .Values "known" $names "path" ""`. */}}
-{{- define "common.unknownValues" }}
-{{- range $name, $value := .given }}
-{{- $known := get $.known $name }}
-{{- if not (or (hasKey $.known $name) (kindIs "invalid" $value)) }} {{ $.path }}{{ $name }}
-{{- else if and $known (kindIs "map" $value) }}
-{{- include "common.unknownValues" (dict "given" $value "known" $known "path" (printf "%s%s." $.path $name)) }}
+{{- /* Not empty if Helm's marks give an object of the cluster to this release: `list $root $object`. */}}
+{{- define "common.isOfRelease" }}
+{{- $release := (first .).Release }}
+{{- $marks := dig "metadata" "annotations" dict (last .) }}
+{{- if and (eq (get $marks "meta.helm.sh/release-name") $release.Name) (eq (get $marks "meta.helm.sh/release-namespace") $release.Namespace) }}true{{ end }}
+{{- end }}
+
+{{- /*
+SecurityContextConstraints of files/openshift.yaml for the release's namespace: `root`, their name in the file (`from`), their `name`, further
+`accounts`, and `annotations`. Nothing without OpenShift, or if a user has applied that file: Helm refuses objects that it does not own.
+*/}}
+{{- define "common.constraints" }}
+{{- $root := .root }}
+{{- if $root.Capabilities.APIVersions.Has "security.openshift.io/v1" }}
+{{- $live := lookup "security.openshift.io/v1" "SecurityContextConstraints" "" .name }}
+{{- range splitList "\n---\n" ($root.Files.Get "files/openshift.yaml") }}
+{{- $object := fromYaml . }}
+{{- if and (eq $object.metadata.name $.from) (or (not $live) (include "common.isOfRelease" (list $root $live))) }}
+{{- $users := list }}
+{{- range concat $object.users $.accounts }}
+{{- $users = append $users (printf "system:serviceaccount:%s:%s" $root.Release.Namespace (splitList ":" . | last)) }}
+{{- end }}
+{{- $metadata := dict "name" $.name "labels" (include "common.labels" $root | fromYaml) }}
+{{- with $.annotations }}{{ $_ := set $metadata "annotations" . }}{{ end }}
+---
+{{ set (set $object "metadata" $metadata) "users" $users | toYaml }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
 
-{{- /* The part of the notes about values without effect: those that no template reads, and `more`. `dict "root" . "more" $names`. */}}
-{{- define "common.withoutEffect" }}
-{{- $known := .root.Files.Get "files/value-names.yaml" | fromYaml }}
-{{- $unknown := include "common.unknownValues" (dict "given" .root.Values "known" $known "path" "") | splitList " " | compact }}
-{{- with concat $unknown .more }}
-
-These values have no effect: {{ join ", " . }}.
-{{- end }}
+{{- /* Annotations with which Helm and Argo CD never delete an object. */}}
+{{- define "common.keep" -}}
+helm.sh/resource-policy: keep
+argocd.argoproj.io/sync-options: Prune=false,Delete=false
 {{- end }}

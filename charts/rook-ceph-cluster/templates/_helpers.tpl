@@ -3,10 +3,20 @@
 {{ .Values.clusterName | default .Release.Namespace }}
 {{- end }}
 
+{{- define "cluster.operatorNamespace" -}}
+{{ .Values.operatorNamespace | default .defaults.operatorNamespace }}
+{{- end }}
+
+{{- /* The image of Ceph; empty if the values have none, as for an external cluster. */}}
+{{- define "cluster.image" }}
+{{- with (.Values.cephClusterSpec.cephVersion | default dict).image }}{{ . }}
+{{- else }}{{ with .Values.cephImage }}{{ include "common.image" (list . $.defaults.cephImage) }}{{ end }}
+{{- end }}
+{{- end }}
+
 {{- /* A CSI driver: `list . "rbd"` gives rook-ceph.rbd.csi.ceph.com. */}}
 {{- define "cluster.driver" -}}
-{{- $values := (index . 0).Values -}}
-{{ $values.csiDriverNamePrefix | default $values.operatorNamespace }}.{{ index . 1 }}.csi.ceph.com
+{{ (first .).Values.csiDriverNamePrefix | default (include "cluster.operatorNamespace" (first .)) }}.{{ last . }}.csi.ceph.com
 {{- end }}
 
 {{- /* An object of ceph.rook.io: `dict "root" $ "kind" "CephBlockPool" "name" "images" "spec" $spec`. */}}
@@ -33,51 +43,14 @@ annotations:
 {{- end }}
 {{- end }}
 
-{{- /*
-A StorageClass from the value `class`. `parameters` are the chart's own, which the user's override. Kubernetes does not allow changes of
-parameters, so they must stay the same in each version of the chart, and the same as Rook's.
-*/}}
-{{- define "cluster.storageClass" }}
-{{- $default := dict }}
-{{- if .mayBeDefault }}
-{{- $default = dict "storageclass.kubernetes.io/is-default-class" (ternary "true" "false" (.class.isDefault | default false)) }}
-{{- end }}
-{{- $parameters := .parameters }}
-{{- range $name, $value := tpl (.class.parameters | default dict | toYaml) .root | fromYaml }}
-{{- $parameters = set $parameters $name (toString $value) }}
-{{- end }}
----
-apiVersion: storage.k8s.io/v1
-kind: StorageClass
-metadata:
-  name: {{ .class.name | quote }}
-  {{- include "cluster.marks" (dict "labels" .class.labels "annotations" (merge dict (.class.annotations | default dict) $default)) | trim | nindent 2 }}
-provisioner: {{ .provisioner }}
-parameters:
-  {{- toYaml $parameters | nindent 2 }}
-reclaimPolicy: {{ .class.reclaimPolicy | default "Delete" }}
-{{- if .mayBeDefault }}
-allowVolumeExpansion: {{ ne (toString .class.allowVolumeExpansion) "false" }}
-{{- end }}
-volumeBindingMode: {{ .class.volumeBindingMode | default "Immediate" }}
-{{- with .class.mountOptions }}
-mountOptions:
-  {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- with .class.allowedTopologies }}
-allowedTopologies:
-  {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- end }}
-
 {{- /* An Ingress: `access` has the user's settings, `service` and `port` are the backend. */}}
 {{- define "cluster.ingress" }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
-  name: {{ .name }}
-  namespace: {{ .root.Release.Namespace }}
+  name: {{ .name | quote }}
+  namespace: {{ .root.Release.Namespace | quote }}
   {{- include "cluster.marks" .access | trim | nindent 2 }}
 spec:
   {{- with .access.ingressClassName }}
@@ -88,14 +61,14 @@ spec:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   rules:
-    - host: {{ .access.host.name | quote }}
+    - host: {{ .access.host.name | default "" | quote }}
       http:
         paths:
-          - path: {{ .access.host.path | default "/" }}
-            pathType: {{ .access.host.pathType | default "Prefix" }}
+          - path: {{ .access.host.path | default "/" | quote }}
+            pathType: {{ .access.host.pathType | default "Prefix" | quote }}
             backend:
               service:
-                name: {{ .service }}
+                name: {{ .service | quote }}
                 port: {{ toJson .port }}
 {{- end }}
 
@@ -105,8 +78,8 @@ spec:
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
-  name: {{ .name }}
-  namespace: {{ .root.Release.Namespace }}
+  name: {{ .name | quote }}
+  namespace: {{ .root.Release.Namespace | quote }}
   {{- include "cluster.marks" .access | trim | nindent 2 }}
 spec:
   hostnames: [{{ .access.host.name | quote }}]
@@ -115,9 +88,9 @@ spec:
   rules:
     - matches:
         - path:
-            type: {{ .access.host.pathType | default "PathPrefix" }}
-            value: {{ .access.host.path | default "/" }}
+            type: {{ .access.host.pathType | default "PathPrefix" | quote }}
+            value: {{ .access.host.path | default "/" | quote }}
       backendRefs:
-        - name: {{ .service }}
-          port: {{ .port }}
+        - name: {{ .service | quote }}
+          port: {{ int .port }}
 {{- end }}

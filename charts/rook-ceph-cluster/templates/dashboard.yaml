@@ -1,3 +1,4 @@
+{{- include "common.readValues" . }}
 {{- $dashboard := .Values.cephClusterSpec.dashboard | default dict }}
 {{- $name := printf "%s-dashboard" (include "cluster.name" .) }}
 {{- with .Values.ingress.dashboard }}

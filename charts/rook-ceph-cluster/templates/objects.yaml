@@ -1,3 +1,4 @@
+{{- include "common.readValues" . }}
 {{- /* Jackdaw's chart does not install these kinds. Where Rook did, their objects stay in the release, so that no upgrade deletes them.
 Without a cluster, as in `helm template`, Helm knows no kinds. Then all objects are rendered: a tool that prunes would delete missing ones. */}}
 {{- $knowsKinds := .Capabilities.APIVersions.Has "v1/Pod" }}
@@ -10,14 +11,14 @@ Without a cluster, as in `helm template`, Helm knows no kinds. Then all objects 
 {{- range .Values.cephObjectStores }}
 {{- $service := printf "rook-ceph-rgw-%s" .name }}
 {{- $gateway := .spec.gateway | default dict }}
-{{- if (.storageClass | default dict).enabled }}
+{{- if .storageClass.enabled }}
 {{- $parameters := dict "objectStoreName" .name "objectStoreNamespace" $.Release.Namespace }}
-{{- include "cluster.storageClass" (dict "root" $ "class" .storageClass "provisioner" (printf "%s.ceph.rook.io/bucket" $.Release.Namespace) "parameters" $parameters) }}
+{{- include "cluster.storageClass" (dict "root" $ "owner" .name "class" .storageClass "isLiteral" true "provisioner" (printf "%s.ceph.rook.io/bucket" $.Release.Namespace) "parameters" $parameters) }}
 {{- end }}
 {{- with .ingress }}
 {{- if .enabled }}
 {{- $port := .port | default $gateway.securePort | default $gateway.port }}
-{{- include "cluster.ingress" (dict "root" $ "name" (trimPrefix "rook-ceph-rgw-" $service) "access" . "service" $service "port" (dict "number" $port)) }}
+{{- include "cluster.ingress" (dict "root" $ "name" (trimPrefix "rook-ceph-rgw-" $service) "access" . "service" $service "port" (dict "number" (int $port))) }}
 {{- end }}
 {{- end }}
 {{- with .route }}

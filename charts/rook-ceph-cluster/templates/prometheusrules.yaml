@@ -1,14 +1,15 @@
+{{- include "common.readValues" . }}
 {{- with .Values.monitoring }}
 {{- if .createPrometheusRules }}
-{{- $overrides := .prometheusRuleOverrides | default dict }}
-{{- $marks := .prometheusRule | default dict }}
+{{- $overrides := .prometheusRuleOverrides }}
+{{- $marks := .prometheusRule }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: prometheus-ceph-rules
-  namespace: {{ .rulesNamespaceOverride | default $.Release.Namespace }}
-  {{- $labels := merge dict ($marks.labels | default dict) (dict "prometheus" "rook-prometheus" "role" "alert-rules") }}
+  namespace: {{ .rulesNamespaceOverride | default $.Release.Namespace | quote }}
+  {{- $labels := merge dict $marks.labels (dict "prometheus" "rook-prometheus" "role" "alert-rules") }}
   {{- include "cluster.marks" (dict "labels" $labels "annotations" $marks.annotations) | trim | nindent 2 }}
 spec:
   groups:
@@ -16,7 +17,7 @@ spec:
     {{- $rules := list }}
     {{- range .rules }}
       {{- $override := get $overrides (.alert | default .record) | default dict }}
-      {{- if not $override.disabled }}{{ $rules = append $rules (mergeOverwrite . $override) }}{{ end }}
+      {{- if or (not $override.disabled) (eq (toString $override.disabled) "false") }}{{ $rules = append $rules (mergeOverwrite . (omit $override "disabled")) }}{{ end }}
     {{- end }}
     {{- if $rules }}
     - name: {{ .name }}

@@ -1,19 +1,21 @@
+{{- include "common.readValues" . }}
 {{- range $driver, $class := dict "cephfs" .Values.cephFileSystemVolumeSnapshotClass "rbd" .Values.cephBlockPoolsVolumeSnapshotClass }}
 {{- if $class.enabled }}
-{{- $default := dict "snapshot.storage.kubernetes.io/is-default-class" (ternary "true" "false" ($class.isDefault | default false)) }}
+{{- $default := dict "snapshot.storage.kubernetes.io/is-default-class" (ternary "false" "true" (empty $class.isDefault)) }}
 {{- $parameters := dict
   "clusterID" $.Release.Namespace
   "csi.storage.k8s.io/snapshotter-secret-name" (printf "rook-csi-%s-provisioner" $driver)
   "csi.storage.k8s.io/snapshotter-secret-namespace" $.Release.Namespace }}
+{{- include "cluster.addParameters" (dict "in" $parameters "given" $class.parameters "isLiteral" true) }}
 ---
 apiVersion: snapshot.storage.k8s.io/v1
 kind: VolumeSnapshotClass
 metadata:
-  name: {{ $class.name }}
-  {{- include "cluster.marks" (dict "labels" $class.labels "annotations" (merge dict ($class.annotations | default dict) $default)) | trim | nindent 2 }}
-driver: {{ include "cluster.driver" (list $ $driver) }}
+  name: {{ $class.name | quote }}
+  {{- include "cluster.marks" (dict "labels" $class.labels "annotations" (merge dict $class.annotations $default)) | trim | nindent 2 }}
+driver: {{ include "cluster.driver" (list $ $driver) | quote }}
 parameters:
-  {{- merge dict ($class.parameters | default dict) $parameters | toYaml | nindent 2 }}
-deletionPolicy: {{ $class.deletionPolicy | default "Delete" }}
+  {{- toYaml $parameters | nindent 2 }}
+deletionPolicy: {{ $class.deletionPolicy | default "Delete" | quote }}
 {{- end }}
 {{- end }}

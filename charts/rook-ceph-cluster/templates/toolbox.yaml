@@ -1,14 +1,20 @@
+{{- include "common.readValues" . }}
 {{- with .Values.toolbox }}
 {{- if .enabled }}
-{{- $cluster := $.Values.cephImage | default dict }}
-{{- $image := printf "%s:%s" (.repository | default $cluster.repository) (.tag | default $cluster.tag | toString) }}
-{{- if and .image (not (or .repository .tag)) }}{{ $image = .image }}{{ end }}
-{{- $labels := merge (dict "app" "rook-ceph-tools") (.labels | default dict) }}
+{{- $image := include "cluster.image" $ | default (include "common.image" (list dict $.defaults.cephImage)) }}
+{{- if or .repository .tag }}
+{{- /* the tag, the digest or both */}}
+{{- $version := regexFind "[:@][^/]*$" $image }}
+{{- $repository := .repository | default (trimSuffix $version $image) }}
+{{- $image = print $repository (ternary $version (print ":" .tag) (empty .tag)) }}
+{{- else if .image }}{{ $image = .image }}
+{{- end }}
+{{- $labels := merge (dict "app" "rook-ceph-tools") .labels }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: rook-ceph-tools
-  namespace: {{ $.Release.Namespace }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- toYaml $labels | nindent 4 }}
 spec:

@@ -20,6 +20,7 @@ rbacEnable: {}
 hostpathRequiresPrivileged: {}
 discoveryDaemonInterval: {}
 useOperatorHostNetwork: {}
+healthPort: {}
 scaleDownOperator: {}
 monitoring:
   enabled: {}
@@ -66,12 +67,22 @@ csi:
 ceph-csi-operator:
   nameOverride: {}
   fullnameOverride: {}
+  imagePullSecrets: {}
   controllerManager:
+    replicas: {}
+    nodeSelector: {}
+    tolerations: {}
+    topologySpreadConstraints: {}
+    priorityClassName: {}
+    podSecurityContext: {}
     manager:
       image:
         repository: {}
         tag: {}
+      args: {}
       env:
         csiServiceAccountPrefix: {}
+        watchNamespace: {}
       resources: {}
+      containerSecurityContext: {}
 global: {}

@@ -1,3 +1,4 @@
+{{- include "common.readValues" . }}
 {{- if .Values.crds.enabled }}
 {{- range splitList "\n---\n" (.Files.Get "files/crds.yaml") }}
 {{- $crd := fromYaml . }}

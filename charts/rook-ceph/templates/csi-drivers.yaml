@@ -1,37 +1,26 @@
-{{- /* What Rook's users install with a third chart, ceph-csi-drivers. Helm can only create these objects once their CRDs exist.
-Without a cluster, as in `helm template`, Helm knows no kinds. Then they are rendered: a tool that prunes would delete missing ones. */}}
-{{- $knowsKinds := .Capabilities.APIVersions.Has "v1/Pod" }}
-{{- with .Values.csi.drivers }}
-{{- if and .enabled (or (not $knowsKinds) ($.Capabilities.APIVersions.Has "csi.ceph.io/v1/Driver")) }}
-{{- $rights := $.Files.Get "files/csi-rights.yaml" | fromYaml }}
-{{- $images := dict "name" "rook-csi-operator-image-set-configmap" }}
+{{- include "common.readValues" . }}
+{{- $drivers := set (include "operator.drivers" . | fromJson) "root" . }}
+{{- include "common.csiAccounts" (set $drivers "imagePullSecrets" .Values.imagePullSecrets) }}
+{{- if $drivers.deferred }}
+{{- /* The chart rook-ceph-cluster creates these objects for this release, which adopts them in its next upgrade. */}}
 ---
-apiVersion: csi.ceph.io/v1
-kind: OperatorConfig
+apiVersion: v1
+kind: ConfigMap
 metadata:
-  name: ceph-csi-operator-config
-  namespace: {{ $.Release.Namespace }}
-spec:
-  driverSpecDefaults:
-    {{- merge (deepCopy .defaults) (dict "imageSet" $images) | toYaml | nindent 4 }}
-{{- range $type := list "rbd" "cephfs" "nfs" }}
-{{- $driver := index $.Values.csi.drivers $type }}
-{{- if $driver.enabled }}
-{{- $spec := deepCopy $driver.spec }}
-{{- range $plugin, $part := dict "ctrlplugin" "controllerPlugin" "nodeplugin" "nodePlugin" }}
-{{- $account := printf "rook-ceph-csi-%s-%s" $type $plugin }}
-{{- include "operator.csiAccount" (dict "root" $ "name" $account "rights" (index $rights (printf "%s-%s" $type $plugin))) }}
-{{- $spec = merge $spec (dict $part (dict "serviceAccountName" $account)) }}
-{{- end }}
----
-apiVersion: csi.ceph.io/v1
-kind: Driver
-metadata:
-  name: {{ $.Release.Namespace }}.{{ $type }}.csi.ceph.com
-  namespace: {{ $.Release.Namespace }}
-spec:
-  {{- toYaml $spec | nindent 2 }}
+  name: rook-ceph-csi-deferred-drivers
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "common.labels" . | nindent 4 }}
+data:
+  specs: {{ toJson $drivers.specs | toJson }}
+{{- else }}
+{{- /* Helm deletes only what it has adopted, and Helm 3 does not change a custom resource while it adopts it. */}}
+{{- $deferred := lookup "v1" "ConfigMap" .Release.Namespace "rook-ceph-csi-deferred-drivers" }}
+{{- range $key, $spec := dig "data" "specs" "{}" $deferred | fromJson }}
+{{- $wanted := get $drivers.specs $key }}
+{{- if and (hasKey $drivers.own $key) (ne (toJson $wanted) (toJson $spec)) (or (not $wanted) (hasPrefix "v3." $.Capabilities.HelmVersion.Version)) }}
+{{- fail (printf "csi.drivers changes %s %s, which this release must adopt first. Upgrade it once with --reuse-values and no other values, then repeat this command." (dir $key) (base $key)) }}
 {{- end }}
 {{- end }}
-{{- end }}
+{{- include "common.csiObjects" $drivers }}
 {{- end }}

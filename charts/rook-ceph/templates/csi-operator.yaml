@@ -1,9 +1,14 @@
+{{- include "common.readValues" . }}
 {{- /* ceph-csi-operator starts the CSI drivers. Rook's chart has it as a subchart: names, labels and selectors are the same. */}}
 {{- if .Values.csi.installCsiOperator }}
 {{- $values := index .Values "ceph-csi-operator" }}
-{{- $manager := $values.controllerManager.manager }}
-{{- $name := $values.fullnameOverride }}
-{{- $selector := dict "app.kubernetes.io/name" $values.nameOverride "app.kubernetes.io/instance" .Release.Name }}
+{{- $defaults := (index .defaults "ceph-csi-operator").controllerManager }}
+{{- $pod := $values.controllerManager }}
+{{- $manager := $pod.manager }}
+{{- $app := $values.nameOverride | default "ceph-csi-operator" }}
+{{- $name := $values.fullnameOverride | default (ternary .Release.Name (printf "%s-%s" .Release.Name $app) (contains $app .Release.Name)) }}
+{{- $pullSecrets := concat .Values.imagePullSecrets $values.imagePullSecrets | uniq }}
+{{- $selector := dict "app.kubernetes.io/name" $app "app.kubernetes.io/instance" .Release.Name }}
 {{- $podLabels := merge (dict "control-plane" "ceph-csi-op-controller-manager") $selector }}
 {{- range .Files.Lines "files/csi-crds.jsonl" }}
 {{- if hasPrefix "{" . }}
@@ -12,18 +17,18 @@
 {{ set $crd "metadata" (merge (dict "annotations" (dict "helm.sh/resource-policy" "keep")) $crd.metadata) | toYaml }}
 {{- end }}
 {{- end }}
-{{- $rights := index (.Files.Get "files/csi-rights.yaml" | fromYaml) "operator" }}
-{{- include "operator.csiAccount" (dict "root" . "name" $name "rights" $rights) }}
+{{- $account := dict "name" $name "namespace" .Release.Namespace }}
+{{- include "common.csiAccount" (dict "root" . "metadata" $account "rights" "operator" "imagePullSecrets" $pullSecrets) }}
 ---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ $name }}-controller-manager
-  namespace: {{ .Release.Namespace }}
+  name: {{ print $name "-controller-manager" | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- merge (dict "control-plane" "controller-manager") $selector (include "common.labels" . | fromYaml) | toYaml | nindent 4 }}
 spec:
-  replicas: 1
+  replicas: {{ ternary $defaults.replicas $pod.replicas (kindIs "invalid" $pod.replicas) }}
   selector:
     matchLabels:
       {{- toYaml $podLabels | nindent 6 }}
@@ -32,25 +37,31 @@ spec:
       labels:
         {{- toYaml $podLabels | nindent 8 }}
     spec:
-      serviceAccountName: {{ $name }}
-      {{- with .Values.imagePullSecrets }}
+      serviceAccountName: {{ $name | quote }}
+      {{- with $pullSecrets }}
       imagePullSecrets:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      securityContext: { runAsNonRoot: true }
+      {{- range $field := list "nodeSelector" "priorityClassName" "tolerations" "topologySpreadConstraints" }}
+      {{- with get $pod $field }}
+      {{ $field }}: {{ toJson . }}
+      {{- end }}
+      {{- end }}
+      securityContext: {{ $pod.podSecurityContext | default $defaults.podSecurityContext | toJson }}
       terminationGracePeriodSeconds: 10
       containers:
         - name: manager
-          image: {{ $manager.image.repository }}:{{ $manager.image.tag }}
+          image: {{ include "common.image" (list $manager.image $defaults.manager.image) | quote }}
           command: [/manager]
-          args: [--leader-elect]
+          args: {{ $manager.args | default $defaults.manager.args | toJson }}
           env:
             - name: OPERATOR_NAMESPACE
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
-            - name: CSI_SERVICE_ACCOUNT_PREFIX
-              value: {{ $manager.env.csiServiceAccountPrefix | quote }}
-            - name: WATCH_NAMESPACE
-              value: ""
+            {{- range $variable, $value := dict "CSI_SERVICE_ACCOUNT_PREFIX" $manager.env.csiServiceAccountPrefix "WATCH_NAMESPACE" $manager.env.watchNamespace }}
+            - name: {{ $variable }}
+              {{- /* Kubernetes expands $(NAME) */}}
+              value: {{ $value | default "" | replace "$" "$$" | quote }}
+            {{- end }}
           livenessProbe:
             httpGet: { path: /healthz, port: 8081 }
             initialDelaySeconds: 15
@@ -61,8 +72,5 @@ spec:
             periodSeconds: 10
           resources:
             {{- toYaml $manager.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities: { drop: [ALL] }
-            readOnlyRootFilesystem: true
+          securityContext: {{ $manager.containerSecurityContext | default $defaults.manager.containerSecurityContext | toJson }}
 {{- end }}

@@ -1,19 +1,36 @@
+{{- include "common.readValues" . }}
 {{- $deployment := .Files.Get "files/operator.yaml" | fromYaml }}
 {{- $template := $deployment.spec.template }}
 {{- $pod := $template.spec }}
 {{- $container := index $pod.containers 0 }}
 
 {{- $env := list
-  (dict "name" "ROOK_CURRENT_NAMESPACE_ONLY" "value" (toString .Values.currentNamespaceOnly))
+  (dict "name" "ROOK_CURRENT_NAMESPACE_ONLY" "value" (toString (.Values.currentNamespaceOnly | default false)))
   (dict "name" "ROOK_HOSTPATH_REQUIRES_PRIVILEGED" "value" (toString (or .Values.hostpathRequiresPrivileged (.Capabilities.APIVersions.Has "security.openshift.io/v1")))) }}
+{{- $port := ternary .defaults.healthPort .Values.healthPort (kindIs "invalid" .Values.healthPort) | int }}
+{{- if or (lt $port 1) (gt $port 65535) }}{{ fail (printf "healthPort is %d; use a port from 1 to 65535" $port) }}{{ end }}
+{{- $env = append $env (dict "name" "JACKDAW_HEALTH_PORT" "value" (toString $port)) }}
+{{- $_ := set (first $container.ports) "containerPort" $port }}
 {{- $container = set $container "env" (concat $container.env $env) }}
-{{- $container = set $container "image" (printf "%s:%s" .Values.image.repository (toString .Values.image.tag)) }}
-{{- $container = set $container "imagePullPolicy" .Values.image.pullPolicy }}
+{{- $container = set $container "image" (include "common.image" (list .Values.image .defaults.image)) }}
+{{- $container = set $container "imagePullPolicy" (.Values.image.pullPolicy | default $container.imagePullPolicy) }}
 {{- $container = set $container "resources" .Values.resources }}
-{{- $container = set $container "securityContext" (merge dict .Values.containerSecurityContext $container.securityContext) }}
+
+{{- /* Key by key, because `merge` takes false and 0 for unset. The API server and the kubelet refuse the contradictions below. */}}
+{{- $given := .Values.containerSecurityContext }}
+{{- $context := $container.securityContext }}
+{{- if or $given.privileged (has "CAP_SYS_ADMIN" (($given.capabilities | default dict).add | default list)) }}
+{{- $_ := unset $context "allowPrivilegeEscalation" }}
+{{- end }}
+{{- if eq (toString $given.runAsUser) "0" }}{{ $_ := set $context "runAsNonRoot" false }}{{ end }}
+{{- range $key, $value := $given }}
+{{- if not (kindIs "invalid" $value) }}{{ $_ := set $context $key $value }}{{ end }}
+{{- end }}
 {{- $pod = set $pod "containers" (list $container) }}
 
-{{- range $pod.tolerations }}{{ $_ := set . "tolerationSeconds" (int $.Values.unreachableNodeTolerationSeconds) }}{{ end }}
+{{- if not (kindIs "invalid" .Values.unreachableNodeTolerationSeconds) }}
+{{- range $pod.tolerations }}{{ $_ := set . "tolerationSeconds" $.Values.unreachableNodeTolerationSeconds }}{{ end }}
+{{- end }}
 {{- $pod = set $pod "tolerations" (concat $pod.tolerations .Values.tolerations) }}
 {{- with .Values.nodeSelector }}{{ $pod = set $pod "nodeSelector" . }}{{ end }}
 {{- with .Values.priorityClassName }}{{ $pod = set $pod "priorityClassName" . }}{{ end }}
@@ -24,13 +41,13 @@
 
 {{- $metadata := dict "labels" (merge (dict "app" "rook-ceph-operator") .Values.operatorPodLabels) }}
 {{- with .Values.annotations }}{{ $metadata = set $metadata "annotations" . }}{{ end }}
-{{- $spec := merge (dict "replicas" (ternary 0 1 .Values.scaleDownOperator) "template" (dict "metadata" $metadata "spec" $pod)) (omit $deployment.spec "replicas" "template") }}
+{{- $spec := merge (dict "replicas" (ternary 1 0 (empty .Values.scaleDownOperator)) "template" (dict "metadata" $metadata "spec" $pod)) (omit $deployment.spec "replicas" "template") }}
 {{- if not (kindIs "invalid" .Values.revisionHistoryLimit) }}{{ $spec = set $spec "revisionHistoryLimit" .Values.revisionHistoryLimit }}{{ end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: rook-ceph-operator
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- merge $deployment.metadata.labels (include "common.labels" . | fromYaml) | toYaml | nindent 4 }}
 spec:

@@ -1,3 +1,4 @@
+{{- include "common.readValues" . }}
 {{- /* The objects of manifests/common.yaml, in the release's namespace. */}}
 {{- if .Values.rbacEnable }}
 {{- range splitList "\n---\n" (.Files.Get "files/common.yaml") }}

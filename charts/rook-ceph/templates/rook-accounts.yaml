@@ -1,1 +1,2 @@
+{{- include "common.readValues" . }}
 {{- if .Values.rbacEnable }}{{ include "common.rookAccounts" . }}{{ end }}

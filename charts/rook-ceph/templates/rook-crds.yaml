@@ -1,3 +1,4 @@
+{{- include "common.readValues" . }}
 {{- /*
 Kinds that Rook's chart installed and Jackdaw's does not have stay in the release as they are: `helm rollback` to Rook's chart fails for objects
 that exist outside the release.
@@ -6,9 +7,7 @@ that exist outside the release.
 {{- $own := list }}
 {{- range splitList "\n---\n" (.Files.Get "files/crds.yaml") }}{{ $own = append $own (fromYaml .).metadata.name }}{{ end }}
 {{- range (lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "").items }}
-{{- $marks := .metadata.annotations | default dict }}
-{{- $isOfRelease := and (eq (get $marks "meta.helm.sh/release-name") $.Release.Name) (eq (get $marks "meta.helm.sh/release-namespace") $.Release.Namespace) }}
-{{- if and $isOfRelease (not (has .metadata.name $own)) (regexMatch "(ceph.rook|objectbucket).io$" .metadata.name) }}
+{{- if and (include "common.isOfRelease" (list $ .)) (not (has .metadata.name $own)) (regexMatch "(ceph.rook|objectbucket).io$" .metadata.name) }}
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition

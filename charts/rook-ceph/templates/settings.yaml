@@ -1,5 +1,8 @@
+{{- include "common.readValues" . }}
 {{- /* The operator reads changes of these settings while it runs. */}}
-{{- $settings := dict "ROOK_LOG_LEVEL" .Values.logLevel "ROOK_DISCOVER_DEVICES_INTERVAL" .Values.discoveryDaemonInterval }}
+{{- $settings := dict
+  "ROOK_LOG_LEVEL" (.Values.logLevel | default .defaults.logLevel)
+  "ROOK_DISCOVER_DEVICES_INTERVAL" (.Values.discoveryDaemonInterval | default .defaults.discoveryDaemonInterval) }}
 {{- /* These have no effect. The operator's log says what happens instead: Argo CD and Flux do not show the notes after the installation. */}}
 {{- range $name, $key := dict
   "allowLoopDevices" "ROOK_CEPH_ALLOW_LOOP_DEVICES"
@@ -22,10 +25,10 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: rook-ceph-operator-config
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "common.labels" . | nindent 4 }}
 data:
   {{- range $name, $value := $settings }}
-  {{ $name }}: {{ $value | toString | quote }}
+  {{ $name }}: {{ include "common.text" (list $value) | quote }}
   {{- end }}

@@ -57,7 +57,19 @@ cephECBlockPools:
       metadataPool: { replicated: { size: 2 } }
       dataPool: { failureDomain: osd, erasureCoded: { dataChunks: 2, codingChunks: 1 }, deviceClass: hdd }
     parameters: { clusterID: storage, imageFormat: "2", imageFeatures: layering }
-    storageClass: { enabled: true, name: ceph-block-ec, isDefault: false, allowVolumeExpansion: true, reclaimPolicy: Retain }
+    storageClass:
+      enabled: true
+      name: ceph-block-ec
+      isDefault: false
+      allowVolumeExpansion: true
+      reclaimPolicy: Retain
+      volumeBindingMode: Immediate
+      labels: {}
+      annotations: {}
+      # no effect next to parameters.clusterID, as in Rook's chart
+      parameters: { mounter: rbd-nbd }
+      mountOptions: [discard]
+      allowedTopologies: [{ matchLabelExpressions: [{ key: topology.kubernetes.io/zone, values: [a] }] }]
 cephFileSystems:
   - name: ceph-filesystem
     spec: { metadataPool: { replicated: { size: 3 } }, dataPools: [{ name: data0, replicated: { size: 3 } }] }
@@ -91,3 +103,4 @@ cephObjectZoneGroups: [{ name: home, spec: { realm: home } }]
 cephObjectZones: [{ name: home, spec: { zoneGroup: home } }]
 cephObjectStoreUsers: [{ name: photos, spec: { store: photos } }]
 csiDriverNamePrefix: storage-drivers
+csi: { drivers: { enabled: false } }

@@ -8,3 +8,8 @@ monitoring: { enabled: true }
 csi:
   drivers: { enabled: true }
   serviceMonitor: { enabled: true }
+ceph-csi-operator:
+  imagePullSecrets: [{ name: csi-registry }]
+  controllerManager:
+    tolerations: [{ key: storage, operator: Exists }]
+    topologySpreadConstraints: [{ maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule }]

@@ -4,7 +4,7 @@ import type { Pod } from "../../../src/kube/kinds.ts";
 import type { KubeObject } from "../../../src/kube/object.ts";
 import { readCephCluster } from "./ceph-cluster.ts";
 import { eventually } from "./eventually.ts";
-import { chart, helm } from "./helm.ts";
+import { chart, type HelmOptions, helm } from "./helm.ts";
 import { kubectl, listObjects } from "./kubectl.ts";
 import { namespace, operator } from "./operator.ts";
 import { top } from "./test-cluster.ts";
@@ -33,7 +33,7 @@ export async function waitForCharts(): Promise<void> {
     await kubectl(["wait", "-n", namespace, kind, "--all", "--for=condition=Ready", "--timeout=240s"], { seconds: 250 });
 }
 
-/** Upgrades both releases with changes that concern no daemon: the operator's with drivers for CSI, the cluster's with any change of its spec. */
+/** Upgrades both releases with changes that concern no daemon: the cluster's with any change of its spec. The CSI drivers stay. */
 export async function expectQuietUpgrade(upgrade: {
   readonly operator: () => Promise<unknown>;
   readonly cluster: () => Promise<unknown>;
@@ -53,13 +53,13 @@ export async function expectQuietUpgrade(upgrade: {
   expect(await pods()).toEqual(before);
 }
 
-/** Uninstalls both releases, and expects that only the CRDs are left. */
-export async function expectUninstalled(): Promise<void> {
-  await helm(["uninstall", "rook-ceph-cluster"]);
+/** Uninstalls both releases, and expects that the CRDs are left, and no Deployment. */
+export async function expectUninstalled(options: HelmOptions = {}): Promise<void> {
+  await helm(["uninstall", "rook-ceph-cluster"], options);
   await eventually("the operator has deleted the cluster", async () => expect(await namesOf("cephclusters")).toEqual([]), { seconds: 180 });
   // Helm deletes the permissions while the operator still stops, and rights.test.ts accepts no refused request
   await operator.scale(0);
-  await helm(["uninstall", "rook-ceph"]);
+  await helm(["uninstall", "rook-ceph"], options);
 
   expect(await kubectl(["get", "crd", "cephclusters.ceph.rook.io", "-o", "name"])).toContain("cephclusters");
   expect(await namesOf("deployments")).toEqual([]);

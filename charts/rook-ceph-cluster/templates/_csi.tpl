@@ -1,0 +1,148 @@
+{{- /* Both charts have this file: `make manifests` copies it from rook-ceph to rook-ceph-cluster. */}}
+
+{{- /*
+A service account with permissions: `root`, its `metadata` (name, namespace, and further labels and annotations), its `imagePullSecrets`, and
+the name of its `rights` in files/csi-rights.yaml.
+*/}}
+{{- define "common.csiAccount" }}
+{{- $metadata := merge (dict "labels" (include "common.labels" .root | fromYaml)) .metadata }}
+{{- $account := dict "apiVersion" "v1" "kind" "ServiceAccount" "metadata" $metadata }}
+{{- with .imagePullSecrets }}{{ $_ := set $account "imagePullSecrets" . }}{{ end }}
+---
+{{ toYaml $account }}
+{{- range $scope, $rules := index (.root.Files.Get "files/csi-rights.yaml" | fromYaml) .rights }}
+{{- if $rules }}
+{{- $kind := ternary "ClusterRole" "Role" (eq $scope "cluster") }}
+{{- $scoped := ternary (omit $metadata "namespace") $metadata (eq $scope "cluster") }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ $kind }}
+metadata:
+  {{- toYaml $scoped | nindent 2 }}
+rules:
+  {{- toYaml $rules | nindent 2 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ $kind }}Binding
+metadata:
+  {{- toYaml $scoped | nindent 2 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: {{ $kind }}, name: {{ $metadata.name | quote }} }
+subjects:
+  - { kind: ServiceAccount, name: {{ $metadata.name | quote }}, namespace: {{ $metadata.namespace | quote }} }
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /*
+The templates below take the `root`, the operator's `namespace`, the `prefix` of the drivers' names, and `marks`: the labels and annotations of
+what this chart creates for the drivers.
+*/}}
+
+{{- /* The specs that csi.drivers asks for, as JSON: a map by `KIND/NAME`. */}}
+{{- define "common.csiSpecs" }}
+{{- $values := .root.Values.csi.drivers }}
+{{- $defaults := merge (deepCopy $values.defaults) (dict "imageSet" (dict "name" "rook-csi-operator-image-set-configmap")) }}
+{{- $specs := dict "OperatorConfig/ceph-csi-operator-config" (dict "driverSpecDefaults" $defaults) }}
+{{- range $type := list "rbd" "cephfs" "nfs" }}
+{{- $driver := index $values $type }}
+{{- if $driver.enabled }}
+{{- $spec := deepCopy $driver.spec }}
+{{- range $plugin, $part := dict "ctrlplugin" "controllerPlugin" "nodeplugin" "nodePlugin" }}
+{{- $_ := set $spec $part (merge (get $spec $part | default dict) (dict "serviceAccountName" (printf "rook-ceph-csi-%s-%s" $type $plugin))) }}
+{{- end }}
+{{- $_ := set $specs (printf "Driver/%s.%s.csi.ceph.com" $.prefix $type) $spec }}
+{{- end }}
+{{- end }}
+{{- toJson $specs }}
+{{- end }}
+
+{{- /* Not empty if this chart created an `object` of the cluster. A label tells the two charts apart where one release contains both. */}}
+{{- define "common.isOwnCsi" }}
+{{- $label := "app.kubernetes.io/component" }}
+{{- if eq (dig "metadata" "labels" $label "" .object) (dig "labels" $label "" .marks) }}
+{{- include "common.isOfRelease" (list .root .object) }}
+{{- end }}
+{{- end }}
+
+{{- /*
+What the cluster has, as JSON: `own` and `foreign` map `KIND/NAME` to the name of the release, if any. Both are empty where Helm cannot look.
+Fails if this upgrade would delete an object that another release has taken over: Helm deletes by name what a release no longer contains.
+*/}}
+{{- define "common.csiOwners" }}
+{{- $owners := dict "own" dict "foreign" dict }}
+{{- $kinds := .root.Capabilities.APIVersions }}
+{{- if and ($kinds.Has "csi.ceph.io/v1/Driver") ($kinds.Has "csi.ceph.io/v1/OperatorConfig") }}
+{{- $hadAny := false }}
+{{- range $type := list "rbd" "cephfs" "nfs" }}
+{{- $account := lookup "v1" "ServiceAccount" $.namespace (printf "rook-ceph-csi-%s-nodeplugin" $type) }}
+{{- $had := and $.root.Release.IsUpgrade (include "common.isOwnCsi" (set (omit $) "object" $account)) }}
+{{- $hadAny = or $hadAny $had }}
+{{- $name := printf "%s.%s.csi.ceph.com" $.prefix $type }}
+{{- $driver := lookup "csi.ceph.io/v1" "Driver" $.namespace $name }}
+{{- if $had }}{{ include "common.refuseToDelete" (set (omit $) "object" $driver) }}{{ end }}
+{{- /* a driver that runs without a Driver here; ceph-csi-operator names the Driver in its own registrations, which can outlast it */}}
+{{- with and (not $driver) (lookup "storage.k8s.io/v1" "CSIDriver" "" $name) }}
+{{- if not (contains (quote $.namespace) (dig "metadata" "annotations" "csi.ceph.io/ownerref" "" .)) }}
+{{- $_ := set $owners.foreign (print "Driver/" $name) (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if $hadAny }}
+{{- include "common.refuseToDelete" (set (omit $) "object" (lookup "csi.ceph.io/v1" "OperatorConfig" .namespace "ceph-csi-operator-config")) }}
+{{- end }}
+{{- range $kind := list "Driver" "OperatorConfig" }}
+{{- range (lookup "csi.ceph.io/v1" $kind $.namespace "").items }}
+{{- $side := ternary $owners.foreign $owners.own (empty (include "common.isOwnCsi" (set (omit $) "object" .))) }}
+{{- $_ := set $side (printf "%s/%s" $kind .metadata.name) (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- toJson $owners }}
+{{- end }}
+
+{{- define "common.refuseToDelete" }}
+{{- $marks := dig "metadata" "annotations" dict .object }}
+{{- if and .object (not (include "common.isOfRelease" (list .root .object))) (ne (get $marks "helm.sh/resource-policy") "keep") }}
+{{- fail (printf "%s %s no longer belongs to this release, and Helm could delete it in this upgrade. First run: kubectl -n %s annotate drivers.csi.ceph.io,operatorconfigs.csi.ceph.io --all helm.sh/resource-policy=keep" .object.kind .object.metadata.name .namespace) }}
+{{- end }}
+{{- end }}
+
+{{- /* The objects for `specs`. */}}
+{{- define "common.csiObjects" }}
+{{- range $key, $spec := .specs }}
+---
+apiVersion: csi.ceph.io/v1
+kind: {{ dir $key }}
+metadata:
+  {{- merge (dict "name" (base $key) "namespace" $.namespace) $.marks | toYaml | nindent 2 }}
+spec:
+  {{- toYaml $spec | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{- /*
+The service accounts of the Drivers in `specs`, with `imagePullSecrets`. Drivers of different releases share them, so this release also keeps
+those that it has for `foreign` Drivers.
+*/}}
+{{- define "common.csiAccounts" }}
+{{- range $type := list "rbd" "cephfs" "nfs" }}
+{{- $key := printf "Driver/%s.%s.csi.ceph.com" $.prefix $type }}
+{{- range $plugin := ternary (list "ctrlplugin" "nodeplugin") list (or (hasKey $.specs $key) (hasKey $.foreign $key)) }}
+{{- $name := printf "rook-ceph-csi-%s-%s" $type $plugin }}
+{{- $live := lookup "v1" "ServiceAccount" $.namespace $name }}
+{{- if or (and (not $live) (hasKey $.specs $key)) (include "common.isOwnCsi" (set (omit $) "object" $live)) }}
+{{- $metadata := merge (dict "name" $name "namespace" $.namespace) $.marks }}
+{{- include "common.csiAccount" (dict "root" $.root "metadata" $metadata "rights" (printf "%s-%s" $type $plugin) "imagePullSecrets" $.imagePullSecrets) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* A map of common.csiOwners in words. */}}
+{{- define "common.csiOwnersInWords" }}
+{{- $words := list }}
+{{- range $key, $release := . }}
+{{- $words = append $words (printf "%s %s (%s)" (dir $key) (base $key) (ternary "no release" (print "release " $release) (empty $release))) }}
+{{- end }}
+{{- join ", " $words }}
+{{- end }}

@@ -1,0 +1,19 @@
+{{- /*
+What this release does about the CSI drivers, as JSON: the arguments of the templates in _csi.tpl, the `specs` that it is to own, the `foreign`
+objects that it leaves alone, and whether the specs are `deferred`. Helm cannot create objects of a kind that the same command installs.
+Without a cluster, as in `helm template`, Helm knows no kinds. Then nothing is deferred: a tool that prunes would delete missing objects.
+*/}}
+{{- define "operator.drivers" }}
+{{- $place := dict "root" . "namespace" .Release.Namespace "prefix" .Release.Namespace "marks" dict }}
+{{- $owners := include "common.csiOwners" $place | fromJson }}
+{{- $specs := dict }}
+{{- $foreign := dict }}
+{{- if .Values.csi.drivers.enabled }}
+{{- range $key, $spec := include "common.csiSpecs" $place | fromJson }}
+{{- if hasKey $owners.foreign $key }}{{ $_ := set $foreign $key (get $owners.foreign $key) }}{{ else }}{{ $_ := set $specs $key $spec }}{{ end }}
+{{- end }}
+{{- end }}
+{{- $kinds := .Capabilities.APIVersions }}
+{{- $deferred := and $specs ($kinds.Has "v1/Pod") (not (and ($kinds.Has "csi.ceph.io/v1/Driver") ($kinds.Has "csi.ceph.io/v1/OperatorConfig"))) }}
+{{- merge (omit $place "root") (dict "specs" $specs "own" $owners.own "foreign" $foreign "deferred" (not (empty $deferred))) | toJson }}
+{{- end }}

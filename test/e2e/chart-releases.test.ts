@@ -1,0 +1,170 @@
+import { describe, expect, test } from "@jest/globals";
+import { chart, helmVersions } from "./support/helm.ts";
+import { type HelmBench, withHelmBench } from "./support/helm-bench.ts";
+import { namespace } from "./support/operator.ts";
+
+const operatorRelease = ["rook-ceph", chart("rook-ceph")];
+const clusterRelease = ["rook-ceph-cluster", chart("rook-ceph-cluster")];
+const [rbd, cephfs] = [`${namespace}.rbd.csi.ceph.com`, `${namespace}.cephfs.csi.ceph.com`];
+const config = "ceph-csi-operator-config";
+
+/** The Drivers and the OperatorConfig, each with its uid, its release and its spec. */
+async function driversOf({ list }: HelmBench) {
+  const objects = Object.entries(await list("drivers.csi.ceph.io,operatorconfigs.csi.ceph.io"));
+  return Object.fromEntries(
+    objects.map(([name, { metadata, ...rest }]) => [
+      name,
+      { uid: metadata.uid, release: metadata.annotations?.["meta.helm.sh/release-name"], ...rest },
+    ]),
+  );
+}
+
+const allOf = (release: string) => Object.fromEntries([rbd, cephfs, config].map((name) => [name, expect.objectContaining({ release })]));
+const accountsOf = async ({ list }: HelmBench) => Object.keys(await list("serviceaccounts")).filter((name) => name.includes("plugin"));
+const accounts = ["cephfs-ctrlplugin", "cephfs-nodeplugin", "rbd-ctrlplugin", "rbd-nodeplugin"].map((name) => `rook-ceph-csi-${name}`);
+const withTimeout = (grpcTimeout: number) => ({ csi: { drivers: { enabled: true, rbd: { spec: { grpcTimeout } } } } });
+const rooksDriver = { apiVersion: "csi.ceph.io/v1", kind: "Driver", metadata: { name: rbd }, spec: { grpcTimeout: 30 } };
+
+describe("releases of the charts on a real API server", () => {
+  test.concurrent.each(helmVersions)("Helm %i: the default values give drivers, which other releases leave alone", (version) =>
+    withHelmBench(version, async (bench) => {
+      const { helm } = bench;
+      await helm(["install", ...operatorRelease, "--create-namespace"], { imagePullSecrets: [{ name: "registry" }] });
+      expect(await helm(["install", ...clusterRelease])).toContain(`The CSI drivers are in namespace ${namespace}.`);
+      const first = await driversOf(bench);
+      expect(first).toEqual(allOf("rook-ceph-cluster"));
+      expect(await accountsOf(bench)).toEqual(accounts);
+      expect((await bench.list("serviceaccounts"))["rook-ceph-csi-rbd-nodeplugin"]).toMatchObject({
+        imagePullSecrets: [{ name: "registry" }],
+      });
+
+      await helm(["upgrade", ...clusterRelease], { csi: { drivers: { rbd: { spec: { grpcTimeout: 60 } } } } });
+      const changed = await driversOf(bench);
+      expect(changed).toMatchObject({ ...first, [rbd]: { uid: first[rbd]?.uid, spec: { grpcTimeout: 60 } } });
+
+      const second = ["second", chart("rook-ceph-cluster"), "--namespace", "second", "--create-namespace"];
+      const notes = [
+        await helm(["install", ...second], { cephBlockPools: [], cephFileSystems: [], cephObjectStores: [] }),
+        await helm(["upgrade", ...operatorRelease], { ...withTimeout(90), containerSecurityContext: { privileged: true } }),
+      ];
+      for (const text of notes) expect(text).toContain(`Driver ${rbd} (release rook-ceph-cluster)`);
+      await helm(["uninstall", "rook-ceph-cluster"]);
+      expect(await driversOf(bench)).toEqual(changed);
+      expect(await accountsOf(bench)).toEqual(accounts);
+    }),
+  );
+
+  test.concurrent.each(helmVersions)("Helm %i: drivers in the operator's values need no second run, and belong to its release", (version) =>
+    withHelmBench(version, async (bench) => {
+      const { helm } = bench;
+      await helm(["install", ...operatorRelease, "--create-namespace"], withTimeout(60));
+      await helm(["install", ...clusterRelease]);
+      const first = await driversOf(bench);
+      expect(first).toEqual(allOf("rook-ceph"));
+      expect(first[rbd]).toMatchObject({ spec: { grpcTimeout: 60 } });
+      expect(await accountsOf(bench)).toEqual(accounts);
+
+      await helm(["upgrade", ...clusterRelease]);
+      if (version === 3) {
+        await expect(helm(["upgrade", ...operatorRelease], withTimeout(90))).rejects.toThrow("Upgrade it once with --reuse-values");
+        await helm(["upgrade", ...operatorRelease, "--reuse-values"]);
+      }
+      await helm(["upgrade", ...operatorRelease], withTimeout(90));
+      await helm(["uninstall", "rook-ceph-cluster"]);
+      expect(await driversOf(bench)).toMatchObject({ ...first, [rbd]: { uid: first[rbd]?.uid, spec: { grpcTimeout: 90 } } });
+    }),
+  );
+
+  test.concurrent.each(helmVersions)("Helm %i: the move needs Rook 1.20, and leaves its drivers and classes as they are", (version) =>
+    withHelmBench(version, async (bench) => {
+      const { helm, chartOf } = bench;
+      const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "ceph-csi-rbd-ctrlplugin-sa" } };
+      await helm(["install", "rook-ceph", await chartOf("rook-ceph", [account]), "--create-namespace"]);
+      await expect(helm(["upgrade", ...operatorRelease])).rejects.toThrow(
+        /older than 1\.20.*ceph-csi-rbd-ctrlplugin-sa.*Upgrade to Rook 1\.20/,
+      );
+      expect(await accountsOf(bench)).toEqual([account.metadata.name]);
+
+      // with --reuse-values, Helm takes the defaults of Rook's chart instead of this one's
+      await helm([
+        "upgrade",
+        "rook-ceph",
+        await chartOf("rook-ceph", [], { rbacEnable: true, crds: { enabled: true }, csi: { installCsiOperator: true } }),
+      ]);
+      await helm(["upgrade", ...operatorRelease, "--reuse-values"]);
+      await helm(["install", "drivers", await chartOf("ceph-csi-drivers", [rooksDriver])]);
+      const drivers = await driversOf(bench);
+
+      await helm(["install", "rook-ceph-cluster", await chartOf("rook-ceph-cluster", rooksClasses)]);
+      const classes = await bench.list("storageclasses");
+      expect(await helm(["upgrade", ...clusterRelease], classValues)).toContain(`Driver ${rbd} (release drivers)`);
+      expect(await driversOf(bench)).toEqual(drivers);
+      expect(await accountsOf(bench)).toEqual([]);
+      expect(await bench.list("storageclasses")).toMatchObject(
+        Object.fromEntries(
+          Object.entries(classes).map(([name, { metadata, ...rest }]) => [name, { metadata: { uid: metadata.uid }, ...rest }]),
+        ),
+      );
+    }),
+  );
+
+  test.concurrent("Helm 4 does not delete a Driver that another release has taken over", () =>
+    withHelmBench(4, async (bench) => {
+      const { helm } = bench;
+      await helm(["install", ...operatorRelease, "--create-namespace"]);
+      await helm(["install", ...clusterRelease]);
+      await helm(["install", "drivers", await bench.chartOf("ceph-csi-drivers", [rooksDriver]), "--take-ownership"]);
+      const drivers = await driversOf(bench);
+      expect(drivers[rbd]).toMatchObject({ release: "drivers" });
+
+      const refusal = await helm(["upgrade", ...clusterRelease]).catch(String);
+      const [, remedy = "no remedy"] = /First run: kubectl (.*)/.exec(refusal) ?? [];
+      await bench.kubectl(remedy.split(" "));
+      await helm(["upgrade", ...clusterRelease]);
+      expect(await driversOf(bench)).toEqual(drivers);
+    }));
+});
+
+const ignored = { enabled: true, volumeBindingMode: "WaitForFirstConsumer", parameters: { "csi.storage.k8s.io/fstype": "xfs" } };
+const spec = { replicated: { size: 3 } };
+const pools = { metadataPool: spec, dataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } } };
+
+/** Values for which `rooksClasses` are the StorageClasses of Rook's chart. */
+const classValues = {
+  cephBlockPools: [{ name: "images", spec, storageClass: { enabled: true, name: "images", parameters: { mapOptions: null } } }],
+  cephECBlockPools: [
+    { name: "ec", spec: pools, parameters: { clusterID: namespace, imageFormat: 2 }, storageClass: { ...ignored, name: "ec" } },
+    { name: "bare", spec: pools, parameters: {}, storageClass: { ...ignored, name: "bare" } },
+  ],
+  cephFileSystems: [],
+  cephObjectStores: [],
+};
+
+const secrets = Object.entries({
+  provisioner: "provisioner",
+  "controller-expand": "provisioner",
+  "controller-publish": "provisioner",
+  "node-stage": "node",
+}).flatMap(([use, secret]) => [
+  [`csi.storage.k8s.io/${use}-secret-name`, `rook-csi-rbd-${secret}`],
+  [`csi.storage.k8s.io/${use}-secret-namespace`, namespace],
+]);
+const erasureCoded = (name: string) => ({
+  ...Object.fromEntries(secrets),
+  "csi.storage.k8s.io/fstype": "ext4",
+  pool: `${name}-metadata`,
+  dataPool: name,
+  imageFeatures: "",
+});
+const classOf = (name: string, parameters: object) => ({
+  apiVersion: "storage.k8s.io/v1",
+  kind: "StorageClass",
+  metadata: { name },
+  provisioner: rbd,
+  parameters,
+});
+const rooksClasses = [
+  classOf("images", { pool: "images", clusterID: namespace, mapOptions: "" }),
+  classOf("ec", { ...erasureCoded("ec"), clusterID: namespace, imageFormat: "2" }),
+  classOf("bare", { ...erasureCoded("bare"), clusterID: "", imageFormat: "" }),
+];

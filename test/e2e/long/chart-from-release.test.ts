@@ -1,0 +1,91 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import { type ChartName, chart, helmVersions } from "../support/helm.ts";
+import { type HelmBench, withHelmBench } from "../support/helm-bench.ts";
+import { run } from "../support/run.ts";
+import { top } from "../support/test-cluster.ts";
+
+const release = "89f48270";
+
+/** Values for which the release made other StorageClasses than today's chart makes in a new cluster. */
+const clusterValues = {
+  cephBlockPools: [
+    {
+      name: "images",
+      spec: { replicated: { size: 3 } },
+      storageClass: { enabled: true, name: "images", parameters: { objectSize: 4_194_304, mapOptions: null } },
+    },
+  ],
+  cephECBlockPools: [{ parameters: { mounter: "rbd-nbd" } }, { mountOptions: ["discard"] }, {}].map((storageClass, index) => ({
+    name: `ec${index}`,
+    spec: { metadataPool: { replicated: { size: 3 } }, dataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } } },
+    parameters: { clusterID: "rook-ceph", imageFormat: "2", imageFeatures: "layering" },
+    storageClass: { enabled: true, name: `ec${index}`, ...storageClass },
+  })),
+  cephObjectStores: [
+    { name: "photos", spec: {}, storageClass: { enabled: true, name: "photos", parameters: { region: "{{ .Release.Name }}" } } },
+  ],
+  configOverride: "  [global]\n  a = 1\n",
+};
+
+/** Everything that volumes depend on, without what each upgrade changes. */
+async function volumeObjects({ list }: HelmBench): Promise<Readonly<Record<string, object>>> {
+  const objects = Object.entries(await list("storageclasses,drivers.csi.ceph.io,operatorconfigs.csi.ceph.io,serviceaccounts,configmaps"));
+  return Object.fromEntries(
+    objects.map(([name, { metadata, ...rest }]) => [name, { uid: metadata.uid, marks: metadata.annotations, ...rest }]),
+  );
+}
+
+describe.each(helmVersions)(`an upgrade with Helm %i from the charts of ${release}`, (version) => {
+  let folder: string;
+  const former = (name: ChartName) => [name, join(folder, "charts", name)];
+  const present = (name: ChartName) => [name, chart(name)];
+
+  beforeAll(async () => {
+    folder = await mkdtemp(join(tmpdir(), "jackdaw-release-"));
+    await run("sh", ["-c", 'git -C "$0" archive "$1" charts | tar -x -C "$2"', top, release, folder]);
+  });
+
+  afterAll(() => rm(folder, { recursive: true }));
+
+  async function install({ helm, kubectl }: HelmBench, operatorValues: object): Promise<void> {
+    await helm(["install", ...former("rook-ceph"), "--create-namespace"], operatorValues);
+    await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=60s"]);
+    await helm(["install", ...former("rook-ceph-cluster")], clusterValues);
+  }
+
+  test("changes neither the drivers of the operator's release nor a StorageClass, and can be rolled back", () =>
+    withHelmBench(version, async (bench) => {
+      const values = { csi: { drivers: { enabled: true, rbd: { spec: { grpcTimeout: 60 } } } } };
+      await install(bench, values);
+      await bench.helm(["upgrade", ...former("rook-ceph")], values);
+      const before = await volumeObjects(bench);
+      expect(before).toHaveProperty(["rook-ceph.rbd.csi.ceph.com", "spec", "grpcTimeout"], 60);
+
+      await bench.helm(["upgrade", ...present("rook-ceph")], values);
+      await bench.helm(["upgrade", ...present("rook-ceph-cluster")], clusterValues);
+      expect(await volumeObjects(bench)).toEqual(before);
+
+      for (const name of ["rook-ceph-cluster", "rook-ceph"]) await bench.helm(["rollback", name]);
+      expect(await volumeObjects(bench)).toEqual(before);
+    }));
+
+  test.each([
+    [false, "rook-ceph-cluster"],
+    [true, "rook-ceph"],
+  ])("creates the missing drivers with --reuse-values: if csi.drivers.enabled is %s, for the release %s", (enabled, owner) =>
+    withHelmBench(version, async (bench) => {
+      await install(bench, { csi: { drivers: { enabled } } });
+      for (const name of ["rook-ceph-cluster", "rook-ceph"] as const) await bench.helm(["upgrade", ...present(name), "--reuse-values"]);
+
+      const owned = { marks: { "meta.helm.sh/release-name": owner } };
+      expect(await volumeObjects(bench)).toMatchObject({
+        "rook-ceph.rbd.csi.ceph.com": owned,
+        "rook-ceph.cephfs.csi.ceph.com": owned,
+        "rook-ceph-csi-rbd-nodeplugin": owned,
+      });
+    }),
+  );
+});

@@ -17,6 +17,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   },
   "docs/charts.md": {
     "Helm charts": "test/e2e/charts.test.ts",
+    Uninstall: "test/e2e/charts.test.ts",
   },
   "docs/failure-modes.md": {
     "All nodes have new addresses": "test/e2e/long/node-addresses.test.ts",

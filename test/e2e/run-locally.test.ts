@@ -1,3 +1,4 @@
+import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Pod } from "../../src/kube/kinds.ts";
@@ -5,12 +6,21 @@ import type { Plan } from "../../src/plan/make-plan.ts";
 import { type ApiRequest, apiRequests, describeRequest } from "./support/audit.ts";
 import { ceph, clusterName, createCephCluster, deployToolbox, readCephCluster, waitForReady } from "./support/ceph-cluster.ts";
 import { complaintOf, otherKubeconfig } from "./support/complaint.ts";
+import { eventually } from "./support/eventually.ts";
 import { expectHealthyCeph } from "./support/expectations.ts";
 import { applyObjects, getObject, kubectl, listObjects } from "./support/kubectl.ts";
 import { LocalOperator } from "./support/local-operator.ts";
 import { namespace, operator } from "./support/operator.ts";
-import { run } from "./support/run.ts";
 import { testCluster, top } from "./support/test-cluster.ts";
+
+/** Runs `jackdaw plan` on this machine. */
+const plan = () =>
+  new Promise<{ readonly code: unknown; readonly out: string; readonly errors: string }>((resolve) => {
+    const args = [join(top, "dist/main.mjs"), "plan", `--kubeconfig=${testCluster.kubeconfig}`];
+    execFile(process.execPath, args, { timeout: 120_000 }, (error, out, errors) =>
+      resolve({ code: error === null ? 0 : error.code, out, errors }),
+    );
+  });
 
 describe("the operator outside the cluster", () => {
   let local: LocalOperator | undefined;
@@ -70,32 +80,47 @@ describe("the operator outside the cluster", () => {
     await expectHealthyCeph({ mons: 1, mgrs: 1, osds: 1 });
   });
 
+  test("lets another client apply rook-config-override on the server side without force, as Helm 4 does", async () => {
+    const metadata = { namespace, name: "rook-config-override" };
+    const input = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { config: "[global]\n" } });
+
+    expect(await kubectl(["apply", "--server-side", "--field-manager=helm", "-f", "-"], { input })).toContain("serverside-applied");
+  });
+
   test("plans: jackdaw plan says what the operator would do, and does nothing", async () => {
     await local?.stop();
     const from = Date.now();
-    const plan = () => run(process.execPath, [join(top, "dist/main.mjs"), "plan", `--kubeconfig=${testCluster.kubeconfig}`]);
     const commands = async () => {
       const log = await ceph<{ message: string }[]>("log", "last", "10000", "info", "audit");
       return log.map(({ message }) => message).filter((message) => message.includes("client.admin"));
     };
     const before = (await commands()).length;
 
-    expect(await plan()).toContain("The operator would change nothing.");
+    expect(await plan()).toEqual({
+      code: 0,
+      out: expect.stringContaining("The operator would change nothing."),
+      errors: expect.stringMatching(/^plan: reading .*\nplan: connecting to Ceph in namespace rook-ceph\nplan: running/),
+    });
 
     const labels = { mon: { tier: "gold" }, osd: { tier: "gold" } };
     await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", JSON.stringify({ spec: { labels } })]);
-    // exit status 2, and the plan on standard output
-    await expect(plan()).rejects.toThrow(
-      /ended with 2: [^]*in this order:\n +1\. rook-ceph\/rook-ceph-mon-a\n +2\. rook-ceph\/rook-ceph-osd-0\n/,
-    );
+    expect(await plan()).toMatchObject({
+      code: 2,
+      out: expect.stringMatching(/in this order:\n +1\. rook-ceph\/rook-ceph-mon-a\n +2\. rook-ceph\/rook-ceph-osd-0\n/),
+    });
+    await eventually("no session is left in the mon's Pod", async () => {
+      const names = await kubectl(["exec", "-n", namespace, "deploy/rook-ceph-mon-a", "--", "sh", "-c", "cat /proc/[0-9]*/comm"]);
+      expect(names).not.toContain("python3");
+    });
 
     // the connection into a mon's Pod is a WebSocket: a `get` whose client has no name
-    const requests = await apiRequests({ userAgent: /^(jackdaw-plan\/.*)?$/, from });
     const isReading = ({ verb, resource }: ApiRequest) => ["get", "list", "watch"].includes(verb) && resource !== "pods/exec";
-    expect(requests.filter(isReading).length).toBeGreaterThan(10);
-    expect(new Set(requests.filter((request) => !isReading(request)).map(describeRequest))).toEqual(
-      new Set([expect.stringMatching(/^get pods\/exec\//)]),
-    );
+    await eventually("the audit log has one session for each plan", async () => {
+      const requests = await apiRequests({ userAgent: /^(jackdaw-plan\/.*)?$/, from });
+      const session: unknown = expect.stringMatching(/^get pods\/exec\//);
+      expect(requests.filter(isReading).length).toBeGreaterThan(10);
+      expect(requests.filter((request) => !isReading(request)).map(describeRequest)).toEqual([session, session]);
+    });
     // Ceph logs commands that need more than the right to read; to read a key is one of them
     const logged = (await commands()).slice(before).map((message) => /"prefix": ?"([^"]*)"/.exec(message)?.[1]);
     expect(new Set(logged)).toEqual(new Set(["auth get"]));
@@ -114,9 +139,19 @@ describe("the operator outside the cluster", () => {
     const { status } = await getObject<Pod>(namespace, "pod", "plan");
     const log = await kubectl(["logs", "-n", namespace, "plan"]);
     expect([status?.containerStatuses?.[0]?.state?.terminated?.exitCode, log]).toEqual([2, expect.stringMatching(/^\{$/m)]);
-    // librados may write a line of its own before
-    const plan = JSON.parse(log.slice(log.search(/^\{$/m))) as Plan;
-    expect(plan.restarts.map(({ name }) => name)).toEqual(["rook-ceph-mon-a", "rook-ceph-osd-0"]);
-    expect(plan.objects).toContainEqual(expect.objectContaining({ what: "change", kind: "Deployment", name: "rook-ceph-mon-a" }));
+    // the log also has the progress, and librados may write a line of its own before
+    const made = JSON.parse(log.slice(log.search(/^\{$/m)).replaceAll(/^plan: .*$/gm, "")) as Plan;
+    expect(made.restarts.map(({ name }) => name)).toEqual(["rook-ceph-mon-a", "rook-ceph-osd-0"]);
+    expect(made.objects).toContainEqual(expect.objectContaining({ what: "change", kind: "Deployment", name: "rook-ceph-mon-a" }));
+  });
+
+  test("makes no plan without Ceph, and exits with 1", async () => {
+    await kubectl(["scale", "-n", namespace, "deploy/rook-ceph-mon-a", "--replicas=0"]);
+    await eventually("the mon is gone", async () => expect(await listObjects(namespace, "pods", "app=rook-ceph-mon")).toEqual([]));
+
+    expect(await plan()).toEqual({
+      ...{ code: 1, out: "" },
+      errors: expect.stringContaining("jackdaw: Cannot make a plan without Ceph in namespace rook-ceph: no mon"),
+    });
   });
 });

@@ -1,5 +1,6 @@
 // At a file's first failure, while its cluster is still up: what the cluster and the operator have to say about it.
 const { execFileSync } = require("node:child_process");
+const { existsSync } = require("node:fs");
 const path = require("node:path");
 
 const state = process.env.CLUSTER_STATE ?? "/var/tmp/testcluster";
@@ -16,6 +17,8 @@ module.exports = class DiagnoseReporter {
 
   onTestCaseResult(test, result) {
     if (result.status !== "failed" || this.seen.has(test.path)) return;
+    // without a kubeconfig, kubectl would ask whatever listens on localhost:8080
+    if (!existsSync(path.join(state, "admin.kubeconfig"))) return;
     this.seen.add(test.path);
     for (const look of looks) {
       process.stderr.write(`\n--- kubectl ${look.join(" ")}\n`);

@@ -21,7 +21,7 @@ export async function blockedRestarts(
   const [first] = daemons;
   if (first === undefined) return new Map();
   const present = pods.find(({ metadata }) => selects(first.found?.spec?.selector, metadata.labels));
-  const why = await podRefusal(act.kube, first.wanted, present);
+  const why = await podRefusal(act.kube, first, present);
   if (why !== undefined) return new Map(daemons.map(({ daemon }) => [daemon, refusedPodTrouble(why, fields)]));
   const states = daemons.map(({ daemon }) => ({ daemon, lacks: "template" as const, isBack: true, serves: true, isAwaited: false }));
   const blockers = [...(await restartBlockers(act, { namespace, pods, daemons, states }))];

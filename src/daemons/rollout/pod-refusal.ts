@@ -13,32 +13,47 @@ import { applier } from "../names.ts";
  * or a LimitRange, a quota or a policy forbids it. `present` is the Pod that it replaces. Undefined if the API server would accept it, or
  * does not tell. This is a dry run: it creates nothing.
  */
-export async function podRefusal(kube: Pick<Kube, "apply">, wanted: Deployment, present: Pod | undefined): Promise<string | undefined> {
-  const { namespace = "", name = "" } = wanted.metadata;
-  const { metadata, spec } = wanted.spec?.template ?? {};
+export async function podRefusal(
+  kube: Pick<Kube, "apply">,
+  { wanted, found }: { readonly wanted: Deployment; readonly found: Deployment | undefined },
+  present: Pod | undefined,
+): Promise<string | undefined> {
+  const why = await tryPod(kube, wanted, present);
+  if (why === undefined || fitsQuotaWithout(why, present)) return undefined;
+  // a policy that also refuses the Pod that runs may concern the operator, who asks here, and not the ReplicaSet
+  if (!forAnyone.test(why) && (found === undefined || (await tryPod(kube, found, present)) !== undefined)) return undefined;
+  // a Deployment that is rejected itself stops nothing, and its error is the first to mend
+  return (await rejectionOf(() => kube.apply(Deployment, wanted, asDryRun))) === undefined ? why : undefined;
+}
+
+const asDryRun = { fieldManager: applier.fieldManager, dryRun: true } as const;
+
+/** Refusals that do not depend on who creates the Pod. */
+const forAnyone =
+  /PriorityClass|violates PodSecurity|(exceeded|failed) quota|usage per|request ratio|looking up service account|failed calling webhook/;
+
+/** The API server's refusal of a Pod with the Deployment's template. */
+async function tryPod(kube: Pick<Kube, "apply">, deployment: Deployment, present: Pod | undefined): Promise<string | undefined> {
+  const { namespace = "", name = "" } = deployment.metadata;
+  const { metadata, spec } = deployment.spec?.template ?? {};
   if (spec === undefined) return undefined;
   const { labels = {}, annotations = {} } = metadata ?? {};
   // policies may exempt Pods by their owner
   const ownerReferences = present?.metadata.ownerReferences?.map(({ blockOwnerDeletion: _needsRights, ...owner }) => owner) ?? [];
   const pod: Pod = { apiVersion: "v1", kind: "Pod", metadata: { namespace, name, labels, annotations, ownerReferences }, spec };
-  const asDryRun = { fieldManager: applier.fieldManager, dryRun: true } as const;
-  const why = await rejectionOf(() => kube.apply(Pod, pod, asDryRun)).catch((error: unknown) => {
+  try {
+    return await rejectionOf(() => kube.apply(Pod, pod, asDryRun));
+  } catch (error) {
     // the Role may be older than the operator
     if (missingRight(error) === undefined) throw error;
     return undefined;
-  });
-  if (why === undefined || onlyInDryRun.test(why) || fitsQuotaWithout(why, present)) return undefined;
-  // a Deployment that is rejected itself stops nothing, and its error is the first to mend
-  return (await rejectionOf(() => kube.apply(Deployment, wanted, asDryRun))) === undefined ? why : undefined;
+  }
 }
 
 /** The trouble of a Deployment that keeps its template because of this answer of `podRefusal`. */
 export function refusedPodTrouble(refusal: string, fields: SettingFields): Trouble {
   return { ...rejectionTrouble(refusal, fields), what: "is not updated, because the API server would refuse its new Pod" };
 }
-
-/** Refusals that concern the operator's request, not the Pod that a ReplicaSet would create. */
-const onlyInDryRun = /does not support dry run|security context constraint/;
 
 /** Whether a quota refused the Pod only because it still counts the one that it replaces. */
 function fitsQuotaWithout(refusal: string, present: Pod | undefined): boolean {

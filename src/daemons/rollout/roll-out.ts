@@ -227,11 +227,11 @@ async function refusesPod(
   { rejected }: Unmoved,
 ): Promise<boolean> {
   for (const [key, [daemon]] of Map.groupBy(daemons, (each) => options.changeKey?.(each))) {
-    const { wanted } = managed.find((each) => each.daemon === daemon) ?? {};
+    const { wanted, found } = managed.find((each) => each.daemon === daemon) ?? {};
     const present = pods.find(({ metadata }) => selects(wanted?.spec?.selector, metadata.labels));
     if (daemon === undefined || wanted === undefined || present === undefined) continue;
     if (isProven(states.filter((state) => state.changeKey === key))) continue;
-    const why = await podRefusal(kube, wanted, present);
+    const why = await podRefusal(kube, { wanted, found }, present);
     if (why === undefined) continue;
     const trouble = refusedPodTrouble(why, fitFieldsOf(daemon, options));
     rejected.set(daemon, { object: `Deployment ${wanted.metadata.name ?? ""}`, trouble });

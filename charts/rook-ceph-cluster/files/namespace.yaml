@@ -71,6 +71,7 @@ rules:
     resources:
       - pods
     verbs:
+      - create
       - list
       - patch
       - watch

@@ -127,10 +127,10 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [create, delete, get, list, patch]
-  # patch: the label that tells the active mgr
+  # create: only in a dry run, before a daemon is stopped; patch: the label that tells the active mgr
   - apiGroups: [""]
     resources: [pods]
-    verbs: [list, patch, watch]
+    verbs: [create, list, patch, watch]
   - apiGroups: [""]
     resources: [events]
     verbs: [create, get, list, patch]
@@ -210,7 +210,7 @@ rules:
     verbs: [create, get, update]
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [rook-ceph-operator-config]
+    resourceNames: [rook-ceph-csi-config, rook-ceph-operator-config]
     verbs: [get]
   - apiGroups: [csi.ceph.io]
     resources: [cephconnections]
@@ -218,6 +218,12 @@ rules:
   - apiGroups: [csi.ceph.io]
     resources: [clientprofiles]
     verbs: [create, delete, get, list, patch]
+  - apiGroups: [csi.ceph.io]
+    resources: [drivers]
+    verbs: [list]
+  - apiGroups: [csi.ceph.io]
+    resources: [operatorconfigs]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

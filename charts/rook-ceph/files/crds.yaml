@@ -513,7 +513,7 @@ spec:
                       maximum: 1
                     nodes:
                       type: array
-                      description: Nodes to use if useAllNodes is not set. A node's device selection replaces the cluster-wide one.
+                      description: Nodes to use if useAllNodes is not set. A node inherits each of devices, deviceFilter, devicePathFilter and useAllDevices that it does not set; the first with a value selects its devices.
                       nullable: true
                       items:
                         type: object

@@ -75,6 +75,15 @@ spec:
                     rook_cluster: rook-ceph
                     rook_file_system: myfs
                 topologyKey: kubernetes.io/hostname
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: rook-ceph-mds
+              rook_cluster: rook-ceph
+              rook_file_system: myfs
       serviceAccountName: rook-ceph-default
       automountServiceAccountToken: false
       enableServiceLinks: false

@@ -78,6 +78,15 @@ spec:
                     rook_cluster: rook-ceph
                     rook_file_system: myfs
                 topologyKey: kubernetes.io/hostname
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: rook-ceph-mds
+              rook_cluster: rook-ceph
+              rook_file_system: myfs
       serviceAccountName: rook-ceph-default
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -110,6 +119,9 @@ spec:
             - --ms-cluster-mode=secure
             - --ms-service-mode=secure
             - --ms-client-mode=secure
+            - --ms-mon-cluster-mode=secure
+            - --ms-mon-service-mode=secure
+            - --ms-mon-client-mode=secure
             - --ms-osd-compress-mode=force
             - --foreground
           env:

@@ -123,6 +123,9 @@ spec:
             - --ms-cluster-mode=secure
             - --ms-service-mode=secure
             - --ms-client-mode=secure
+            - --ms-mon-cluster-mode=secure
+            - --ms-mon-service-mode=secure
+            - --ms-mon-client-mode=secure
             - --ms-osd-compress-mode=force
             - --client-mount-uid=0
             - --client-mount-gid=0

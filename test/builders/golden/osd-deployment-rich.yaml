@@ -114,6 +114,9 @@ spec:
             - --ms-cluster-mode=secure
             - --ms-service-mode=secure
             - --ms-client-mode=secure
+            - --ms-mon-cluster-mode=secure
+            - --ms-mon-service-mode=secure
+            - --ms-mon-client-mode=secure
             - --ms-osd-compress-mode=force
           env:
             - name: CONTAINER_IMAGE

@@ -68,7 +68,7 @@ spec:
             - name: CONTAINER_IMAGE
               value: quay.io/ceph/ceph:v20.2.4
             - name: WANTED
-              value: '{"fsid":"11111111-2222-3333-4444-555555555555","node":"node1","keyType":"aes256k","devices":[],"deviceFilter":"^sd[b-d]$","devicePathFilter":"","useAllDevices":false,"deviceClass":"ssd","wipeOthersBut":["33333333-2222-1111-0000-999999999999"]}'
+              value: '{"fsid":"11111111-2222-3333-4444-555555555555","node":"node1","keyType":"aes256k","devices":[],"deviceFilter":"^sd[b-d]$","devicePathFilter":"","useAllDevices":false,"deviceClass":"ssd","automaton":{"start":1,"states":[["go"],["if",2,4],["read",3,0],["read",4,1],["read",5,2],["if",6,8],["match"]],"classes":[[115,115],[100,100],[98,100]]},"wipeOthersBut":["33333333-2222-1111-0000-999999999999"]}'
             - name: ROOK_CEPH_MON_HOST
               valueFrom:
                 secretKeyRef:

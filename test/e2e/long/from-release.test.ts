@@ -17,7 +17,11 @@ const pool = { failureDomain: "host", replicated: { size: 3 } };
 const child = (kind: string, name: string, spec: object) => ({ apiVersion: "ceph.rook.io/v1", kind, metadata: { name, namespace }, spec });
 const children = [
   child("CephBlockPool", "blocks", pool),
-  child("CephFilesystem", "myfs", { metadataPool: pool, dataPools: [{ name: "files", ...pool }], metadataServer: { activeCount: 1 } }),
+  child("CephFilesystem", "myfs", {
+    metadataPool: pool,
+    dataPools: [{ name: "files", ...pool }],
+    metadataServer: { activeCount: 1, activeStandby: true },
+  }),
   child("CephClient", "app", { caps: { mon: "profile rbd", osd: "profile rbd pool=blocks" } }),
 ];
 
@@ -103,7 +107,7 @@ describe.each(releases)("a cluster of release $commit", ({ commit }) => {
     await toolbox(["bash", "-ec", "head -c 8M /dev/urandom >/tmp/image; rbd import --no-progress /tmp/image blocks/image"]);
     await fuseClient.start();
     await fuseClient.mount("myfs", "/mnt");
-    await fuseClient.run("cd /mnt && for n in $(seq 10); do head -c 500000 /dev/urandom >$n; done && sha256sum * >/tmp/sums");
+    await fuseClient.run("cd /mnt && for n in $(seq 10); do head -c 500000 /dev/urandom >$n; done && sha256sum $(seq 10) >/tmp/sums");
     await fuseClient.unmount("/mnt");
     const [before, revisionsBefore, movesToMsgr2] = [await identity(), await revisions(), await hasMsgr1()];
     await startClientLoad("blocks");
@@ -125,6 +129,11 @@ describe.each(releases)("a cluster of release $commit", ({ commit }) => {
     console.info(`updated from ${commit} in ${seconds} s; restarts: ${restarts.join(" ")}; the client: ${JSON.stringify(load)}`);
     expect(load.bad).toEqual([]);
     expect(load.written).toBeGreaterThan(0);
+    // their kubelets need up to a minute to give them the mons' new port
+    const askCeph = "ceph --connect-timeout=5 fsid";
+    await eventually("new clients reach the mons", () => Promise.all([toolbox(askCeph.split(" ")), fuseClient.run(askCeph)]), {
+      seconds: 150,
+    });
     await toolbox(["bash", "-eo", "pipefail", "-c", "rbd export --no-progress blocks/image - | cmp - /tmp/image"]);
     await fuseClient.mount("myfs", "/mnt");
     expect(await fuseClient.run("cd /mnt && sha256sum -c /tmp/sums | grep -c OK")).toBe("10\n");

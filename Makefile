@@ -72,6 +72,8 @@ demo: dist/main.mjs ## runs the operator on a simulated cluster, with nothing bu
 	@exec node dist/main.mjs demo $(ARGS)
 
 crash_sources = $(wildcard test/crash/*.ts test/crash/workloads/*.ts test/crash/releases/*.ts test/crash/*.mjs)
+# from the commit's files, so that a rebase without a change runs the same plans
+turn_of_commit = $(shell echo $$((16\#$$(git rev-parse --short=6 'HEAD^{tree}' 2>/dev/null || echo 0))))
 
 build/crash.mjs build/properties.mjs build/write-golden.mjs: build/%.mjs: dist/main.mjs $(crash_sources)
 	@node test/support/bundle.mjs test/crash/$*.ts $@
@@ -87,9 +89,18 @@ record-release: ## records the clusters, offers and example tests of a release, 
 	@node --enable-source-maps build/record-release.mjs $(FILE)
 
 .PHONY: crash
-crash: build/crash.mjs build/properties.mjs ## runs every crash plan, then properties; ARGS="create-3-mons write:kill:17" runs one plan, SHARE=4 one in four (TURN=1, 2 and 3 the others), EVERY=1 every fault at each answer and each change
-	@node $(crash_heap) --enable-source-maps build/crash.mjs $(ARGS) $(if $(EVERY),--every=$(EVERY)) $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN))
+crash: build/crash.mjs build/properties.mjs ## runs every crash plan, then properties; ARGS="create-3-mons write:kill:17" runs one plan, SHARE=4 one in four (TURN=1, 2 and 3 the others; TURN=commit rotates), EVERY=1 every fault at each answer and each change
+	@node $(crash_heap) --enable-source-maps build/crash.mjs $(ARGS) $(if $(EVERY),--every=$(EVERY)) $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN:commit=$(turn_of_commit)))
 	@$(if $(ARGS),,node --enable-source-maps build/properties.mjs --runs 150 --seed 20261123)
+
+.PHONY: crash-changed
+crash-changed: build/crash.mjs ## runs every plan without a fault, then for at most 10 minutes all plans of the workloads that a change can affect; MINUTES=30
+	@node $(crash_heap) --enable-source-maps build/crash.mjs --changed --turn=$(or $(TURN),$(turn_of_commit)) $(if $(MINUTES),--minutes=$(MINUTES))
+
+.PHONY: crash-coverage
+crash-coverage: build/crash.mjs ## records for `make crash-changed` which functions each workload executes under faults; SHARE=25 is quicker, and misses rare paths
+	@rm -rf build/crash-coverage
+	@node $(crash_heap) --enable-source-maps build/crash.mjs --coverage $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN))
 
 .PHONY: properties
 properties: build/properties.mjs ## runs random sequences of edits, kills and losses; ARGS="--runs 1000", ARGS="--seed S --path P"

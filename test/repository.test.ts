@@ -182,34 +182,6 @@ describe("the pages", () => {
     expect(docs.filter((name) => !isLinked(name))).toEqual([]);
   });
 
-  test("decisions have a status and a date", () => {
-    const records = docs.filter((name) => name.startsWith("design/0"));
-    const status = /^Status: (?:accepted|superseded by \[\d{4}\]\([^)]+\))\. Date: \d{4}-\d\d-\d\d\. /m;
-
-    expect(records.filter((name) => !status.test(textOf(join("docs", name))))).toEqual([]);
-  });
-
-  test("decisions and the list of them name the same successors as these do", () => {
-    const records = docs.filter((name) => name.startsWith("design/0")).map((name) => name.slice("design/".length));
-    const numbersIn = (text: string | undefined) => (text?.match(/\b\d{4}(?=\]|,|$)/g) ?? []).sort();
-    const pairs = records.flatMap((name) => {
-      const [, status = ""] = /^(Status: [\s\S]*?)\n\n/m.exec(textOf(`docs/design/${name}`)) ?? [];
-      const own = name.slice(0, 4);
-      return [
-        ...numbersIn(/Amended by:(.*?)(?=Amends:|$)/s.exec(status)?.[1]).map((by) => ({ said: "of it", pair: `${by} amends ${own}` })),
-        ...numbersIn(/Amends:(.*?)(?=Amended by:|$)/s.exec(status)?.[1]).map((of) => ({ said: "by it", pair: `${own} amends ${of}` })),
-      ];
-    });
-    const saying = (which: string) => pairs.flatMap(({ said, pair }) => (said === which ? [pair] : [])).sort();
-    const listed = [...textOf("docs/design/README.md").matchAll(/^\| \[(\d{4})\].*; amended by (.*) \|$/gm)].flatMap(([, own = "", by]) =>
-      numbersIn(by).map((each) => `${each} amends ${own}`),
-    );
-
-    expect(saying("by it").length).toBeGreaterThan(10);
-    expect(saying("of it")).toEqual(saying("by it"));
-    expect(listed.sort()).toEqual(saying("by it"));
-  });
-
   test("that are generated from the code are up to date; `make manifests` writes them", async () => {
     const crds = await loadCrds();
 

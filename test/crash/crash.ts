@@ -1,135 +1,152 @@
+import { readFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
-import { isMainThread, parentPort, Worker } from "node:worker_threads";
-import { differences, excessOf } from "./compare.ts";
-import { type Fault, kindOfFault, nameOfFault } from "./fault.ts";
-import type { Golden } from "./golden.ts";
+import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
+import { createFunctionFinder, idOf, partsOf } from "./bundle-parts.ts";
+import { readRecordings, type Selection, selectChanged, startCoverage, writeRecording } from "./coverage.ts";
 import { createGoldenFiles } from "./golden-files.ts";
-import { knownDifferences, withoutKnown } from "./known-differences.ts";
-import { plansFor, shareOf, usualEvery } from "./plans.ts";
-import { printTotals, progress, type Report } from "./report.ts";
-import { type Outcome, runPlan } from "./run-plan.ts";
+import { usualEvery } from "./plans.ts";
+import { plansOf, printTotals, progress, type Report } from "./report.ts";
+import { runTask, type Task } from "./run-task.ts";
 import { totalsDifferences } from "./totals.ts";
 import type { Workload } from "./workload.ts";
 import { workloads } from "./workloads.ts";
 
-/** Which plans of one workload a worker runs. */
-interface Task {
-  readonly workload: string;
-  /** Every `of`-th plan, from `part` on. */
-  readonly part: number;
-  readonly of: number;
-  readonly only: string | undefined;
-  readonly stopAtFirst: boolean;
-  /** How many places share the faults of answers and of changes; see `plansFor`. */
-  readonly every: number;
-  /** Only each so-manieth plan, and which of them; see `shareOf`. */
-  readonly share: number;
-  readonly turn: number;
-}
-
 /** Plans of one workload that a worker runs before it tells how they went: few enough that no worker is the last for long. */
 const plansInTask = 60;
+/** About how many plans a share of a run with a time limit has. */
+const plansInShare = 1500;
 
-const folder = new URL("../test/crash/golden", import.meta.url).pathname;
-const files = createGoldenFiles(folder);
+const files = createGoldenFiles(new URL("../test/crash/golden", import.meta.url).pathname);
+const recordings = new URL("crash-coverage", import.meta.url).pathname;
+const began = performance.now();
+const secondsSoFar = () => (performance.now() - began) / 1000;
 
-async function work(task: Task): Promise<Report> {
-  const { workload: name, part, of, only, stopAtFirst, every, share, turn } = task;
-  const began = performance.now();
-  const workload = workloads.find((each) => each.name === name);
-  if (workload === undefined) throw new Error(`there is no workload ${name}`);
-  const golden = await files.read(name);
-  const failures: { plan: string; said: readonly string[] }[] = [];
-  if (golden === undefined) {
-    if (part === 0) failures.push({ plan: "none", said: ["there is no golden file of it: make golden writes it"] });
-    return { workload: name, planned: 0, kinds: {}, golden, missed: 0, failures, known: [], excess: {}, seconds: 0 };
-  }
-  // another share of each workload, so that every kind of fault has its turn
-  const plans = shareOf(plansFor(golden.counts, every, workload), { share, turn: workloads.indexOf(workload) + turn }).filter(
-    (fault, index) => index % of === part && (only === undefined || isNamed(fault, only)),
-  );
-  const planned = plansFor(golden.counts, usualEvery, workload).length;
-  let missed = 0;
-  const known = new Set<string>();
-  const excess: Record<string, Record<string, number>> = {};
-  for (const fault of plans) {
-    if (stopAtFirst && failures.length > 0) break;
-    const judged = await judge(workload, fault, golden);
-    if (judged.outcome !== undefined) keepMost((excess[kindOfFault(fault)] ??= {}), excessOf(golden, judged.outcome));
-    const { said, met } = withoutKnown(knownDifferences, { workload: name, plan: nameOfFault(fault), said: judged.said });
-    for (const { said: pattern } of met) known.add(String(pattern));
-    if (said.length > 0) failures.push({ plan: nameOfFault(fault), said });
-    else if (judged.outcome?.faultCame === false) missed += 1;
-  }
-  const kinds = Object.fromEntries(Object.entries(Object.groupBy(plans, kindOfFault)).map(([kind, list]) => [kind, list.length]));
-  return {
-    workload: name,
-    planned,
-    kinds,
-    golden,
-    missed,
-    failures,
-    known: [...known],
-    excess,
-    seconds: (performance.now() - began) / 1000,
-  };
-}
+const args = process.argv.slice(2);
+const valueOf = (flag: string) => args.find((arg) => arg.startsWith(`--${flag}=`))?.slice(flag.length + 3);
 
-function keepMost(most: Record<string, number>, more: Readonly<Record<string, number>>): void {
-  for (const [what, count] of Object.entries(more)) most[what] = Math.max(most[what] ?? 0, count);
-}
-
-/** By its whole name, or by its beginning up to a colon: `write`, `write:kill`, `write:kill:17`. */
-function isNamed(fault: Fault, name: string): boolean {
-  return `${nameOfFault(fault)}:`.startsWith(`${name}:`);
-}
-
-async function judge(workload: Workload, fault: Fault, golden: Golden): Promise<{ said: string[]; outcome?: Outcome }> {
-  try {
-    const outcome = await runPlan(workload, fault);
-    return { said: differences(workload, golden, outcome, fault), outcome };
-  } catch (error) {
-    return { said: [error instanceof Error ? (error.stack ?? error.message) : String(error)] };
-  }
+function numberOf(flag: string, usual: number, least: number): number {
+  const value = Number(valueOf(flag) ?? usual);
+  if (!Number.isSafeInteger(value) || value < least)
+    throw new Error(`--${flag} is "${valueOf(flag)}"; give a whole number from ${least} on`);
+  return value;
 }
 
 /**
  * Runs all plans of the workloads whose name has `wanted` in it; resolves with the exit status. `--exact`: whose name it is; `--from=NAME`: from
- * this workload on; `--every=1`: all faults of answers and changes at each place; `--share=N`: one plan in N, `--turn=K`: the next ones; `--excess`: with what they took; `--stop-at-first`: up to a difference.
+ * this workload on; `--every=1`: all faults of answers and changes at each place; `--share=N`: one plan in N, `--turn=K`: the next ones;
+ * `--excess`: with what they took; `--stop-at-first`: up to a difference; `--coverage`: records what each workload executes.
  */
-async function main(args: readonly string[]): Promise<number> {
-  const began = performance.now();
+async function runNamed(): Promise<number> {
   const [wanted = "", only] = args.filter((arg) => !arg.startsWith("--"));
-  const stopAtFirst = args.includes("--stop-at-first");
-  const numberOf = (flag: string, usual: number) => Number(args.find((arg) => arg.startsWith(`--${flag}=`))?.split("=")[1] ?? usual);
+  const [stopAtFirst, isRecorded] = [args.includes("--stop-at-first"), args.includes("--coverage")];
   // a plan that is named is run wherever it is
-  const [every, share, turn] = [numberOf("every", only === undefined ? usualEvery : 1), numberOf("share", 1), numberOf("turn", 0)];
-  const from = args.find((arg) => arg.startsWith("--from="))?.slice("--from=".length);
+  const [every, share, turn] = [numberOf("every", only === undefined ? usualEvery : 1, 1), numberOf("share", 1, 1), numberOf("turn", 0, 0)];
+  const from = valueOf("from");
   const first = from === undefined ? 0 : workloads.findIndex(({ name }) => name === from);
   if (first < 0) throw new Error(`there is no workload ${from}`);
   const chosen = workloads.slice(first).filter(({ name }) => (args.includes("--exact") ? name === wanted : name.includes(wanted)));
-  const plansIn = await Promise.all(chosen.map(async ({ name }) => ({ name, plans: (await files.read(name))?.plans ?? 0 })));
-  const tasks: Task[] = plansIn.flatMap(({ name, plans }) => {
-    const of = Math.max(1, Math.ceil(plans / share / plansInTask));
-    return Array.from({ length: of }, (_, part) => ({ workload: name, part, of, only, stopAtFirst, every, share, turn }));
-  });
+  const tasks = await tasksOf(chosen, { only, stopAtFirst, every, share, turn });
+  const plans = only === undefined ? (await plansIn(chosen)) / share : undefined;
+  const reports = await runTasks(tasks, { stopAtFirst, isRecorded, plans });
+  if (isRecorded) await record(reports, turn);
+  const isWhole = chosen.length === workloads.length && only === undefined;
+  const wrong = isWhole ? await totalsDifferences(files, reports, { every, share }) : [];
+  return printTotals(reports, chosen, { wrong, seconds: secondsSoFar(), showExcess: args.includes("--excess") });
+}
+
+const selections: Readonly<Record<Selection["because"], string>> = {
+  noRecording: "build/crash-coverage is missing (make crash-coverage records it)",
+  sharedChanged: "code outside functions has changed since build/crash-coverage was recorded",
+  coverage: "they execute a function that has changed since build/crash-coverage was recorded, or their golden file has changed",
+};
+
+/**
+ * `--changed`: runs every plan without a fault, then the other plans of the workloads that a change can affect, up to the first difference. They
+ * run in shares from `--turn` on, so that `--minutes` cuts every workload short alike.
+ */
+async function runChanged(): Promise<number> {
+  const [turn, minutes] = [numberOf("turn", 0, 0), numberOf("minutes", 10, 1)];
+  const { names, because } = selectChanged(await readRecordings(recordings), await bundleParts(), await goldenIds());
+  const chosen = workloads.filter(({ name }) => names.includes(name));
+  const due = (await plansIn(chosen)) - chosen.length;
+  process.stdout.write(`${chosen.length} of ${workloads.length} workloads get their ${due} faults: ${selections[because]}\n`);
+  const share = Math.max(1, Math.ceil(due / plansInShare));
+  const common = { stopAtFirst: true, every: usualEvery };
+  const tasks = await tasksOf(workloads, { ...common, only: "none", share: Number.MAX_SAFE_INTEGER, turn: 0 });
+  for (let next = 0; next < share; next += 1)
+    tasks.push(...(await tasksOf(chosen, { ...common, only: undefined, onlyFaults: true, share, turn: turn + next })));
+  const reports = await runTasks(tasks, { stopAtFirst: true, isRecorded: false, plans: due + workloads.length, seconds: minutes * 60 });
+  const ran = reports.reduce((sum, report) => sum + plansOf(report) - (report.kinds["none"] ?? 0), 0);
+  if (ran < due && !hasFailed(reports))
+    process.stdout.write(
+      `\nOnly ${ran} of these ${due} plans fit into ${minutes} minutes; each commit, or another TURN, begins with other ones.\n`,
+    );
+  return printTotals(reports, workloads, { wrong: [], seconds: secondsSoFar(), showExcess: false });
+}
+
+const hasFailed = (reports: readonly Report[]) => reports.some(({ failures }) => failures.length > 0);
+const bundleParts = async () => partsOf(await readFile(new URL(import.meta.url), "utf8"));
+
+async function goldenIds(): Promise<Map<string, string>> {
+  return new Map(await Promise.all(workloads.map(async ({ name }) => [name, idOf((await files.textOf(name)) ?? "")] as const)));
+}
+
+async function plansIn(chosen: readonly Workload[]): Promise<number> {
+  let plans = 0;
+  for (const { name } of chosen) plans += (await files.read(name))?.plans ?? 0;
+  return plans;
+}
+
+async function tasksOf(chosen: readonly Workload[], common: Omit<Task, "workload" | "part" | "of">): Promise<Task[]> {
+  const tasks: Task[] = [];
+  for (const workload of chosen) {
+    const of = Math.max(1, Math.ceil((await plansIn([workload])) / common.share / plansInTask));
+    tasks.push(...Array.from({ length: of }, (_, part) => ({ ...common, workload: workload.name, part, of })));
+  }
+  return tasks;
+}
+
+async function record(reports: readonly Report[], turn: number): Promise<void> {
+  const [parts, goldens] = [await bundleParts(), await goldenIds()];
+  const find = createFunctionFinder(parts);
+  const idsOf = (own: readonly Report[]) => [
+    ...new Set(own.flatMap(({ executed = [] }) => executed.flatMap((range) => find(...range) ?? []))),
+  ];
+  const recorded = [...Map.groupBy(reports, ({ workload }) => workload)].map(
+    ([name, own]) => [name, { golden: goldens.get(name) ?? "", functions: idsOf(own) }] as const,
+  );
+  await writeRecording(recordings, turn, { shared: parts.statements, workloads: Object.fromEntries(recorded) });
+}
+
+interface RunOptions {
+  readonly stopAtFirst: boolean;
+  readonly isRecorded: boolean;
+  /** How many plans the tasks have, if progress is to be shown. */
+  readonly plans: number | undefined;
+  /** After these seconds since the start, no more task begins. */
+  readonly seconds?: number;
+}
+
+/** Runs tasks on every core, and prints each difference as it is found. */
+async function runTasks(
+  tasks: Task[],
+  { stopAtFirst, isRecorded, plans, seconds = Number.POSITIVE_INFINITY }: RunOptions,
+): Promise<Report[]> {
   const reports: Report[] = [];
-  const all = plansIn.reduce((sum, { plans }) => sum + plans / share, 0);
   const hear = (report: Report): void => {
     reports.push(report);
-    if (only === undefined && reports.length % 100 === 0) process.stderr.write(progress(reports, all, (performance.now() - began) / 1000));
-    for (const { plan, said } of report.failures)
+    if (plans !== undefined && reports.length % 100 === 0) process.stderr.write(progress(reports, plans, secondsSoFar()));
+    for (const { plan, said } of report.failures) {
+      const lines = said.slice(0, 6).map((line) => `    ${line}\n`);
       process.stdout.write(
-        `\nDIFFERENCE  ${report.workload} ${plan}\n${said
-          .slice(0, 6)
-          .map((line) => `    ${line}\n`)
-          .join("")}    again: make crash ARGS="${report.workload} ${plan}"\n`,
+        `\nDIFFERENCE  ${report.workload} ${plan}\n${lines.join("")}    again: make crash ARGS="${report.workload} ${plan}"\n`,
       );
+    }
   };
-  const isOver = () => stopAtFirst && reports.some(({ failures }) => failures.length > 0);
+  const isOver = () => (stopAtFirst && hasFailed(reports)) || secondsSoFar() > seconds;
   await Promise.all(
     Array.from({ length: Math.min(availableParallelism(), tasks.length) }, async () => {
-      const worker = new Worker(new URL(import.meta.url));
+      const worker = new Worker(new URL(import.meta.url), { workerData: isRecorded });
       try {
         for (let task = tasks.shift(); task !== undefined && !isOver(); task = tasks.shift()) hear(await ask(worker, task));
       } finally {
@@ -137,9 +154,7 @@ async function main(args: readonly string[]): Promise<number> {
       }
     }),
   );
-  const isWhole = chosen.length === workloads.length && only === undefined;
-  const wrong = isWhole ? await totalsDifferences(files, reports, { every, share, known: knownDifferences }) : [];
-  return printTotals(reports, chosen, { wrong, seconds: (performance.now() - began) / 1000, showExcess: args.includes("--excess") });
+  return reports;
 }
 
 function ask(worker: Worker, task: Task): Promise<Report> {
@@ -150,8 +165,10 @@ function ask(worker: Worker, task: Task): Promise<Report> {
   return answer.promise.finally(() => worker.off("error", answer.reject));
 }
 
-if (isMainThread) process.exitCode = await main(process.argv.slice(2));
-else
+if (isMainThread) process.exitCode = await (args.includes("--changed") ? runChanged() : runNamed());
+else {
+  const executed = workerData === true ? await startCoverage(import.meta.url) : undefined;
   parentPort?.on("message", (task: Task) => {
-    void work(task).then((report) => parentPort?.postMessage(report));
+    void runTask(files, task).then(async (report) => parentPort?.postMessage({ ...report, executed: await executed?.() }));
   });
+}

@@ -23,18 +23,34 @@ const heads = {
   efforts: "Done without a fault; bounded under faults:",
 } as const;
 
-/** The file of a workload. `standard` is the end that it is shown against. */
-export function writeGolden(name: string, golden: Golden, standard: EndState): string {
+/** The columns of the table of costs: all that one more read changes. */
+export const costColumns = [
+  "workload",
+  "plans",
+  "writes",
+  "commands",
+  "reads",
+  "watchEvents",
+  "statusWrites",
+  "ends after ms",
+  "reads a minute at rest",
+  "what it reads",
+] as const;
+
+const effortsInFile = effortKinds.filter((effort) => effort !== "reads");
+
+/** A workload as the repository stores it: a file with what it does, and a row in the table of costs. */
+export interface GoldenText {
+  readonly file: string;
+  readonly row: string;
+}
+
+/** The texts of a workload. `standard` is the end that it is shown against. */
+export function writeGolden(name: string, golden: Golden, standard: EndState): GoldenText {
   const { counts, plans, endsAfterMs, readsAtRest, end, tally } = golden;
-  const list = (of: Counts) => [...of].map(([what, times]) => `  ${times} ${what}`);
-  return [
+  const list = (of: Counts, indent = "  ") => [...of].map(([what, times]) => `${indent}${times} ${what}`);
+  const file = [
     `Workload ${name}`,
-    `faults: ${Object.entries(counts)
-      .map(([what, count]) => `${what} ${String(count)}`)
-      .join(", ")}`,
-    `plans: ${plans}`,
-    `ends after ms: ${endsAfterMs}`,
-    `reads a minute at rest: ${readsAtRest}`,
     "",
     heads.end,
     ...differenceLines(standard, end),
@@ -43,31 +59,28 @@ export function writeGolden(name: string, golden: Golden, standard: EndState): s
     ...list(tally.deeds),
     "",
     heads.efforts,
-    ...effortKinds.flatMap((effort) => [` ${effort}`, ...list(tally.efforts[effort])]),
+    ...effortsInFile.flatMap((effort) => [` ${effort}`, ...list(tally.efforts[effort])]),
     "",
-  ].join("\n");
+  ];
+  const places = [counts.writes, counts.commands, counts.reads, counts.watchEvents, counts.statusWrites];
+  const row = [name, plans, ...places, endsAfterMs, readsAtRest, list(tally.efforts.reads, "").join("; ")];
+  return { file: file.join("\n"), row: row.join("\t") };
 }
 
 /** Reads what `writeGolden` has written; throws where it is not of that form. */
-export function readGolden(text: string, standard: EndState): Golden {
-  const [facts = [], end = [], deeds = [], efforts = []] = sectionsOf(text);
-  const fact = (name: string): string => {
-    const line = facts.find((each) => each.startsWith(`${name}: `));
-    if (line === undefined) throw new Error(`the golden file does not say ${name}`);
-    return line.slice(name.length + 2);
-  };
-  const counts = Object.fromEntries(
-    fact("faults")
-      .split(", ")
-      .map((each) => each.split(" "))
-      .map(([what, count]) => [what, Number(count)]),
-  ) as unknown as JournalCounts;
-  const byEffort = Object.fromEntries(effortKinds.map((effort) => [effort, countsIn(under(efforts, effort))])) as Record<Effort, Counts>;
+export function readGolden({ file, row }: GoldenText, standard: EndState): Golden {
+  const [, end = [], deeds = [], efforts = []] = sectionsOf(file);
+  const cells = row.split("\t");
+  if (cells.length !== costColumns.length) throw new Error(`the costs of ${cells[0]} do not have ${costColumns.length} columns`);
+  const [, plans = 0, writes = 0, commands = 0, reads = 0, watchEvents = 0, statusWrites = 0, endsAfterMs = 0, readsAtRest = 0] =
+    cells.map(Number);
+  const linesOf = (effort: Effort) => (effort === "reads" ? (cells.at(-1)?.split("; ").filter(Boolean) ?? []) : under(efforts, effort));
+  const byEffort = Object.fromEntries(effortKinds.map((effort) => [effort, countsIn(linesOf(effort))])) as Record<Effort, Counts>;
   return {
-    counts,
-    plans: Number(fact("plans")),
-    endsAfterMs: Number(fact("ends after ms")),
-    readsAtRest: Number(fact("reads a minute at rest")),
+    counts: { writes, commands, reads, watchEvents, statusWrites },
+    plans,
+    endsAfterMs,
+    readsAtRest,
     end: applyLines(standard, end),
     tally: { deeds: countsIn(deeds), efforts: byEffort },
   };
@@ -104,7 +117,7 @@ function sectionsOf(text: string): string[][] {
   return sections;
 }
 
-/** The lines below ` reads`, up to the next such head. */
+/** The lines below ` requests`, up to the next such head. */
 function under(lines: readonly string[], head: string): string[] {
   const from = lines.indexOf(` ${head}`) + 1;
   const length = lines.slice(from).findIndex((line) => !line.startsWith("  "));
@@ -114,7 +127,7 @@ function under(lines: readonly string[], head: string): string[] {
 function countsIn(lines: readonly string[]): Counts {
   return new Map(
     lines.map((line): [string, number] => {
-      const [, times = "", what = ""] = /^ {2}(\d+) (.*)$/.exec(line) ?? [];
+      const [, times = "", what = ""] = /^ *(\d+) (.*)$/.exec(line) ?? [];
       return [what, Number(times)];
     }),
   );

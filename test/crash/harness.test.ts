@@ -7,7 +7,6 @@ import { type CrashWorld, type CrashWorldOptions, clusterKey, clusterOf, createC
 import { endStateOf } from "./end-state.ts";
 import { type Fault, nameOfFault } from "./fault.ts";
 import type { Golden } from "./golden.ts";
-import { type KnownDifference, withoutKnown } from "./known-differences.ts";
 import { plansFor, shareOf, usualEvery } from "./plans.ts";
 import type { Report } from "./report.ts";
 import { type Outcome, runPlan } from "./run-plan.ts";
@@ -57,7 +56,6 @@ describe("what a plan is compared with", () => {
     kinds: { none: 1, "write:kill": 9 },
     golden: { ...golden, plans: 10 },
     missed: 0,
-    known: [],
     failures: [],
     excess: {},
     seconds: 0,
@@ -65,7 +63,7 @@ describe("what a plan is compared with", () => {
   /** What is wrong with a run of one workload, where so many plans stand in the repository. */
   const wrongWith = (more: Partial<Report>, plans: number, asked: Partial<WholeRun> = {}) =>
     totalsDifferences({ totals: async () => ({ workloads: 1, plans }) }, [{ ...report, ...more }], {
-      ...{ every: usualEvery, share: 1, known: [] },
+      ...{ every: usualEvery, share: 1 },
       ...asked,
     });
   const tallyOf = (deeds: Counts, requests = 1) => ({ tally: { deeds, efforts: efforts(requests) } });
@@ -187,18 +185,6 @@ describe("what a plan is compared with", () => {
     expect(await wrongWith({ kinds: { none: 1 } }, 10, share)).toEqual(["only 1 of 10 plans were run, where one in 4 is due"]);
     expect(await wrongWith({ planned: 9 }, 10, share)).toEqual(["a has 9 plans, where its golden file says 10"]);
     expect(await wrongWith({ missed: 1 }, 10, share)).toEqual([expect.stringMatching(/^the faults of 1 of 10 plans did not come/)]);
-  });
-
-  test("is without a known difference only as long as there is that difference", async () => {
-    const entry: KnownDifference = { workload: "a", said: /^the Secret is late$/, issue: 7, item: "2" };
-    const { said, met } = withoutKnown([entry], { workload: "a", plan: "none", said: ["the Secret is late", "the Pod is, too"] });
-    expect({ said, met }).toEqual({ said: ["the Pod is, too"], met: [entry] });
-    expect(withoutKnown([entry], { workload: "b", plan: "none", said: ["the Secret is late"] }).said).toHaveLength(1);
-
-    expect(await wrongWith({ known: [String(entry.said)] }, 10, { known: [entry] })).toEqual([]);
-    expect(await wrongWith({ known: [] }, 10, { known: [entry] })).toEqual([
-      expect.stringMatching(/^a no longer differs, as issue 7 wanted/),
-    ]);
   });
 });
 

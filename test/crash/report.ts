@@ -1,3 +1,4 @@
+import type { Range } from "./coverage.ts";
 import type { Golden } from "./golden.ts";
 import type { Workload } from "./workload.ts";
 
@@ -12,8 +13,8 @@ export interface Report {
   /** Faults whose place did not come up again in the run. */
   readonly missed: number;
   readonly failures: readonly { readonly plan: string; readonly said: readonly string[] }[];
-  /** Known differences that were met, by what is said of them. */
-  readonly known: readonly string[];
+  /** The functions of the bundle that ran, if the run records them. */
+  readonly executed?: readonly Range[] | undefined;
   /** By the kind of fault: the most that any plan did more than without a fault. */
   readonly excess: Readonly<Record<string, Readonly<Record<string, number>>>>;
   readonly seconds: number;
@@ -53,7 +54,7 @@ export function printTotals(
   const plans = sum(reports, plansOf);
   const failures = sum(reports, ({ failures: list }) => list.length) + wrong.length;
   out(
-    `\n${plans} plans (${byKind}) of ${chosen.length} workloads, ${sum(reports, ({ missed }) => missed)} whose place did not come up again, ${failures} differences, ${new Set(reports.flatMap(({ known }) => known)).size} known ones, ${seconds.toFixed(0)} s\n`,
+    `\n${plans} plans (${byKind}) of ${chosen.length} workloads, ${sum(reports, ({ missed }) => missed)} whose place did not come up again, ${failures} differences, ${seconds.toFixed(0)} s\n`,
   );
   out(`${Math.max(0, plans - failures)} passed, ${failures} failed\n`);
   return failures === 0 && plans > 0 ? 0 : 1;

@@ -1,5 +1,4 @@
 import type { GoldenFiles } from "./golden-files.ts";
-import type { KnownDifference } from "./known-differences.ts";
 import { usualEvery } from "./plans.ts";
 import { plansOf, type Report } from "./report.ts";
 
@@ -15,23 +14,21 @@ export interface WholeRun {
   readonly every: number;
   /** One plan in so many is run. */
   readonly share: number;
-  readonly known: readonly KnownDifference[];
 }
 
 /**
- * One fault in so many may not find its place again. Up to its fault a plan is the run without one, so each finds it: 2,800 of 2,800 did when
- * they were last counted.
+ * One fault in so many may not find its place again. Up to its fault a plan is the run without one, so nearly each finds it.
  */
 const plansPerMissed = 1_000;
 
 /**
  * What is wrong with a run of all workloads itself, in sentences: fewer or more workloads or plans than stand in the repository, plans that were
- * not run, faults that did not come, and, where every plan was run, entries of `known` that nothing differs in any more.
+ * not run, and faults that did not come.
  */
 export async function totalsDifferences(
   files: Pick<GoldenFiles, "totals">,
   reports: readonly Report[],
-  { every, share, known: entries }: WholeRun,
+  { every, share }: WholeRun,
 ): Promise<string[]> {
   const isEvery = every === usualEvery && share === 1;
   const wanted = await files.totals();
@@ -44,8 +41,8 @@ export async function totalsDifferences(
   return [
     ...(workloads.length === wanted.workloads
       ? []
-      : [`there are ${workloads.length} workloads, where ${wanted.workloads} stand in golden/total.txt`]),
-    ...(planned === wanted.plans ? [] : [`there are ${planned} plans, where ${wanted.plans} stand in golden/total.txt`]),
+      : [`there are ${workloads.length} workloads, where ${wanted.workloads} stand in golden/costs.tsv`]),
+    ...(planned === wanted.plans ? [] : [`there are ${planned} plans, where ${wanted.plans} stand in golden/costs.tsv`]),
     ...workloads.flatMap(({ workload, golden, planned: made }) =>
       golden === undefined || made === golden.plans ? [] : [`${workload} has ${made} plans, where its golden file says ${golden.plans}`],
     ),
@@ -54,8 +51,5 @@ export async function totalsDifferences(
     ...(missed * plansPerMissed <= run
       ? []
       : [`the faults of ${missed} of ${run} plans did not come, as their place did not come up again`]),
-    ...entries
-      .filter(({ said }) => isEvery && !reports.some(({ known }) => known.includes(String(said))))
-      .map(({ workload, issue }) => `${workload} no longer differs, as issue ${issue} wanted: its entry in known-differences.ts has to go`),
   ];
 }

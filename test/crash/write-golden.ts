@@ -2,7 +2,6 @@ import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import { clusterKey, clusterOf, createCrashWorld } from "./crash-world.ts";
 import { endStateOf } from "./end-state.ts";
 import { createGoldenFiles } from "./golden-files.ts";
-import { knownDifferences, wantedEnd, withoutKnown } from "./known-differences.ts";
 import { plansFor } from "./plans.ts";
 import { runPlan } from "./run-plan.ts";
 import { workloads } from "./workloads.ts";
@@ -23,7 +22,7 @@ if (wanted.length === 0) {
 let wrong = 0;
 for (const workload of workloads.filter(({ name }) => wanted.length === 0 || wanted.some((part) => name.includes(part)))) {
   const outcome = await runPlan(workload, { type: "none" });
-  const problems = withoutKnown(knownDifferences, { workload: workload.name, plan: "none", said: outcome.problems }).said;
+  const { problems } = outcome;
   for (const problem of problems) process.stdout.write(`${workload.name}: ${problem}\n`);
   wrong += problems.length;
   const { counts, endsAfterMs, readsAtRest = 0, end, tally } = outcome;
@@ -32,14 +31,12 @@ for (const workload of workloads.filter(({ name }) => wanted.length === 0 || wan
     plans: plansFor(counts, undefined, workload).length,
     endsAfterMs,
     readsAtRest,
-    end: wantedEnd(workload.name, end),
+    end,
     tally,
   });
 }
 const removed = wanted.length === 0 ? await files.prune(workloads.map(({ name }) => name)) : [];
-const goldens = await Promise.all(workloads.map(({ name }) => files.read(name)));
-const plans = goldens.reduce((total, golden) => total + (golden?.plans ?? 0), 0);
-await files.writeTotals({ workloads: workloads.length, plans });
+const { plans } = await files.writeCosts(workloads.map(({ name }) => name));
 process.stdout.write(
   `${workloads.length} workloads, ${plans} plans; removed: ${removed.length === 0 ? "none" : removed.join(", ")}; look at git diff before you commit\n`,
 );

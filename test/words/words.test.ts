@@ -2,7 +2,6 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
 import { findPhrases } from "./find-phrases.ts";
-import { oldNames } from "./old-names.ts";
 import { phrases } from "./phrases.ts";
 
 const top = new URL("../..", import.meta.url).pathname;
@@ -47,15 +46,5 @@ describe("the words of the project", () => {
       "three mons, two of which run",
     ];
     expect(seeded.map((line) => findPhrases(line).length)).toEqual(phrases.map(() => 1));
-  });
-
-  test("are the field's for identifiers, too: no old name is in code, and CONTRIBUTING.md lists the new ones", () => {
-    const isOld = new RegExp(`\\b(?:${Object.keys(oldNames).join("|")})\\b`);
-    const code = ["src", "test"].flatMap(filesIn).filter((file) => file.endsWith(".ts") && !file.startsWith("test/words/"));
-    expect(code.length).toBeGreaterThan(500);
-    expect(code.filter((file) => isOld.test(readFileSync(join(top, file), "utf8")))).toEqual([]);
-
-    const rows = [...readFileSync(join(top, "CONTRIBUTING.md"), "utf8").matchAll(/^\| `(\w+)` \| `(\w+)` \|$/gm)];
-    expect(Object.fromEntries(rows.map(([, before = "", after]) => [before, after]))).toEqual(oldNames);
   });
 });

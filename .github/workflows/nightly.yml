@@ -1,0 +1,62 @@
+# Everything that .ci/run has no time for: all crash plans, in shards, and the long end-to-end tests.
+name: nightly
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  crash:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        turn: [0, 1, 2, 3, 4, 5, 6, 7]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version-file: .node-version
+      - run: make crash-coverage SHARE=8 TURN=${{ matrix.turn }}
+      - uses: actions/upload-artifact@v4
+        with:
+          name: crash-coverage-${{ matrix.turn }}
+          path: build/crash-coverage
+  # one artifact, to be unpacked into build/crash-coverage for `make crash-changed`
+  coverage:
+    needs: crash
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/upload-artifact/merge@v4
+        with:
+          name: crash-coverage
+          pattern: crash-coverage-*
+          delete-merged: true
+  real:
+    runs-on: ubuntu-latest
+    timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [e2e-all, chaos]
+    # the end-to-end tests build a Kubernetes of network namespaces and loop devices: root, on Debian
+    container:
+      image: debian:bookworm
+      options: --privileged
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git make gcc libc6-dev python3 fdisk xz-utils
+      - uses: actions/checkout@v4
+        with:
+          # a test builds the images of earlier releases
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version-file: .node-version
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+          cache: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: make ${{ matrix.target }}

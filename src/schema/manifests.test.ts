@@ -145,7 +145,8 @@ describe("the operator's permissions", () => {
     ["/configmaps", "create get list patch watch"],
     ["batch/jobs", "create delete list patch watch"],
     ["/nodes", "list watch"],
-    ["/pods", "list patch watch"],
+    // create: only in dry runs, before a daemon is stopped
+    ["/pods", "create list patch watch"],
     ["/events", "create get list patch"],
     ["coordination.k8s.io/leases", "create get update"],
     ["/persistentvolumes", "list"],

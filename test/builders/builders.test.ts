@@ -124,6 +124,8 @@ describe("a builder", () => {
       (path) => /apiVersion: "[a-z./]*v1",\s+kind: "/.test(textOf(path)) && !textOf(path).includes("defineKind"),
     );
     const known = [
+      // a Deployment's own template, and only for a dry run
+      "daemons/rollout/pod-refusal.ts",
       ...builderModules.map(({ path }) => path),
       ...modules.filter((path) => shared.some((name) => textOf(path).includes(`function ${name}(`))),
     ];

@@ -158,7 +158,7 @@ test("M16: what may differ once is seen when it happens again and again", async 
     },
     { fault: { type: "write", how: "kill", at: 1 }, keepsOperators: true },
   );
-  expect(said).toContainEqual(expect.stringMatching(/^deleted Pod rook-ceph\/rook-ceph-mgr-a: 6 times instead of 2$/));
+  expect(said).toContainEqual(expect.stringMatching(/^deleted Pod rook-ceph\/rook-ceph-mgr-a: 5 times instead of 2$/));
 });
 
 test("M17: Ready that stays while a daemon is down is seen", async () => {

@@ -95,6 +95,7 @@ const osdsAndKeys: readonly Remedy[] = [
     rest: "3",
     prints: /are safe to destroy/,
   },
+  { command: "ceph osd ok-to-stop", rest: "3", prints: /"ok_to_stop": ?true/ },
   { command: "ceph osd rm", rest: "3", prints: /removed osd\.3/ },
   { command: "ceph osd set noout", prints: /noout is set/ },
   { command: "ceph osd add-noout osd.1", after: "ceph osd dump", prints: /^osd\.1 .*noout/m },
@@ -107,6 +108,9 @@ const osdsAndKeys: readonly Remedy[] = [
   },
   { command: "ceph osd crush reweight osd.1 NEW", prints: /'osd\.1' to 0\.25/ },
   { command: "ceph osd crush move node2 root=default zone=b", after: "ceph osd tree", prints: /zone b\s.*\n.*host node2/ },
+  { command: "ceph mon set auth_preferred_cipher aes256k", after: "ceph mon dump", prints: /auth_preferred_cipher aes256k/ },
+  { command: "ceph mon set auth_service_cipher aes256k", after: "ceph mon dump", prints: /auth_service_cipher aes256k/ },
+  { command: "ceph mon set auth_allowed_ciphers aes256k", after: "ceph mon dump", prints: /auth_allowed_ciphers aes256k$/m },
   { command: "ceph mon set auth_allowed_ciphers aes,aes256k", after: "ceph mon dump", prints: /auth_allowed_ciphers aes, ?aes256k/ },
   {
     command: "ceph auth rm client.x",
@@ -118,6 +122,7 @@ const osdsAndKeys: readonly Remedy[] = [
   { command: "ceph auth rm osd.1", after: "! ceph auth get osd.1", prints: /failed to find osd\.1/ },
   { command: "ceph osd purge 1 --yes-i-really-mean-it", prints: /purged osd\.1/ },
   { command: "ceph auth rotate osd.0", prints: /\[osd\.0\]/ },
+  { command: "ceph auth rotate --key-type=aes256k mgr.a", prints: /\[mgr\.a\]/ },
 ];
 
 /** In the order in which they run: the last ones damage the cluster. */

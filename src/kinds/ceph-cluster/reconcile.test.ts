@@ -184,7 +184,12 @@ describe("reconciling a CephCluster", () => {
     expect(asked.filter((prefix) => prefix !== "auth get")).toEqual(["status"]);
     expect(await world.condition("Ready")).toMatchObject({ status: "False" });
     // Ceph does not answer this, and none of its earlier answers counts
-    expect((await world.cluster()).status?.ceph).toEqual({ fsid: expect.stringMatching(/^[0-9a-f-]{36}$/) });
+    expect((await world.cluster()).status?.ceph).toEqual({
+      fsid: expect.stringMatching(/^[0-9a-f-]{36}$/),
+      health: "HEALTH_ERR",
+      details: { error: { severity: "HEALTH_ERR", message: "the mons do not answer" } },
+      lastChecked: expect.any(String),
+    });
     // steps that need no answer continue
     expect(await world.names(Deployment)).toContain("rook-ceph-mon-a");
     giveBack();

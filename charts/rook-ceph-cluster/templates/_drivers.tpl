@@ -17,7 +17,6 @@ that it leaves alone, whether it creates them for the operator's release (`isDef
   {{- $owners := include "common.csiOwners" $place | fromJson }}
   {{- $_ := set $plan "foreign" $owners.foreign }}
   {{- $deferred := lookup "v1" "ConfigMap" $namespace "rook-ceph-csi-deferred-drivers" }}
-  {{- $account := or (lookup "v1" "ServiceAccount" $namespace "rook-ceph-csi-rbd-nodeplugin") (lookup "v1" "ServiceAccount" $namespace "rook-ceph-csi-cephfs-nodeplugin") }}
   {{- $wanted := dict }}
   {{- if $deferred }}
     {{- /* A hook does not become part of this release. */}}
@@ -30,9 +29,6 @@ that it leaves alone, whether it creates them for the operator's release (`isDef
   {{- else if or (eq $enabled "true") $owners.own }}
     {{- $wanted = include "common.csiSpecs" $place | fromJson }}
   {{- else if $owners.foreign }}
-  {{- else if and $account (not (include "common.isOwnCsi" (set (omit $place) "object" $account))) }}
-    {{- /* another release is about to create the drivers */}}
-    {{- $_ := set $plan.foreign (print "ServiceAccount/" $account.metadata.name) (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $account) }}
   {{- else if lookup "v1" "ConfigMap" $namespace "rook-csi-operator-image-set-configmap" }}
     {{- $wanted = include "common.csiSpecs" $place | fromJson }}
   {{- else }}

@@ -18,7 +18,7 @@ They are unused only if Rook starts no driver, and no other driver runs as one o
 {{- if has .spec.template.spec.serviceAccountName $accounts }}{{ $areUsed = true }}{{ end }}
 {{- end }}
 {{- if $areUsed }}
-{{- fail (printf "Release %s is of a Rook older than 1.20. This upgrade would delete the service accounts of its CSI drivers (%s), and Pods could no longer get volumes. Upgrade to Rook 1.20 with its chart ceph-csi-drivers first." .Release.Name (join ", " $accounts)) }}
+{{- fail (printf "Release %s is of a Rook older than 1.20. This upgrade would delete the service accounts of its CSI drivers, such as %s, and Pods could no longer get volumes. Upgrade to Rook 1.20 with its chart ceph-csi-drivers first." .Release.Name (last $accounts)) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -73,19 +73,22 @@ describe.each(helmVersions)(`an upgrade with Helm %i from the charts of ${releas
     }));
 
   test.each([
-    [false, "rook-ceph-cluster"],
-    [true, "rook-ceph"],
-  ])("creates the missing drivers with --reuse-values: if csi.drivers.enabled is %s, for the release %s", (enabled, owner) =>
-    withHelmBench(version, async (bench) => {
-      await install(bench, { csi: { drivers: { enabled } } });
-      for (const name of ["rook-ceph-cluster", "rook-ceph"] as const) await bench.helm(["upgrade", ...present(name), "--reuse-values"]);
+    [false, ["rook-ceph", "rook-ceph-cluster"], "rook-ceph-cluster"],
+    [true, ["rook-ceph", "rook-ceph-cluster"], "rook-ceph"],
+    [true, ["rook-ceph-cluster", "rook-ceph"], "rook-ceph-cluster"],
+  ] as const)(
+    "creates the missing drivers with --reuse-values: for csi.drivers.enabled %s and the order %j in %s",
+    (enabled, order, owner) =>
+      withHelmBench(version, async (bench) => {
+        await install(bench, { csi: { drivers: { enabled } } });
+        for (const name of order) await bench.helm(["upgrade", ...present(name), "--reuse-values"]);
 
-      const owned = { marks: { "meta.helm.sh/release-name": owner } };
-      expect(await volumeObjects(bench)).toMatchObject({
-        "rook-ceph.rbd.csi.ceph.com": owned,
-        "rook-ceph.cephfs.csi.ceph.com": owned,
-        "rook-ceph-csi-rbd-nodeplugin": owned,
-      });
-    }),
+        const owned = { marks: { "meta.helm.sh/release-name": owner } };
+        expect(await volumeObjects(bench)).toMatchObject({
+          "rook-ceph.rbd.csi.ceph.com": owned,
+          "rook-ceph.cephfs.csi.ceph.com": owned,
+          "rook-ceph-csi-rbd-nodeplugin": owned,
+        });
+      }),
   );
 });

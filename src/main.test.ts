@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
-import { settings } from "./settings.ts";
+import { settings } from "./cli/settings.ts";
 import { version } from "./version.ts";
 
 const top = fileURLToPath(new URL("..", import.meta.url));

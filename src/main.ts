@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
-import { ConfigurationError } from "./kube/configuration-error.ts";
+import { asksForHelp, quoteArgument, readFlags, SettingsError } from "./cli/read-flags.ts";
+import { namespaceOf, readSettings, type Setting, settings } from "./cli/settings.ts";
+import { ConfigurationError } from "./kube/credentials/configuration-error.ts";
 import { isKubeError } from "./kube/kube-error.ts";
-import { asksForHelp, quoteArgument, readFlags, SettingsError } from "./read-flags.ts";
-import { namespaceOf, readSettings, type Setting, settings } from "./settings.ts";
 import { version } from "./version.ts";
 
 /** Same as in package.json: the libraries require features of this version. */
@@ -34,21 +34,21 @@ async function main(args: readonly string[]): Promise<number> {
   const [command, ...rest] = args[0] === "ceph" ? args.slice(1) : args;
   switch (command) {
     case "operator": {
-      const { runOperator } = await import("./operator.ts");
+      const { runOperator } = await import("./cli/operator.ts");
       return runOperator((config) => readSettings(rest, { ...process.env, ...config }), process.env, untilStopped());
     }
     case "plan": {
-      const { runPlan } = await import("./plan/run.ts");
+      const { runPlan } = await import("./cli/plan/run.ts");
       return runPlan(rest, process.env, process.stdout);
     }
     case "osd": {
       const [action, ...flags] = rest;
       if (action !== "remove") throw new SettingsError(`jackdaw ceph osd does not support "${action ?? ""}"; it supports remove`);
-      const { runOsdRemoval } = await import("./osd-removal/run.ts");
+      const { runOsdRemoval } = await import("./cli/osd-removal/run.ts");
       return runOsdRemoval(flags, process.env, process, untilStopped());
     }
     case "demo": {
-      const { runDemo } = await import("./demo/demo.ts");
+      const { runDemo } = await import("./cli/demo/demo.ts");
       return runDemo(rest, process.stdout, untilStopped());
     }
     case "crds": {

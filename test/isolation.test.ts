@@ -3,7 +3,7 @@ import type { CephCommand, CephCommandOptions } from "../src/ceph/ceph.ts";
 import { CephError } from "../src/ceph/ceph-error.ts";
 import { Deployment } from "../src/kube/kinds.ts";
 import { CephCluster, type CephClusterSpec } from "../src/schema/ceph-cluster.ts";
-import { makeCephNamespace } from "../src/simceph/ceph-namespace.ts";
+import { makeCephNamespace } from "../src/simceph/sim-cluster.ts";
 import { type CrashWorld, type CrashWorldState, clusterOf, createCrashWorld } from "./crash/crash-world.ts";
 import { giveHomeRights } from "./support/give-rights.ts";
 

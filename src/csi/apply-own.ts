@@ -1,7 +1,7 @@
 import { applier } from "../daemons/names.ts";
-import { applyWhenDifferent } from "../kube/apply-when-different.ts";
-import { createOnce } from "../kube/create-once.ts";
-import { type Applier, isApplied } from "../kube/is-applied.ts";
+import { applyWhenDifferent } from "../kube/apply/apply-when-different.ts";
+import { createOnce } from "../kube/apply/create-once.ts";
+import { type Applier, isApplied } from "../kube/apply/is-applied.ts";
 import type { Kube, KubeReader } from "../kube/kube.ts";
 import { isKubeError } from "../kube/kube-error.ts";
 import type { Logger } from "../kube/logger.ts";

@@ -1,4 +1,4 @@
-import { blocked, done, type StepOutcome, waiting } from "../resource/outcome.ts";
+import { blocked, done, type StepOutcome, waiting } from "../reconcile/outcome.ts";
 import { applyOwn, type CsiClients } from "./apply-own.ts";
 import { clientProfile } from "./build.ts";
 import { ClientProfile } from "./client-profile.ts";

@@ -1,5 +1,5 @@
 import { applier } from "../daemons/names.ts";
-import { isOfPredecessor, isPartApplied } from "../kube/is-applied.ts";
+import { isOfPredecessor, isPartApplied } from "../kube/apply/is-applied.ts";
 import type { KubeReader } from "../kube/kube.ts";
 import type { Kind, KubeObject, ObjectMeta } from "../kube/object.ts";
 

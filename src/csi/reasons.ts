@@ -1,4 +1,4 @@
-import type { Meanings } from "../resource/meanings.ts";
+import type { Meanings } from "../reconcile/meanings.ts";
 
 /** Condition reasons of the kinds that have a ClientProfile. */
 export const profileReasons = {

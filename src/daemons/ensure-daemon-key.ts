@@ -3,7 +3,7 @@ import type { Ceph } from "../ceph/ceph.ts";
 import { type CephxKeyType, makeCephxKey } from "../ceph/cephx-key.ts";
 import { authCaps, authGet, authImport } from "../ceph/commands/auth.ts";
 import { parseKeyring } from "../ceph/keyring.ts";
-import { createOnce } from "../kube/create-once.ts";
+import { createOnce } from "../kube/apply/create-once.ts";
 import { Secret } from "../kube/kinds.ts";
 import type { Kube } from "../kube/kube.ts";
 import type { Kind, KubeObject, ObjectMeta } from "../kube/object.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import { isLabelValue } from "../kube/dns-names.ts";
 import type { KubeObject } from "../kube/object.ts";
+import { isLabelValue } from "../kube/objects/dns-names.ts";
 import type { DaemonType } from "./daemon-type.ts";
 
 /** Labels of everything that belongs to one app of one cluster. */

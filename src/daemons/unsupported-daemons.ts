@@ -1,4 +1,4 @@
-import { isOfPredecessor } from "../kube/is-applied.ts";
+import { isOfPredecessor } from "../kube/apply/is-applied.ts";
 import type { Deployment } from "../kube/kinds.ts";
 import { applier } from "./names.ts";
 

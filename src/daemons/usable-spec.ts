@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Container, Deployment, ResourceRequirements } from "../kube/kinds.ts";
-import { parseQuantity } from "../kube/quantity.ts";
+import { parseQuantity } from "../kube/objects/quantity.ts";
 import type { CephClusterSpec } from "../schema/ceph-cluster.ts";
 import { type ClusterProblem, type ResourcesKey } from "../schema/cluster-problem.ts";
 import { leastMemory } from "../schema/memory-problems.ts";

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
-import type { ChildObject } from "../resource/child-kind.ts";
+import type { ChildObject } from "../reconcile/child-kind.ts";
 import { fieldsWithoutEffect } from "../schema/unsupported.ts";
 import { childKinds } from "./index.ts";
 

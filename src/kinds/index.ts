@@ -1,10 +1,10 @@
 import { type DaemonType, inUpdateOrder } from "../daemons/daemon-type.ts";
 import type { Kind } from "../kube/object.ts";
-import type { ChildKind, ChildObject } from "../resource/child-kind.ts";
-import type { WantedDaemons } from "../resource/dependencies.ts";
-import type { OperatorKind } from "../resource/operator-kind.ts";
-import { operatorKindOf } from "../resource/operator-kind-of.ts";
-import { triggeredByChildren } from "../resource/triggered-by-children.ts";
+import type { ChildKind, ChildObject } from "../reconcile/child-kind.ts";
+import type { WantedDaemons } from "../reconcile/dependencies.ts";
+import type { OperatorKind } from "../reconcile/operator-kind.ts";
+import { operatorKindOf } from "../reconcile/operator-kind-of.ts";
+import { triggeredByChildren } from "../reconcile/triggered-by-children.ts";
 import type { CrdDefinition } from "../schema/crd.ts";
 import { blockPoolKind } from "./ceph-block-pool/kind.ts";
 import { radosNamespaceKind } from "./ceph-block-pool-rados-namespace/kind.ts";

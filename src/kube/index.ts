@@ -2,18 +2,25 @@
  * A client of the Kubernetes API: kinds and their objects, one interface with an HTTP implementation and a cache, and helpers that write
  * only if something differs. Anything that is not exported here is internal and may change.
  */
-export { applyWhenDifferent } from "./apply-when-different.ts";
-export { type Backoff, backoffMs } from "./backoff.ts";
-export { type CachedKube, type CachedKubeOptions, type CacheHealth, createCachedKube } from "./cached-kube.ts";
+export { applyWhenDifferent } from "./apply/apply-when-different.ts";
+export { createOnce } from "./apply/create-once.ts";
+export { type Applier, isApplied, isPartApplied } from "./apply/is-applied.ts";
+export { mergePatchTo } from "./apply/merge-patch-to.ts";
+export { type CachedKube, type CachedKubeOptions, type CacheHealth, createCachedKube } from "./cache/cached-kube.ts";
+export type { CachedKind, KindHealth } from "./cache/held-kind.ts";
+export { createScopedKube, type ScopedKubeOptions } from "./cache/scoped-kube.ts";
+export type { StoreChange } from "./cache/store.ts";
+export { type Backoff, backoffMs } from "./client/backoff.ts";
+export { type DeleteOutcome, type DeleteTeller, tellsDeletes } from "./client/delete-outcome.ts";
+export { createHttpKube, type HttpKube, type HttpKubeOptions } from "./client/http-kube.ts";
+export { type MissingRight, missingRight } from "./client/missing-right.ts";
+export { createPodExec, type ExecResult, type ExecTarget } from "./client/pod-exec.ts";
+export { rejectionOf } from "./client/rejection-of.ts";
+export type { RequestInfo } from "./client/request-path.ts";
 export { type Clock, monotonicMs, sleepBy, systemClock } from "./clock.ts";
-export type { ClusterCredentials, TlsOptions } from "./cluster-credentials.ts";
-export { ConfigurationError } from "./configuration-error.ts";
-export { createOnce } from "./create-once.ts";
-export { type LoadCredentialsOptions, loadCredentials } from "./credentials.ts";
-export { type DeleteOutcome, type DeleteTeller, tellsDeletes } from "./delete-outcome.ts";
-export type { CachedKind, KindHealth } from "./held-kind.ts";
-export { createHttpKube, type HttpKube, type HttpKubeOptions } from "./http-kube.ts";
-export { type Applier, isApplied, isPartApplied } from "./is-applied.ts";
+export type { ClusterCredentials, TlsOptions } from "./credentials/cluster-credentials.ts";
+export { ConfigurationError } from "./credentials/configuration-error.ts";
+export { type LoadCredentialsOptions, loadCredentials } from "./credentials/credentials.ts";
 export {
   type Affinity,
   ConfigMap,
@@ -54,8 +61,6 @@ export type {
 } from "./kube.ts";
 export { isKubeError, KubeError, type KubeErrorCode, type KubeStatus } from "./kube-error.ts";
 export { type LogFields, type Logger, silentLogger } from "./logger.ts";
-export { mergePatchTo } from "./merge-patch-to.ts";
-export { type MissingRight, missingRight } from "./missing-right.ts";
 export {
   defineKind,
   type Kind,
@@ -66,12 +71,6 @@ export {
   type OwnerReference,
   type Wire,
 } from "./object.ts";
-export { createPodExec, type ExecResult, type ExecTarget } from "./pod-exec.ts";
-export { podsOfJob } from "./pods-of-job.ts";
-export { parseQuantity, sameQuantity } from "./quantity.ts";
-export { rejectionOf } from "./rejection-of.ts";
-export { isOutdated, retryAfter } from "./renew-job.ts";
-export type { RequestInfo } from "./request-info.ts";
-export { createScopedKube, type ScopedKubeOptions } from "./scoped-kube.ts";
-export { specVersionOf } from "./spec-version.ts";
-export type { StoreChange } from "./store.ts";
+export { isOutdated, podsOfJob, retryAfter } from "./objects/jobs.ts";
+export { parseQuantity, sameQuantity } from "./objects/quantity.ts";
+export { specVersionOf } from "./objects/spec-version.ts";

@@ -1,4 +1,4 @@
-import type { FieldSet } from "./field-set.ts";
+import type { FieldSet } from "./apply/field-set.ts";
 
 /** Metadata in its wire format: times are RFC 3339 strings. */
 export interface ObjectMeta {

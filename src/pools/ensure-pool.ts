@@ -4,7 +4,7 @@ import type { CephStatus } from "../ceph/commands/cluster.ts";
 import type { CrushRule } from "../ceph/commands/crush.ts";
 import { inactivePgs, type StuckPg, undersizedPgs } from "../ceph/commands/pg.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
-import { done, recheckDelay, type StepOutcome } from "../resource/outcome.ts";
+import { done, recheckDelay, type StepOutcome } from "../reconcile/outcome.ts";
 import { countDomains, failureDomainOf, isPlain, placesOf } from "./crush-places.ts";
 import { ruleOf, wantedPlaces } from "./crush-rules.ts";
 import {

@@ -1,6 +1,6 @@
 import type { StuckPg } from "../ceph/commands/pg.ts";
 import { shellWord, visible } from "../ceph/quote.ts";
-import { blocked, type StepOutcome, waiting } from "../resource/outcome.ts";
+import { blocked, type StepOutcome, waiting } from "../reconcile/outcome.ts";
 import type { Places } from "./crush-places.ts";
 import type { PoolLeftover } from "./leftovers.ts";
 import type { CreationObstacle } from "./plan-creation.ts";

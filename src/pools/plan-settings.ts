@@ -1,7 +1,7 @@
 import type { ErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { sameValue } from "../ceph/config-value.ts";
-import { parseQuantity } from "../kube/quantity.ts";
+import { parseQuantity } from "../kube/objects/quantity.ts";
 import { copiesEachOf, placesOf } from "./crush-places.ts";
 import { type RuleObstacle, ruleOf } from "./crush-rules.ts";
 import type { PoolView } from "./look-at-pool.ts";

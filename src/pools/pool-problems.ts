@@ -1,4 +1,4 @@
-import { parseQuantity } from "../kube/quantity.ts";
+import { parseQuantity } from "../kube/objects/quantity.ts";
 import type { SpecProblem } from "../schema/spec-problem.ts";
 import { copiesPerDomainOf, isErasureCoded, type PoolSpec, sizeOf } from "./pool-spec.ts";
 

@@ -3,7 +3,7 @@ import { isCephError } from "../ceph/ceph-error.ts";
 import { crushDump, removeRule } from "../ceph/commands/crush.ts";
 import { erasureCodeProfile, removeErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import { deletePool, poolDetails } from "../ceph/commands/pool.ts";
-import { done, type StepOutcome } from "../resource/outcome.ts";
+import { done, type StepOutcome } from "../reconcile/outcome.ts";
 import { leftRules } from "./crush-rules.ts";
 import { sayRemovalRefused } from "./explain.ts";
 import { profileNameOf } from "./look-at-pool.ts";

@@ -1,10 +1,10 @@
-import type { Backoff } from "../kube/backoff.ts";
+import type { StoreChange } from "../kube/cache/store.ts";
+import type { Backoff } from "../kube/client/backoff.ts";
+import { requestedDelayMs } from "../kube/client/retry.ts";
 import { type Clock, monotonicMs } from "../kube/clock.ts";
 import { isKubeError } from "../kube/kube-error.ts";
 import type { Logger } from "../kube/logger.ts";
 import type { Kind } from "../kube/object.ts";
-import { requestedDelayMs } from "../kube/retry.ts";
-import type { StoreChange } from "../kube/store.ts";
 import type { ControllerMetrics } from "./controller-metrics.ts";
 import type { RuntimeMetrics } from "./metrics.ts";
 import type { Reconciler, Request } from "./reconciler.ts";

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from "@jest/globals";
-import { ConfigurationError } from "../kube/configuration-error.ts";
+import { ConfigurationError } from "../kube/credentials/configuration-error.ts";
 import { type HealthServer, type HealthServerOptions, startHealthServer } from "./health-server.ts";
 
 const servers: HealthServer[] = [];

@@ -1,7 +1,7 @@
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type Clock, systemClock } from "../kube/clock.ts";
-import { ConfigurationError } from "../kube/configuration-error.ts";
+import { ConfigurationError } from "../kube/credentials/configuration-error.ts";
 
 /** Returns undefined if healthy, else a sentence. An exception counts as unhealthy. */
 export type HealthCheck = () => string | undefined;

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { backoffMs } from "../kube/backoff.ts";
+import { backoffMs } from "../kube/client/backoff.ts";
 import type { Clock } from "../kube/clock.ts";
 import type { Event } from "../kube/kinds.ts";
 import type { Kube } from "../kube/kube.ts";

@@ -1,4 +1,4 @@
-import type { CachedKube } from "../kube/cached-kube.ts";
+import type { CachedKube } from "../kube/cache/cached-kube.ts";
 import type { Clock } from "../kube/clock.ts";
 import type { Logger } from "../kube/logger.ts";
 import type { Controller } from "./controller.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import { Registry } from "prom-client";
-import { createCachedKube } from "../kube/cached-kube.ts";
+import { createCachedKube } from "../kube/cache/cached-kube.ts";
 import { ConfigMap, Event, Lease, Secret } from "../kube/kinds.ts";
 import type { Kube } from "../kube/kube.ts";
 import { silentLogger } from "../kube/logger.ts";

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
+import type { StoreChange } from "../kube/cache/store.ts";
 import type { Kind, KubeObject } from "../kube/object.ts";
-import type { StoreChange } from "../kube/store.ts";
 import type { Request } from "./reconciler.ts";
 
 /** Maps changes of objects of one kind to the requests that they trigger. */

@@ -1,5 +1,5 @@
 import type { Affinity, Probe, ResourceRequirements, Toleration, TopologySpreadConstraint } from "../kube/kinds.ts";
-import { parseQuantity } from "../kube/quantity.ts";
+import { parseQuantity } from "../kube/objects/quantity.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
 import { parseDuration } from "./duration.ts";
 import { isUnusableModule } from "./is-unusable-module.ts";

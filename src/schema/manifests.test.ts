@@ -3,7 +3,7 @@ import { describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import type { Deployment, ResourceRequirements } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/object.ts";
-import { parseQuantity } from "../kube/quantity.ts";
+import { parseQuantity } from "../kube/objects/quantity.ts";
 import { clusterSpec } from "./ceph-cluster/spec.ts";
 import type { CephCluster } from "./ceph-cluster.ts";
 import { unsupportedFields } from "./unsupported.ts";

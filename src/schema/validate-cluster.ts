@@ -1,8 +1,8 @@
 import { isIP } from "node:net";
 import { posix } from "node:path";
-import { isLabelValue } from "../kube/dns-names.ts";
-import type { IpFamily } from "../kube/ip-family.ts";
 import type { ResourceRequirements } from "../kube/kinds.ts";
+import { isLabelValue } from "../kube/objects/dns-names.ts";
+import type { IpFamily } from "../kube/objects/ip-family.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
 import { type ClusterProblem, type ProblemScope, type ResourcesKey } from "./cluster-problem.ts";
 import type { Device } from "./defaults.ts";

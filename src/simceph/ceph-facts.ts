@@ -1,6 +1,5 @@
 import older from "./facts/18.2.7.txt";
 import newer from "./facts/20.2.4.txt";
-import { once } from "./once.ts";
 
 /** One argument of a command, as Ceph describes it. */
 export interface ArgumentFact {
@@ -100,4 +99,13 @@ function valuesOf(words: readonly string[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
     words.flatMap((word) => (word.includes("=") ? [[word.slice(0, word.indexOf("=")), word.slice(word.indexOf("=") + 1)]] : [])),
   );
+}
+
+/** Returns a function that calls `make` once and caches the result. For constant values, such as a parsed file. */
+export function once<T>(make: () => T): () => T {
+  let made: { readonly value: T } | undefined;
+  return () => {
+    made ??= { value: make() };
+    return made.value;
+  };
 }

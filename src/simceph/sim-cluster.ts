@@ -1,22 +1,21 @@
 import type { Clock } from "../kube/clock.ts";
-import type { IpFamily } from "../kube/ip-family.ts";
-import { Node, Pod } from "../kube/kinds.ts";
+import { Namespace, Node, Pod } from "../kube/kinds.ts";
 import type { ObjectKey } from "../kube/object.ts";
+import type { IpFamily } from "../kube/objects/ip-family.ts";
 import type { SimObject } from "../simkube/api/sim-object.ts";
 import { createKubeStore, type KubeStore, type KubeStoreState } from "../simkube/api/store.ts";
 import { disksAnnotation, newNode, runningNodeStatus } from "../simkube/controllers/nodes.ts";
 import type { PodTiming } from "../simkube/controllers/pod-behaviour.ts";
 import { createSimControllers, type SimControllers } from "../simkube/controllers/sim-controllers.ts";
 import { createSimFaults, type SimFaults } from "../simkube/controllers/sim-faults.ts";
-import { type TypedStore, typedStore } from "../simkube/controllers/sim-kinds.ts";
-import { makeCephNamespace, makeNamespace } from "./ceph-namespace.ts";
-import { cephPods } from "./ceph-pods.ts";
-import { crashDump } from "./crash-dump.ts";
-import { daemonsIn } from "./daemon-view.ts";
-import { exitLogs } from "./exit-logs.ts";
+import { ServiceAccount, type TypedStore, typedStore } from "../simkube/controllers/sim-kinds.ts";
 import { createFakeCeph, type FakeCeph, type FakeCephState } from "./fake-ceph.ts";
-import { createSimDisks, type SimDisks, type SimDisksState } from "./sim-disks.ts";
-import { createSimFolders, type SimFolders, type SimFoldersState } from "./sim-folders.ts";
+import { cephPods } from "./pods/ceph-pods.ts";
+import { crashDump } from "./pods/crash-dump.ts";
+import { daemonsIn } from "./pods/daemon-view.ts";
+import { exitLogs } from "./pods/exit-logs.ts";
+import { createSimDisks, type SimDisks, type SimDisksState } from "./pods/sim-disks.ts";
+import { createSimFolders, type SimFolders, type SimFoldersState } from "./pods/sim-folders.ts";
 
 export interface SimClusterOptions {
   readonly clock: Clock;
@@ -146,4 +145,21 @@ function osdsWithoutDisk(store: TypedStore, disks: SimDisks, namespace: string, 
     const isOsdHere = metadata.labels?.["app"] === "rook-ceph-osd" && spec?.nodeName === node.metadata.name;
     return isOsdHere && uuid !== undefined && !left.has(uuid) ? [{ namespace, name: metadata.name ?? "" }] : [];
   });
+}
+
+/** Creates a namespace with service accounts, including `default`, which a controller would create only a moment later. */
+export function makeNamespace(store: TypedStore, name: string, accounts: readonly string[] = []): void {
+  store.create(Namespace, {
+    apiVersion: "v1",
+    kind: "Namespace",
+    metadata: { name, labels: { "kubernetes.io/metadata.name": name } },
+    status: { phase: "Active" },
+  });
+  for (const account of ["default", ...accounts])
+    store.create(ServiceAccount, { apiVersion: "v1", kind: "ServiceAccount", metadata: { namespace: name, name: account } });
+}
+
+/** Creates a namespace for a CephCluster, with the daemons' service accounts from manifests/second-cluster.yaml. */
+export function makeCephNamespace(store: TypedStore, name: string): void {
+  makeNamespace(store, name, ["rook-ceph-default", "rook-ceph-mgr", "rook-ceph-osd", "rook-ceph-cmd-reporter"]);
 }

@@ -6,11 +6,11 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { createInterface } from "node:readline";
-import { demoCluster, demoImages } from "../../src/demo/demo-cluster.ts";
-import { startEmbeddedCluster } from "../../src/demo/embedded-cluster.ts";
+import { demoCluster, demoImages } from "../../src/cli/demo/demo-cluster.ts";
+import { startEmbeddedCluster } from "../../src/cli/demo/embedded-cluster.ts";
 import { systemClock } from "../../src/kube/clock.ts";
 import { CephCluster } from "../../src/schema/ceph-cluster.ts";
-import { makeNamespace } from "../../src/simceph/ceph-namespace.ts";
+import { makeNamespace } from "../../src/simceph/sim-cluster.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { makeOthersObjects } from "./others-objects.ts";
 

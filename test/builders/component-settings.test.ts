@@ -1,13 +1,13 @@
 import { describe, expect, test } from "@jest/globals";
 import type { DaemonContext } from "../../src/daemons/pod/context.ts";
-import { crashCollector } from "../../src/kinds/ceph-cluster/agents/crash-collector.ts";
+import { crashCollector } from "../../src/kinds/ceph-cluster/agents/crash-collectors.ts";
 import { exporter } from "../../src/kinds/ceph-cluster/agents/exporter.ts";
-import { logCollector } from "../../src/kinds/ceph-cluster/agents/log-collector.ts";
+import { logCollector } from "../../src/kinds/ceph-cluster/agents/log-collectors.ts";
 import { cleanupJob } from "../../src/kinds/ceph-cluster/deletion/build.ts";
 import { mgrDeployment } from "../../src/kinds/ceph-cluster/mgr/build.ts";
 import { monDeployment } from "../../src/kinds/ceph-cluster/mon/build.ts";
 import { osdDeployment } from "../../src/kinds/ceph-cluster/osd/build.ts";
-import { prepareJob } from "../../src/kinds/ceph-cluster/osd/prepare-job.ts";
+import { prepareJob } from "../../src/kinds/ceph-cluster/osd/devices/prepare-job.ts";
 import { versionJob } from "../../src/kinds/ceph-cluster/version/build.ts";
 import type { Deployment, Job } from "../../src/kube/kinds.ts";
 import { actingFields } from "../../src/schema/acting-fields.ts";

@@ -1,6 +1,6 @@
+import { createHttpKube, type HttpKube } from "../../src/kube/client/http-kube.ts";
 import { systemClock } from "../../src/kube/clock.ts";
-import type { ClusterCredentials } from "../../src/kube/cluster-credentials.ts";
-import { createHttpKube, type HttpKube } from "../../src/kube/http-kube.ts";
+import type { ClusterCredentials } from "../../src/kube/credentials/cluster-credentials.ts";
 import { silentLogger } from "../../src/kube/logger.ts";
 
 /** Clients of one API server over HTTP: the admin's, and those of others, as whom he asks. */

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
 import { CephConnection } from "../../src/csi/ceph-connection.ts";
 import { ClientProfile } from "../../src/csi/client-profile.ts";
-import { ServiceMonitor } from "../../src/kinds/ceph-cluster/common/service-monitor.ts";
-import { applyWhenDifferent } from "../../src/kube/apply-when-different.ts";
-import { type Applier, isApplied } from "../../src/kube/is-applied.ts";
+import { ServiceMonitor } from "../../src/kinds/ceph-cluster/metrics/service-monitor.ts";
+import { applyWhenDifferent } from "../../src/kube/apply/apply-when-different.ts";
+import { type Applier, isApplied } from "../../src/kube/apply/is-applied.ts";
 import {
   ConfigMap,
   type Container,

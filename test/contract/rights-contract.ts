@@ -1,6 +1,6 @@
 import { expect, test } from "@jest/globals";
+import { missingRight } from "../../src/kube/client/missing-right.ts";
 import { ConfigMap, Deployment, Job, Namespace, Service } from "../../src/kube/kinds.ts";
-import { missingRight } from "../../src/kube/missing-right.ts";
 import { defineKind, type KubeObject } from "../../src/kube/object.ts";
 import { accountUser } from "../../src/simkube/api/authorize.ts";
 import { eventually } from "../e2e/support/eventually.ts";

@@ -1,5 +1,5 @@
 import { systemClock } from "../../src/kube/clock.ts";
-import type { ClusterCredentials } from "../../src/kube/cluster-credentials.ts";
+import type { ClusterCredentials } from "../../src/kube/credentials/cluster-credentials.ts";
 import { Namespace } from "../../src/kube/kinds.ts";
 import { createKubeStore } from "../../src/simkube/api/store.ts";
 import { startApiServer } from "../../src/simkube/http/api-server.ts";

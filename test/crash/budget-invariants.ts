@@ -1,10 +1,10 @@
 import { hasBudgets } from "../../src/daemons/pod/has-budgets.ts";
 import { Node, type Pod } from "../../src/kube/kinds.ts";
 import { CephCluster } from "../../src/schema/ceph-cluster.ts";
-import { hasQuorum } from "../../src/simceph/observe.ts";
-import { pgState, poolsThatNeed } from "../../src/simceph/placement-groups.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
-import { majority, type SimState } from "../../src/simceph/sim-state.ts";
+import { hasQuorum } from "../../src/simceph/state/observe.ts";
+import { pgState, poolsThatNeed } from "../../src/simceph/state/placement-groups.ts";
+import { majority, type SimState } from "../../src/simceph/state/sim-state.ts";
 import { allowedBy, budgetsOf } from "../../src/simkube/api/evict.ts";
 import type { SimObject } from "../../src/simkube/api/sim-object.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";

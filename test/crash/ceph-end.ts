@@ -1,9 +1,9 @@
 import { msgr2Port } from "../../src/ceph/mon-host.ts";
 import { Secret } from "../../src/kube/kinds.ts";
-import { hasQuorum } from "../../src/simceph/observe.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
-import type { SimFilesystem } from "../../src/simceph/sim-filesystem.ts";
-import type { SimState } from "../../src/simceph/sim-state.ts";
+import { hasQuorum } from "../../src/simceph/state/observe.ts";
+import type { SimFilesystem } from "../../src/simceph/state/sim-filesystem.ts";
+import type { SimState } from "../../src/simceph/state/sim-state.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import type { Mask } from "./mask.ts";
 

@@ -1,5 +1,5 @@
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
-import type { SimState } from "../../src/simceph/sim-state.ts";
+import type { SimState } from "../../src/simceph/state/sim-state.ts";
 import { clusterKey } from "./crash-world.ts";
 
 /** The newest Ceph cluster of each namespace, in the order in which the first of each was made. */

@@ -1,8 +1,8 @@
 import type { CephCommand, CephCommandOptions } from "../../src/ceph/ceph.ts";
 import { isMutation } from "../../src/ceph/is-mutation.ts";
-import { createMonHostCheck, monTwice } from "../../src/simceph/daemon-start.ts";
+import { createMonHostCheck, monTwice } from "../../src/simceph/pods/daemon-start.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
-import type { SimState } from "../../src/simceph/sim-state.ts";
+import type { SimState } from "../../src/simceph/state/sim-state.ts";
 import { misfit } from "../support/misfit.ts";
 import { robbedDaemons } from "./key-invariants.ts";
 import { tooEarlyRelease } from "./release-invariants.ts";

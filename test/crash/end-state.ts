@@ -1,6 +1,6 @@
 import type { Node } from "../../src/kube/kinds.ts";
+import type { DiskContent } from "../../src/simceph/pods/sim-disks.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
-import type { DiskContent } from "../../src/simceph/sim-disks.ts";
 import { fieldsOf, type SimObject } from "../../src/simkube/api/sim-object.ts";
 import { cephEnd } from "./ceph-end.ts";
 import { newestClusters, saidIn } from "./clusters.ts";

@@ -7,8 +7,7 @@ import { CephFilesystemSubVolumeGroup } from "../../src/kinds/ceph-filesystem-su
 import { Pod } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import { CephCluster } from "../../src/schema/ceph-cluster.ts";
-import { makeCephNamespace } from "../../src/simceph/ceph-namespace.ts";
-import { createSimCluster, type SimCluster } from "../../src/simceph/sim-cluster.ts";
+import { createSimCluster, makeCephNamespace, type SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { createFakeKube, type FakeKube } from "../../src/simkube/api/fake-kube.ts";
 import { type TypedStore, typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { createVirtualClock, type VirtualClock } from "../../src/simkube/virtual-clock.ts";

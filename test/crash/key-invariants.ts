@@ -1,8 +1,8 @@
 import { CephFilesystem, isMdsOf } from "../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
 import { type Pod, Pod as PodKind } from "../../src/kube/kinds.ts";
-import { hasQuorum } from "../../src/simceph/observe.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
-import type { SimState } from "../../src/simceph/sim-state.ts";
+import { hasQuorum } from "../../src/simceph/state/observe.ts";
+import type { SimState } from "../../src/simceph/state/sim-state.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { isReady, type LiveDaemons, type LiveType } from "./live-daemons.ts";
 

@@ -1,7 +1,7 @@
 import { cephxKeyType } from "../../src/ceph/cephx-key.ts";
 import { parseKeyring } from "../../src/ceph/keyring.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
-import type { SimState } from "../../src/simceph/sim-state.ts";
+import type { SimState } from "../../src/simceph/state/sim-state.ts";
 import { fieldsOf, type SimObject } from "../../src/simkube/api/sim-object.ts";
 import { newestClusters } from "./clusters.ts";
 

@@ -1,9 +1,9 @@
 import { isSettled } from "../../src/daemons/pod/pods.ts";
 import { CephFilesystem } from "../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
 import { Deployment } from "../../src/kube/kinds.ts";
-import { forceDeletion } from "../../src/resource/is-forced.ts";
+import { forceDeletion } from "../../src/reconcile/is-forced.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
-import type { SimFilesystem } from "../../src/simceph/sim-filesystem.ts";
+import type { SimFilesystem } from "../../src/simceph/state/sim-filesystem.ts";
 import type { Change } from "../../src/simkube/api/change-log.ts";
 import { fieldsOf, type SimObject } from "../../src/simkube/api/sim-object.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";

@@ -1,9 +1,9 @@
 import { isSettled } from "../../src/daemons/pod/pods.ts";
 import { ConfigMap, Deployment, Node, Pod, type Secret } from "../../src/kube/kinds.ts";
 import { CephCluster } from "../../src/schema/ceph-cluster.ts";
-import { wasRemoved } from "../../src/simceph/observe.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
-import { majority } from "../../src/simceph/sim-state.ts";
+import { wasRemoved } from "../../src/simceph/state/observe.ts";
+import { majority } from "../../src/simceph/state/sim-state.ts";
 import type { Change } from "../../src/simkube/api/change-log.ts";
 import type { SimObject } from "../../src/simkube/api/sim-object.ts";
 import { hasPower } from "../../src/simkube/controllers/nodes.ts";

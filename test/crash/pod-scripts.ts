@@ -1,9 +1,6 @@
 import adminSocket from "../../src/daemons/pod/admin-socket.py";
 import ownAddress from "../../src/daemons/pod/own-address.sh";
 import rotateLogs from "../../src/kinds/ceph-cluster/agents/rotate-logs.sh";
-import devices from "../../src/kinds/ceph-cluster/common/devices.py";
-import neverOpened from "../../src/kinds/ceph-cluster/common/never-opened.sh";
-import partitions from "../../src/kinds/ceph-cluster/common/partitions.py";
 import cleanHost from "../../src/kinds/ceph-cluster/deletion/clean-host.py";
 import mgr from "../../src/kinds/ceph-cluster/mgr/mgr.sh";
 import bindMsgr2 from "../../src/kinds/ceph-cluster/mon/bind-msgr2.sh";
@@ -14,6 +11,9 @@ import prepareOsds from "../../src/kinds/ceph-cluster/osd/prepare-osds.py";
 import restAfterFlapping from "../../src/kinds/ceph-cluster/osd/rest-after-flapping.sh";
 import version from "../../src/kinds/ceph-cluster/version/version.sh";
 import mds from "../../src/kinds/ceph-filesystem/mds.sh";
+import devices from "../../src/scripts/devices.py";
+import neverOpened from "../../src/scripts/never-opened.sh";
+import partitions from "../../src/scripts/partitions.py";
 
 /** The scripts that Pods run, by the names of their files. */
 export const podScripts: Readonly<Record<string, string>> = {

@@ -1,9 +1,9 @@
 import { sameValue } from "../../src/ceph/config-value.ts";
-import { parseQuantity } from "../../src/kube/quantity.ts";
+import { parseQuantity } from "../../src/kube/objects/quantity.ts";
 import { placesOf } from "../../src/pools/crush-places.ts";
 import { type PoolSpec, sizeOf } from "../../src/pools/pool-spec.ts";
-import { pgState } from "../../src/simceph/placement-groups.ts";
-import type { SimPool, SimState } from "../../src/simceph/sim-state.ts";
+import { pgState } from "../../src/simceph/state/placement-groups.ts";
+import type { SimPool, SimState } from "../../src/simceph/state/sim-state.ts";
 
 /** A pool as an object that says that it is Ready asks for it. */
 interface AskedPool {

@@ -1,4 +1,4 @@
-import type { CacheHealth } from "../../src/kube/cached-kube.ts";
+import type { CacheHealth } from "../../src/kube/cache/cached-kube.ts";
 import type { RuntimeMetrics } from "../../src/runtime/metrics.ts";
 import type { WorkQueueState } from "../../src/runtime/work-queue.ts";
 

@@ -21,7 +21,7 @@ import { Deployment, Secret } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
-import { majority, type SimState } from "../../src/simceph/sim-state.ts";
+import { majority, type SimState } from "../../src/simceph/state/sim-state.ts";
 import { fieldsOf } from "../../src/simkube/api/sim-object.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import type { LiveDaemons } from "./live-daemons.ts";

@@ -1,9 +1,9 @@
 import type { CephCommand } from "../../src/ceph/ceph.ts";
 import { daemonImages } from "../../src/daemons/image/daemon-images.ts";
-import { updatedTypes } from "../../src/kinds/ceph-cluster/common/daemon-types.ts";
+import { updatedTypes } from "../../src/kinds/ceph-cluster/pods/daemon-types.ts";
 import { Deployment } from "../../src/kube/kinds.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
-import { releaseMajor, type SimOsd } from "../../src/simceph/sim-state.ts";
+import { releaseMajor, type SimOsd } from "../../src/simceph/state/sim-state.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 
 /**

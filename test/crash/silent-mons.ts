@@ -1,5 +1,5 @@
 import { Node, Pod } from "../../src/kube/kinds.ts";
-import { brokenMonsAnnotation } from "../../src/simceph/ceph-pods.ts";
+import { brokenMonsAnnotation } from "../../src/simceph/pods/ceph-pods.ts";
 import { type CrashWorld, clusterKey } from "./crash-world.ts";
 import { withMetadata } from "./user-acts.ts";
 

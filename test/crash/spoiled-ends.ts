@@ -2,7 +2,7 @@ import { CephFilesystem } from "../../src/kinds/ceph-filesystem/ceph-filesystem.
 import { Deployment, Namespace, Node, Pod, Secret } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import { CephCluster } from "../../src/schema/ceph-cluster.ts";
-import type { SimState } from "../../src/simceph/sim-state.ts";
+import type { SimState } from "../../src/simceph/state/sim-state.ts";
 import { type CrashWorld, clusterKey } from "./crash-world.ts";
 
 const { namespace } = clusterKey;

@@ -1,6 +1,6 @@
 import { type CephVersion, compareCephVersions, parseCephVersion } from "../../src/ceph/ceph-version.ts";
 import { daemonImages } from "../../src/daemons/image/daemon-images.ts";
-import { updatedTypes } from "../../src/kinds/ceph-cluster/common/daemon-types.ts";
+import { updatedTypes } from "../../src/kinds/ceph-cluster/pods/daemon-types.ts";
 import { Deployment } from "../../src/kube/kinds.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import type { Change } from "../../src/simkube/api/change-log.ts";

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll } from "@jest/globals";
-import { loadCredentials } from "../../src/kube/credentials.ts";
+import { loadCredentials } from "../../src/kube/credentials/credentials.ts";
 import { Namespace } from "../../src/kube/kinds.ts";
 import { kubeContract } from "../contract/kube-contract.ts";
 import { openKubes } from "../contract/open-kubes.ts";

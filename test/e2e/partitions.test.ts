@@ -2,11 +2,11 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "@jest/globals";
-import devicesScript from "../../src/kinds/ceph-cluster/common/devices.py";
-import neverOpened from "../../src/kinds/ceph-cluster/common/never-opened.sh";
-import partitionsScript from "../../src/kinds/ceph-cluster/common/partitions.py";
 import cleanScript from "../../src/kinds/ceph-cluster/deletion/clean-host.py";
 import prepareScript from "../../src/kinds/ceph-cluster/osd/prepare-osds.py";
+import devicesScript from "../../src/scripts/devices.py";
+import neverOpened from "../../src/scripts/never-opened.sh";
+import partitionsScript from "../../src/scripts/partitions.py";
 import { run } from "./support/run.ts";
 
 const [ours, theirs] = ["11111111-2222-4333-8444-555555555555", "99999999-2222-4333-8444-555555555555"];

@@ -1,8 +1,8 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import type { Plan } from "../../src/cli/plan/make-plan.ts";
 import type { Pod } from "../../src/kube/kinds.ts";
-import type { Plan } from "../../src/plan/make-plan.ts";
 import { type ApiRequest, apiRequests, describeRequest } from "./support/audit.ts";
 import { ceph, clusterName, createCephCluster, deployToolbox, readCephCluster, waitForReady } from "./support/ceph-cluster.ts";
 import { complaintOf, otherKubeconfig } from "./support/complaint.ts";

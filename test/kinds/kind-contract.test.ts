@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { operatorKinds } from "../../src/kinds/index.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
-import type { OperatorKind } from "../../src/resource/operator-kind.ts";
+import type { OperatorKind } from "../../src/reconcile/operator-kind.ts";
 import type { Condition } from "../../src/runtime/conditions.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../support/test-world.ts";
 import { fixtureOf, kindFixtures, oneNodeSpec } from "./kind-fixtures.ts";

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { CephClient } from "../../src/kinds/ceph-client/ceph-client.ts";
-import { osdOfDeployment } from "../../src/kinds/ceph-cluster/common/placed-osd.ts";
 import { osdDeployment } from "../../src/kinds/ceph-cluster/osd/build.ts";
+import { osdOfDeployment } from "../../src/kinds/ceph-cluster/storage/placed-osd.ts";
 import { CephFilesystem } from "../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
 import { ConfigMap, type Container, Deployment, Node, Secret, Service } from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/object.ts";

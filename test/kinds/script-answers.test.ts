@@ -34,7 +34,7 @@ test.each<[AnswerCodes, string[]]>([
 });
 
 test("the simulated daemons give up with the codes of the real scripts", () => {
-  const files = readdirSync(new URL("simceph/", src)).filter((file) => file.endsWith(".ts"));
+  const files = readdirSync(new URL("simceph/", src), { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
   const text = files.map((file) => textOf(`simceph/${file}`)).join("\n");
   const { diskMissing } = osdCodes;
   const { foreignStore, lostStore } = monCodes;

@@ -50,7 +50,12 @@ function commandLine(tree: string): Promise<string[]> {
 
 /** The environment variables, and the keys of the ConfigMap that have an effect. */
 async function settings(tree: string, read: Read): Promise<string[]> {
-  const exported = <T>(module: string, name: string): Promise<T[]> =>
+  // the tree of a release may have these modules directly in src
+  const exported = <T>(
+    path: string,
+    name: string,
+    module = read(`src/cli/${path}`) === "" ? `src/${path}` : `src/cli/${path}`,
+  ): Promise<T[]> =>
     read(module) === ""
       ? Promise.resolve([])
       : bundleTree(tree, module, async (file) => {
@@ -58,8 +63,8 @@ async function settings(tree: string, read: Read): Promise<string[]> {
           return JSON.parse(await printed(file, ["--input-type=module", "--eval", script, file])) as T[];
         });
   return [
-    ...(await exported<{ env?: string }>("src/settings.ts", "settings")).flatMap(({ env }) => (env === undefined ? [] : `variable ${env}`)),
-    ...(await exported<string>("src/operator-config/keys.ts", "actingKeys")).map((key) => `configmap-key ${key}`),
+    ...(await exported<{ env?: string }>("settings.ts", "settings")).flatMap(({ env }) => (env === undefined ? [] : `variable ${env}`)),
+    ...(await exported<string>("operator-config/keys.ts", "actingKeys")).map((key) => `configmap-key ${key}`),
   ];
 }
 

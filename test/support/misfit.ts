@@ -1,6 +1,6 @@
 import type { CephCommand } from "../../src/ceph/ceph.ts";
 import { type ArgumentFact, cephFacts } from "../../src/simceph/ceph-facts.ts";
-import { type ArgumentValue, fits } from "../../src/simceph/check-arguments.ts";
+import { type ArgumentValue, fits } from "../../src/simceph/handlers/check-arguments.ts";
 
 /**
  * How a command violates Ceph's own description of it, although Ceph may accept it; undefined if it does not. If a required argument is

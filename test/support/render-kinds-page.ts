@@ -1,6 +1,6 @@
-import { commonEvents, commonReasons } from "../../src/resource/common-reasons.ts";
-import type { EventMeanings, Meanings } from "../../src/resource/meanings.ts";
-import type { OperatorKind } from "../../src/resource/operator-kind.ts";
+import { commonEvents, commonReasons } from "../../src/reconcile/common-reasons.ts";
+import type { EventMeanings, Meanings } from "../../src/reconcile/meanings.ts";
+import type { OperatorKind } from "../../src/reconcile/operator-kind.ts";
 
 /** The text of docs/kinds.md: what each kind is, and every reason that it may give. */
 export function kindsPage(kinds: readonly OperatorKind[]): string {

@@ -1,5 +1,5 @@
 import { childKinds } from "../../src/kinds/index.ts";
-import type { ChildObject } from "../../src/resource/child-kind.ts";
+import type { ChildObject } from "../../src/reconcile/child-kind.ts";
 import { actingFields, deadFields, usualValues } from "../../src/schema/acting-fields.ts";
 import { type CrdDefinition, crdOf } from "../../src/schema/crd.ts";
 import { type FieldTable, fieldsWithoutEffect, unsupportedFields } from "../../src/schema/unsupported.ts";

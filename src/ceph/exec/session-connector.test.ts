@@ -1,7 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
+import type { OpenPodSession, SessionListener } from "../../kube/client/pod-session.ts";
 import type { Pod } from "../../kube/kinds.ts";
 import type { KubeReader } from "../../kube/kube.ts";
-import type { OpenPodSession, SessionListener } from "../../kube/pod-session.ts";
 import { createVirtualClock } from "../../simkube/virtual-clock.ts";
 import type { CephIdentity } from "../ceph.ts";
 import { createSessionConnector } from "./session-connector.ts";

@@ -1,5 +1,5 @@
+import { ownerOfField } from "../../kube/apply/owner-of-field.ts";
 import type { Deployment } from "../../kube/kinds.ts";
-import { ownerOfField } from "../../kube/owner-of-field.ts";
 import { fieldManager } from "../names.ts";
 
 /** A field that another client added to a daemon's Deployment and that breaks a guarantee of the operator. */

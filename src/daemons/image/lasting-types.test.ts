@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import { updatedTypes } from "../../kinds/ceph-cluster/common/daemon-types.ts";
+import { updatedTypes } from "../../kinds/ceph-cluster/pods/daemon-types.ts";
 import type { Deployment, Pod } from "../../kube/kinds.ts";
 import { lastingTypes } from "./lasting-types.ts";
 

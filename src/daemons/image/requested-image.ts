@@ -1,5 +1,5 @@
+import { requestedImage } from "../../kube/apply/is-applied.ts";
 import type { Deployment, Job, Pod } from "../../kube/kinds.ts";
-import { requestedImage } from "../../kube/rewritten-images.ts";
 import { applier } from "../names.ts";
 import { daemonContainer } from "../pod/daemon-container.ts";
 

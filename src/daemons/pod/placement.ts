@@ -24,7 +24,7 @@ export function schedulingOf(
 
 /**
  * Adds a preference for the node with the fewest Pods with these labels, unless the given constraints cover nodes. Unlike anti-affinity, it
- * does not count terminating Pods: beside these, every node would seem as bad as the one with a new Pod.
+ * does not count terminating Pods: with these, every node would seem as bad as the one with a new Pod.
  */
 export function preferEmptierNodes(
   labels: Record<string, string>,

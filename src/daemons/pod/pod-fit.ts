@@ -1,5 +1,5 @@
 import type { Affinity, Node, Pod, PodSpec, PodTemplateSpec, Toleration } from "../../kube/kinds.ts";
-import { parseQuantity } from "../../kube/quantity.ts";
+import { parseQuantity } from "../../kube/objects/quantity.ts";
 import { type LabelSelector, selects } from "./label-selector.ts";
 import { hasEnded } from "./pods.ts";
 import { isNodeReady, matchesAffinity, untoleratedTaint } from "./schedulable-nodes.ts";

@@ -1,6 +1,6 @@
-import { isDnsLabel } from "../../kube/dns-names.ts";
 import type { Container, EnvVar, PodSpec, PodTemplateSpec, Probe, ResourceRequirements, Volume, VolumeMount } from "../../kube/kinds.ts";
-import { escapeReferences } from "../../kube/variable-references.ts";
+import { isDnsLabel } from "../../kube/objects/dns-names.ts";
+import { escapeReferences } from "../../kube/objects/variable-references.ts";
 import type { DaemonType } from "../daemon-type.ts";
 import { applier, names } from "../names.ts";
 import adminSocketScript from "./admin-socket.py";

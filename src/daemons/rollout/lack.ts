@@ -1,4 +1,4 @@
-import { isApplied, isPartApplied } from "../../kube/is-applied.ts";
+import { isApplied, isPartApplied } from "../../kube/apply/is-applied.ts";
 import type { Deployment } from "../../kube/kinds.ts";
 import { applier } from "../names.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import { monType } from "../../kinds/ceph-cluster/common/daemon-types.ts";
+import { monType } from "../../kinds/ceph-cluster/pods/daemon-types.ts";
 import type { Deployment, Pod } from "../../kube/kinds.ts";
 import { statesOf } from "./observe.ts";
 

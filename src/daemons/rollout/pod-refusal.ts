@@ -1,8 +1,8 @@
+import { missingRight } from "../../kube/client/missing-right.ts";
+import { rejectionOf } from "../../kube/client/rejection-of.ts";
 import { Deployment, Pod } from "../../kube/kinds.ts";
 import type { Kube } from "../../kube/kube.ts";
-import { missingRight } from "../../kube/missing-right.ts";
-import { parseQuantity } from "../../kube/quantity.ts";
-import { rejectionOf } from "../../kube/rejection-of.ts";
+import { parseQuantity } from "../../kube/objects/quantity.ts";
 import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
 import type { SettingFields } from "../diagnosis/setting-fields.ts";
 import type { Trouble } from "../diagnosis/trouble.ts";

@@ -1,8 +1,8 @@
+import { rejectionOf } from "../../kube/client/rejection-of.ts";
 import { Deployment, type Pod } from "../../kube/kinds.ts";
 import type { Kube, KubeReader } from "../../kube/kube.ts";
 import type { Kind, KubeObject } from "../../kube/object.ts";
-import { rejectionOf } from "../../kube/rejection-of.ts";
-import { specVersionOf } from "../../kube/spec-version.ts";
+import { specVersionOf } from "../../kube/objects/spec-version.ts";
 import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
 import { type FitFields, unfitTrouble } from "../diagnosis/say-misfit.ts";
 import type { SettingFields } from "../diagnosis/setting-fields.ts";

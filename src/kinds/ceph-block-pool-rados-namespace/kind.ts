@@ -1,4 +1,4 @@
-import type { ChildKind } from "../../resource/child-kind.ts";
+import type { ChildKind } from "../../reconcile/child-kind.ts";
 import { namespaceProblems } from "./problems.ts";
 import { CephBlockPoolRadosNamespace } from "./rados-namespace.ts";
 import { namespaceReasons } from "./reasons.ts";

@@ -2,7 +2,7 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
 import { rbdNamespaceState } from "../../ceph/commands/rbd.ts";
 import { otherService } from "../../pools/plan-settings.ts";
-import type { ChildPass } from "../../resource/child-pass.ts";
+import type { ChildPass } from "../../reconcile/child-pass.ts";
 import type { NamespaceFact } from "./explain.ts";
 import { type CephBlockPoolRadosNamespace, placeOf } from "./rados-namespace.ts";
 

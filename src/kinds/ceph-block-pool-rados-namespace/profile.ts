@@ -2,7 +2,7 @@ import { chosenSecret } from "../../csi/chosen-secret.ts";
 import type { ProfileSecrets } from "../../csi/client-profile.ts";
 import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/ensure-client-profile.ts";
 import { removeClientProfile } from "../../csi/remove-client-profile.ts";
-import { olderOf } from "../../resource/older-of.ts";
+import { olderOf } from "../../reconcile/older-of.ts";
 import type { Pass } from "./observe.ts";
 import { CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "./rados-namespace.ts";
 

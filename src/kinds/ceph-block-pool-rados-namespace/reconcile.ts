@@ -1,7 +1,7 @@
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { createRbdNamespace, removeRbdNamespace } from "../../ceph/commands/rbd.ts";
-import type { ChildFindings } from "../../resource/child-kind.ts";
-import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../resource/outcome.ts";
+import type { ChildFindings } from "../../reconcile/child-kind.ts";
+import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
 import { look, type Pass } from "./observe.ts";
 import { ensureProfile } from "./profile.ts";

@@ -1,9 +1,9 @@
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { emptyRbdNamespace, rbdContents, removeRbdLeftovers, removeRbdNamespace } from "../../ceph/commands/rbd.ts";
 import { defineKind } from "../../kube/object.ts";
-import type { ChildReason, Dependents } from "../../resource/child-kind.ts";
-import { isForced } from "../../resource/is-forced.ts";
-import { done, recheckDelay, type StepOutcome, waiting } from "../../resource/outcome.ts";
+import type { ChildReason, Dependents } from "../../reconcile/child-kind.ts";
+import { isForced } from "../../reconcile/is-forced.ts";
+import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
 import { look, type Pass } from "./observe.ts";
 import { removeProfile } from "./profile.ts";

@@ -1,5 +1,5 @@
 import { poolFieldTable } from "../../pools/pool-fields.ts";
-import type { ChildKind } from "../../resource/child-kind.ts";
+import type { ChildKind } from "../../reconcile/child-kind.ts";
 import { CephBlockPool } from "./ceph-block-pool.ts";
 import { blockPoolProblems } from "./problems.ts";
 import { blockPoolReasons } from "./reasons.ts";

@@ -1,6 +1,6 @@
 import { configDump, configRemove, configSet } from "../../ceph/commands/config.ts";
-import type { ChildPass } from "../../resource/child-pass.ts";
-import { done, type StepOutcome, waiting } from "../../resource/outcome.ts";
+import type { ChildPass } from "../../reconcile/child-pass.ts";
+import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import { CephBlockPool, poolNameOf } from "./ceph-block-pool.ts";
 import { explainBlockPool } from "./explain.ts";
 

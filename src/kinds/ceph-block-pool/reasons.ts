@@ -1,5 +1,5 @@
 import { poolReasons } from "../../pools/reasons.ts";
-import type { Meanings } from "../../resource/meanings.ts";
+import type { Meanings } from "../../reconcile/meanings.ts";
 
 /** Reasons of a CephBlockPool's conditions, in addition to those of every kind. */
 export const blockPoolReasons = {

@@ -1,10 +1,10 @@
 import { ensurePool } from "../../pools/ensure-pool.ts";
 import { isForming } from "../../pools/is-forming.ts";
 import { isErasureCoded, poolDefaultsOf, type WantedPool } from "../../pools/pool-spec.ts";
-import type { ChildFindings } from "../../resource/child-kind.ts";
-import type { ChildPass } from "../../resource/child-pass.ts";
-import { olderOf } from "../../resource/older-of.ts";
-import { blocked } from "../../resource/outcome.ts";
+import type { ChildFindings } from "../../reconcile/child-kind.ts";
+import type { ChildPass } from "../../reconcile/child-pass.ts";
+import { olderOf } from "../../reconcile/older-of.ts";
+import { blocked } from "../../reconcile/outcome.ts";
 import { applicationOf, CephBlockPool, poolNameOf } from "./ceph-block-pool.ts";
 import { explainBlockPool } from "./explain.ts";
 import { rbdStats } from "./rbd-stats.ts";

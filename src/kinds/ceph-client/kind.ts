@@ -1,5 +1,5 @@
 import { Secret } from "../../kube/kinds.ts";
-import type { ChildKind } from "../../resource/child-kind.ts";
+import type { ChildKind } from "../../reconcile/child-kind.ts";
 import { CephClient } from "./ceph-client.ts";
 import { clientProblems } from "./problems.ts";
 import { clientReasons } from "./reasons.ts";

@@ -1,4 +1,4 @@
-import { isDnsSubdomain } from "../../kube/dns-names.ts";
+import { isDnsSubdomain } from "../../kube/objects/dns-names.ts";
 import type { SpecProblem } from "../../schema/spec-problem.ts";
 import { type CephClient, secretNameOf, userOf } from "./ceph-client.ts";
 import { isReservedUser } from "./is-reserved-user.ts";

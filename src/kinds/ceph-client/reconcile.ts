@@ -1,17 +1,20 @@
 import { isDeepStrictEqual } from "node:util";
+import type { Ceph } from "../../ceph/ceph.ts";
+import type { CephxKeyType } from "../../ceph/cephx-key.ts";
 import { cephxKeyType } from "../../ceph/cephx-key.ts";
 import { authCaps, authGet, authGetOrCreate } from "../../ceph/commands/auth.ts";
-import { createOnce } from "../../kube/create-once.ts";
-import { isOwnedBy } from "../../kube/is-owned-by.ts";
+import { monDump } from "../../ceph/commands/mon.ts";
+import { createOnce } from "../../kube/apply/create-once.ts";
 import { Secret } from "../../kube/kinds.ts";
-import type { ChildFindings } from "../../resource/child-kind.ts";
-import type { ChildPass } from "../../resource/child-pass.ts";
-import { olderOf } from "../../resource/older-of.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../resource/outcome.ts";
+import { isOwnedBy } from "../../kube/objects/is-owned-by.ts";
+import type { ChildFindings } from "../../reconcile/child-kind.ts";
+import type { ChildPass } from "../../reconcile/child-pass.ts";
+import { olderOf } from "../../reconcile/older-of.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import { clientSecret } from "./build.ts";
 import { CephClient, keyTypeOf, secretNameOf, userOf } from "./ceph-client.ts";
+import type { KeyTypeRefusal } from "./explain.ts";
 import { explainClient } from "./explain.ts";
-import { newKeyType } from "./new-key-type.ts";
 
 type Pass = ChildPass<CephClient>;
 
@@ -106,4 +109,17 @@ async function isAbandoned({ deps, namespace }: Pass, { type, metadata }: Secret
   if (type !== secretType || ownerReferences.some(({ kind }) => kind !== CephClient.kind)) return false;
   const living = new Set((await deps.live.list(CephClient, { namespace })).map(({ metadata: { uid } }) => uid));
   return !ownerReferences.some(({ uid }) => living.has(uid));
+}
+
+/** The key type to request from Ceph, if any; or why Ceph cannot create a key of the type in the spec. */
+export type NewKeyType = { readonly type: CephxKeyType | undefined } | { readonly refused: KeyTypeRefusal };
+
+/** Decides the type of a new user's key; undefined means Ceph's default. Queries Ceph only if the spec sets a type. */
+export async function newKeyType(ceph: Ceph, asked: CephxKeyType | undefined): Promise<NewKeyType> {
+  if (asked === undefined) return { type: undefined };
+  const allowed = (await monDump(ceph)).auth_allowed_ciphers?.map(({ name }) => name);
+  // Ceph versions without key types support only aes
+  if (allowed === undefined) return asked === "aes" ? { type: undefined } : { refused: { type: "tooOldForTypes" } };
+  if (allowed.includes(asked)) return { type: asked };
+  return { refused: { type: "notAccepted", asked, accepted: allowed } };
 }

@@ -1,6 +1,6 @@
 import { authGet, authRemove } from "../../ceph/commands/auth.ts";
-import type { ChildPass } from "../../resource/child-pass.ts";
-import { done, type StepOutcome } from "../../resource/outcome.ts";
+import type { ChildPass } from "../../reconcile/child-pass.ts";
+import { done, type StepOutcome } from "../../reconcile/outcome.ts";
 import { CephClient, userOf } from "./ceph-client.ts";
 import { isReservedUser } from "./is-reserved-user.ts";
 

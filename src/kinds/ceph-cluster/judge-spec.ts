@@ -1,4 +1,4 @@
-import { sayProblems } from "../../resource/say-problems.ts";
+import { sayProblems } from "../../reconcile/say-problems.ts";
 import type { ClusterProblem, ProblemScope } from "../../schema/cluster-problem.ts";
 
 /** What to report about the invalid fields of a CephCluster; a message is undefined if it would name no field. */

@@ -8,19 +8,19 @@ import { applier } from "../../daemons/names.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { runningSince } from "../../daemons/pod/pods.ts";
 import { usableSpec } from "../../daemons/usable-spec.ts";
-import { applyWhenDifferent } from "../../kube/apply-when-different.ts";
+import { applyWhenDifferent } from "../../kube/apply/apply-when-different.ts";
 import { Deployment, Job, Node, Pod } from "../../kube/kinds.ts";
 import type { Kind, KubeObject } from "../../kube/object.ts";
-import { cephIdentity } from "../../resource/ceph-identity.ts";
-import type { OperatorDependencies } from "../../resource/dependencies.ts";
-import { guarded } from "../../resource/guarded.ts";
-import { restartsBefore } from "../../resource/restarts-before.ts";
+import { cephIdentity } from "../../reconcile/ceph-identity.ts";
+import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
+import { guarded } from "../../reconcile/guarded.ts";
+import { restartsBefore } from "../../reconcile/restarts-before.ts";
 import { CephCluster } from "../../schema/ceph-cluster.ts";
 import { withDefaults } from "../../schema/defaults.ts";
-import type { Act } from "./common/act.ts";
-import { namedByLabel } from "./common/named-by-label.ts";
-import { apps } from "./common/names.ts";
-import type { World } from "./common/world.ts";
+import type { Act } from "./pass/act.ts";
+import { namedByLabel } from "./pass/named-by-label.ts";
+import { apps } from "./pass/names.ts";
+import type { World } from "./pass/world.ts";
 import { hasMajority, whileDaemonsRun } from "./while-daemons-run.ts";
 
 /** The world of one pass, and the clients to change it. */

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
-import { demoFlags } from "../../demo/demo-options.ts";
-import { settings } from "../../settings.ts";
+import { demoFlags } from "../../cli/demo/demo-options.ts";
+import { settings } from "../../cli/settings.ts";
 
 const page = readFileSync(new URL("../../../docs/reference.md", import.meta.url), "utf8");
 

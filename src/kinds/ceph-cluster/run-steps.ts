@@ -1,14 +1,14 @@
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { clusterStatus } from "../../ceph/commands/cluster.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
-import { missingRight } from "../../kube/missing-right.ts";
-import { requestedDelayMs } from "../../kube/retry.ts";
-import { ObjectGoneError } from "../../resource/guarded.ts";
-import { withoutRight } from "../../resource/without-right.ts";
-import type { Act } from "./common/act.ts";
-import { blocked, type Outcome } from "./common/outcome.ts";
-import type { StepResult } from "./common/step-result.ts";
-import type { World } from "./common/world.ts";
+import { missingRight } from "../../kube/client/missing-right.ts";
+import { requestedDelayMs } from "../../kube/client/retry.ts";
+import { ObjectGoneError } from "../../reconcile/guarded.ts";
+import { withoutRight } from "../../reconcile/without-right.ts";
+import type { Act } from "./pass/act.ts";
+import type { StepResult } from "./pass/outcome.ts";
+import { blocked, type Outcome } from "./pass/outcome.ts";
+import type { World } from "./pass/world.ts";
 
 /** Runs the steps of one pass, one after another. */
 export interface Steps {

@@ -1,14 +1,14 @@
 import type { CephStatus, CephVersions } from "../../ceph/commands/cluster.ts";
 import { oldestImage } from "../../daemons/image/plan-versions.ts";
 import { appOf } from "../../daemons/labels.ts";
-import { isOwnedBy } from "../../kube/is-owned-by.ts";
-import { isSameJson } from "../../kube/is-same-json.ts";
-import type { DeletionState } from "../../resource/pass-result.ts";
-import { cut, type Verdict } from "../../resource/verdict.ts";
+import { isOwnedBy } from "../../kube/objects/is-owned-by.ts";
+import { isSameJson } from "../../kube/objects/is-same-json.ts";
+import type { DeletionState } from "../../reconcile/pass-result.ts";
+import { cut, type Verdict } from "../../reconcile/verdict.ts";
 import type { CephClusterStatus } from "../../schema/ceph-cluster.ts";
-import { apps } from "./common/names.ts";
-import type { EventReason } from "./common/reasons.ts";
-import type { World } from "./common/world.ts";
+import { apps } from "./pass/names.ts";
+import type { EventReason } from "./pass/reasons.ts";
+import type { World } from "./pass/world.ts";
 import type { ClusterFindings } from "./reconcile.ts";
 
 /** Rook's fields `state` and `message` for a verdict. */

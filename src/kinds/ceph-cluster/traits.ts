@@ -1,8 +1,8 @@
-import type { StatusTraits } from "../../resource/managed-kind.ts";
-import type { DeletionState } from "../../resource/pass-result.ts";
+import type { StatusTraits } from "../../reconcile/managed-kind.ts";
+import type { DeletionState } from "../../reconcile/pass-result.ts";
 import type { Condition } from "../../runtime/conditions.ts";
 import type { CephCluster } from "../../schema/ceph-cluster.ts";
-import type { ConditionReason, DeletionReason, EventReason } from "./common/reasons.ts";
+import type { ConditionReason, DeletionReason, EventReason } from "./pass/reasons.ts";
 import { stateOf, tellsTheSame } from "./status.ts";
 
 interface Reason {

@@ -4,10 +4,10 @@ import { appOf } from "../../daemons/labels.ts";
 import { runningSince } from "../../daemons/pod/pods.ts";
 import { isNodeReady } from "../../daemons/pod/schedulable-nodes.ts";
 import { Node, Pod } from "../../kube/kinds.ts";
-import type { OperatorDependencies } from "../../resource/dependencies.ts";
-import { apps } from "./common/names.ts";
-import type { World } from "./common/world.ts";
+import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { mgrRoleLabel } from "./mgr/build.ts";
+import { apps } from "./pass/names.ts";
+import type { World } from "./pass/world.ts";
 
 type Daemons = Pick<World, "pods" | "nodes" | "deployments">;
 

@@ -1,4 +1,4 @@
-import type { ChildKind } from "../../resource/child-kind.ts";
+import type { ChildKind } from "../../reconcile/child-kind.ts";
 import { groupProblems } from "./problems.ts";
 import { groupReasons } from "./reasons.ts";
 import { reconcileGroup } from "./reconcile.ts";

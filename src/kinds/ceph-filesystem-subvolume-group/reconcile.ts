@@ -6,9 +6,9 @@ import {
   type SubvolumeGroup,
   subvolumeGroupPins,
 } from "../../ceph/commands/subvolume-groups.ts";
-import type { ChildFindings } from "../../resource/child-kind.ts";
-import { olderOf } from "../../resource/older-of.ts";
-import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../resource/outcome.ts";
+import type { ChildFindings } from "../../reconcile/child-kind.ts";
+import { olderOf } from "../../reconcile/older-of.ts";
+import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import { explainGroup, type GroupFact } from "./explain.ts";
 import { look, type Pass } from "./observe.ts";
 import { ensureProfile } from "./profile.ts";

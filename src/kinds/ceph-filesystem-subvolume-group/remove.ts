@@ -9,9 +9,9 @@ import {
   subvolumes,
 } from "../../ceph/commands/subvolume-groups.ts";
 import { defineKind } from "../../kube/object.ts";
-import type { ChildReason, Dependents } from "../../resource/child-kind.ts";
-import { isForced } from "../../resource/is-forced.ts";
-import { done, recheckDelay, type StepOutcome, waiting } from "../../resource/outcome.ts";
+import type { ChildReason, Dependents } from "../../reconcile/child-kind.ts";
+import { isForced } from "../../reconcile/is-forced.ts";
+import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import { explainGroup, type GroupFact } from "./explain.ts";
 import { look, type Pass } from "./observe.ts";
 import { removeProfile } from "./profile.ts";

@@ -1,10 +1,10 @@
 import { rejectionTrouble } from "../../daemons/diagnosis/rejection-trouble.ts";
 import { hasBudgets } from "../../daemons/pod/has-budgets.ts";
-import { isOwnedBy } from "../../kube/is-owned-by.ts";
+import { rejectionOf } from "../../kube/client/rejection-of.ts";
 import { Node, PodDisruptionBudget } from "../../kube/kinds.ts";
-import { rejectionOf } from "../../kube/rejection-of.ts";
-import { done, type StepOutcome } from "../../resource/outcome.ts";
-import { withRejections } from "../../resource/with-rejections.ts";
+import { isOwnedBy } from "../../kube/objects/is-owned-by.ts";
+import { done, type StepOutcome } from "../../reconcile/outcome.ts";
+import { withRejections } from "../../reconcile/with-rejections.ts";
 import { mdsBudget } from "./build.ts";
 import { nameOf, names } from "./ceph-filesystem.ts";
 import { contextFor, type Pass, type View } from "./observe.ts";

@@ -1,6 +1,6 @@
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { createSubvolumeGroup, csiGroup, subvolumeGroups } from "../../ceph/commands/subvolume-groups.ts";
-import { done, type StepOutcome, waiting } from "../../resource/outcome.ts";
+import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import { nameOf } from "./ceph-filesystem.ts";
 import { explainFilesystem } from "./explain.ts";
 import type { Pass } from "./observe.ts";

@@ -3,7 +3,7 @@ import { versionOf } from "../../../test/support/versions.ts";
 import type { MdsInfo, MdsMap } from "../../ceph/commands/fs.ts";
 import { type DaemonState, decideRollout, type RolloutDecision } from "../../daemons/rollout/decide.ts";
 import type { Deployment } from "../../kube/kinds.ts";
-import { updatedTypes } from "../ceph-cluster/common/daemon-types.ts";
+import { updatedTypes } from "../ceph-cluster/pods/daemon-types.ts";
 import type { CephFilesystem } from "./ceph-filesystem.ts";
 import { hasSettled, missingSettings, wantedSettings } from "./decide.ts";
 import { mdsImages } from "./mds-image.ts";

@@ -6,7 +6,7 @@ import { sayTrouble } from "../../daemons/diagnosis/trouble.ts";
 import { readySince, timeOfDay } from "../../daemons/pod/pods.ts";
 import { sayHold } from "../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../daemons/rollout/roll-out.ts";
-import { forceDeletion } from "../../resource/is-forced.ts";
+import { forceDeletion } from "../../reconcile/is-forced.ts";
 import { type CephFilesystem, dataPoolsOf, metadataPoolOf, nameOf, ranksOf, standbysOf } from "./ceph-filesystem.ts";
 import { mdsType } from "./daemon-type.ts";
 import type { MdsVersions } from "./decide.ts";

@@ -1,6 +1,6 @@
 import { daemonFinder } from "../../daemons/image/daemon-images.ts";
 import { Deployment } from "../../kube/kinds.ts";
-import { specVersionOf } from "../../kube/spec-version.ts";
+import { specVersionOf } from "../../kube/objects/spec-version.ts";
 import { CephCluster } from "../../schema/ceph-cluster.ts";
 import { CephFilesystem, filesystemLabel, nameOf } from "./ceph-filesystem.ts";
 import { type Pass, typesBefore, type View } from "./observe.ts";

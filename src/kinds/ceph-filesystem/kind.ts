@@ -1,7 +1,7 @@
 import { Deployment, Pod, PodDisruptionBudget, Secret } from "../../kube/kinds.ts";
 import { poolFieldTable } from "../../pools/pool-fields.ts";
 import type { PoolSpec } from "../../pools/pool-spec.ts";
-import type { ChildKind } from "../../resource/child-kind.ts";
+import type { ChildKind } from "../../reconcile/child-kind.ts";
 import type { FieldTable } from "../../schema/unsupported.ts";
 import { CephFilesystem } from "./ceph-filesystem.ts";
 import { mdsType } from "./daemon-type.ts";

@@ -1,7 +1,7 @@
 import { mdsOkToStop } from "../../ceph/commands/mds.ts";
 import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { type Rollout, rollOut } from "../../daemons/rollout/roll-out.ts";
-import { restartsBefore } from "../../resource/restarts-before.ts";
+import { restartsBefore } from "../../reconcile/restarts-before.ts";
 import { withDefaults } from "../../schema/defaults.ts";
 import { mdsDeployment } from "./build.ts";
 import { standbysOf } from "./ceph-filesystem.ts";

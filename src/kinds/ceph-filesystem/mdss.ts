@@ -1,6 +1,6 @@
 import { youngest } from "../../daemons/pod/pods.ts";
-import { done, recheckDelay, type StepOutcome, waiting } from "../../resource/outcome.ts";
-import { withRejections } from "../../resource/with-rejections.ts";
+import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import { withRejections } from "../../reconcile/with-rejections.ts";
 import { explainFilesystem, sayMdss } from "./explain.ts";
 import { mdsKeys } from "./mds-keys.ts";
 import { rollOutMdss } from "./mds-rollout.ts";

@@ -12,7 +12,7 @@ import type { DaemonContext } from "../../daemons/pod/context.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { usableSpec } from "../../daemons/usable-spec.ts";
 import { Deployment, Pod } from "../../kube/kinds.ts";
-import type { ChildPass } from "../../resource/child-pass.ts";
+import type { ChildPass } from "../../reconcile/child-pass.ts";
 import { withDefaults } from "../../schema/defaults.ts";
 import { type CephFilesystem, filesystemLabel, isMdsOf, mdsNamesOf, nameOf } from "./ceph-filesystem.ts";
 import { mdsType } from "./daemon-type.ts";

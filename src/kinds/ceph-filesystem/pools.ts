@@ -4,7 +4,7 @@ import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
 import { ensurePool, type PoolFindings } from "../../pools/ensure-pool.ts";
 import { isForming } from "../../pools/is-forming.ts";
 import { poolDefaultsOf, type WantedPool } from "../../pools/pool-spec.ts";
-import { blocked, done, type StepOutcome } from "../../resource/outcome.ts";
+import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
 import { type CephFilesystem, dataPoolsOf, metadataPoolOf, nameOf } from "./ceph-filesystem.ts";
 import { explainFilesystem, type FilesystemFact } from "./explain.ts";
 import type { Pass, View } from "./observe.ts";

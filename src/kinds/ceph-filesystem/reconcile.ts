@@ -1,7 +1,7 @@
 import { type Filesystem, filesystemIn, fsDump, isServed } from "../../ceph/commands/fs.ts";
-import type { ChildFindings, ChildReason } from "../../resource/child-kind.ts";
-import { blocked, type StepOutcome } from "../../resource/outcome.ts";
-import { sayProblems } from "../../resource/say-problems.ts";
+import type { ChildFindings, ChildReason } from "../../reconcile/child-kind.ts";
+import { blocked, type StepOutcome } from "../../reconcile/outcome.ts";
+import { sayProblems } from "../../reconcile/say-problems.ts";
 import { budget } from "./budget.ts";
 import { type CephFilesystem, isMdsOf, nameOf } from "./ceph-filesystem.ts";
 import { ensureCsiGroup } from "./csi-group.ts";

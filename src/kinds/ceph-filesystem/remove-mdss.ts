@@ -1,7 +1,7 @@
 import { authGet, authRemove } from "../../ceph/commands/auth.ts";
 import { type ConfigSetting, configRemove } from "../../ceph/commands/config.ts";
-import { isOwnedBy } from "../../kube/is-owned-by.ts";
 import { Deployment, Pod, Secret } from "../../kube/kinds.ts";
+import { isOwnedBy } from "../../kube/objects/is-owned-by.ts";
 import { isMdsOf, names } from "./ceph-filesystem.ts";
 import { mdsType } from "./daemon-type.ts";
 import { mdsSettingNames } from "./mds-keys.ts";

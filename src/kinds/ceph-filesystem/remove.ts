@@ -5,16 +5,15 @@ import { poolDetails } from "../../ceph/commands/pool.ts";
 import { isKubeError } from "../../kube/kube-error.ts";
 import { defineKind, type KubeObject } from "../../kube/object.ts";
 import { removePool } from "../../pools/remove-pool.ts";
-import type { ChildReason, Dependents } from "../../resource/child-kind.ts";
-import { isForced } from "../../resource/is-forced.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../resource/outcome.ts";
-import { nameOf } from "./ceph-filesystem.ts";
+import type { ChildReason, Dependents } from "../../reconcile/child-kind.ts";
+import { isForced } from "../../reconcile/is-forced.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import { type CephFilesystem, dataPoolsOf, nameOf } from "./ceph-filesystem.ts";
 import { contentsOf } from "./contents.ts";
 import { explainFilesystem } from "./explain.ts";
 import { isAsSeen } from "./is-as-seen.ts";
 import { mdss } from "./mdss.ts";
 import { look, type Pass } from "./observe.ts";
-import { outlives } from "./outlives.ts";
 import { poolsToRemove } from "./own-pools.ts";
 import type { FilesystemReason } from "./reasons.ts";
 import { isBeingRemoved, markRemoval } from "./removal-mark.ts";
@@ -101,4 +100,12 @@ async function unknown(pass: Pass, why: string): Promise<Outcome> {
   const { outcome } = await mdss(pass, view, () => isAsSeen(pass, view));
   const more = "message" in outcome ? outcome.message : undefined;
   return blocked("SubvolumesUnknown", explainFilesystem(pass.object, { type: "contentsUnknown", why, more }), 5000);
+}
+
+/**
+ * Whether the file system stays in Ceph when the CephFilesystem is deleted: the spec asks for that, or it has no data pools, so that the
+ * operator adopted an existing file system. Rook does the same.
+ */
+export function outlives(filesystem: CephFilesystem): boolean {
+  return filesystem.spec.preserveFilesystemOnDelete === true || dataPoolsOf(filesystem).length === 0;
 }

@@ -1,6 +1,6 @@
 import { configDump } from "../../ceph/commands/config.ts";
 import { mdsOkToStop } from "../../ceph/commands/mds.ts";
-import { done, type StepOutcome, waiting } from "../../resource/outcome.ts";
+import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import { CephFilesystem, mdsNamesOf, ranksOf } from "./ceph-filesystem.ts";
 import { hasSettled } from "./decide.ts";
 import { explainSurplus, type SurplusFact } from "./explain.ts";

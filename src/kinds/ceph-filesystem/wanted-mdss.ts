@@ -1,8 +1,8 @@
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import type { WantedDaemon } from "../../daemons/rollout/roll-out.ts";
 import { Deployment } from "../../kube/kinds.ts";
-import { cephIdentity } from "../../resource/ceph-identity.ts";
-import type { OperatorDependencies } from "../../resource/dependencies.ts";
+import { cephIdentity } from "../../reconcile/ceph-identity.ts";
+import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import type { CephCluster } from "../../schema/ceph-cluster.ts";
 import { mdsDeployment } from "./build.ts";
 import { CephFilesystem, mdsNamesOf } from "./ceph-filesystem.ts";

@@ -1,7 +1,6 @@
-import { familyOf, type IpFamily } from "../../kube/ip-family.ts";
 import type { ObjectKey } from "../../kube/object.ts";
-import { admitPod } from "./admit-pod.ts";
-import { refusedAs } from "./refused.ts";
+import { familyOf, type IpFamily } from "../../kube/objects/ip-family.ts";
+import { forbiddenAs, refusedAs } from "./refused.ts";
 import type { SimResource } from "./resources.ts";
 import { causesOf } from "./rules/rules.ts";
 import { networkRules } from "./rules/service.ts";
@@ -151,4 +150,28 @@ function checkDefinition(resource: SimResource, draft: Draft): void {
         message: `Invalid value: must be spec.names.plural+"."+spec.group (${wanted})`,
       },
     ]);
+}
+
+/** The built-in priority classes. */
+const ownPriorityClasses: readonly string[] = ["system-cluster-critical", "system-node-critical"];
+
+/**
+ * Rejects a Pod whose service account or priority class does not exist. A Pod without a service account uses its namespace's `default`.
+ *
+ * @throws KubeError `forbidden`
+ */
+export function admitPod(resource: SimResource, pod: SimObject, isThere: (resource: string, key: ObjectKey) => boolean): void {
+  const { name, generateName, namespace = "" } = pod.metadata;
+  const called = generateName ?? name ?? "";
+  const { serviceAccountName, priorityClassName } = fieldsOf(pod["spec"]);
+  const account = typeof serviceAccountName === "string" && serviceAccountName !== "" ? serviceAccountName : "default";
+  if (!isThere("v1/serviceaccounts", { namespace, name: account }))
+    throw forbiddenAs(resource, called, `error looking up service account ${namespace}/${account}: serviceaccount "${account}" not found`);
+  if (
+    typeof priorityClassName === "string" &&
+    priorityClassName !== "" &&
+    !ownPriorityClasses.includes(priorityClassName) &&
+    !isThere("scheduling.k8s.io/v1/priorityclasses", { name: priorityClassName })
+  )
+    throw forbiddenAs(resource, called, `no PriorityClass with name ${priorityClassName} was found`);
 }

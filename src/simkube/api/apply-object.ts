@@ -1,4 +1,4 @@
-import { type FieldSet, minus, unionOf } from "../../kube/field-set.ts";
+import { type FieldSet, minus, unionOf } from "../../kube/apply/field-set.ts";
 import { throughDoor } from "./doors.ts";
 import type { Applying } from "./kube-store.ts";
 import { isApplier, managersAfterApply, managersBeforeApply, saidBy, shapeOf } from "./managers.ts";

@@ -1,4 +1,4 @@
-import { deepFreeze } from "../../kube/deep-freeze.ts";
+import { deepFreeze } from "../../kube/cache/deep-freeze.ts";
 import type { Kube, ListSelection, WatchEvent, WatchOptions } from "../../kube/kube.ts";
 import type { Kind, KubeObject } from "../../kube/object.ts";
 import { asSelected } from "./as-selected.ts";

@@ -1,4 +1,4 @@
-import type { DeleteOutcome, DeleteTeller } from "../../kube/delete-outcome.ts";
+import type { DeleteOutcome, DeleteTeller } from "../../kube/client/delete-outcome.ts";
 import type { ApplyOptions, DeleteOptions, Kube, MergePatch, WriteOptions } from "../../kube/kube.ts";
 import { KubeError } from "../../kube/kube-error.ts";
 import type { Kind, KubeObject, ObjectKey } from "../../kube/object.ts";

@@ -1,5 +1,5 @@
-import { type FieldSet, whole } from "../../kube/field-set.ts";
-import { isSameJson } from "../../kube/is-same-json.ts";
+import { type FieldSet, whole } from "../../kube/apply/field-set.ts";
+import { isSameJson } from "../../kube/objects/is-same-json.ts";
 import { type Parts, partsOf } from "./shape/parts.ts";
 import type { Shape } from "./shape/shape.ts";
 

@@ -1,5 +1,5 @@
-import type { IpFamily } from "../../kube/ip-family.ts";
 import type { Kind, ObjectKey } from "../../kube/object.ts";
+import type { IpFamily } from "../../kube/objects/ip-family.ts";
 import type { Change } from "./change-log.ts";
 import type { SimResource } from "./resources.ts";
 import type { SimObject } from "./sim-object.ts";

@@ -1,6 +1,6 @@
-import { type FieldSet, minus, unionOf } from "../../kube/field-set.ts";
-import { isSameJson } from "../../kube/is-same-json.ts";
+import { type FieldSet, minus, unionOf } from "../../kube/apply/field-set.ts";
 import type { ManagedFields } from "../../kube/object.ts";
+import { isSameJson } from "../../kube/objects/is-same-json.ts";
 import { changesBetween, fieldsIn } from "./fields-of.ts";
 import type { SimResource } from "./resources.ts";
 import { shapeOfKind } from "./shape/fit.ts";

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { type FieldSet, isMember } from "../../kube/field-set.ts";
+import { type FieldSet, isMember } from "../../kube/apply/field-set.ts";
 import { elementOf, partsOf, resolved, shapeOfField } from "./shape/parts.ts";
 import type { Shape } from "./shape/shape.ts";
 import { fieldsOf } from "./sim-object.ts";

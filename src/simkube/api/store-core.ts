@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { KubeError } from "../../kube/kube-error.ts";
 import type { Kind, ObjectKey, ObjectMeta } from "../../kube/object.ts";
+import type { IpFamily } from "../../kube/objects/ip-family.ts";
 import type { AdmissionContext } from "./admission.ts";
 import { type Change, type ChangeLog, createChangeLog } from "./change-log.ts";
-import { clusterIps } from "./cluster-ips.ts";
 import { resourceOfDefinition } from "./custom-resources.ts";
 import type { KubeStoreOptions, KubeStoreState, Stored, Webhook } from "./kube-store.ts";
 import { createOwnerIndex, type OwnerIndex } from "./owner-index.ts";
@@ -174,5 +174,18 @@ export function saveCore(core: StoreCore): KubeStoreState {
     objects: new Map(
       [...core.collections()].map(([id, { objects }]) => [id, new Map([...objects].map(([key, { object }]) => [key, { object }]))]),
     ),
+  };
+}
+
+/** Returns consecutive addresses of a family's Service network, except those that a client chose explicitly. */
+export function clusterIps(isTaken: (ip: string) => boolean): (family: IpFamily) => string {
+  const last = { IPv4: 0, IPv6: 0 };
+  return (family) => {
+    for (;;) {
+      last[family] += 1;
+      const n = last[family];
+      const ip = family === "IPv6" ? `fd00:10:96::${n.toString(16)}` : `10.96.${Math.floor(n / 250)}.${(n % 250) + 1}`;
+      if (!isTaken(ip)) return ip;
+    }
   };
 }

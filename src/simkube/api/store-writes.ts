@@ -1,6 +1,6 @@
-import { isSameJson } from "../../kube/is-same-json.ts";
 import { KubeError } from "../../kube/kube-error.ts";
 import type { ManagedFields, ObjectMeta } from "../../kube/object.ts";
+import { isSameJson } from "../../kube/objects/is-same-json.ts";
 import { admit } from "./admission.ts";
 import { isDoomed, isHeld } from "./deletion.ts";
 import type { Stored } from "./kube-store.ts";

@@ -1,5 +1,5 @@
 import type { Container, Pod } from "../../kube/kinds.ts";
-import { expandReferences } from "../../kube/variable-references.ts";
+import { expandReferences } from "../../kube/objects/variable-references.ts";
 
 /**
  * The Pod as its processes see it: with the references in variables, commands and arguments expanded. A variable can refer only to earlier

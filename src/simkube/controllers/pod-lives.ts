@@ -1,6 +1,6 @@
 import type { Clock } from "../../kube/clock.ts";
-import { familyOf } from "../../kube/ip-family.ts";
 import { type Node, type Pod, Pod as PodKind } from "../../kube/kinds.ts";
+import { familyOf } from "../../kube/objects/ip-family.ts";
 import { type ContainerState, type LastEnd, podStatus } from "./pod-status.ts";
 import type { TypedStore } from "./sim-kinds.ts";
 

@@ -1,5 +1,5 @@
 import type { Node, Pod } from "../../kube/kinds.ts";
-import { parseQuantity } from "../../kube/quantity.ts";
+import { parseQuantity } from "../../kube/objects/quantity.ts";
 import { specSelector } from "../api/selectors.ts";
 import type { SimObject } from "../api/sim-object.ts";
 import { isStaying } from "./owned.ts";

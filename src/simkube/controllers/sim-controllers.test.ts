@@ -2,11 +2,11 @@ import { beforeEach, describe, expect, test } from "@jest/globals";
 import { type Deployment, Deployment as DeploymentKind, Job, Node, Pod, PodDisruptionBudget } from "../../kube/kinds.ts";
 import { createKubeStore, type KubeStore } from "../api/store.ts";
 import { createVirtualClock, type VirtualClock } from "../virtual-clock.ts";
+import { terminationMessage } from "./containers.ts";
 import { newNode, powerAnnotation, runningNodeStatus } from "./nodes.ts";
 import type { ContainerEnd, PodPlan } from "./pod-behaviour.ts";
 import { createSimControllers, type SimControllers } from "./sim-controllers.ts";
 import { type TypedStore, typedStore } from "./sim-kinds.ts";
-import { terminationMessage } from "./termination-message.ts";
 
 let store: KubeStore;
 let world: TypedStore;

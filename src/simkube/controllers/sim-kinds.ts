@@ -1,6 +1,6 @@
-import { isSameJson } from "../../kube/is-same-json.ts";
 import type { PodTemplateSpec } from "../../kube/kinds.ts";
 import { defineKind, type Kind, type KubeObject, type ObjectKey } from "../../kube/object.ts";
+import { isSameJson } from "../../kube/objects/is-same-json.ts";
 import type { SimObject } from "../api/sim-object.ts";
 import type { KubeStore } from "../api/store.ts";
 

@@ -1,14 +1,15 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import { parse } from "yaml";
 import type { Clock } from "../../kube/clock.ts";
 import { KubeError } from "../../kube/kube-error.ts";
+import type { AccessRequest } from "../api/authorize.ts";
 import { authorize } from "../api/authorize.ts";
 import type { SimResource } from "../api/resources.ts";
 import type { SimObject } from "../api/sim-object.ts";
 import type { KubeStore } from "../api/store.ts";
-import { accessOf } from "./access.ts";
-import { readBody } from "./body.ts";
 import { apiGroup, groupList, resourceList, serverVersion } from "./discovery.ts";
 import { openApiDocument, openApiIndex } from "./openapi.ts";
 import { answerResource, type ResourceAnswer, selectorOf } from "./resource-requests.ts";
@@ -209,4 +210,28 @@ function documentAt(path: string, resources: readonly SimResource[]): object | u
   const [, group, version] = /^\/apis\/([^/]+)(?:\/([^/]+))?$/.exec(clean) ?? [];
   if (group === undefined) return undefined;
   return version === undefined ? apiGroup(group, resources) : resourceList(`${group}/${version}`, resources);
+}
+
+const verbs: Readonly<Record<string, AccessRequest["verb"]>> = { POST: "create", PUT: "update", PATCH: "patch", DELETE: "delete" };
+
+/** The attributes of a request, as in Roles. */
+export function accessOf(method: string, { resource, namespace, name, subresource }: ResourceRoute, isWatch: boolean): AccessRequest {
+  const reads = name !== undefined ? "get" : isWatch ? "watch" : "list";
+  const verb = method === "DELETE" && name === undefined ? "deletecollection" : (verbs[method] ?? reads);
+  return { verb, kind: resource, subresource, namespace, name };
+}
+
+/** A request's body: its media type and its parsed JSON or YAML; undefined without a body. @throws KubeError `invalid` */
+export async function readBody(request: IncomingMessage): Promise<{ readonly type: string; readonly value: unknown }> {
+  const type = (request.headers["content-type"] ?? "application/json").split(";")[0]?.trim() ?? "";
+  const said = await text(request);
+  if (said === "") return { type, value: undefined };
+  if (type.includes("protobuf"))
+    throw new KubeError("invalid", "the simulated API server speaks JSON and YAML only, not protobuf", { httpStatus: 415 });
+  try {
+    // JSON is also valid YAML, but its own parser is much faster
+    return { type, value: type.endsWith("yaml") && !said.startsWith("{") ? (parse(said) as unknown) : (JSON.parse(said) as unknown) };
+  } catch (cause) {
+    throw new KubeError("invalid", `the body is no ${type}: ${(cause as Error).message}`, { httpStatus: 400, cause });
+  }
 }

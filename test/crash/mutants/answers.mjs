@@ -19,7 +19,7 @@ export const mutants = [
   {
     name: "takes-a-slow-answer-for-none",
     what: "a question that Ceph has not answered within 10 s counts as answered with nothing",
-    file: "src/resource/guarded.ts",
+    file: "src/reconcile/guarded.ts",
     find: "if (isMutation(command)) await assure();\n        return connection.command(command, options);",
     put: `if (isMutation(command)) await assure();
         const enough = new AbortController();

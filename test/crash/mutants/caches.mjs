@@ -3,12 +3,12 @@ export const mutants = [
   {
     name: "lives-on-old-news",
     what: "a watch that has ended is begun anew without a list, from where the server is now",
-    file: "src/kube/reflector.ts",
+    file: "src/kube/cache/reflector.ts",
     find: "const { items, resourceVersion } = await kube.listForWatch(kind, { ...scope, signal });",
     put: 'const { items, resourceVersion } = await kube.listForWatch(kind, { ...scope, signal });\n      if (hasListed) return { type: "listed", version: resourceVersion };\n      hasListed = true;',
     and: [
       {
-        file: "src/kube/reflector.ts",
+        file: "src/kube/cache/reflector.ts",
         find: "let watchingSince: number | undefined;",
         put: "let watchingSince: number | undefined;\n  let hasListed = false;",
       },
@@ -73,7 +73,7 @@ export const mutants = [
   {
     name: "trusts-the-guard-for-ever",
     what: "the API server is asked once a pass whether the object is still there",
-    file: "src/resource/guarded.ts",
+    file: "src/reconcile/guarded.ts",
     find: "const trustedMs = 2000;",
     put: "const trustedMs = 600_000;",
     workload: "delete-filesystem-in-the-pause",
@@ -91,7 +91,7 @@ export const mutants = [
   {
     name: "deletes-by-the-cache",
     what: "an object whose CephCluster the cache does not know is let go without a look at the API server",
-    file: "src/resource/child-work.ts",
+    file: "src/reconcile/child-work.ts",
     find: 'if (isDeleting && typeof (await findCluster(deps.live, namespace)) === "string") return letGo(holding);',
     put: "if (isDeleting) return letGo(holding);",
     workload: "delete-client-whose-cluster-is-just-back",

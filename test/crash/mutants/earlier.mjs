@@ -42,7 +42,7 @@ export const mutants = [
   {
     name: "trusts-the-cache-before-deleting",
     what: "a Job is deleted whose answer is in no Pod that the cache knows",
-    file: "src/kinds/ceph-cluster/osd/prepare.ts",
+    file: "src/kinds/ceph-cluster/osd/devices/prepare.ts",
     find: "(isComplete(job) ? findingsOf(job, await podsOfJob(act.live, job)) : undefined)",
     put: "undefined",
     workload: "create-3-mons",
@@ -60,7 +60,7 @@ export const mutants = [
   {
     name: "no-second-look-at-a-disk",
     what: "a disk becomes an OSD whatever is on it (the rules of the device Job, as they are simulated)",
-    file: "src/simceph/prepare-disks.ts",
+    file: "src/simceph/pods/prepare-disks.ts",
     find: "const why = refusal(disk, wanted, all) ??",
     put: "const why =",
     workload: "create-with-a-disk-that-is-not-empty",
@@ -96,7 +96,7 @@ export const mutants = [
   {
     name: "is-ready-too-early",
     what: "what is still waited for does not count",
-    file: "src/resource/verdict.ts",
+    file: "src/reconcile/verdict.ts",
     find: 'if (outcomes.every(({ state }) => state === "done"))',
     put: 'if (outcomes.every(({ state }) => state !== "blocked"))',
     workload: "create-3-mons",
@@ -159,7 +159,7 @@ export const mutants = [
   {
     name: "stops-osds-without-asking",
     what: "an OSD is changed although Ceph would say that it is not ok to stop",
-    file: "src/kinds/ceph-cluster/osd/roll-out.ts",
+    file: "src/kinds/ceph-cluster/osd/rollout/roll-out.ts",
     find: "? await askCeph(world, act, world.ceph, choosing)",
     put: "? { stop: [first] }",
     workload: "upgrade-that-a-pool-holds-up",

@@ -39,11 +39,15 @@ export const mutants = [
   {
     name: "requires-a-release-too-early",
     what: "require-osd-release is set while an OSD still runs the older release",
-    file: "src/kinds/ceph-cluster/osd/require-release.ts",
+    file: "src/kinds/ceph-cluster/osd/rollout/require-release.ts",
     find: 'if (behindOf(plan, "osd", ceph.versions, unmanaged) !== undefined) return done;',
     put: "",
     and: [
-      { file: "src/kinds/ceph-cluster/osd/require-release.ts", find: "const [oldest] = running;", put: "const oldest = running.at(-1);" },
+      {
+        file: "src/kinds/ceph-cluster/osd/rollout/require-release.ts",
+        find: "const [oldest] = running;",
+        put: "const oldest = running.at(-1);",
+      },
       {
         file: "src/kinds/ceph-cluster/osd/step.ts",
         find: "const isUpdated = rollout.held === undefined && rollout.progress === undefined;",
@@ -56,7 +60,7 @@ export const mutants = [
   {
     name: "tells-an-event-on-each-pass",
     what: "an event is recorded on each pass",
-    file: "src/resource/report.ts",
+    file: "src/reconcile/report.ts",
     find: 'if (tellsTheSame(kind, object.status, wanted as NonNullable<T["status"]>)) return;',
     put: 'if (tellsTheSame(kind, object.status, wanted as NonNullable<T["status"]>)) return deps.events.record(object, { type: "Normal", reason: "ReconcileSucceeded", message: "Reconciled" });',
     workload: "create-1-mon",
@@ -119,7 +123,7 @@ export const mutants = [
   {
     name: "holds-an-object-too-late",
     what: "the finalizer is added after the first change in Ceph",
-    file: "src/resource/child-work.ts",
+    file: "src/reconcile/child-work.ts",
     find: "await holding.hold();\n      const findings = await kind.reconcile(pass);",
     put: "const findings = await kind.reconcile(pass);\n      await holding.hold();",
     workload: "delete-client-before-it-is-held",
@@ -128,12 +132,12 @@ export const mutants = [
   {
     name: "guards-the-uid-only",
     what: "that the object is being deleted meanwhile does not end a pass",
-    file: "src/resource/guarded.ts",
+    file: "src/reconcile/guarded.ts",
     find: "if (found?.metadata.uid !== uid || (found?.metadata.deletionTimestamp === undefined) !== (deletionTimestamp === undefined))",
     put: "if (found?.metadata.uid !== uid || deletionTimestamp === null)",
     and: [
       {
-        file: "src/resource/guarded.ts",
+        file: "src/reconcile/guarded.ts",
         find: "if (found?.metadata.generation !== generation)",
         put: "if (generation === null)",
       },
@@ -144,7 +148,7 @@ export const mutants = [
   {
     name: "writes-finalizers-over-others",
     what: "finalizers are patched without the resourceVersion",
-    file: "src/resource/finalizer.ts",
+    file: "src/reconcile/finalizer.ts",
     find: "return { metadata: { uid, resourceVersion, finalizers } };",
     put: "return { metadata: { uid, ...(resourceVersion === undefined ? {} : {}), finalizers } };",
     workload: "hold-client-while-it-is-taken",

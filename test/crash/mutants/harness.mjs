@@ -75,7 +75,7 @@ export const mutants = [
   {
     name: "runs-osds-without-disks",
     what: "a simulated OSD runs although nothing is on its disk",
-    file: "src/simceph/ceph-pods.ts",
+    file: "src/simceph/pods/ceph-pods.ts",
     find: 'const [id = "", device = ""] = ',
     put: 'if (uuid) return { type: "serve", readyAfterMs: readyMs };\n  const [id = "", device = ""] = ',
     test: "test/crash/harness.test.ts",

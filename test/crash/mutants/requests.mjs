@@ -69,7 +69,7 @@ export const mutants = [
   {
     name: "keeps-what-a-list-no-longer-has",
     what: "objects that were deleted while no watch told of it stay in the cache after the next list",
-    file: "src/kube/kind-cache.ts",
+    file: "src/kube/cache/kind-cache.ts",
     find: "for (const key of vanished) changes.push(...store.remove(key));",
     put: "",
     workload: "change-one-mgr-less",
@@ -78,7 +78,7 @@ export const mutants = [
   {
     name: "watches-on-after-410",
     what: "after a watch whose version is too old, it watches on from that version, as after any end",
-    file: "src/kube/reflector-state.ts",
+    file: "src/kube/cache/reflector-state.ts",
     find: 'error?.code === "gone" || error?.code === "notFound") {',
     put: 'error?.code === "notFound") {',
     workload: "create-3-mons",
@@ -87,7 +87,7 @@ export const mutants = [
   {
     name: "takes-an-api-server-that-is-gone-for-an-end",
     what: "a watch that was refused while the API server started anew is not tried again",
-    file: "src/kube/reflector-state.ts",
+    file: "src/kube/cache/reflector-state.ts",
     find: "const long = livedMs >= shortMs;",
     put: 'const long = livedMs >= shortMs;\n  if (error?.code === "unreachable" && !long) return { phase: "stopped" };',
     workload: "create-3-mons",

@@ -1,7 +1,7 @@
 import { msgr1Port } from "../../../src/ceph/mon-host.ts";
 import { CustomResourceDefinition } from "../../../src/kube/kinds.ts";
 import { createSimCluster } from "../../../src/simceph/sim-cluster.ts";
-import type { SimState } from "../../../src/simceph/sim-state.ts";
+import type { SimState } from "../../../src/simceph/state/sim-state.ts";
 import { idOf, resourceId } from "../../../src/simkube/api/store-core.ts";
 import { createVirtualClock } from "../../../src/simkube/virtual-clock.ts";
 import { csiDefinitions } from "../../support/csi-definitions.ts";

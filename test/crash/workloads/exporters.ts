@@ -1,4 +1,4 @@
-import { ServiceMonitor } from "../../../src/kinds/ceph-cluster/common/service-monitor.ts";
+import { ServiceMonitor } from "../../../src/kinds/ceph-cluster/metrics/service-monitor.ts";
 import { Deployment, Service } from "../../../src/kube/kinds.ts";
 import { CephCluster, type CephClusterSpec } from "../../../src/schema/ceph-cluster.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";

@@ -1,6 +1,6 @@
 import { CephBlockPool } from "../../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
 import { CephBlockPoolRadosNamespace } from "../../../src/kinds/ceph-block-pool-rados-namespace/rados-namespace.ts";
-import { forceDeletion } from "../../../src/resource/is-forced.ts";
+import { forceDeletion } from "../../../src/reconcile/is-forced.ts";
 import { poolOf, radosNamespaceOf } from "../children.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";
 import { editObject, removeObject } from "../user-acts.ts";

@@ -3,7 +3,7 @@ import { Namespace } from "../../../src/kube/kinds.ts";
 import type { ObjectKey } from "../../../src/kube/object.ts";
 import type { Condition } from "../../../src/runtime/conditions.ts";
 import { CephCluster } from "../../../src/schema/ceph-cluster.ts";
-import { makeCephNamespace } from "../../../src/simceph/ceph-namespace.ts";
+import { makeCephNamespace } from "../../../src/simceph/sim-cluster.ts";
 import { giveHomeRights, takeHomeRights } from "../../support/give-rights.ts";
 import { clientChild, filesystemChild, groupChild, poolChild, radosNamespaceOf } from "../children.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";

@@ -1,4 +1,4 @@
-import type { ConditionReason } from "../../../src/kinds/ceph-cluster/common/reasons.ts";
+import type { ConditionReason } from "../../../src/kinds/ceph-cluster/pass/reasons.ts";
 import { Deployment } from "../../../src/kube/kinds.ts";
 import { CephCluster } from "../../../src/schema/ceph-cluster.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";

@@ -1,6 +1,6 @@
 import { CephFilesystem } from "../../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup, sayPins } from "../../../src/kinds/ceph-filesystem-subvolume-group/subvolume-group.ts";
-import { forceDeletion } from "../../../src/resource/is-forced.ts";
+import { forceDeletion } from "../../../src/reconcile/is-forced.ts";
 import { exampleFilesystem } from "../../support/example-filesystem.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";
 import { notReady, type Workload } from "../workload.ts";

@@ -4,7 +4,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "@jest/globals";
 import { stringify } from "yaml";
-import type { ServiceMonitor } from "../../../src/kinds/ceph-cluster/common/service-monitor.ts";
+import type { ServiceMonitor } from "../../../src/kinds/ceph-cluster/metrics/service-monitor.ts";
 import type { KubeObject } from "../../../src/kube/object.ts";
 import { eventually } from "./eventually.ts";
 import { installPackage } from "./install-package.ts";

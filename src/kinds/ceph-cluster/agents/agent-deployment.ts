@@ -6,9 +6,9 @@ import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import { imageEnv, imageOf, lastMessage, onHostNetwork } from "../../../daemons/pod/pod-parts.ts";
 import type { Container, Deployment, Toleration, Volume } from "../../../kube/kinds.ts";
-import { type Component, podTemplate, settingsOf } from "../common/component-settings.ts";
-import { serviceAccounts } from "../common/names.ts";
-import { placementOf } from "../common/placement.ts";
+import { serviceAccounts } from "../pass/names.ts";
+import { type Component, podTemplate, settingsOf } from "../pods/component-settings.ts";
+import { placementOf } from "../pods/placement.ts";
 
 /** The parts of an agent's Deployment that differ between agents. */
 export interface AgentParts {

@@ -1,9 +1,12 @@
-import type { Act } from "../common/act.ts";
-import { collectorFields } from "../common/daemon-types.ts";
-import { apps } from "../common/names.ts";
-import type { StepResult } from "../common/step-result.ts";
-import type { World } from "../common/world.ts";
-import { crashCollector } from "./crash-collector.ts";
+import type { DaemonContext } from "../../../daemons/pod/context.ts";
+import { configVolume, hostFolder, keyringVolume, monEnv } from "../../../daemons/pod/pod-parts.ts";
+import type { Deployment } from "../../../kube/kinds.ts";
+import type { Act } from "../pass/act.ts";
+import { apps, names } from "../pass/names.ts";
+import type { StepResult } from "../pass/outcome.ts";
+import type { World } from "../pass/world.ts";
+import { collectorFields } from "../pods/daemon-types.ts";
+import { type AgentPlace, agentDeployment } from "./agent-deployment.ts";
 import { type AgentInputs, ensureAgents } from "./ensure-agents.ts";
 
 /** Ensures a crash collector on every node that runs a daemon, if the image contains one. */
@@ -19,5 +22,25 @@ export function ensureCrashCollectors(world: World, act: Act, inputs: AgentInput
       fields: collectorFields,
       build: crashCollector,
     },
+  });
+}
+
+/** The crash collector of one node: it sends the crash reports of the node's daemons to the mgr. */
+export function crashCollector(context: DaemonContext, place: AgentPlace): Deployment {
+  const keyring = keyringVolume(names.crashKeyring, "/etc/ceph/crash-collector-keyring-store/");
+  return agentDeployment(context, place, {
+    app: apps.crashCollector,
+    component: "crashcollector",
+    container: {
+      name: "ceph-crash",
+      command: ["/bin/bash", "-c", "install -d -o ceph -g ceph /var/lib/ceph/crash/posted && exec ceph-crash"],
+      env: [...monEnv, { name: "CEPH_ARGS", value: "-m $(ROOK_CEPH_MON_HOST) -k /etc/ceph/crash-collector-keyring-store/keyring" }],
+      volumeMounts: [
+        { name: "rook-config-override", mountPath: "/etc/ceph", readOnly: true },
+        keyring.mount,
+        { name: "rook-ceph-crash", mountPath: "/var/lib/ceph/crash" },
+      ],
+    },
+    volumes: [configVolume, keyring.volume, hostFolder("rook-ceph-crash", `${context.spec.dataDirHostPath}/${context.namespace}/crash`)],
   });
 }

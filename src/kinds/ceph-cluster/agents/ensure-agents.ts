@@ -7,23 +7,22 @@ import { appOf } from "../../../daemons/labels.ts";
 import { applier } from "../../../daemons/names.ts";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
-import { isSettled } from "../../../daemons/pod/pods.ts";
+import { isReady, isSettled, readySince } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { blockedRestarts } from "../../../daemons/rollout/blocked-restarts.ts";
-import { isLabelValue } from "../../../kube/dns-names.ts";
-import { isApplied, isPartApplied } from "../../../kube/is-applied.ts";
+import { isApplied, isPartApplied } from "../../../kube/apply/is-applied.ts";
+import { rejectionOf } from "../../../kube/client/rejection-of.ts";
 import { Deployment, type Toleration } from "../../../kube/kinds.ts";
-import { rejectionOf } from "../../../kube/rejection-of.ts";
-import type { Act } from "../common/act.ts";
-import { updatedTypes } from "../common/daemon-types.ts";
-import { done, doneFor, notYet, waiting } from "../common/outcome.ts";
-import type { ConditionReason } from "../common/reasons.ts";
-import type { StepResult } from "../common/step-result.ts";
-import type { DaemonInputs } from "../common/versions.ts";
-import type { World } from "../common/world.ts";
+import { isLabelValue } from "../../../kube/objects/dns-names.ts";
+import type { Act } from "../pass/act.ts";
+import type { StepResult } from "../pass/outcome.ts";
+import { done, doneFor, notYet, waiting } from "../pass/outcome.ts";
+import type { ConditionReason } from "../pass/reasons.ts";
+import type { DaemonInputs } from "../pass/versions.ts";
+import type { World } from "../pass/world.ts";
+import { updatedTypes } from "../pods/daemon-types.ts";
 import { type AgentPlace, distinct } from "./agent-deployment.ts";
 import { refusedBecause, sayLater, sayStarting } from "./explain.ts";
-import { isAwaited, isSettling } from "./is-awaited.ts";
 
 /** Milliseconds until the operator checks again whether the daemons before the agents have restarted: not every end triggers a pass. */
 const againMs = 5000;
@@ -192,4 +191,30 @@ function tolerationsOfDaemons({ deployments }: World): Toleration[] {
     .flatMap(({ spec }) => spec?.template.spec?.tolerations ?? [])
     .filter(({ tolerationSeconds }) => tolerationSeconds === undefined);
   return distinct(all);
+}
+
+/** Milliseconds after the start of a mon, mgr or OSD in which the agents that start after it count as part of the same start or update. */
+const settlingMs = 60_000;
+
+/** Milliseconds in which Kubernetes reports for the first time that a new Deployment is not available. */
+const reportedWithinMs = 5000;
+
+/**
+ * Whether the cluster waits for an agent that does not run: only while it comes up for the first time, or while it is being updated, which the
+ * agents end. An agent that restarts for any other reason does not change Ready. `found` is the agent's Deployment.
+ */
+export function isAwaited({ pods, now }: Pick<World, "pods" | "now">, found: Deployment | undefined): boolean {
+  return isSettling({ pods, now }) && (found === undefined || !hasRun(found) || (found.metadata.generation ?? 1) > 1);
+}
+
+/** Whether a mon, mgr or OSD has just started. */
+export function isSettling({ pods, now }: Pick<World, "pods" | "now">): boolean {
+  const apps = new Set<string | undefined>(updatedTypes.map(({ app }) => app));
+  return pods.some((pod) => apps.has(pod.metadata.labels?.["app"]) && isReady(pod) && now - readySince(pod) < settlingMs);
+}
+
+/** Whether a Deployment has been available: then its condition has changed since its creation. */
+function hasRun({ metadata, status }: Deployment): boolean {
+  const since = status?.conditions?.find(({ type }) => type === "Available")?.lastTransitionTime;
+  return Date.parse(since ?? "") - Date.parse(metadata.creationTimestamp ?? "") > reportedWithinMs;
 }

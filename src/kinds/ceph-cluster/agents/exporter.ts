@@ -1,10 +1,10 @@
 import type { BuildContext, DaemonContext } from "../../../daemons/pod/context.ts";
 import { daemonMounts, daemonVolumes, keyringVolume, loggingFlags, monEnv } from "../../../daemons/pod/pod-parts.ts";
 import type { Deployment } from "../../../kube/kinds.ts";
-import { settingsOf } from "../common/component-settings.ts";
-import type { MetricsSource } from "../common/metrics-service.ts";
-import { apps, names } from "../common/names.ts";
-import { scrapeAnnotations } from "../common/scrape-annotations.ts";
+import type { MetricsSource } from "../metrics/metrics-service.ts";
+import { scrapeAnnotations } from "../metrics/metrics-service.ts";
+import { apps, names } from "../pass/names.ts";
+import { settingsOf } from "../pods/component-settings.ts";
 import { type AgentPlace, agentDeployment } from "./agent-deployment.ts";
 
 /** The exporter of one node: it reads the performance counters of the node's daemons from their admin sockets. */

@@ -6,7 +6,7 @@ import { CustomResourceDefinition, Deployment, Job, Node, Secret, Service } from
 import { KubeError } from "../../../kube/kube-error.ts";
 import type { Kind } from "../../../kube/object.ts";
 import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
-import { ServiceMonitor } from "../common/service-monitor.ts";
+import { ServiceMonitor } from "../metrics/service-monitor.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 const exporters = { namespace: "rook-ceph", name: "rook-ceph-exporter" };

@@ -1,11 +1,11 @@
 import { sayTroubles } from "../../../daemons/diagnosis/trouble.ts";
-import { rejectionOf } from "../../../kube/rejection-of.ts";
-import type { Act } from "../common/act.ts";
-import { ensureMetricsService } from "../common/ensure-metrics-service.ts";
-import { apps } from "../common/names.ts";
-import type { StepResult } from "../common/step-result.ts";
-import { wantsExporters } from "../common/wants-exporters.ts";
-import type { World } from "../common/world.ts";
+import { rejectionOf } from "../../../kube/client/rejection-of.ts";
+import { ensureMetricsService } from "../metrics/ensure-metrics-service.ts";
+import { wantsExporters } from "../metrics/wants-exporters.ts";
+import type { Act } from "../pass/act.ts";
+import { apps } from "../pass/names.ts";
+import type { StepResult } from "../pass/outcome.ts";
+import type { World } from "../pass/world.ts";
 import { type AgentInputs, ensureAgents } from "./ensure-agents.ts";
 import { refusedBecause } from "./explain.ts";
 import { exporter, exporterMetrics } from "./exporter.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "@jest/globals";
 import type { Deployment, Pod } from "../../../kube/kinds.ts";
-import { isAwaited } from "./is-awaited.ts";
+import { isAwaited } from "./ensure-agents.ts";
 
 const now = Date.parse("2026-12-01T12:00:00Z");
 const ago = (seconds: number) => new Date(now - seconds * 1000).toISOString();

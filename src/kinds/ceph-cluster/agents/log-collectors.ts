@@ -1,11 +1,16 @@
 import { configRemove } from "../../../ceph/commands/config.ts";
 import { appOf } from "../../../daemons/labels.ts";
-import type { Act } from "../common/act.ts";
-import { apps } from "../common/names.ts";
-import type { StepResult } from "../common/step-result.ts";
-import type { World } from "../common/world.ts";
+import adminSocketScript from "../../../daemons/pod/admin-socket.py";
+import type { DaemonContext } from "../../../daemons/pod/context.ts";
+import { hostFolder } from "../../../daemons/pod/pod-parts.ts";
+import type { Deployment } from "../../../kube/kinds.ts";
+import type { Act } from "../pass/act.ts";
+import { apps } from "../pass/names.ts";
+import type { StepResult } from "../pass/outcome.ts";
+import type { World } from "../pass/world.ts";
+import { type AgentPlace, agentDeployment } from "./agent-deployment.ts";
 import { type AgentInputs, ensureAgents } from "./ensure-agents.ts";
-import { logCollector } from "./log-collector.ts";
+import rotateScript from "./rotate-logs.sh";
 
 /**
  * Ensures a log collector on every node that runs a daemon, if `logCollector.enabled` is set. The daemons then also write log files, by
@@ -27,5 +32,30 @@ export async function ensureLogCollectors(world: World, act: Act, inputs: AgentI
       fields: { resources: "resources.logcollector", placement: "placement.all" },
       build: logCollector,
     },
+  });
+}
+
+/** The log collector of one node: it rotates the log files of the node's daemons. */
+export function logCollector(context: DaemonContext, place: AgentPlace): Deployment {
+  const { dataDirHostPath, logCollector: settings } = context.spec;
+  return agentDeployment(context, place, {
+    app: apps.logCollector,
+    component: "logcollector",
+    container: {
+      name: "log-collector",
+      command: ["/bin/bash", "-c", rotateScript, "log-collector", adminSocketScript],
+      env: [
+        { name: "PERIODICITY", value: settings.periodicity },
+        { name: "MAX_BYTES", value: String(settings.maxBytes) },
+      ],
+      volumeMounts: [
+        { name: "rook-ceph-log", mountPath: "/var/log/ceph" },
+        { name: "ceph-daemons-sock-dir", mountPath: "/run/ceph" },
+      ],
+    },
+    volumes: [
+      hostFolder("rook-ceph-log", `${dataDirHostPath}/${context.namespace}/log`),
+      hostFolder("ceph-daemons-sock-dir", `${dataDirHostPath}/exporter`),
+    ],
   });
 }

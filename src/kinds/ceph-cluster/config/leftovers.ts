@@ -1,7 +1,7 @@
 import { type ConfigSetting, settingOwner } from "../../../ceph/commands/config.ts";
 import { sameValue } from "../../../ceph/config-value.ts";
 import { fieldOfOption } from "../../../schema/option-fields.ts";
-import type { SpecLeftover } from "../common/say-leftovers.ts";
+import type { SpecLeftover } from "../pass/say-leftovers.ts";
 import { countersOfMgrs, isOfConnections, type WantedOption } from "./wanted-options.ts";
 
 /** Ceph's defaults of options that the operator resets once no field requests a value. Rook does this too. */

@@ -1,11 +1,11 @@
 import { hostPort, msgr1Port, msgr2Port } from "../../../ceph/mon-host.ts";
 import { csiSecrets } from "../../../csi/chosen-secret.ts";
 import { Secret } from "../../../kube/kinds.ts";
-import { driversIn } from "../../../resource/csi-drivers.ts";
-import { monsInCsiConfig } from "../../../resource/rooks-csi-config.ts";
-import type { Act } from "../common/act.ts";
-import type { PlacedMon } from "../common/placed-mon.ts";
-import type { World } from "../common/world.ts";
+import { driversIn } from "../../../reconcile/csi-drivers.ts";
+import { monsInCsiConfig } from "../../../reconcile/rooks-csi-config.ts";
+import type { Act } from "../pass/act.ts";
+import type { PlacedMon } from "../pass/placed-mon.ts";
+import type { World } from "../pass/world.ts";
 import { explainCsi } from "./explain.ts";
 
 /**

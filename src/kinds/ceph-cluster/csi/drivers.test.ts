@@ -5,7 +5,7 @@ import { createSettledWorld, type TestWorld } from "../../../../test/support/tes
 import { ClientProfile } from "../../../csi/client-profile.ts";
 import { mountOptionsOf, OperatorConfig } from "../../../csi/mount-options.ts";
 import { ConfigMap, CustomResourceDefinition } from "../../../kube/kinds.ts";
-import { Driver } from "../../../resource/csi-drivers.ts";
+import { Driver } from "../../../reconcile/csi-drivers.ts";
 import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
 import { withDefaults } from "../../../schema/defaults.ts";
 

@@ -4,10 +4,10 @@ import { cephxKeyType } from "../../../ceph/cephx-key.ts";
 import { authCaps, authGet, authGetOrCreate, authImport } from "../../../ceph/commands/auth.ts";
 import { allowCiphers, monDump } from "../../../ceph/commands/mon.ts";
 import { Secret } from "../../../kube/kinds.ts";
-import type { Act } from "../common/act.ts";
-import { removeOwn } from "../common/remove-own.ts";
-import type { World } from "../common/world.ts";
-import { csiSecret, secretType } from "./build-secret.ts";
+import type { Act } from "../pass/act.ts";
+import { removeOwn } from "../pass/remove-own.ts";
+import type { World } from "../pass/world.ts";
+import { csiSecret, secretType } from "./build.ts";
 import { type CsiUser, csiUsers } from "./csi-users.ts";
 import { explainCsi } from "./explain.ts";
 

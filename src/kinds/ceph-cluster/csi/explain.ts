@@ -1,5 +1,5 @@
 import type { ObjectKey } from "../../../kube/object.ts";
-import { rooksCsiConfig } from "../../../resource/rooks-csi-config.ts";
+import { rooksCsiConfig } from "../../../reconcile/rooks-csi-config.ts";
 
 /** Facts to report about the CSI drivers' objects. */
 export type CsiFact =

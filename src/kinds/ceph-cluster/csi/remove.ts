@@ -1,12 +1,12 @@
 import { CephConnection } from "../../../csi/ceph-connection.ts";
 import { ClientProfile } from "../../../csi/client-profile.ts";
 import { isOfCluster } from "../../../csi/profile-owner.ts";
+import { missingRight } from "../../../kube/client/missing-right.ts";
 import { isKubeError } from "../../../kube/kube-error.ts";
-import { missingRight } from "../../../kube/missing-right.ts";
 import type { Kind, KubeObject } from "../../../kube/object.ts";
-import type { Act } from "../common/act.ts";
-import { done, type Outcome, waiting } from "../common/outcome.ts";
-import type { World } from "../common/world.ts";
+import type { Act } from "../pass/act.ts";
+import { done, type Outcome, waiting } from "../pass/outcome.ts";
+import type { World } from "../pass/world.ts";
 import { explainCsi } from "./explain.ts";
 
 /**

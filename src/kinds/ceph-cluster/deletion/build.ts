@@ -4,12 +4,12 @@ import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import { hostFolder, imageEnv, imageOf, lastMessage } from "../../../daemons/pod/pod-parts.ts";
 import type { Job } from "../../../kube/kinds.ts";
-import { escapeReferences } from "../../../kube/variable-references.ts";
-import { podTemplate, settingsOf } from "../common/component-settings.ts";
-import devicesScript from "../common/devices.py";
-import { apps, names, serviceAccounts } from "../common/names.ts";
-import neverOpened from "../common/never-opened.sh";
-import partitionsScript from "../common/partitions.py";
+import { escapeReferences } from "../../../kube/objects/variable-references.ts";
+import devicesScript from "../../../scripts/devices.py";
+import neverOpened from "../../../scripts/never-opened.sh";
+import partitionsScript from "../../../scripts/partitions.py";
+import { apps, names, serviceAccounts } from "../pass/names.ts";
+import { podTemplate, settingsOf } from "../pods/component-settings.ts";
 import cleanScript from "./clean-host.py";
 
 /**

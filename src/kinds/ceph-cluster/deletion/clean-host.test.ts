@@ -5,9 +5,9 @@ import { describe, expect, test } from "@jest/globals";
 import { type DeviceTree, deviceTree, type RecordedDevice } from "../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../test/support/has-python.ts";
 import { readAnswerLine } from "../../../daemons/diagnosis/script-answer.ts";
-import devicesScript from "../common/devices.py";
-import neverOpened from "../common/never-opened.sh";
-import partitionsScript from "../common/partitions.py";
+import devicesScript from "../../../scripts/devices.py";
+import neverOpened from "../../../scripts/never-opened.sh";
+import partitionsScript from "../../../scripts/partitions.py";
 import cleanScript from "./clean-host.py";
 import { type CleanupFindings, failureCodes, keptWords, sayCleaned } from "./explain.ts";
 

@@ -2,15 +2,15 @@ import { knownMons } from "../../../daemons/known-mons.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { hasEnded } from "../../../daemons/pod/pods.ts";
 import { hostnameOf, isNodeReady, matchesAffinity, untoleratedTaint } from "../../../daemons/pod/schedulable-nodes.ts";
-import { hasJobEnded } from "../../../kube/job-end.ts";
 import { ConfigMap, Deployment, Job, Node, Pod } from "../../../kube/kinds.ts";
 import type { KubeObject } from "../../../kube/object.ts";
+import { hasJobEnded } from "../../../kube/objects/jobs.ts";
 import { CephCluster } from "../../../schema/ceph-cluster.ts";
-import type { Act } from "../common/act.ts";
-import { apps, names } from "../common/names.ts";
-import { placementOf } from "../common/placement.ts";
-import { storageNodes } from "../common/storage-nodes.ts";
-import type { World } from "../common/world.ts";
+import type { Act } from "../pass/act.ts";
+import { apps, names } from "../pass/names.ts";
+import type { World } from "../pass/world.ts";
+import { placementOf } from "../pods/placement.ts";
+import { storageNodes } from "../storage/storage-nodes.ts";
 
 /** The remaining objects of a cluster that is being deleted, as the API server has them. */
 export interface CleanupWorld {

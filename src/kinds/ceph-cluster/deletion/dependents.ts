@@ -1,7 +1,7 @@
 import type { KubeReader } from "../../../kube/kube.ts";
 import { isKubeError } from "../../../kube/kube-error.ts";
 import type { Kind } from "../../../kube/object.ts";
-import type { Dependents } from "../../../resource/dependents.ts";
+import type { Dependents } from "../../../reconcile/dependents.ts";
 
 /** The objects of these kinds in a namespace, from the API server; a kind that is not installed has none. */
 export async function dependentsIn(live: KubeReader, kinds: readonly Kind[], namespace: string): Promise<Dependents[]> {

@@ -2,17 +2,18 @@ import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.t
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
-import { isOwnedBy } from "../../../kube/is-owned-by.ts";
+import { isReady } from "../../../daemons/pod/pods.ts";
+import { rejectionOf } from "../../../kube/client/rejection-of.ts";
+import type { Deployment, Pod } from "../../../kube/kinds.ts";
 import { PodDisruptionBudget } from "../../../kube/kinds.ts";
-import { rejectionOf } from "../../../kube/rejection-of.ts";
-import { withRejections } from "../../../resource/with-rejections.ts";
-import type { Act } from "../common/act.ts";
-import { apps, names } from "../common/names.ts";
-import { done, notYet, type Outcome } from "../common/outcome.ts";
-import type { PlacedMon } from "../common/placed-mon.ts";
-import type { World } from "../common/world.ts";
+import { isOwnedBy } from "../../../kube/objects/is-owned-by.ts";
+import { withRejections } from "../../../reconcile/with-rejections.ts";
+import type { Act } from "../pass/act.ts";
+import { apps, names } from "../pass/names.ts";
+import { done, notYet, type Outcome } from "../pass/outcome.ts";
+import type { PlacedMon } from "../pass/placed-mon.ts";
+import type { World } from "../pass/world.ts";
 import { mgrBudget, monBudget } from "./build.ts";
-import { monAllowance } from "./mon-allowance.ts";
 
 /** Ensures the budgets that keep a drain from stopping too many mons or mgrs; OSD budgets have their own step. */
 export async function ensureBudgets(world: World, act: Act, { mons }: { mons: readonly PlacedMon[] | undefined }): Promise<Outcome> {
@@ -59,4 +60,30 @@ async function remove(world: World, act: Act, name: string): Promise<void> {
   const found = await act.kube.get(PodDisruptionBudget, key);
   const ours = isOwnedBy(found, world.context.owner.uid);
   if (ours && found?.metadata.uid !== undefined) await act.kube.delete(PodDisruptionBudget, key, { uid: found.metadata.uid });
+}
+
+/**
+ * How many mon Pods may be unavailable, as the value for a budget: one of three, two of five or more, minus every mon that is out of quorum
+ * although Kubernetes counts its Pod as available or expects no Pod. Kubernetes itself subtracts missing Pods. While Ceph does not answer,
+ * the result never exceeds the existing budget.
+ */
+export function monAllowance(world: {
+  readonly ids: readonly string[];
+  /** Undefined while Ceph does not answer. */
+  readonly quorum: readonly string[] | undefined;
+  readonly deployments: readonly Deployment[];
+  readonly pods: readonly Pod[];
+  /** The number in the existing budget; undefined without a budget or number. */
+  readonly allowed: number | undefined;
+}): number {
+  const { ids, quorum, deployments, pods, allowed } = world;
+  const base = ids.length >= 5 ? 2 : ids.length >= 3 ? 1 : 0;
+  if (quorum === undefined) return Math.min(base, allowed ?? base);
+  const uncounted = ids.filter((id) => {
+    if (quorum.includes(id)) return false;
+    const deployment = deployments.find(({ metadata }) => metadata.labels?.["mon"] === id);
+    const isExpected = deployment !== undefined && (deployment.spec?.replicas ?? 1) > 0;
+    return !isExpected || pods.some((pod) => pod.metadata.labels?.["mon"] === id && isReady(pod));
+  });
+  return Math.max(0, base - uncounted.length);
 }

@@ -3,8 +3,8 @@ import { budgetOf } from "../../../daemons/pod/budget.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import type { PodDisruptionBudget } from "../../../kube/kinds.ts";
-import { apps, names } from "../common/names.ts";
-import { topologyLabel } from "../common/topology-label.ts";
+import { apps, names } from "../pass/names.ts";
+import { topologyLabel } from "../storage/topology.ts";
 
 /** Allows this many mons to be down. */
 export function monBudget(context: BuildContext, maxUnavailable: number): PodDisruptionBudget {

@@ -3,10 +3,10 @@ import type { CrushRule } from "../../../ceph/commands/crush.ts";
 import type { OsdMapEntry } from "../../../ceph/commands/osd.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
 import type { Deployment, Node, Pod } from "../../../kube/kinds.ts";
+import { monAllowance } from "./budgets.ts";
 import { closureOf } from "./closure.ts";
 import { explainDrain } from "./explain.ts";
 import { failureDomainsOf } from "./failure-domain.ts";
-import { monAllowance } from "./mon-allowance.ts";
 import { decisiveEpochs, type OsdOutage, osdOutages, withDownTimes } from "./osd-outages.ts";
 import { pgHealthOf } from "./pg-health.ts";
 

@@ -3,8 +3,8 @@ import { selects } from "../../../daemons/pod/label-selector.ts";
 import { hasEnded, isReady, readySince } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node, Pod, PodDisruptionBudget } from "../../../kube/kinds.ts";
-import { apps } from "../common/names.ts";
-import { topologyLabelPrefix } from "../common/topology-label.ts";
+import { apps } from "../pass/names.ts";
+import { topologyLabelPrefix } from "../storage/topology.ts";
 import { closureOf } from "./closure.ts";
 
 /** A budget that allows no eviction, and that a drain waits for or would wait for. */

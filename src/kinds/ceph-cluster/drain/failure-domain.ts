@@ -1,8 +1,8 @@
 import type { CrushRule } from "../../../ceph/commands/crush.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
 import type { Deployment, Pod } from "../../../kube/kinds.ts";
-import { bucketTypes } from "../common/batch-domain.ts";
-import { topologyLabel } from "../common/topology-label.ts";
+import { bucketTypes } from "../storage/batch-domain.ts";
+import { topologyLabel } from "../storage/topology.ts";
 
 /** The failure domain for drains, and the pools that rely on smaller ones. */
 export interface FailureDomains {

@@ -1,6 +1,6 @@
 import type { OsdTree } from "../../../ceph/commands/osd.ts";
 import type { Deployment, Pod } from "../../../kube/kinds.ts";
-import { topologyLabel } from "../common/topology-label.ts";
+import { topologyLabel } from "../storage/topology.ts";
 
 /**
  * Whether Ceph has each OSD in the bucket of this type that its label names. Ceph keeps a host with OSDs where it is when its node gets

@@ -1,8 +1,8 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
 import type { Deployment, Node, Pod } from "../../../kube/kinds.ts";
-import { osdOfDeployment } from "../common/placed-osd.ts";
-import { topologyLabel } from "../common/topology-label.ts";
+import { osdOfDeployment } from "../storage/placed-osd.ts";
+import { topologyLabel } from "../storage/topology.ts";
 import { closedNodes } from "./closure.ts";
 
 /** An OSD that should run, and the facts about its outage. Times are in milliseconds since 1970, from Ceph's maps and the Node. */

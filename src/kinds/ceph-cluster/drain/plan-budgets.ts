@@ -1,5 +1,5 @@
 import type { PodDisruptionBudget } from "../../../kube/kinds.ts";
-import { topologyLabelPrefix } from "../common/topology-label.ts";
+import { topologyLabelPrefix } from "../storage/topology.ts";
 import type { DrainRegime } from "./decide.ts";
 
 /** An existing budget for OSDs. */

@@ -3,8 +3,8 @@ import { clusterSecret } from "../../../daemons/pod/cluster-secret.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import type { ConfigMap, Secret } from "../../../kube/kinds.ts";
-import { withClusterMetadata } from "../common/cluster-metadata.ts";
-import { disasterProtection, names } from "../common/names.ts";
+import { disasterProtection, names } from "../pass/names.ts";
+import { withClusterMetadata } from "../pods/cluster-metadata.ts";
 
 /** The Secret that cannot be re-created: without it, the cluster's data is inaccessible. */
 export function identitySecret(context: BuildContext, identity: ClusterIdentity): Secret {

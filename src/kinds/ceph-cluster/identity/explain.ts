@@ -1,4 +1,4 @@
-import { disasterProtection, names } from "../common/names.ts";
+import { disasterProtection, names } from "../pass/names.ts";
 
 /** What the operator reports about a cluster's identity. */
 export type IdentityFact =

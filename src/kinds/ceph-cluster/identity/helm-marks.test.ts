@@ -1,8 +1,8 @@
 import { expect, test } from "@jest/globals";
 import { createTestWorld } from "../../../../test/support/test-world.ts";
+import { ownerOfField } from "../../../kube/apply/owner-of-field.ts";
 import { ConfigMap } from "../../../kube/kinds.ts";
 import type { ObjectMeta } from "../../../kube/object.ts";
-import { ownerOfField } from "../../../kube/owner-of-field.ts";
 import { CephCluster } from "../../../schema/ceph-cluster.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };

@@ -1,5 +1,5 @@
 import { applier } from "../../../daemons/names.ts";
-import { minus } from "../../../kube/field-set.ts";
+import { minus } from "../../../kube/apply/field-set.ts";
 import type { ConfigMap } from "../../../kube/kinds.ts";
 import type { ManagedFields, ObjectMeta } from "../../../kube/object.ts";
 

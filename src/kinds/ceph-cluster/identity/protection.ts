@@ -1,16 +1,20 @@
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
-import { createOnce } from "../../../kube/create-once.ts";
+import { applier } from "../../../daemons/names.ts";
+import type { BuildContext } from "../../../daemons/pod/context.ts";
+import { createOnce } from "../../../kube/apply/create-once.ts";
+import { mergePatchTo } from "../../../kube/apply/merge-patch-to.ts";
+import { ownerOfField } from "../../../kube/apply/owner-of-field.ts";
+import { rejectionOf } from "../../../kube/client/rejection-of.ts";
 import { ConfigMap, Secret } from "../../../kube/kinds.ts";
-import { rejectionOf } from "../../../kube/rejection-of.ts";
-import { heldBy, isHeldBy, releasedBy } from "../../../resource/finalizer.ts";
-import { withRejections } from "../../../resource/with-rejections.ts";
-import type { Act } from "../common/act.ts";
-import { disasterProtection, names } from "../common/names.ts";
-import { done } from "../common/outcome.ts";
-import type { StepResult } from "../common/step-result.ts";
-import type { World } from "../common/world.ts";
-import { annotationsPatch } from "./annotations-patch.ts";
+import type { MergePatch } from "../../../kube/kube.ts";
+import { heldBy, isHeldBy, releasedBy } from "../../../reconcile/finalizer.ts";
+import { withRejections } from "../../../reconcile/with-rejections.ts";
+import type { Act } from "../pass/act.ts";
+import { disasterProtection, names } from "../pass/names.ts";
+import type { StepResult } from "../pass/outcome.ts";
+import { done } from "../pass/outcome.ts";
+import type { World } from "../pass/world.ts";
 import { renewedEndpoints } from "./build.ts";
 import { explainIdentity } from "./explain.ts";
 
@@ -45,4 +49,18 @@ async function renew(world: World, act: Act, endpoints: ConfigMap): Promise<void
   if (isHeldBy(endpoints, disasterProtection))
     await kube.mergePatch(ConfigMap, { namespace, name: names.endpoints }, releasedBy(endpoints, disasterProtection));
   await createOnce(() => kube.create(ConfigMap, renewedEndpoints(world.context, endpoints)));
+}
+
+/**
+ * Gives the identity's Secret the annotations of `annotations.clusterMetadata`; undefined if it has them. It removes only those that this
+ * operator or Rook has written, and never applies the whole Secret: its content must stay as it is.
+ */
+export function annotationsPatch(context: BuildContext, secret: Secret): MergePatch | undefined {
+  const wanted = context.spec.annotations["clusterMetadata"] ?? {};
+  const managers = [applier.fieldManager, ...(applier.predecessors ?? [])];
+  const isOwn = (name: string) => managers.includes(ownerOfField(secret, ["f:metadata", "f:annotations", `f:${name}`])?.manager ?? "");
+  const { annotations = {}, uid } = secret.metadata;
+  const others = Object.fromEntries(Object.entries(annotations).filter(([name]) => !isOwn(name)));
+  const patch = mergePatchTo(annotations, { ...others, ...wanted });
+  return patch && { metadata: { uid, annotations: patch } };
 }

@@ -3,21 +3,20 @@ import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.t
 import { type ClusterIdentity, identityOf } from "../../../daemons/identity.ts";
 import { keyTypeOf } from "../../../daemons/key-type.ts";
 import { appOf } from "../../../daemons/labels.ts";
-import { createOnce } from "../../../kube/create-once.ts";
+import { createOnce } from "../../../kube/apply/create-once.ts";
+import { mergePatchTo } from "../../../kube/apply/merge-patch-to.ts";
+import { rejectionOf } from "../../../kube/client/rejection-of.ts";
 import { ConfigMap, Secret } from "../../../kube/kinds.ts";
-import { mergePatchTo } from "../../../kube/merge-patch-to.ts";
-import { rejectionOf } from "../../../kube/rejection-of.ts";
-import { withRejections } from "../../../resource/with-rejections.ts";
-import type { Act } from "../common/act.ts";
-import { apps, names } from "../common/names.ts";
-import { blocked, done, notYet, waiting } from "../common/outcome.ts";
-import type { StepResult } from "../common/step-result.ts";
-import type { Versions } from "../common/versions.ts";
-import type { World } from "../common/world.ts";
+import { withRejections } from "../../../reconcile/with-rejections.ts";
+import type { Act } from "../pass/act.ts";
+import { apps, names } from "../pass/names.ts";
+import type { StepResult } from "../pass/outcome.ts";
+import { blocked, done, notYet, waiting } from "../pass/outcome.ts";
+import type { Versions } from "../pass/versions.ts";
+import type { World } from "../pass/world.ts";
 import { identitySecret, overrideConfigMap } from "./build.ts";
 import { explainIdentity } from "./explain.ts";
 import { withHelmMarks, withoutEmptyConfig } from "./helm-marks.ts";
-import { randomUuid } from "./random-uuid.ts";
 
 /**
  * Ensures the cluster's identity: its fsid and first keys. The operator creates it once, never overwrites it, and never creates it if mons
@@ -73,4 +72,13 @@ async function ensureOverride({ cluster, context }: World, kube: Act["kube"]): P
   if (marks === undefined && managedFields === undefined) return;
   const managers = managedFields && { managedFields, resourceVersion: metadata.resourceVersion };
   await kube.mergePatch(ConfigMap, key, { metadata: { ...marks, ...managers, uid: metadata.uid } });
+}
+
+/** Formats 16 random bytes as a random UUID (version 4). */
+export function randomUuid(random: (bytes: number) => Uint8Array): string {
+  const bytes = Buffer.from(random(16));
+  bytes.writeUInt8((bytes.readUInt8(6) & 0x0f) | 0x40, 6);
+  bytes.writeUInt8((bytes.readUInt8(8) & 0x3f) | 0x80, 8);
+  const hex = bytes.toString("hex");
+  return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join("-");
 }

@@ -2,8 +2,8 @@ import { type KeyringEntry, renderKeyring } from "../../../ceph/keyring.ts";
 import { clusterSecret } from "../../../daemons/pod/cluster-secret.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import type { Secret } from "../../../kube/kinds.ts";
-import { withClusterMetadata } from "../common/cluster-metadata.ts";
-import { names } from "../common/names.ts";
+import { names } from "../pass/names.ts";
+import { withClusterMetadata } from "../pods/cluster-metadata.ts";
 
 /** A keyring in Ceph's file format, for daemons to mount. */
 export function keyringSecret(context: BuildContext, name: string, entries: readonly KeyringEntry[]): Secret {

@@ -10,13 +10,12 @@ import { spreadOverNodes } from "../../../daemons/pod/placement.ts";
 import { daemonFlags, keyringVolume, rangeFlags } from "../../../daemons/pod/pod-parts.ts";
 import type { WantedDaemon } from "../../../daemons/rollout/roll-out.ts";
 import type { Deployment, Secret, Service } from "../../../kube/kinds.ts";
-import { anyFamily } from "../common/any-family.ts";
-import { settingsOf, userMetadata } from "../common/component-settings.ts";
-import { mgrType } from "../common/daemon-types.ts";
-import type { MetricsSource } from "../common/metrics-service.ts";
-import { apps, names, serviceAccounts } from "../common/names.ts";
-import { placementOf } from "../common/placement.ts";
-import { scrapeAnnotations } from "../common/scrape-annotations.ts";
+import type { MetricsSource } from "../metrics/metrics-service.ts";
+import { anyFamily, scrapeAnnotations } from "../metrics/metrics-service.ts";
+import { apps, names, serviceAccounts } from "../pass/names.ts";
+import { settingsOf, userMetadata } from "../pods/component-settings.ts";
+import { mgrType } from "../pods/daemon-types.ts";
+import { placementOf } from "../pods/placement.ts";
 import mgrScript from "./mgr.sh";
 
 /** The label by which the mgr Services select the active mgr. */

@@ -3,9 +3,9 @@ import { daemonTrouble } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import { sayTroubles } from "../../../daemons/diagnosis/trouble.ts";
 import { sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../../daemons/rollout/roll-out.ts";
-import { mgrType } from "../common/daemon-types.ts";
-import { names } from "../common/names.ts";
-import type { World } from "../common/world.ts";
+import { names } from "../pass/names.ts";
+import type { World } from "../pass/world.ts";
+import { mgrType } from "../pods/daemon-types.ts";
 
 /** Mgrs that are not all running, or not all updated. */
 export interface MgrsSeen {

@@ -8,15 +8,15 @@ import {
   setDashboardPassword,
 } from "../../../ceph/commands/dashboard.ts";
 import { disableMgrModule, enableMgrModule, mgrModules as listMgrModules, type MgrModule, mgrDump } from "../../../ceph/commands/mgr.ts";
-import { createOnce } from "../../../kube/create-once.ts";
+import { createOnce } from "../../../kube/apply/create-once.ts";
 import { Secret } from "../../../kube/kinds.ts";
 import type { NormalizedClusterSpec } from "../../../schema/defaults.ts";
 import { isUnusableModule } from "../../../schema/is-unusable-module.ts";
-import type { Act } from "../common/act.ts";
-import { names } from "../common/names.ts";
-import { done, notYet, type Outcome, waiting } from "../common/outcome.ts";
-import type { StepResult } from "../common/step-result.ts";
-import type { World } from "../common/world.ts";
+import type { Act } from "../pass/act.ts";
+import { names } from "../pass/names.ts";
+import type { StepResult } from "../pass/outcome.ts";
+import { done, notYet, type Outcome, waiting } from "../pass/outcome.ts";
+import type { World } from "../pass/world.ts";
 import { passwordSecret } from "./build.ts";
 import { explainDashboard, type RefusedModule, sayAlwaysOn, sayRefusedModule } from "./explain.ts";
 

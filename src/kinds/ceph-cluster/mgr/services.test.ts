@@ -3,7 +3,7 @@ import { serviceMonitorDefinition } from "../../../../test/support/service-monit
 import { createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { CustomResourceDefinition, Service } from "../../../kube/kinds.ts";
 import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
-import { ServiceMonitor } from "../common/service-monitor.ts";
+import { ServiceMonitor } from "../metrics/service-monitor.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 const mgr = { namespace: "rook-ceph", name: "rook-ceph-mgr" };

@@ -1,11 +1,11 @@
 import { Service } from "../../../kube/kinds.ts";
-import type { Act } from "../common/act.ts";
-import { ensureMetricsService } from "../common/ensure-metrics-service.ts";
-import { names } from "../common/names.ts";
-import { done } from "../common/outcome.ts";
-import { removeOwn } from "../common/remove-own.ts";
-import type { StepResult } from "../common/step-result.ts";
-import type { World } from "../common/world.ts";
+import { ensureMetricsService } from "../metrics/ensure-metrics-service.ts";
+import type { Act } from "../pass/act.ts";
+import { names } from "../pass/names.ts";
+import type { StepResult } from "../pass/outcome.ts";
+import { done } from "../pass/outcome.ts";
+import { removeOwn } from "../pass/remove-own.ts";
+import type { World } from "../pass/world.ts";
 import { dashboardService, mgrMetrics } from "./build.ts";
 import { sayNoServiceMonitors } from "./explain.ts";
 

@@ -4,9 +4,9 @@ import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { ConfigMap, Node, Secret } from "../../../kube/kinds.ts";
-import { withClusterMetadata } from "../common/cluster-metadata.ts";
-import { disasterProtection, names } from "../common/names.ts";
-import type { PlacedMon } from "../common/placed-mon.ts";
+import { disasterProtection, names } from "../pass/names.ts";
+import type { PlacedMon } from "../pass/placed-mon.ts";
+import { withClusterMetadata } from "../pods/cluster-metadata.ts";
 import { nodeAddresses } from "./node-address.ts";
 
 /**

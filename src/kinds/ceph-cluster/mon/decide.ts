@@ -1,5 +1,5 @@
 import { daemonIndex } from "../../../daemons/names.ts";
-import type { PlacedMon } from "../common/placed-mon.ts";
+import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { MonView } from "./observe.ts";
 import type { MonPlace, RefusingNode } from "./place.ts";
 

@@ -1,12 +1,12 @@
 import { appOf } from "../../../daemons/labels.ts";
 import { applier, daemonIndex } from "../../../daemons/names.ts";
-import { isApplied } from "../../../kube/is-applied.ts";
-import { isOwnedBy } from "../../../kube/is-owned-by.ts";
+import { isApplied } from "../../../kube/apply/is-applied.ts";
 import { ConfigMap, Secret } from "../../../kube/kinds.ts";
-import type { Act } from "../common/act.ts";
-import { apps, names } from "../common/names.ts";
-import { type PlacedMon } from "../common/placed-mon.ts";
-import type { World } from "../common/world.ts";
+import { isOwnedBy } from "../../../kube/objects/is-owned-by.ts";
+import type { Act } from "../pass/act.ts";
+import { apps, names } from "../pass/names.ts";
+import { type PlacedMon } from "../pass/placed-mon.ts";
+import type { World } from "../pass/world.ts";
 import { configSecret, endpointsConfigMap, joiningKey } from "./build-endpoints.ts";
 import type { MonPlan } from "./plan.ts";
 

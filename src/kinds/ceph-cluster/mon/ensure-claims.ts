@@ -1,13 +1,13 @@
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
-import { createOnce } from "../../../kube/create-once.ts";
+import { createOnce } from "../../../kube/apply/create-once.ts";
+import { rejectionOf } from "../../../kube/client/rejection-of.ts";
 import { PersistentVolumeClaim } from "../../../kube/kinds.ts";
-import { parseQuantity } from "../../../kube/quantity.ts";
-import { rejectionOf } from "../../../kube/rejection-of.ts";
-import type { Act } from "../common/act.ts";
-import { names } from "../common/names.ts";
-import type { PlacedMon } from "../common/placed-mon.ts";
+import { parseQuantity } from "../../../kube/objects/quantity.ts";
+import type { Act } from "../pass/act.ts";
+import { names } from "../pass/names.ts";
+import type { PlacedMon } from "../pass/placed-mon.ts";
 import { monClaim } from "./build.ts";
 import { requestedClaim } from "./claim.ts";
 

@@ -1,4 +1,4 @@
-import type { ClusterEvent } from "../common/reasons.ts";
+import type { ClusterEvent } from "../pass/reasons.ts";
 import { nameMon, sayOut } from "./explain.ts";
 import { fieldOfMisplaced, type MonFields } from "./explain-placement.ts";
 import type { MonView } from "./observe.ts";

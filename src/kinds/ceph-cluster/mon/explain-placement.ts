@@ -1,9 +1,9 @@
 import { type FitFields, type PlacementRule, sayMisfit } from "../../../daemons/diagnosis/say-misfit.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { antiAffinityOf } from "../../../daemons/pod/pod-fit.ts";
-import { monType } from "../common/daemon-types.ts";
-import { placementOf } from "../common/placement.ts";
-import { ruleFieldOf } from "../common/rule-field.ts";
+import { monType } from "../pods/daemon-types.ts";
+import { placementOf } from "../pods/placement.ts";
+import { ruleFieldOf } from "../pods/rule-field.ts";
 import type { Misplaced } from "./misplaced.ts";
 
 /** The fields of the spec that decide where a mon may run. */

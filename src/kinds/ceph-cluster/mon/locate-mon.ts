@@ -1,6 +1,6 @@
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { PlacedMon } from "../common/placed-mon.ts";
-import type { World } from "../common/world.ts";
+import type { PlacedMon } from "../pass/placed-mon.ts";
+import type { World } from "../pass/world.ts";
 import { requestedClaim } from "./claim.ts";
 import type { MonLocation } from "./location.ts";
 import { askedNetwork, type MonNetwork } from "./network.ts";

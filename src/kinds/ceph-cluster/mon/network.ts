@@ -1,6 +1,6 @@
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
-import { familyOf, type IpFamily } from "../../../kube/ip-family.ts";
 import type { Deployment, Node } from "../../../kube/kinds.ts";
+import { familyOf, type IpFamily } from "../../../kube/objects/ip-family.ts";
 import type { NormalizedClusterSpec } from "../../../schema/defaults.ts";
 import type { MonLocation } from "./location.ts";
 import { nodeAddress } from "./node-address.ts";

@@ -1,5 +1,5 @@
-import { familyOf, type IpFamily } from "../../../kube/ip-family.ts";
 import type { Node } from "../../../kube/kinds.ts";
+import { familyOf, type IpFamily } from "../../../kube/objects/ip-family.ts";
 
 /** The node annotation with the address for mons on the host network, as in Rook. */
 export const monIpAnnotation = "network.rook.io/mon-ip";

@@ -6,9 +6,8 @@ import { hasEnded, isReady, readySince, runningSince } from "../../../daemons/po
 import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { ConfigMap, Deployment, Node, Pod, Service } from "../../../kube/kinds.ts";
-import { apps } from "../common/names.ts";
+import { apps } from "../pass/names.ts";
 import { locationOf, type MonLocation } from "./location.ts";
-import { mayStartSince } from "./may-start-since.ts";
 import type { Misplaced } from "./misplaced.ts";
 import { type MonNetwork, networkOfMon, type Outdated, outdatedBy, outdatedByData } from "./network.ts";
 import { nodeAddress, nodeAddresses } from "./node-address.ts";
@@ -214,4 +213,24 @@ function outOf(pods: readonly Pod[], deployment: Deployment | undefined, quorumS
     ...(available?.status === "False" && available.lastTransitionTime ? [Date.parse(available.lastTransitionTime)] : []),
   ];
   return times.length === 0 ? { since: now, pod: "none" } : { since: Math.min(...times), pod: "notReady" };
+}
+
+/** A Pod that no node took for longer was waiting for its node. */
+const usualSchedulingMs = 5_000;
+
+/**
+ * Since when a mon can start on its node, in milliseconds since 1970: since the node became Ready, or since it took a Pod that had waited
+ * for it, as after a drain. Undefined if no maintenance shows.
+ */
+export function mayStartSince(pods: readonly Pod[], node: Node | undefined): number | undefined {
+  const ready = node?.status?.conditions?.find(({ type }) => type === "Ready");
+  const times = [
+    ...(ready?.status === "True" ? [Date.parse(ready.lastTransitionTime ?? "")] : []),
+    ...pods.map(({ metadata, status }) => {
+      const scheduled = status?.conditions?.find(({ type }) => type === "PodScheduled");
+      const at = scheduled?.status === "True" ? Date.parse(scheduled.lastTransitionTime ?? "") : Number.NaN;
+      return at - Date.parse(metadata.creationTimestamp ?? "") > usualSchedulingMs ? at : Number.NaN;
+    }),
+  ].filter((at) => !Number.isNaN(at));
+  return times.length === 0 ? undefined : Math.max(...times);
 }

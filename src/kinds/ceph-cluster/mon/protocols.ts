@@ -1,10 +1,10 @@
 import { clientsOfMsgr1, setMonAddresses } from "../../../ceph/commands/mon.ts";
 import { formatMonHost, monAddressAt, msgr2Port } from "../../../ceph/mon-host.ts";
 import { requestedMonPort } from "../../../daemons/msgr2-only.ts";
-import type { Act } from "../common/act.ts";
-import { done, notYet, waiting } from "../common/outcome.ts";
-import type { StepResult } from "../common/step-result.ts";
-import type { World } from "../common/world.ts";
+import type { Act } from "../pass/act.ts";
+import type { StepResult } from "../pass/outcome.ts";
+import { done, notYet, waiting } from "../pass/outcome.ts";
+import type { World } from "../pass/world.ts";
 import { explainProtocols } from "./explain-protocols.ts";
 import type { PlannedMons } from "./step.ts";
 

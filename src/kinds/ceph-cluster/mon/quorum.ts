@@ -1,8 +1,8 @@
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import { type MonMapEntry, quorumStatus } from "../../../ceph/commands/mon.ts";
 import { type MonPort, msgr1Port, msgr2Port, parseMonHost } from "../../../ceph/mon-host.ts";
-import type { Act } from "../common/act.ts";
-import type { World } from "../common/world.ts";
+import type { Act } from "../pass/act.ts";
+import type { World } from "../pass/world.ts";
 import type { MonQuorum } from "./observe.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { isCanary } from "../../../daemons/known-mons.ts";
 import { Deployment } from "../../../kube/kinds.ts";
-import type { Act } from "../common/act.ts";
-import type { World } from "../common/world.ts";
+import type { Act } from "../pass/act.ts";
+import type { World } from "../pass/world.ts";
 
 /**
  * Deletes canaries that Rook left behind because it was stopped before it had found the node. Their Pods have the labels of a mon's, so they

@@ -1,8 +1,8 @@
 import { requestedMonPort } from "../../../daemons/msgr2-only.ts";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import type { WantedDaemon } from "../../../daemons/rollout/roll-out.ts";
-import type { Act } from "../common/act.ts";
-import type { World } from "../common/world.ts";
+import type { Act } from "../pass/act.ts";
+import type { World } from "../pass/world.ts";
 import { monDeployment } from "./build.ts";
 import { locateMon } from "./locate-mon.ts";
 import { askedNetwork, contextOfMon } from "./network.ts";

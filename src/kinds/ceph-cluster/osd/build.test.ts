@@ -1,6 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import { buildContexts } from "../../../../test/builders/build-contexts.ts";
-import type { PlacedOsd } from "../common/placed-osd.ts";
+import type { PlacedOsd } from "../storage/placed-osd.ts";
 import { osdDeployment } from "./build.ts";
 
 const { plain, rich } = buildContexts;

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
 import { deviceTree, type RecordedDevice } from "../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../test/support/has-python.ts";
-import devicesScript from "../common/devices.py";
-import neverOpened from "../common/never-opened.sh";
+import devicesScript from "../../../scripts/devices.py";
+import neverOpened from "../../../scripts/never-opened.sh";
 import compareScript from "./compare-key.py";
 
 const fsid = "11111111-2222-4333-8444-555555555555";

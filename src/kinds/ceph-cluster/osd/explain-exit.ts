@@ -2,7 +2,7 @@ import { visible } from "../../../ceph/quote.ts";
 import { type ExitWords, explainExit } from "../../../daemons/diagnosis/explain-exit.ts";
 import { type AnswerCodes, readAnswerLine, type ScriptAnswer } from "../../../daemons/diagnosis/script-answer.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
-import { helpWithLabel } from "./device-refusal.ts";
+import { helpWithLabel } from "./devices/device-refusal.ts";
 
 /** The answers of osd.sh, compare-key.py and prepare-osds.py when they give up. */
 export const osdCodes = {

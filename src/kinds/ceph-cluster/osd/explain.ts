@@ -1,32 +1,32 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { visible } from "../../../ceph/quote.ts";
 import { nodeRefusal } from "../../../daemons/diagnosis/node-refusal.ts";
-import { sayObjects, sayShortly, sayTime, sayTrouble, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
+import { sayObjects, sayShortly, sayTime, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { newestRunning, timeOfDay } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { sayHold, sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../../daemons/rollout/roll-out.ts";
 import type { Pod } from "../../../kube/kinds.ts";
-import { withRejections } from "../../../resource/with-rejections.ts";
-import { apps, names } from "../common/names.ts";
-import { blocked, done, notYet, type Outcome, recheckDelay, waiting } from "../common/outcome.ts";
-import type { PlacedOsd } from "../common/placed-osd.ts";
-import { placementOf } from "../common/placement.ts";
-import type { ClusterEvent } from "../common/reasons.ts";
-import { sayHeld } from "../common/say-held.ts";
-import { type DeviceSelection, type StorageNode, selectionOf, selectsAnything } from "../common/storage-nodes.ts";
-import { whyNotStop } from "../common/why-not-stop.ts";
-import type { World } from "../common/world.ts";
-import { type DeviceRefusal, explainRefusal } from "./device-refusal.ts";
+import { withRejections } from "../../../reconcile/with-rejections.ts";
+import { apps, names } from "../pass/names.ts";
+import { blocked, done, notYet, type Outcome, recheckDelay, waiting } from "../pass/outcome.ts";
+import type { ClusterEvent } from "../pass/reasons.ts";
+import { sayHeld } from "../pass/say-held.ts";
+import type { World } from "../pass/world.ts";
+import { placementOf } from "../pods/placement.ts";
+import type { PlacedOsd } from "../storage/placed-osd.ts";
+import { type DeviceSelection, type StorageNode, selectionOf, selectsAnything } from "../storage/storage-nodes.ts";
+import { whyNotStop } from "../storage/why-not-stop.ts";
+import { type DeviceRefusal, explainRefusal } from "./devices/device-refusal.ts";
+import type { OthersKept } from "./devices/others-kept.ts";
+import type { OverriddenField } from "./devices/overridden-selection.ts";
+import type { Preparation } from "./devices/prepare.ts";
+import { mostRequestBytes, prepareJobNames } from "./devices/prepare-job.ts";
 import { explainOsdExit, isLabelUnreadable } from "./explain-exit.ts";
-import type { OsdHold } from "./hold.ts";
-import type { KeyFinding } from "./keys.ts";
-import type { OthersKept } from "./others-kept.ts";
-import type { OverriddenField } from "./overridden-selection.ts";
-import type { Preparation } from "./prepare.ts";
-import { mostRequestBytes, prepareJobNames } from "./prepare-job.ts";
-import { sayKey } from "./say-key.ts";
+import type { KeyFinding } from "./keys/keys.ts";
+import { sayKey } from "./keys/say-key.ts";
+import type { OsdHold } from "./rollout/hold.ts";
 import { osdTrouble } from "./trouble.ts";
 
 /** A device that was inspected and is not used. */
@@ -361,11 +361,6 @@ function refusals(world: World, hostnames: readonly string[]): Troubled[] {
 }
 
 const podsOf = (world: World): Pod[] => world.pods.filter((pod) => appOf(pod) === apps.osd);
-
-/** Reports that a search for new devices on a node failed; `now` in milliseconds since 1970. */
-export function sayLookFailed(hostname: string, { object, trouble }: Troubled, now: number): string {
-  return `cannot look for new devices on ${hostname}: ${object} ${sayTrouble(trouble, now)}; the operator retries`;
-}
 
 /** Reports repeated inspections whose Jobs the API server rejects: the previous findings stay valid. */
 export function sayLooksRejected(jobs: readonly Troubled[]): string[] {

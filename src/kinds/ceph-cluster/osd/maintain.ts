@@ -1,10 +1,10 @@
 import { type OsdMap, osdDump } from "../../../ceph/commands/osd.ts";
-import type { Act } from "../common/act.ts";
-import type { PlacedOsd } from "../common/placed-osd.ts";
-import type { StorageNode } from "../common/storage-nodes.ts";
-import type { World } from "../common/world.ts";
+import type { Act } from "../pass/act.ts";
+import type { World } from "../pass/world.ts";
+import type { PlacedOsd } from "../storage/placed-osd.ts";
+import type { StorageNode } from "../storage/storage-nodes.ts";
+import { classOf } from "./crush/requested-class.ts";
 import { removeDeadOsds } from "./remove-dead.ts";
-import { classOf } from "./requested-class.ts";
 import { ensureCrushWeights, ensureDeviceClasses, ensureRatios } from "./settings.ts";
 
 /**

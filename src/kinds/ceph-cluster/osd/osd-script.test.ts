@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
 import { readAnswerLine } from "../../../daemons/diagnosis/script-answer.ts";
-import neverOpened from "../common/never-opened.sh";
+import neverOpened from "../../../scripts/never-opened.sh";
 import { osdCodes } from "./explain-exit.ts";
 import osdScript from "./osd.sh";
 

@@ -7,10 +7,10 @@ import { deviceTree, type RecordedDevice } from "../../../../test/support/device
 import { hasPython } from "../../../../test/support/has-python.ts";
 import onTree from "../../../../test/support/prepare-on-tree.py";
 import { regexAutomaton } from "../../../schema/regex-automaton.ts";
-import devicesScript from "../common/devices.py";
-import neverOpened from "../common/never-opened.sh";
-import partitionsScript from "../common/partitions.py";
-import { parseFindings } from "./findings.ts";
+import devicesScript from "../../../scripts/devices.py";
+import neverOpened from "../../../scripts/never-opened.sh";
+import partitionsScript from "../../../scripts/partitions.py";
+import { parseFindings } from "./devices/findings.ts";
 import prepareScript from "./prepare-osds.py";
 
 const fsid = "11111111-2222-4333-8444-555555555555";

@@ -3,11 +3,11 @@ import { removeBucket } from "../../../ceph/commands/crush.ts";
 import { type OsdMap, osdSafeToDestroy, osdTree, purgeOsd } from "../../../ceph/commands/osd.ts";
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
 import { Deployment } from "../../../kube/kinds.ts";
-import type { Act } from "../common/act.ts";
-import { names } from "../common/names.ts";
-import { newestEpochBefore } from "../common/newest-epoch-before.ts";
-import type { PlacedOsd } from "../common/placed-osd.ts";
-import type { World } from "../common/world.ts";
+import type { Act } from "../pass/act.ts";
+import { names } from "../pass/names.ts";
+import type { World } from "../pass/world.ts";
+import { newestEpochBefore } from "../storage/newest-epoch-before.ts";
+import type { PlacedOsd } from "../storage/placed-osd.ts";
 import { sayRemoved } from "./explain.ts";
 
 /** Milliseconds that an OSD must be down before it is removed: long enough for a reboot or a new Pod. */

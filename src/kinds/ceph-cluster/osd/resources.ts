@@ -1,7 +1,7 @@
 import { osdTree } from "../../../ceph/commands/osd.ts";
-import type { Act } from "../common/act.ts";
-import type { PlacedOsd } from "../common/placed-osd.ts";
-import type { World } from "../common/world.ts";
+import type { Act } from "../pass/act.ts";
+import type { World } from "../pass/world.ts";
+import type { PlacedOsd } from "../storage/placed-osd.ts";
 
 /**
  * Adds the resources that the spec contains for an OSD's node, or else for its device class. Ceph chooses the class of an OSD at its first

@@ -1,9 +1,9 @@
 import { removeDeviceClass, reweightOsd, setDeviceClass } from "../../../ceph/commands/crush.ts";
 import { type OsdMap, osdTree, osdUse, setOsdRatio } from "../../../ceph/commands/osd.ts";
-import type { Act } from "../common/act.ts";
-import type { PlacedOsd } from "../common/placed-osd.ts";
-import { type SpecLeftover, sayLeftovers } from "../common/say-leftovers.ts";
-import type { World } from "../common/world.ts";
+import type { Act } from "../pass/act.ts";
+import { type SpecLeftover, sayLeftovers } from "../pass/say-leftovers.ts";
+import type { World } from "../pass/world.ts";
+import type { PlacedOsd } from "../storage/placed-osd.ts";
 
 /** Ceph stores ratios with a precision of 32 bits. */
 const sameRatio = (one: number, other: number): boolean => Math.abs(one - other) < 0.0001;

@@ -2,17 +2,23 @@ import { type OsdMap, osdTree } from "../../../ceph/commands/osd.ts";
 import { imageFor } from "../../../daemons/image/plan-versions.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import type { UnmetOsdDemand } from "../../../schema/unmet-demands.ts";
-import type { Act } from "../common/act.ts";
-import { apps } from "../common/names.ts";
-import { done, notYet } from "../common/outcome.ts";
-import type { PlacedMon } from "../common/placed-mon.ts";
-import { osdOfDeployment, type PlacedOsd } from "../common/placed-osd.ts";
-import { placementOf } from "../common/placement.ts";
-import type { StepResult } from "../common/step-result.ts";
-import type { StorageNode } from "../common/storage-nodes.ts";
-import { storageNodes } from "../common/storage-nodes.ts";
-import type { DaemonInputs } from "../common/versions.ts";
-import type { World } from "../common/world.ts";
+import type { Act } from "../pass/act.ts";
+import { apps } from "../pass/names.ts";
+import type { StepResult } from "../pass/outcome.ts";
+import { done, notYet } from "../pass/outcome.ts";
+import type { PlacedMon } from "../pass/placed-mon.ts";
+import type { DaemonInputs } from "../pass/versions.ts";
+import type { World } from "../pass/world.ts";
+import { placementOf } from "../pods/placement.ts";
+import { osdOfDeployment, type PlacedOsd } from "../storage/placed-osd.ts";
+import type { StorageNode } from "../storage/storage-nodes.ts";
+import { storageNodes } from "../storage/storage-nodes.ts";
+import { locateOsds } from "./crush/locate-osds.ts";
+import { classOf, isDevice } from "./crush/requested-class.ts";
+import type { Findings } from "./devices/findings.ts";
+import { othersKept } from "./devices/others-kept.ts";
+import { overriddenFields } from "./devices/overridden-selection.ts";
+import { lookAgain, type Preparation, prepareNode, remarksOf } from "./devices/prepare.ts";
 import {
   type RefusedDevice,
   sayKept,
@@ -23,18 +29,11 @@ import {
   tellOverridden,
   tellRefused,
 } from "./explain.ts";
-import type { Findings } from "./findings.ts";
-import { isNews } from "./is-news.ts";
 import { isNodeGone } from "./is-node-gone.ts";
-import { ensureOsdKeys } from "./keys.ts";
-import { locateOsds } from "./locate-osds.ts";
+import { ensureOsdKeys } from "./keys/keys.ts";
 import { maintainOsds } from "./maintain.ts";
-import { othersKept } from "./others-kept.ts";
-import { overriddenFields } from "./overridden-selection.ts";
-import { lookAgain, type Preparation, prepareNode, remarksOf } from "./prepare.ts";
-import { classOf, isDevice } from "./requested-class.ts";
 import { withOwnResources } from "./resources.ts";
-import { rollOutOsds } from "./roll-out.ts";
+import { rollOutOsds } from "./rollout/roll-out.ts";
 import { sayRatios } from "./settings.ts";
 
 /** The observed state of the OSDs. */
@@ -205,4 +204,22 @@ function merge(
 /** Whether a demand concerns the OSDs of this node. */
 function isOf({ where }: UnmetOsdDemand, hostname: string): boolean {
   return typeof where === "string" ? where === "everywhere" : where.node === hostname;
+}
+
+/** Milliseconds after which an event is repeated: Kubernetes deletes it after an hour. */
+const repeatedAfterMs = 1_800_000;
+
+/** A pass may miss an inspection that ended just before, and clocks differ. */
+const toleranceMs = 15_000;
+
+/**
+ * Whether an event should report the device: the present status is older than the inspection or than half an hour, or an OSD was removed since.
+ * While Ceph recovers, the operator writes the status every few seconds, and would otherwise repeat the event each time.
+ */
+export function isNews({ cluster, now }: Pick<World, "cluster" | "now">, { refusal, foundAt }: RefusedDevice, osds: number): boolean {
+  const { ceph, storage } = cluster.status ?? {};
+  if (refusal.code === "removed" && osds < (storage?.osd?.storeType?.["bluestore"] ?? 0)) return true;
+  const told = Date.parse(ceph?.lastChecked ?? "") || 0;
+  const turn = (time: number) => Math.floor((time - foundAt) / repeatedAfterMs);
+  return turn(now) > turn(told - toleranceMs);
 }

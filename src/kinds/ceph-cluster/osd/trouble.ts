@@ -2,9 +2,9 @@ import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { daemonTrouble, type Seen } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { isReady, readySince } from "../../../daemons/pod/pods.ts";
-import { osdType } from "../common/daemon-types.ts";
-import { apps, names } from "../common/names.ts";
-import type { PlacedOsd } from "../common/placed-osd.ts";
+import { apps, names } from "../pass/names.ts";
+import { osdType } from "../pods/daemon-types.ts";
+import type { PlacedOsd } from "../storage/placed-osd.ts";
 import { explainOsdExit } from "./explain-exit.ts";
 
 /** Milliseconds for an OSD to come up after its container starts. */

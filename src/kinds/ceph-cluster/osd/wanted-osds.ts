@@ -2,12 +2,12 @@ import { osdDump } from "../../../ceph/commands/osd.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import type { WantedDaemon } from "../../../daemons/rollout/roll-out.ts";
-import type { Act } from "../common/act.ts";
-import { apps } from "../common/names.ts";
-import { osdOfDeployment } from "../common/placed-osd.ts";
-import type { World } from "../common/world.ts";
+import type { Act } from "../pass/act.ts";
+import { apps } from "../pass/names.ts";
+import type { World } from "../pass/world.ts";
+import { osdOfDeployment } from "../storage/placed-osd.ts";
 import { osdDeployment } from "./build.ts";
-import { locateOsds } from "./locate-osds.ts";
+import { locateOsds } from "./crush/locate-osds.ts";
 import { withOwnResources } from "./resources.ts";
 
 /** The existing OSDs with the Deployments that `ensureOsds` gives them. Changes nothing. */

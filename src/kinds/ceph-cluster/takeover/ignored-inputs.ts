@@ -4,8 +4,8 @@ import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { ConfigMap, type Deployment, Node } from "../../../kube/kinds.ts";
 import type { KubeReader } from "../../../kube/kube.ts";
 import type { NormalizedClusterSpec } from "../../../schema/defaults.ts";
-import { apps } from "../common/names.ts";
-import { osdOfDeployment } from "../common/placed-osd.ts";
+import { apps } from "../pass/names.ts";
+import { osdOfDeployment } from "../storage/placed-osd.ts";
 
 /** Something besides the fields of the spec that Rook reads for a cluster, and that has no effect with this operator. */
 export type IgnoredInput =

@@ -1,12 +1,12 @@
 import { applier } from "../../../daemons/names.ts";
-import { hasPredecessor } from "../../../kube/is-applied.ts";
+import { hasPredecessor } from "../../../kube/apply/is-applied.ts";
 import { ConfigMap } from "../../../kube/kinds.ts";
 import { isKubeError } from "../../../kube/kube-error.ts";
 import type { Kind, KubeObject } from "../../../kube/object.ts";
-import type { OperatorDependencies } from "../../../resource/dependencies.ts";
-import { names } from "../common/names.ts";
-import type { EventReason } from "../common/reasons.ts";
-import type { World } from "../common/world.ts";
+import type { OperatorDependencies } from "../../../reconcile/dependencies.ts";
+import { names } from "../pass/names.ts";
+import type { EventReason } from "../pass/reasons.ts";
+import type { World } from "../pass/world.ts";
 
 /**
  * Records an event about each object of Rook's kinds that this operator does not reconcile, while it takes over a cluster from Rook: their

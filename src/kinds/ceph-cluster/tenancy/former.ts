@@ -1,10 +1,10 @@
 import { ConfigMap, Deployment, Job, PodDisruptionBudget, Secret, Service } from "../../../kube/kinds.ts";
 import type { KubeReader } from "../../../kube/kube.ts";
 import type { Kind, KubeObject } from "../../../kube/object.ts";
-import { isHeldBy } from "../../../resource/finalizer.ts";
+import { isHeldBy } from "../../../reconcile/finalizer.ts";
 import { CephCluster } from "../../../schema/ceph-cluster.ts";
-import { apps, disasterProtection, names } from "../common/names.ts";
-import { type Outcome, waiting } from "../common/outcome.ts";
+import { apps, disasterProtection, names } from "../pass/names.ts";
+import { type Outcome, waiting } from "../pass/outcome.ts";
 import { explainTenancy } from "./explain.ts";
 
 /** Milliseconds until the next check: only events of existing CephClusters trigger a pass. */

@@ -1,13 +1,13 @@
 import { posix } from "node:path";
+import { missingRight } from "../../../kube/client/missing-right.ts";
 import { Secret } from "../../../kube/kinds.ts";
 import type { KubeReader } from "../../../kube/kube.ts";
-import { missingRight } from "../../../kube/missing-right.ts";
-import { hasFinalizer } from "../../../resource/finalizer.ts";
-import { tenantOf } from "../../../resource/tenant.ts";
+import { hasFinalizer } from "../../../reconcile/finalizer.ts";
+import { tenantOf } from "../../../reconcile/tenant.ts";
 import { CephCluster } from "../../../schema/ceph-cluster.ts";
 import { withDefaults } from "../../../schema/defaults.ts";
-import { names } from "../common/names.ts";
-import { blocked, type Outcome } from "../common/outcome.ts";
+import { names } from "../pass/names.ts";
+import { blocked, type Outcome } from "../pass/outcome.ts";
 import { explainTenancy } from "./explain.ts";
 
 /** Milliseconds until the next check for the other CephCluster: its changes do not trigger a pass of this one. */

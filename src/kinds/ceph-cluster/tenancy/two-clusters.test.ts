@@ -2,12 +2,12 @@ import { describe, expect, test } from "@jest/globals";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { ConfigMap, Deployment, Node, Secret } from "../../../kube/kinds.ts";
 import type { ObjectKey } from "../../../kube/object.ts";
-import type { OperatorDependencies } from "../../../resource/dependencies.ts";
+import type { OperatorDependencies } from "../../../reconcile/dependencies.ts";
 import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
-import { makeCephNamespace } from "../../../simceph/ceph-namespace.ts";
+import { makeCephNamespace } from "../../../simceph/sim-cluster.ts";
 import { typedStore } from "../../../simkube/controllers/sim-kinds.ts";
-import { names } from "../common/names.ts";
 import { clusterKind } from "../kind.ts";
+import { names } from "../pass/names.ts";
 
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 const first = { namespace: "rook-ceph", name: "rook-ceph" };

@@ -4,9 +4,9 @@ import { leaveLostNode } from "../../../daemons/pod/leave-lost-node.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { imageEnv, imageOf, lastMessage } from "../../../daemons/pod/pod-parts.ts";
 import type { Job } from "../../../kube/kinds.ts";
-import { podTemplate, settingsOf } from "../common/component-settings.ts";
-import { apps, names, serviceAccounts } from "../common/names.ts";
-import { placementOf } from "../common/placement.ts";
+import { apps, names, serviceAccounts } from "../pass/names.ts";
+import { podTemplate, settingsOf } from "../pods/component-settings.ts";
+import { placementOf } from "../pods/placement.ts";
 import versionScript from "./version.sh";
 
 /** The Job that detects the Ceph version in the wanted image; its Pod's termination message contains the result. */

@@ -6,7 +6,7 @@ import { faultOfUpdate, faultsOf, type KnownFault } from "../../../ceph/known-fa
 import { majorOf } from "../../../ceph/releases.ts";
 import type { CephImage, DaemonImage } from "../../../daemons/image/daemon-images.ts";
 import { isUpdate, type VersionPlan } from "../../../daemons/image/plan-versions.ts";
-import { monType, osdType, updatedTypes } from "../common/daemon-types.ts";
+import { monType, osdType, updatedTypes } from "../pods/daemon-types.ts";
 
 /** Why the operator does not update the daemons to the wanted version. */
 export type VersionRefusal =

@@ -1,8 +1,8 @@
 import { type CephVersion, compareCephVersions, formatCephVersion } from "../../../ceph/ceph-version.ts";
 import type { KnownFault } from "../../../ceph/known-faults.ts";
 import { type CephImage, sayLabel } from "../../../daemons/image/daemon-images.ts";
-import { names } from "../common/names.ts";
-import type { ConditionReason } from "../common/reasons.ts";
+import { names } from "../pass/names.ts";
+import type { ConditionReason } from "../pass/reasons.ts";
 import type { RunningType, VersionRefusal } from "./decide.ts";
 
 /**

@@ -1,7 +1,7 @@
 import type * as k8s from "@kubernetes/client-node";
 import type { Container, EnvVar, Probe, ResourceRequirements, VolumeMount } from "../../../kube/kinds.ts";
 import type { Wire } from "../../../kube/object.ts";
-import { parseQuantity } from "../../../kube/quantity.ts";
+import { parseQuantity } from "../../../kube/objects/quantity.ts";
 import { atLeast, type Causes, duplicate, forbidden, invalid, notFoundThere, notSupported, oneOf, required } from "./cause.ts";
 import { isDataKey, isPortName, isQualifiedName, isVariableName } from "./names.ts";
 

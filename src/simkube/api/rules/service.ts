@@ -1,6 +1,6 @@
 import { isIP, isIPv4 } from "node:net";
-import { familyOf, type IpFamily } from "../../../kube/ip-family.ts";
 import type { Service } from "../../../kube/kinds.ts";
+import { familyOf, type IpFamily } from "../../../kube/objects/ip-family.ts";
 import { type Causes, duplicate, forbidden, immutable, invalid, notSupported, oneOf, required } from "./cause.ts";
 import { isPort, portNumberOrName } from "./container-parts.ts";
 import { labelNamed, labelsOf } from "./names.ts";

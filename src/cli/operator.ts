@@ -1,0 +1,147 @@
+import { randomBytes } from "node:crypto";
+import { hostname } from "node:os";
+import { Registry } from "prom-client";
+import { assembleOperator } from "../assemble-operator.ts";
+import type { CephIdentity } from "../ceph/ceph.ts";
+import { clientFiles, writeClientFiles } from "../ceph/client-config.ts";
+import { createSessionConnector } from "../ceph/exec/session-connector.ts";
+import { createRadosConnector } from "../ceph/librados/rados-connector.ts";
+import { explainFailure } from "../kube/client/explain-failure.ts";
+import { createHttpKube } from "../kube/client/http-kube.ts";
+import { createPodSessions } from "../kube/client/pod-session.ts";
+import type { RequestInfo } from "../kube/client/request-path.ts";
+import { systemClock } from "../kube/clock.ts";
+import { ConfigurationError } from "../kube/credentials/configuration-error.ts";
+import { loadCredentials } from "../kube/credentials/credentials.ts";
+import type { KubeReader } from "../kube/kube.ts";
+import { isKubeError } from "../kube/kube-error.ts";
+import type { Logger } from "../kube/logger.ts";
+import { type MetricsText, startHealthServer } from "../runtime/health-server.ts";
+import { createWinstonLogger } from "../runtime/logging.ts";
+import { createRuntimeMetrics } from "../runtime/metrics.ts";
+import { registerProcessMetrics } from "../runtime/process-metrics.ts";
+import { CephCluster } from "../schema/ceph-cluster.ts";
+import { version } from "../version.ts";
+import { createOperatorConfig, type OperatorConfig } from "./operator-config/operator-config.ts";
+import type { Settings } from "./settings.ts";
+
+/** Where Rook's kubectl plugin looks for the configuration of Ceph's tools in the operator's Pod. */
+const configFolder = "/var/lib/rook";
+
+/** Milliseconds after which a renewal of the Lease tries another connection: the server behind the last one may have lost its power. */
+const electionPatienceMs = 4_000;
+
+/**
+ * Runs the operator until `stop` aborts: caches, leader election, controllers, health and metrics. Resolves to the exit code.
+ *
+ * `read` returns the settings with these additional variables.
+ *
+ * @throws SettingsError, ConfigurationError, KubeError before anything has started
+ */
+export async function runOperator(
+  read: (config: Readonly<Record<string, string>>) => Settings,
+  env: Readonly<Record<string, string | undefined>>,
+  stop: AbortSignal,
+): Promise<number> {
+  let config: OperatorConfig | undefined;
+  const given = read({});
+  const log = createWinstonLogger({ level: () => (config?.current() ?? given).logLevel, format: given.logFormat });
+  const clock = systemClock;
+  const registry = new Registry();
+  const metrics = createRuntimeMetrics(registry);
+  registerProcessMetrics(registry);
+
+  const credentials = await loadCredentials({ kubeconfig: given.kubeconfig, context: given.context, env, clock });
+  const client = { credentials, clock, log, userAgent: `jackdaw/${version}`, onRequest: (info: RequestInfo) => metrics.kubeRequest(info) };
+  const http = createHttpKube(client);
+  // a user on the command line gets an error at once; a Pod keeps trying, and reports in its log and at /readyz what it waits for
+  if (!given.inCluster) await checkAccess(http, given.watchNamespace);
+  config = createOperatorConfig({ read, env, kube: http, clock, log });
+  const metricsText = async () => ({ text: await registry.metrics(), contentType: registry.contentType });
+  if (!given.inCluster) await config.refresh();
+  else if (!(await waitForConfig(config, { port: given.healthPort, metrics: metricsText, stop }))) {
+    await http.close();
+    return 0;
+  }
+  const { current } = config;
+  const settings = current();
+  const usesLibrados = settings.cephTransport === "librados";
+  const electionKube = createHttpKube({ ...client, patienceMs: electionPatienceMs });
+  const operator = assembleOperator({
+    ...{ kube: http, electionKube },
+    connect: (reader, triggerNamespace) =>
+      usesLibrados
+        ? createRadosConnector({ clock, log, onConnected: (identity) => afterConnecting(identity, { triggerNamespace, log }) })
+        : createSessionConnector({ open: createPodSessions(credentials), kube: reader, clock }),
+    clock,
+    random: Math.random,
+    randomBytes: (bytes) => randomBytes(bytes),
+    log,
+    metrics,
+    namespace: settings.namespace,
+    watchNamespace: settings.watchNamespace,
+    cephPatienceMs: usesLibrados ? 300 : 10_000,
+    get deviceIntervalMs() {
+      return current().deviceIntervalMs;
+    },
+    get hostAccess() {
+      return current().hostAccess;
+    },
+    health: { port: settings.healthPort, metrics: metricsText },
+    ...(settings.leaderElection ? { identity: `${env["POD_NAME"] ?? hostname()}_${randomBytes(4).toString("hex")}` } : {}),
+  });
+  log.info("Starting", { version, server: credentials.server, transport: settings.cephTransport });
+  void config.follow(operator.triggerAll, stop);
+  try {
+    const { exitCode } = await operator.manager.run(stop);
+    return exitCode;
+  } finally {
+    await operator.close();
+    await Promise.all([http.close(), electionKube.close()]);
+  }
+}
+
+/**
+ * Waits for the settings in the ConfigMap: with the default ones, the operator could restart daemons without the privileges that they need.
+ * Meanwhile it serves its health, or the kubelet would restart it again and again. Returns false if `stop` aborts first.
+ */
+async function waitForConfig(
+  config: OperatorConfig,
+  { port, metrics, stop }: { readonly port: number; readonly metrics: () => Promise<MetricsText>; readonly stop: AbortSignal },
+): Promise<boolean> {
+  const ready = { settings: () => config.trouble() ?? "The operator reads its settings." };
+  const server = port === 0 ? undefined : await startHealthServer({ port, live: {}, ready, metrics });
+  try {
+    return await config.waitUntilRead(stop);
+  } finally {
+    await server?.close();
+  }
+}
+
+/** Enqueues the objects of a cluster that answers, and provides its address to Ceph's tools in this Pod. */
+function afterConnecting(
+  identity: CephIdentity,
+  { triggerNamespace, log }: { readonly triggerNamespace: (namespace: string) => void; readonly log: Logger },
+): void {
+  const { namespace } = identity;
+  triggerNamespace(namespace);
+  writeClientFiles(clientFiles(configFolder, identity)).catch((error: unknown) =>
+    log.warn("Cannot write the configuration for Ceph's tools in this Pod", { namespace, error }),
+  );
+}
+
+/** Lists the CephClusters once. @throws ConfigurationError with a remedy if there is no cluster, no CRD or no permission. */
+async function checkAccess(kube: KubeReader, namespace: string | undefined): Promise<void> {
+  try {
+    await kube.list(CephCluster, namespace === undefined ? {} : { namespace });
+  } catch (error) {
+    if (!isKubeError(error)) throw error;
+    const hint =
+      error.code === "notFound"
+        ? " It is in manifests/crds.yaml."
+        : error.code === "unreachable"
+          ? " Is the cluster running, and is it the right one? Choose another with --kubeconfig, KUBECONFIG or --context."
+          : "";
+    throw new ConfigurationError(`${explainFailure("list", CephCluster, namespace, error).replace(/[.]?$/, ".")}${hint}`, { cause: error });
+  }
+}

@@ -1,0 +1,25 @@
+import { inputRemarks } from "../../kinds/ceph-cluster/input-remarks.ts";
+import { Deployment } from "../../kube/kinds.ts";
+import type { KubeReader } from "../../kube/kube.ts";
+import { olderRookOf } from "../../reconcile/take-over-refusal.ts";
+import { CephCluster } from "../../schema/ceph-cluster.ts";
+import { withDefaults } from "../../schema/defaults.ts";
+
+/**
+ * What a user should know about each cluster before the operator takes it over. A status has such remarks only once the cluster is Ready,
+ * and a plan may end before that.
+ */
+export async function clusterWarnings(kube: KubeReader): Promise<string[]> {
+  const warnings: string[] = [];
+  for (const { metadata, spec } of await kube.list(CephCluster)) {
+    const { namespace = "", name = "" } = metadata;
+    const deployments = await kube.list(Deployment, { namespace, labels: { rook_cluster: namespace } });
+    const version = olderRookOf(deployments);
+    const said = [
+      ...(version === undefined ? [] : [`Rook ${version} runs it, but the move is made for Rook 1.20; update Rook first`]),
+      ...(await inputRemarks(kube, { namespace, spec: withDefaults(spec) }, deployments)),
+    ];
+    warnings.push(...said.map((each) => `CephCluster ${namespace}/${name}: ${each}`));
+  }
+  return warnings;
+}

@@ -1,0 +1,297 @@
+import type { CephCommand, CephConnector } from "../../ceph/ceph.ts";
+import { CephConnection } from "../../csi/ceph-connection.ts";
+import { ClientProfile } from "../../csi/client-profile.ts";
+import { isCsiInstalled } from "../../csi/is-csi-installed.ts";
+import { isMonDeployment } from "../../daemons/known-mons.ts";
+import { fieldManager } from "../../daemons/names.ts";
+import { daemonTypes, dependentKinds, foreignKinds, loadCrds, operatorKinds, wantedDaemons } from "../../kinds/index.ts";
+import { isFilledIn } from "../../kube/apply/is-applied.ts";
+import type { CachedKind } from "../../kube/cache/held-kind.ts";
+import { ConfigurationError } from "../../kube/credentials/configuration-error.ts";
+import { Deployment, Job } from "../../kube/kinds.ts";
+import type { KubeReader } from "../../kube/kube.ts";
+import { isKubeError } from "../../kube/kube-error.ts";
+import { silentLogger } from "../../kube/logger.ts";
+import type { Kind, KubeObject } from "../../kube/object.ts";
+import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
+import { heldKinds } from "../../reconcile/held-kinds.ts";
+import { reachCeph } from "../../reconcile/reach-ceph.ts";
+import type { Condition } from "../../runtime/conditions.ts";
+import { CephCluster } from "../../schema/ceph-cluster.ts";
+import { crdOf } from "../../schema/crd.ts";
+import {
+  createFakeKube,
+  createKubeStore,
+  createVirtualClock,
+  type KubeStore,
+  type SimObject,
+  stateWith,
+  typedStore,
+} from "../../simkube/index.ts";
+import { clusterWarnings } from "./cluster-warnings.ts";
+import { type FieldChange, fieldChanges } from "./field-changes.ts";
+import { createPlanningCeph, hidden } from "./planning-ceph.ts";
+import { readOnce } from "./read-once.ts";
+import { type Restart, restartPods } from "./restart-pods.ts";
+
+/** What the operator would do to one object. */
+export interface ObjectChange {
+  readonly what: "create" | "change" | "delete";
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** The changed fields of an object that exists before and after. */
+  readonly fields: readonly FieldChange[];
+}
+
+/** What an object would report at the end. */
+export interface PlannedStatus {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly isReady: boolean;
+  /** That of the condition Ready. */
+  readonly reason: string;
+  readonly message: string;
+}
+
+/** What the operator would do in a Kubernetes cluster, in the order in which it would begin. */
+export interface Plan {
+  readonly objects: readonly ObjectChange[];
+  readonly commands: readonly CephCommand[];
+  /** Deployments whose Pods would be replaced or created. */
+  readonly restarts: readonly Restart[];
+  /** Jobs whose answers the operator would wait for: what follows from them is unknown. */
+  readonly unknown: readonly { readonly namespace: string; readonly name: string }[];
+  readonly statuses: readonly PlannedStatus[];
+  /** Errors of questions that Ceph did not answer: with any, the plan is incomplete. */
+  readonly unanswered: readonly string[];
+  /** Settings that are invalid, or that Rook reads and the operator does not. */
+  readonly warnings: readonly string[];
+}
+
+/** How far a plan is. */
+export type Progress =
+  | { readonly type: "reading" }
+  | { readonly type: "connecting"; readonly namespace: string }
+  | { readonly type: "planning"; readonly restarts: number; readonly questions: number };
+
+export interface PlanOptions extends Pick<OperatorDependencies, "operatorNamespace" | "deviceIntervalMs" | "hostAccess" | "random"> {
+  /** Reads the real cluster. Nothing else of it is used. */
+  readonly kube: KubeReader;
+  readonly connector: CephConnector;
+  /** Only this namespace; all if absent. */
+  readonly namespace?: string | undefined;
+  /** Milliseconds since 1970. */
+  readonly now: number;
+  /** Called before each stage, and after each round. */
+  readonly onProgress?: (progress: Progress) => void;
+}
+
+/** Milliseconds that pass between two rounds of the plan. */
+const roundMs = 15_000;
+/** Rounds without an end in sight after which the plan is complete anyway. */
+const mostRounds = 500;
+
+/**
+ * Runs the operator's passes on a copy of the cluster's objects until they change nothing more. After each round, the copy goes on as if
+ * every write had worked, so that each daemon has its turn.
+ *
+ * @throws ConfigurationError if a cluster has mons, and they do not answer
+ */
+export async function makePlan(options: PlanOptions): Promise<Plan> {
+  const { onProgress = () => {} } = options;
+  onProgress({ type: "reading" });
+  const before = await copyOf(options);
+  const store = createKubeStore({ now: () => clock.now(), from: before });
+  const clock = createVirtualClock(options.now);
+  const typed = typedStore(store);
+  const touched = new Set<string>();
+  store.subscribe((resource, { object }) => void touched.add(idOf(resource, object)));
+  const ceph = createPlanningCeph(options.connector);
+  const copied = new Set(before.objects.keys());
+  const dependencies = dependenciesFor(options, store, { copied, clock, connector: ceph.connector });
+  const running = await reachClusters(dependencies, onProgress);
+  const warnings = await clusterWarnings(dependencies.kube);
+  const restarts: Restart[] = [];
+  for (let round = 0, seen = -1; round < mostRounds && seen !== store.version() + ceph.commands().length; round += 1) {
+    seen = store.version() + ceph.commands().length;
+    await reconcileAll(dependencies);
+    restarts.push(...restartPods(typed, clock.now()));
+    onProgress({ type: "planning", restarts: restarts.length, questions: ceph.asked() });
+    await clock.advance(roundMs);
+  }
+  return {
+    objects: changesOf(before.objects, store, [...touched]),
+    commands: ceph.commands(),
+    restarts,
+    unknown: typed
+      .list(Job)
+      .filter((job) => touched.has(idOf(Job, job)) && !job.status?.succeeded)
+      .map(({ metadata }) => ({ namespace: metadata.namespace ?? "", name: metadata.name ?? "" })),
+    statuses: operatorKinds.flatMap(({ kind }) => typed.list(kind).map((object) => statusOf(kind, object))),
+    // the mons of a new cluster exist only in the copy
+    unanswered: ceph.unanswered().flatMap(({ namespace, error }) => (running.includes(namespace) ? [error.message] : [])),
+    warnings,
+  };
+}
+
+/**
+ * The namespaces of the clusters that have mons.
+ *
+ * @throws ConfigurationError if those of one cluster do not answer: passes would wait, and the plan would be empty
+ */
+async function reachClusters(deps: OperatorDependencies, onProgress: (progress: Progress) => void): Promise<string[]> {
+  const running: string[] = [];
+  for (const namespace of new Set((await deps.kube.list(CephCluster)).map(({ metadata }) => metadata.namespace ?? ""))) {
+    if (!(await deps.kube.list(Deployment, { namespace })).some(isMonDeployment)) continue;
+    onProgress({ type: "connecting", namespace });
+    const reached = await reachCeph(deps, namespace, new AbortController().signal);
+    if (reached.state === "unreachable")
+      throw new ConfigurationError(
+        `Cannot make a plan without Ceph in namespace ${namespace}: ${reached.message}. Check its mons with "kubectl -n ${namespace} get pods -l app=rook-ceph-mon", or choose another cluster with --watch-namespace.`,
+      );
+    running.push(namespace);
+  }
+  return running;
+}
+
+const idOf = ({ apiVersion, plural }: Kind, { metadata }: KubeObject) =>
+  `${apiVersion}/${plural} ${metadata.namespace ?? ""}/${metadata.name ?? ""}`;
+
+/** The objects that passes read, as they are now. */
+async function copyOf({ kube, namespace, operatorNamespace }: PlanOptions): Promise<ReturnType<typeof stateWith>> {
+  const everywhere = heldKinds(operatorKinds, namespace);
+  const homes = new Set(
+    (await kube.list(CephCluster, namespace === undefined ? {} : { namespace })).map((c) => c.metadata.namespace ?? ""),
+  );
+  const hasCsi = await isCsiInstalled(kube, operatorNamespace);
+  const wanted: readonly CachedKind[] = [
+    ...(hasCsi ? [CephConnection, ClientProfile].map((kind) => ({ kind, namespace: operatorNamespace })) : []),
+    ...everywhere.kinds,
+    ...[...homes].flatMap((home) => everywhere.inHomes(home).map((each) => ({ ...each, namespace: home }))),
+  ];
+  const found = await Promise.all(
+    wanted.map(async ({ kind, namespace: of, labels }) => {
+      const objects = await kube.list(kind, { ...(of === undefined ? {} : { namespace: of }), ...(labels ? { labels } : {}) });
+      return [kind, objects as SimObject[]] as const;
+    }),
+  );
+  const others = await Promise.all(
+    operatorKinds.flatMap(({ uncached = [] }) => uncached.map((kind) => listIfServed(kube, kind, [...homes]))),
+  );
+  return stateWith(
+    (await loadCrds()).map((crd) => crdOf(crd) as KubeObject as SimObject),
+    [...found, ...others.flat()],
+  );
+}
+
+/** The objects in these namespaces; nothing if Kubernetes does not have the kind, or if the operator's rights do not suffice to list it. */
+async function listIfServed(kube: KubeReader, kind: Kind, homes: readonly string[]): Promise<(readonly [Kind, readonly SimObject[]])[]> {
+  try {
+    return await Promise.all(homes.map(async (namespace) => [kind, (await kube.list(kind, { namespace })) as SimObject[]] as const));
+  } catch (error) {
+    if (isKubeError(error, "notFound", "forbidden")) return [];
+    throw error;
+  }
+}
+
+/** Clients that record instead of writing. */
+function dependenciesFor(
+  { kube: live, operatorNamespace, deviceIntervalMs, hostAccess, random }: PlanOptions,
+  store: KubeStore,
+  { copied, clock, connector }: Pick<OperatorDependencies, "clock" | "connector"> & { readonly copied: ReadonlySet<string> },
+): OperatorDependencies {
+  const real = readOnce(live);
+  const copy = createFakeKube({ store, share: true, fieldManager });
+  const isCopied = ({ apiVersion, plural }: Kind) => copied.has(`${apiVersion}/${plural}`);
+  const reader: KubeReader = {
+    get: (kind, key) => (isCopied(kind) ? copy : real).get(kind, key),
+    list: (kind, selection) => (isCopied(kind) ? copy : real).list(kind, selection),
+  };
+  const kube = { ...copy, ...reader };
+  return {
+    ...{
+      kube,
+      live: kube,
+      connector,
+      clock,
+      random,
+      daemonTypes,
+      wantedDaemons,
+      dependentKinds,
+      foreignKinds,
+      operatorNamespace,
+      deviceIntervalMs,
+      hostAccess,
+    },
+    hasCsi: () => Promise.resolve(copied.has(`${CephConnection.apiVersion}/${CephConnection.plural}`)),
+    events: { record: () => {} },
+    log: silentLogger,
+    cephPatienceMs: 15_000,
+  };
+}
+
+/** Runs a pass for each object that the operator reconciles. */
+async function reconcileAll(dependencies: OperatorDependencies): Promise<void> {
+  const signal = new AbortController().signal;
+  for (const operatorKind of operatorKinds) {
+    const reconciler = operatorKind.createReconciler(dependencies);
+    for (const { metadata } of await dependencies.kube.list(operatorKind.kind))
+      await reconciler.reconcile({ namespace: metadata.namespace ?? "", name: metadata.name ?? "" }, signal);
+  }
+}
+
+function changesOf(before: ReturnType<typeof stateWith>["objects"], store: KubeStore, touched: readonly string[]): ObjectChange[] {
+  const after = store.save().objects;
+  return touched.flatMap((id): ObjectChange[] => {
+    const [resource = "", key = ""] = id.split(" ");
+    const old = before.get(resource)?.get(key)?.object;
+    const found = after.get(resource)?.get(key)?.object;
+    // Kubernetes keeps a deleted claim until its Pod is gone
+    const isDeleted = old?.metadata.deletionTimestamp === undefined && found?.metadata.deletionTimestamp !== undefined;
+    const now = isDeleted ? undefined : found;
+    const one = now ?? old;
+    if (one === undefined || resource === "v1/pods") return [];
+    const fields =
+      old === undefined || now === undefined
+        ? []
+        : fieldChanges(old, now)
+            .filter(isLasting)
+            .map((change) => withoutSecrets(one, change));
+    if (old !== undefined && now !== undefined && fields.length === 0) return [];
+    const what = old === undefined ? "create" : now === undefined ? "delete" : "change";
+    return [{ what, kind: one.kind ?? "", namespace: one.metadata.namespace ?? "", name: one.metadata.name ?? "", fields }];
+  });
+}
+
+/** Whether the field stays as the plan says: the API server restores a default that is removed. */
+const isLasting = ({ field, to }: FieldChange): boolean => to !== undefined || !field.split(/[.[\]]+/).some(isFilledIn);
+
+/** The same change without the values of a Secret. */
+function withoutSecrets({ kind }: SimObject, change: FieldChange): FieldChange {
+  if (kind !== "Secret" || !change.field.startsWith("data.")) return change;
+  return { field: change.field, ...("from" in change ? { from: hidden } : {}), ...("to" in change ? { to: hidden } : {}) };
+}
+
+function statusOf({ kind }: Kind, object: KubeObject & { status?: { conditions?: readonly Condition[] } }): PlannedStatus {
+  const ready = object.status?.conditions?.find(({ type }) => type === "Ready");
+  const { namespace = "", name = "" } = object.metadata;
+  return { kind, namespace, name, isReady: ready?.status === "True", reason: ready?.reason ?? "", message: ready?.message ?? "" };
+}
+
+/** The statuses of the clusters that the operator would not take over from Rook. */
+export function refusedIn({ statuses }: Plan): PlannedStatus[] {
+  return statuses.filter(({ kind, reason }) => kind === CephCluster.kind && reason === "DaemonsNotSupported");
+}
+
+/** The exit code of `jackdaw plan`: 1 if the plan is incomplete or a cluster is refused, else 2 if there is something to do, else 0. */
+export function exitCodeOf(plan: Plan): number {
+  if (plan.unanswered.length > 0 || refusedIn(plan).length > 0) return 1;
+  return isEmpty(plan) ? 0 : 2;
+}
+
+/** Whether the operator would do nothing. */
+export function isEmpty({ objects, commands }: Plan): boolean {
+  return objects.length === 0 && commands.length === 0;
+}

@@ -1,0 +1,45 @@
+import { Service } from "../../../kube/kinds.ts";
+import { isKubeError } from "../../../kube/kube-error.ts";
+import { isOwnedBy } from "../../../kube/objects/is-owned-by.ts";
+import type { Act } from "../pass/act.ts";
+import { removeOwn } from "../pass/remove-own.ts";
+import type { World } from "../pass/world.ts";
+import { isMonitored, type MetricsSource, metricsService } from "./metrics-service.ts";
+import { ServiceMonitor, serviceMonitor } from "./service-monitor.ts";
+
+/**
+ * Ensures the Service of a source and, if `monitoring.enabled` is set, its ServiceMonitor; removes both if the source is not wanted.
+ * Returns `noServiceMonitors` if Kubernetes does not have that kind.
+ */
+export async function ensureMetricsService(
+  world: World,
+  act: Act,
+  source: MetricsSource,
+  isWanted = true,
+): Promise<"done" | "noServiceMonitors"> {
+  const { context } = world;
+  const key = { namespace: context.namespace, name: source.app };
+  const found = await act.kube.get(Service, key);
+  const wanted = isWanted ? metricsService(context, source) : undefined;
+  const losesMonitor = wanted === undefined ? isOwnedBy(found, context.owner.uid) : isMonitored(found) && !isMonitored(wanted);
+  // the Service and its label go last: without them, the operator does not look for a ServiceMonitor
+  if (losesMonitor) await isServed(() => removeOwn(world, act, ServiceMonitor, key));
+  if (wanted === undefined) {
+    if (found !== undefined) await removeOwn(world, act, Service, key);
+    return "done";
+  }
+  await act.apply(Service, wanted);
+  if (!isMonitored(wanted)) return "done";
+  return (await isServed(() => act.apply(ServiceMonitor, serviceMonitor(context, source)))) ? "done" : "noServiceMonitors";
+}
+
+/** Sends requests about ServiceMonitors; false if Kubernetes does not have that kind. */
+async function isServed(send: () => Promise<unknown>): Promise<boolean> {
+  try {
+    await send();
+    return true;
+  } catch (error) {
+    if (!isKubeError(error, "notFound")) throw error;
+    return false;
+  }
+}

@@ -1,0 +1,80 @@
+import { createHash } from "node:crypto";
+import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
+import type { Node } from "../../../../kube/kinds.ts";
+import type { PlacedOsd } from "../../storage/placed-osd.ts";
+import { topologyTypes } from "../../storage/topology.ts";
+import { crushName } from "./crush-name.ts";
+import { type Bucket, bucketName, nestedNames } from "./nested-names.ts";
+
+/** The root of every new CRUSH map, even if the OSDs use another root. */
+const firstRoot = "default";
+
+/** The CRUSH location of a node's OSDs, from the node's labels: `root=default host=node1 zone=a`. */
+export type CrushLocationOf = (node: Node) => string;
+
+/** The facts that determine the names of CRUSH buckets. */
+export interface CrushView {
+  readonly nodes: readonly Node[];
+  /** The CRUSH root for the OSDs. */
+  readonly root: string;
+  /** OSDs that have a Deployment, with their locations. */
+  readonly existing: readonly Pick<PlacedOsd, "hostname" | "crushLocation">[];
+  /** Ceph's buckets, if they are known. */
+  readonly buckets?: readonly Bucket[];
+}
+
+/**
+ * Determines the CRUSH locations for the OSDs of these nodes. Names of CRUSH buckets are unique in the whole map, whatever their type, and
+ * Ceph refuses an OSD whose location uses the name of a bucket of another type. A name keeps the type that it has for existing OSDs;
+ * otherwise the type of Ceph's bucket with that name, and then the highest type with a label of that name, gets it. The other types append
+ * their own type to the name, in the same way on all nodes. A host with OSDs keeps its bucket, because a new one would move all of its
+ * data. A hash distinguishes hosts whose names differ only in dots, and the zone distinguishes racks with the same name.
+ */
+export function crushLocations({ nodes, root, existing, buckets = [] }: CrushView): CrushLocationOf {
+  const hosts = hostBuckets(nodes, existing);
+  const owners = new Map([root, firstRoot].map((name) => [name, "root"]));
+  const take = (type: string, name: string) => owners.has(name) || owners.set(name, type);
+  for (const [type, name] of [...existing.flatMap(({ crushLocation }) => bucketsOf(crushLocation)), ...buckets]) take(type, name);
+  for (const [type, label] of topologyTypes)
+    for (const { metadata } of nodes) if (metadata.labels?.[label]) take(type, crushName(metadata.labels[label]));
+  for (const node of nodes) take("host", hosts(hostnameOf(node)));
+  const bucket = (type: string, name: string): Bucket => [type, (owners.get(name) ?? type) === type ? name : bucketName(`${name}-${type}`)];
+  const levelsOf = ({ metadata: { labels = {} } }: Node): Bucket[] => [
+    ["root", root],
+    ...topologyTypes.flatMap(([type, label]) => (labels[label] ? [bucket(type, crushName(labels[label]))] : [])),
+  ];
+  const nested = nestedNames(
+    nodes.map(levelsOf),
+    existing.map(({ crushLocation }) => bucketsOf(crushLocation).filter(([type]) => type !== "host")),
+  );
+  return (node) => {
+    const [top = [], ...levels] = nested(levelsOf(node));
+    return [top, bucket("host", hosts(hostnameOf(node))), ...levels].map((each) => each.join("=")).join(" ");
+  };
+}
+
+/** The name of each host's bucket, before the comparison with buckets of other types. */
+function hostBuckets(nodes: readonly Node[], existing: CrushView["existing"]): (hostname: string) => string {
+  const known = new Map(
+    existing.flatMap(({ hostname, crushLocation }) => {
+      const host = bucketsOf(crushLocation).find(([type]) => type === "host");
+      return host === undefined ? [] : [[hostname, host[1]] as const];
+    }),
+  );
+  const taken = new Set(known.values());
+  const alike = Map.groupBy(nodes.map(hostnameOf), crushName);
+  return (hostname) => {
+    const name = crushName(hostname);
+    const isShared = taken.has(name) || (new Set(alike.get(name)).size > 1 && name !== hostname);
+    const own = isShared ? bucketName(`${name}-${createHash("sha256").update(hostname).digest("hex").slice(0, 8)}`) : name;
+    return known.get(hostname) ?? own;
+  };
+}
+
+/** `[["root", "default"], ["host", "node1"]]` from `root=default host=node1`. */
+function bucketsOf(crushLocation: string): Bucket[] {
+  return crushLocation.split(/\s+/).flatMap((part) => {
+    const [type, name] = part.split("=");
+    return type && name ? [[type, name] as const] : [];
+  });
+}

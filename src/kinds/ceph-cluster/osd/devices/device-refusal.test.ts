@@ -1,0 +1,58 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, test } from "@jest/globals";
+import { readAnswer } from "../../../../daemons/diagnosis/script-answer.ts";
+import { explainRefusal, refusalCodes } from "./device-refusal.ts";
+
+const scripts = ["../../../../scripts/devices.py", "../prepare-osds.py"]
+  .map((path) => readFileSync(new URL(path, import.meta.url), "utf8"))
+  .join("\n");
+
+/** The codes in the scripts: in a refusal, for a signature, and next to a device's path. */
+const answered = [/Refused\("(\w+)"/g, /super\(\).__init__\("(\w+)", /g, /return \(?"(\w+)", /g, /attempt\("(\w+)"/g].flatMap((pattern) =>
+  [...scripts.matchAll(pattern)].flatMap(([, code]) => code ?? []),
+);
+
+describe("why a device is not used", () => {
+  test("every code in the scripts is known, and the only others are the operator's", () => {
+    expect([...new Set(answered)].sort()).toEqual(
+      Object.keys(refusalCodes)
+        .filter((code) => code !== "removed" && code !== "untold")
+        .sort(),
+    );
+  });
+
+  test.each([
+    ["absent", [], "does not exist on this node", "attach it, or correct its name"],
+    ["foreign", ["f-1"], "contains an OSD of another cluster (fsid f-1)", "wipe the device if that cluster no longer exists"],
+    ["removed", ["3"], "contains OSD 3, which was removed from this cluster", "wipe the device to use it again"],
+    ["loop", [], "is a loop device that devices does not name", "name it in devices, for tests only"],
+    ["type", ["crypt"], "is a device of type crypt", "use a whole disk or a partition instead"],
+    ["mounted", ["/data"], "is mounted at /data", "unmount it permanently, and wipe it if nothing on it is needed"],
+    ["partitions", ["sdc1, sdc2"], "has partitions (sdc1, sdc2)", "wipe it (wipefs --all) if nothing on it is needed"],
+    ["fileSystem", ["ext4"], "has an ext4 file system", "wipe it (wipefs --all) if nothing on it is needed"],
+    ["fileSystem", ["btrfs"], "has a btrfs file system", "wipe it (wipefs --all) if nothing on it is needed"],
+    ["tooSmall", ["1.0"], "is too small: 1.0 GiB, the minimum is 5 GiB", "use a larger one"],
+    [
+      "mkfsFailed",
+      ["1", "io_setup(2) failed with EAGAIN"],
+      "could not be set up as an OSD: ceph-osd --mkfs exited with 1: io_setup(2) failed with EAGAIN",
+      "raise fs.aio-max-nr on the node, for example: sysctl -w fs.aio-max-nr=1048576",
+    ],
+  ])("%s %j", (code, given, what, help) => {
+    const refusal = readAnswer(refusalCodes, code, given);
+    expect(refusal === undefined ? undefined : explainRefusal(refusal)).toMatchObject({ what, help });
+  });
+
+  test("text from an older script is not a code", () => {
+    expect(readAnswer(refusalCodes, "has an ext4 file system", [])).toBeUndefined();
+  });
+
+  test("every code has a text", () => {
+    for (const code of Object.keys(refusalCodes)) {
+      const refusal = readAnswer(refusalCodes, code, ["one", "two"]);
+      expect(refusal === undefined ? "" : explainRefusal(refusal).what).toMatch(
+        /^(is|are|has|contains|could not|cannot|did not|does not|were|may) /,
+      );
+    }
+  });
+});

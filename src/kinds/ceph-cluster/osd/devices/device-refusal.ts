@@ -1,0 +1,268 @@
+import { remedyFor } from "../../../../daemons/diagnosis/last-words.ts";
+import type { AnswerCodes, ScriptAnswer } from "../../../../daemons/diagnosis/script-answer.ts";
+import { sayTrouble, type Troubled } from "../../../../daemons/diagnosis/trouble.ts";
+
+/** The codes of prepare-osds.py and their arguments, except for `removed` and `untold`, which the operator adds. */
+export const refusalCodes = {
+  absent: [],
+  foreign: ["fsid"],
+  unfinished: [],
+  companion: ["part", "uuid"],
+  halfWiped: ["id"],
+  otherDisk: ["id"],
+  osdPartitions: ["names"],
+  loop: [],
+  lvm: [],
+  type: ["kind"],
+  mounted: ["folder"],
+  swap: [],
+  partitions: ["names"],
+  held: ["holders"],
+  path: ["device"],
+  stray: ["disk", "found"],
+  silent: ["seconds"],
+  ambivalent: ["words"],
+  fileSystem: ["name"],
+  signature: ["name"],
+  signatureFields: ["names"],
+  udevSignature: ["name"],
+  partitionTable: ["name"],
+  readOnly: [],
+  tooSmall: ["gib"],
+  tooSmallToDivide: ["gib", "count"],
+  indivisible: ["count"],
+  inUse: [],
+  unopenable: ["words"],
+  unreadable: ["words"],
+  labelUnreadable: ["words"],
+  mkfsFailed: ["status", "words"],
+  mkfsSilent: ["seconds"],
+  cephRefused: ["command", "errno", "words"],
+  unmade: ["words"],
+  unreached: [],
+  removed: ["id"],
+  untold: ["count"],
+} as const satisfies AnswerCodes;
+
+/**
+ * Why a device is not used, as the script reports it. `removed`: it contains an OSD that Ceph no longer knows. `untold`: this many devices
+ * did not fit in the answer.
+ */
+export type DeviceRefusal = ScriptAnswer<typeof refusalCodes>;
+
+/** A refusal as text: the state of the device and the remedy. `isOwn`: events about the device include the remedy too. */
+export interface ExplainedRefusal {
+  readonly what: string;
+  readonly help: string;
+  readonly isOwn: boolean;
+}
+
+const wipe = "wipe it (wipefs --all) if nothing on it is needed";
+const another = "use a whole disk or a partition instead";
+
+const say = (what: string, help: string): ExplainedRefusal => ({ what, help, isOwn: false });
+
+/** The same for an error of Ceph or the system, which may have a remedy of its own. */
+const sayError = (what: string, error: string, help: string): ExplainedRefusal => say(`${what}: ${error}`, remedyFor(error) ?? help);
+
+/** The remedy for a label that could not be read because of this error. The OSD may be healthy. */
+export const helpWithLabel = (error: string): string => `keep the disk as it is; ${remedyFor(error) ?? "check the node's kernel log"}`;
+
+/** Devices that would be OSDs if no error had occurred. */
+type Failure = Extract<
+  DeviceRefusal,
+  { code: "silent" | "unreadable" | "labelUnreadable" | "mkfsFailed" | "mkfsSilent" | "cephRefused" | "unmade" | "unreached" }
+>;
+
+function explainFailure(failure: Failure): ExplainedRefusal {
+  switch (failure.code) {
+    case "silent":
+      return say(`did not answer within ${failure.seconds} s`, "check the node's kernel log: the disk may be failing");
+    case "unreadable":
+      return sayError("could not be inspected", failure.words, "check the node's kernel log: the disk may be failing");
+    case "labelUnreadable":
+      return say(`may contain an OSD, but its label could not be read: ${failure.words}`, helpWithLabel(failure.words));
+    case "mkfsFailed":
+      return sayError(
+        `could not be set up as an OSD: ceph-osd --mkfs exited with ${failure.status}`,
+        failure.words,
+        "check the log of the Job's Pod",
+      );
+    case "mkfsSilent":
+      return say(
+        `could not be set up as an OSD: ceph-osd --mkfs did not finish within ${failure.seconds} s`,
+        "check the node's kernel log, and that the node reaches the mons; Ceph 21 first discards the whole device, unless bluestore_discard_on_mkfs is false in cephConfig.osd",
+      );
+    case "cephRefused":
+      return say(
+        `could not be set up as an OSD: Ceph refuses ${failure.command}: ${failure.words} (${failure.errno})`,
+        "fix what Ceph reports",
+      );
+    case "unmade":
+      return sayError("could not be set up as an OSD", failure.words, "check the log of the Job's Pod");
+    case "unreached":
+      return say(
+        "could not be set up in time, because other devices took too long",
+        "the operator tries again within 10 minutes; check the node's kernel log for disks that hang",
+      );
+  }
+}
+
+/** Devices that contain data or are used by other devices. */
+type Content = Extract<
+  DeviceRefusal,
+  {
+    code:
+      | "partitions"
+      | "held"
+      | "path"
+      | "stray"
+      | "ambivalent"
+      | "fileSystem"
+      | "signature"
+      | "signatureFields"
+      | "udevSignature"
+      | "partitionTable";
+  }
+>;
+
+function explainContent(content: Content): ExplainedRefusal {
+  switch (content.code) {
+    case "partitions":
+      return say(`has partitions (${content.names})`, wipe);
+    case "held":
+      // the kernel refuses to wipe it before that
+      return say(
+        `is held by ${content.holders}`,
+        "if nothing on it is needed, remove that first (vgremove, dmsetup remove, mdadm --stop), then wipe it",
+      );
+    case "path":
+      return say(`is a path of the multipath device ${content.device}`, "use that device instead");
+    case "stray":
+      return say(
+        `is a partition of ${content.disk}, which has no partition table (blkid finds ${content.found})`,
+        "use the whole disk, or create a GPT on it if nothing on it is needed",
+      );
+    case "ambivalent":
+      return say(`has ambiguous signatures (blkid: ${content.words})`, wipe);
+    case "fileSystem":
+      return say(`has ${/^[aeioux]/.test(content.name) ? "an" : "a"} ${content.name} file system`, wipe);
+    case "signature":
+      return say(`has a signature of ${content.name}`, wipe);
+    case "signatureFields":
+      return say(`has a signature (${content.names})`, wipe);
+    case "udevSignature":
+      return say(
+        `has a signature of ${content.name}, according to the node's udev`,
+        `${wipe}; if it is already wiped, run udevadm trigger on the node`,
+      );
+    case "partitionTable":
+      return say(`has a partition table (${content.name})`, wipe);
+  }
+}
+
+/** Devices that belong to an OSD, or did so. */
+type OsdPart = Extract<DeviceRefusal, { code: "foreign" | "removed" | "unfinished" | "companion" | "halfWiped" | "otherDisk" }>;
+
+function explainOsdParts(part: OsdPart): ExplainedRefusal {
+  switch (part.code) {
+    case "foreign":
+      return {
+        what: `contains an OSD of another cluster (fsid ${part.fsid})`,
+        help: "wipe the device if that cluster no longer exists",
+        isOwn: true,
+      };
+    case "removed":
+      return {
+        what: `contains OSD ${part.id}, which was removed from this cluster`,
+        help: "wipe the device to use it again",
+        isOwn: true,
+      };
+    case "unfinished":
+      return say("has a BlueStore label without a cluster fsid, left by an OSD whose creation was interrupted", wipe);
+    case "companion":
+      return say(
+        `is the ${part.part} device of the OSD with uuid ${part.uuid}, which loses its data without it`,
+        "keep it; wipe it only if that OSD no longer exists",
+      );
+    case "halfWiped":
+      return {
+        what: `contains OSD ${part.id}, which Ceph knows, although the start of the device was wiped`,
+        help: `if its data is not needed, purge the OSD (ceph osd purge ${part.id} --yes-i-really-mean-it) and delete its Deployment`,
+        isOwn: true,
+      };
+    case "otherDisk":
+      return {
+        what: `contains remains of OSD ${part.id}, which has another disk`,
+        help: "if that OSD is up and no other node uses this device, erase it with ceph-bluestore-tool zap-device",
+        isOwn: true,
+      };
+  }
+}
+
+/** The text for a refusal, for example `has an ext4 file system`. */
+export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
+  switch (refusal.code) {
+    case "silent":
+    case "unreadable":
+    case "labelUnreadable":
+    case "mkfsFailed":
+    case "mkfsSilent":
+    case "cephRefused":
+    case "unmade":
+    case "unreached":
+      // a user who selects devices by a filter wants these too and needs the remedy
+      return { ...explainFailure(refusal), isOwn: true };
+    case "partitions":
+    case "held":
+    case "path":
+    case "stray":
+    case "ambivalent":
+    case "fileSystem":
+    case "signature":
+    case "signatureFields":
+    case "udevSignature":
+    case "partitionTable":
+      return explainContent(refusal);
+    case "absent":
+      return say("does not exist on this node", "attach it, or correct its name");
+    case "foreign":
+    case "removed":
+    case "unfinished":
+    case "companion":
+    case "halfWiped":
+    case "otherDisk":
+      return explainOsdParts(refusal);
+    case "untold":
+      return say("were refused too; the Job's answer had no room for their reasons", "check the log of the Job's Pod");
+    case "loop":
+      return say("is a loop device that devices does not name", "name it in devices, for tests only");
+    case "lvm":
+      return say("is an LVM logical volume that devices does not name", "name it in devices to use it");
+    case "type":
+      return say(`is a device of type ${refusal.kind}`, another);
+    case "mounted":
+      return say(`is mounted at ${refusal.folder}`, "unmount it permanently, and wipe it if nothing on it is needed");
+    case "osdPartitions":
+      return say(`has OSDs of this cluster on its partitions (${refusal.names})`, "do not wipe it; select its partitions instead of it");
+    case "swap":
+      return say("is in use as swap", "stop what uses it");
+    case "readOnly":
+      return say("is read-only", "make it writable (blockdev --setrw), or replace it");
+    case "tooSmall":
+      return say(`is too small: ${refusal.gib} GiB, the minimum is 5 GiB`, "use a larger one");
+    case "tooSmallToDivide":
+      return say(`is too small for ${refusal.count} OSDs: ${refusal.gib} GiB, each needs more than 5 GiB`, "reduce osdsPerDevice");
+    case "indivisible":
+      return say(`is not a whole disk, so it cannot have ${refusal.count} OSDs`, 'set osdsPerDevice: "1" for this device');
+    case "inUse":
+      return say("is in use by another process of the node", "stop what uses it");
+    case "unopenable":
+      return sayError("cannot be opened", refusal.words, "check the node's kernel log");
+  }
+}
+
+/** Reports that a search for new devices on a node failed; `now` in milliseconds since 1970. */
+export function sayLookFailed(hostname: string, { object, trouble }: Troubled, now: number): string {
+  return `cannot look for new devices on ${hostname}: ${object} ${sayTrouble(trouble, now)}; the operator retries`;
+}

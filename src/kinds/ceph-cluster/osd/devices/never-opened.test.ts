@@ -1,0 +1,71 @@
+import { spawnSync } from "node:child_process";
+import { afterAll, beforeAll, expect, test } from "@jest/globals";
+import { type DeviceTree, deviceTree, type RecordedDevice } from "../../../../../test/support/device-tree.ts";
+import { hasPython } from "../../../../../test/support/has-python.ts";
+import devicesScript from "../../../../scripts/devices.py";
+import neverOpened from "../../../../scripts/never-opened.sh";
+import osdScript from "../osd.sh";
+
+const volume = "/var/lib/kubelet/plugins/kubernetes.io/csi/volumeDevices/publish/pvc-1/2";
+
+/** A node's devices, and whether the scripts may read their labels. */
+const devices: readonly (readonly [mayRead: boolean, device: RecordedDevice])[] = [
+  [true, { name: "sda" }],
+  [true, { name: "vda" }],
+  [true, { name: "nvme0n1" }],
+  [true, { name: "nvme0n1p1", partOf: "nvme0n1" }],
+  // the paths of a multipath device belong to it
+  [false, { name: "sdb" }],
+  [false, { name: "sdc" }],
+  [true, { name: "dm-0", over: ["sdb", "sdc"], dm: { name: "mpathb", uuid: "mpath-3600" } }],
+  // storage services serve these
+  [false, { name: "rbd0" }],
+  [false, { name: "rbd1" }],
+  [false, { name: "rbd1p1", partOf: "rbd1" }],
+  [false, { name: "nbd3" }],
+  [false, { name: "dm-5", over: ["rbd1"], dm: { name: "luks", uuid: "CRYPT-1" } }],
+  [false, { name: "loop7", backingFile: volume }],
+  [false, { name: "loop7p1", partOf: "loop7" }],
+  [true, { name: "loop8", backingFile: "/disk.img" }],
+  [true, { name: "loop8p1", partOf: "loop8" }],
+  [false, { name: "loop9", backingFile: "/dev/rbd0" }],
+  [false, { name: "loop9p1", partOf: "loop9" }],
+  [true, { name: "loop10", backingFile: "/dev/sda" }],
+];
+const names = devices.map(([, { name }]) => name);
+const readable = devices.flatMap(([mayRead, { name }]) => (mayRead ? [name] : []));
+
+let tree: DeviceTree;
+beforeAll(() => {
+  tree = deviceTree(devices.map(([, device]) => device));
+});
+afterAll(() => tree.remove());
+
+test("the script that starts an OSD reads only these devices", () => {
+  const rules = /is_served\(\) \{[\s\S]*?(?=is_mine\(\))/.exec(osdScript)?.[0] ?? "";
+  const script = `set -eu\n${neverOpened}${rules.replaceAll("/sys/", `${tree.root}/sys/`)}
+for name; do if is_free "${tree.root}/dev/$name"; then echo "$name"; fi; done`;
+  const { stdout, stderr } = spawnSync("bash", ["-c", script, "osd", ...names], { encoding: "utf8" });
+
+  expect(stderr).toBe("");
+  expect(stdout.trim().split("\n")).toEqual(readable);
+});
+
+const withPython = hasPython ? test : test.skip; // without python3 the script cannot run
+
+withPython("the scripts in Python read only these devices", () => {
+  const program = `${neverOpened}${devicesScript}
+SYS = os.environ["ROOT"] + "/sys"
+def number_of(path):
+    return read(path) or None
+for name in sys.argv[1:]:
+    device = Device("%s/dev/%s" % (os.environ["ROOT"], name))
+    if not device.is_served() and not device.holders():
+        print(name)
+`;
+  const env = { ...process.env, ROOT: tree.root, WANTED: "{}" };
+  const { stdout, stderr } = spawnSync("python3", ["-c", program, ...names], { env, encoding: "utf8" });
+
+  expect(stderr).toBe("");
+  expect(stdout.trim().split("\n")).toEqual(readable);
+});

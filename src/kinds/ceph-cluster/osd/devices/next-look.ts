@@ -1,0 +1,73 @@
+import { createHash } from "node:crypto";
+import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
+import type { Job, Node } from "../../../../kube/kinds.ts";
+import type { PlacedOsd } from "../../storage/placed-osd.ts";
+import { type DeviceSelection } from "../../storage/storage-nodes.ts";
+import { isDevice } from "../crush/requested-class.ts";
+import { isNodeGone } from "../is-node-gone.ts";
+import type { DeviceRefusal } from "./device-refusal.ts";
+import type { Findings } from "./findings.ts";
+import { bootIdAnnotation } from "./prepare-job.ts";
+
+/** Milliseconds until the operator inspects a refused device again that the spec names. */
+export const refusedAgainMs = 600_000;
+
+/** Refusals of devices that would be OSDs if no error had occurred. */
+const failures: ReadonlySet<DeviceRefusal["code"]> = new Set([
+  "silent",
+  "labelUnreadable",
+  "mkfsFailed",
+  "mkfsSilent",
+  "cephRefused",
+  "unmade",
+  "unreached",
+]);
+
+/**
+ * Whether to inspect a node's devices again. If the spec may select any device: periodically, because no event reports new disks, and after
+ * a reboot. If it names devices: only while some of them cannot be used, or contained an OSD that was removed since: its disk may have been
+ * replaced; and while an OSD's node is gone: its disk may be here now. Earlier if the creation of an OSD failed.
+ */
+export function isLookDue(input: {
+  readonly node: Node;
+  /** All nodes of Kubernetes. */
+  readonly nodes: readonly Node[];
+  readonly selection: DeviceSelection;
+  readonly job: Job;
+  readonly findings: Findings;
+  /** The OSDs with a Deployment, on all nodes. */
+  readonly osds: readonly PlacedOsd[];
+  /** Milliseconds between two inspections; 0: no periodic inspection. */
+  readonly intervalMs: number;
+  readonly now: number;
+}): boolean {
+  const { node, selection, job, findings, osds, intervalMs, now } = input;
+  const age = now - findings.at;
+  const isSoon = age > refusedAgainMs;
+  if (selection.devices.length > 0)
+    return isSoon && (findings.refused.length + findings.more > 0 || isOsdGone(input) || osds.some((osd) => isNodeGone(input, osd)));
+  if (isSoon && findings.refused.some(({ refusal }) => failures.has(refusal.code))) return true;
+  const [before, bootId] = [job.metadata.annotations?.[bootIdAnnotation], node.status?.nodeInfo?.bootID];
+  if (before !== undefined && bootId && before !== bootId) return true;
+  return intervalMs > 0 && age >= intervalMs * (1 + spread(node.metadata.name ?? ""));
+}
+
+/** Whether an OSD that the Job found on a named device has no Deployment on this node. */
+function isOsdGone({ node, selection, findings, osds }: Parameters<typeof isLookDue>[0]): boolean {
+  const here = osds.filter(({ hostname }) => hostname === hostnameOf(node));
+  return findings.osds.some(
+    ({ id, uuid, device }) =>
+      (device === undefined || selection.devices.some((each) => isDevice(each, device))) &&
+      !here.some((osd) => osd.id === id && osd.uuid.startsWith(uuid)),
+  );
+}
+
+/** 0 to 0.25, constant for a node, so that nodes inspected together are not inspected together again. */
+function spread(name: string): number {
+  return createHash("sha256").update(name).digest().readUInt16BE(0) / 65_536 / 4;
+}
+
+/** Maximum number of nodes that are inspected again at the same time. */
+export function looksAtATime(nodes: number): number {
+  return Math.max(1, Math.ceil(nodes / 20));
+}

@@ -1,0 +1,37 @@
+import type { NormalizedNode, NormalizedStorage } from "../../../../schema/defaults.ts";
+import { isSelecting, type SelectingField, selectingFields, selectionOf } from "../../storage/storage-nodes.ts";
+
+/** A field that selects no devices because of another one; both are paths below `spec`. */
+export interface OverriddenField {
+  readonly field: string;
+  readonly by: string;
+}
+
+/**
+ * The fields of `storage` that seem to select devices, or to exclude them, but do not. A cluster-wide field that a node's own one replaces is
+ * not among them: that is the purpose of the node's field.
+ */
+export function overriddenFields(storage: NormalizedStorage): OverriddenField[] {
+  const [decisive, ...others] = selectingFields.filter((field) => isSelecting(storage, field));
+  const common = others.map((field) => ({ field: `storage.${field}`, by: `storage.${decisive ?? ""}` }));
+  return [...storage.nodes.flatMap((node, index) => ofNode(storage, node, `storage.nodes[${index}]`)), ...common];
+}
+
+function ofNode(storage: NormalizedStorage, node: NormalizedNode, path: string): OverriddenField[] {
+  if (storage.useAllNodes) {
+    // only a node's resources apply to it nevertheless
+    const isForResources = node.resources !== undefined && ownFields(node).length === 0 && Object.keys(node.config).length === 0;
+    return isForResources ? [] : [{ field: path, by: "storage.useAllNodes" }];
+  }
+  const selection = selectionOf(storage, node);
+  const decisive = selectingFields.find((field) => isSelecting(selection, field));
+  if (decisive === undefined) return [];
+  const isOwn = isSelecting(node, decisive);
+  // `useAllDevices: false` next to a field of the node itself means what happens; alone, it may mean that the node is to have no OSD
+  const asked = ownFields(node).filter((field) => field !== decisive && (isSelecting(node, field) || !isOwn));
+  return asked.map((field) => ({ field: `${path}.${field}`, by: `${isOwn ? path : "storage"}.${decisive}` }));
+}
+
+function ownFields(node: NormalizedNode): SelectingField[] {
+  return selectingFields.filter((field) => (field === "useAllDevices" ? node.useAllDevices !== undefined : isSelecting(node, field)));
+}

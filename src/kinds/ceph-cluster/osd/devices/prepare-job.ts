@@ -1,0 +1,137 @@
+import type { CephxKeyType } from "../../../../ceph/cephx-key.ts";
+import { appLabels, nodeLabel } from "../../../../daemons/labels.ts";
+import type { DaemonContext } from "../../../../daemons/pod/context.ts";
+import { ownedBy } from "../../../../daemons/pod/metadata.ts";
+import { nodeObjectName } from "../../../../daemons/pod/node-object-name.ts";
+import { configVolume, hostFolder, imageEnv, imageOf, keyringVolume, lastMessage, monEnv } from "../../../../daemons/pod/pod-parts.ts";
+import type { Job } from "../../../../kube/kinds.ts";
+import { escapeReferences, expandReferences } from "../../../../kube/objects/variable-references.ts";
+import { regexAutomaton } from "../../../../schema/regex-automaton.ts";
+import devicesScript from "../../../../scripts/devices.py";
+import neverOpened from "../../../../scripts/never-opened.sh";
+import partitionsScript from "../../../../scripts/partitions.py";
+import { apps, names, serviceAccounts } from "../../pass/names.ts";
+import { podTemplate, settingsOf } from "../../pods/component-settings.ts";
+import { placementOf } from "../../pods/placement.ts";
+import type { DeviceSelection } from "../../storage/storage-nodes.ts";
+import prepareScript from "../prepare-osds.py";
+import { askedOf } from "./findings.ts";
+
+/** Annotation of a device Job with the boot ID of the node that it inspected. */
+export const bootIdAnnotation = "ceph.rook.io/boot-id";
+
+/**
+ * Seconds after which the kubelet terminates a Job's Pod. The script ends earlier, unless it hangs. The next Job finds the OSDs created
+ * until then.
+ */
+const deadlineSeconds = 1800;
+
+const program = `${neverOpened}${devicesScript}\n${partitionsScript}\n${prepareScript}`;
+
+/** The request to a Job. */
+export interface PrepareInput {
+  readonly hostname: string;
+  /** The Ceph image that creates the OSDs. */
+  readonly image: string;
+  /** Defaults of Ceph's options for new OSDs; none if absent. */
+  readonly mkfsDefaults?: Readonly<Record<string, string>>;
+  readonly selection: DeviceSelection;
+  readonly keyType: CephxKeyType;
+  /** The Job wipes OSDs of other clusters except those with these fsids. If absent, it wipes none. */
+  readonly wipeOthersBut?: readonly string[] | undefined;
+  /** The Job finds existing OSDs but creates none, because the spec requests OSDs that are not supported. */
+  readonly findOnly: boolean;
+  /** The node's current boot ID; undefined if the kubelet reports none. */
+  readonly bootId: string | undefined;
+  /** The Job's name; see `prepareJobNames`. */
+  readonly name: string;
+}
+
+/** The Job that inspects a node's devices and creates OSDs on the empty ones that the spec selects. */
+export function prepareJob(context: DaemonContext, input: PrepareInput): Job {
+  const settings = settingsOf(context, "prepareosd");
+  const keyring = keyringVolume(names.adminKeyring, "/etc/ceph/admin-keyring-store/");
+  const labels = { ...appLabels(apps.prepare, context.namespace), [nodeLabel]: input.hostname.slice(0, 63) };
+  const osdPriority = context.spec.priorityClassNames["osd"] ?? context.spec.priorityClassNames["all"];
+  const placement = placementOf(context, "prepareosd");
+  return {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: {
+      ...ownedBy(context, input.name, labels),
+      ...(input.bootId === undefined ? {} : { annotations: { [bootIdAnnotation]: input.bootId } }),
+    },
+    spec: {
+      // one attempt for each Job: the CephCluster reports the error, and the operator decides when to retry
+      backoffLimit: 0,
+      template: podTemplate(context, "prepareosd", {
+        labels,
+        spec: {
+          ...placement,
+          tolerations: [...(placement.tolerations ?? []), ...(placementOf(context, "osd").tolerations ?? [])],
+          nodeSelector: { "kubernetes.io/hostname": input.hostname },
+          serviceAccountName: serviceAccounts.osd,
+          automountServiceAccountToken: false,
+          enableServiceLinks: false,
+          restartPolicy: "Never",
+          activeDeadlineSeconds: deadlineSeconds,
+          ...(osdPriority ? { priorityClassName: osdPriority } : {}),
+          containers: [
+            {
+              name: "provision",
+              ...imageOf(context, input.image),
+              command: ["python3", "-c", program],
+              env: [
+                imageEnv(input.image),
+                { name: "WANTED", value: escapeReferences(JSON.stringify(wantedOf(context, input))) },
+                ...monEnv,
+                { name: "CEPH_ARGS", value: "--mon-host $(ROOK_CEPH_MON_HOST)" },
+              ],
+              ...lastMessage,
+              securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false },
+              volumeMounts: [
+                { name: "rook-config-override", mountPath: "/etc/ceph", readOnly: true },
+                keyring.mount,
+                { name: "devices", mountPath: "/dev" },
+                { name: "udev", mountPath: "/run/udev", readOnly: true },
+              ],
+              ...(settings.resources ? { resources: settings.resources } : {}),
+            },
+          ],
+          // the Job needs the node's processes to see which devices are mounted there, and must end although a disk hangs
+          hostPID: true,
+          volumes: [configVolume, keyring.volume, hostFolder("devices", "/dev"), hostFolder("udev", "/run/udev")],
+        },
+      }),
+    },
+  };
+}
+
+/** The script's input. */
+function wantedOf({ fsid }: DaemonContext, { hostname, keyType, selection, mkfsDefaults = {}, wipeOthersBut, findOnly }: PrepareInput) {
+  const filter = selection.deviceFilter || selection.devicePathFilter;
+  return {
+    fsid,
+    node: hostname,
+    keyType,
+    ...selection,
+    ...(filter === "" ? {} : { automaton: regexAutomaton(filter) }),
+    ...(Object.keys(mkfsDefaults).length > 0 ? { mkfsDefaults } : {}),
+    ...(wipeOthersBut ? { wipeOthersBut } : {}),
+    ...(findOnly ? { findOnly } : {}),
+  };
+}
+
+/** Linux starts no program with a variable of more than 128 KiB, including its name and its last byte. */
+export const mostRequestBytes = 128 * 1024 - "WANTED=\0".length;
+
+/** The size of a Job's request in its container. */
+export function requestBytes(job: Job): number {
+  return Buffer.byteLength(expandReferences(askedOf(job) ?? ""));
+}
+
+/** The names of a node's two Jobs: one that Rook's tools know, and one to inspect the node again while the first answer is still valid. */
+export function prepareJobNames(hostname: string): readonly [string, string] {
+  const name = nodeObjectName("rook-ceph-osd-prepare", hostname, 53);
+  return [name, `${name}-again`];
+}

@@ -1,0 +1,238 @@
+import { mkfsDefaultsOf } from "../../../../ceph/known-faults.ts";
+import { jobTrouble } from "../../../../daemons/diagnosis/job-trouble.ts";
+import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
+import type { Trouble, Troubled } from "../../../../daemons/diagnosis/trouble.ts";
+import type { CephImage } from "../../../../daemons/image/daemon-images.ts";
+import { keyTypeOf } from "../../../../daemons/key-type.ts";
+import { appOf } from "../../../../daemons/labels.ts";
+import { applier, fieldManager } from "../../../../daemons/names.ts";
+import { createOnce } from "../../../../kube/apply/create-once.ts";
+import { rejectionOf } from "../../../../kube/client/rejection-of.ts";
+import { Job } from "../../../../kube/kinds.ts";
+import { hasJobEnded, isOutdated, jobEnd, podsOfJob, retryAfter, retryMs } from "../../../../kube/objects/jobs.ts";
+import type { Act } from "../../pass/act.ts";
+import { apps } from "../../pass/names.ts";
+import type { DaemonInputs } from "../../pass/versions.ts";
+import type { World } from "../../pass/world.ts";
+import { prepareFields } from "../../pods/daemon-types.ts";
+import type { PlacedOsd } from "../../storage/placed-osd.ts";
+import { type StorageNode, selectsAnything } from "../../storage/storage-nodes.ts";
+import { explainOsdExit } from "../explain-exit.ts";
+import { isNodeGone } from "../is-node-gone.ts";
+import { sayLookFailed } from "./device-refusal.ts";
+import { askedOf, type Findings, findingsOf } from "./findings.ts";
+import { isLookDue, looksAtATime, refusedAgainMs } from "./next-look.ts";
+import type { OthersKept } from "./others-kept.ts";
+import { mostRequestBytes, prepareJob, prepareJobNames, requestBytes } from "./prepare-job.ts";
+
+/** The progress of inspecting one node's devices. */
+export type Preparation =
+  /** `again`: the next Job that is due while the findings are still valid; `remarks`: what to report about such a Job. */
+  | { state: "prepared"; findings: Findings | undefined; again?: Job; remarks?: readonly string[] }
+  /** `hasStarted`: false while other steps come first. */
+  | { state: "preparing"; hasStarted: boolean; troubled?: Troubled | undefined }
+  | { state: "failed"; troubled: Troubled; recheckAfterMs: number }
+  /** The request has more bytes than a Job can get. */
+  | { state: "tooLarge"; bytes: number };
+
+/** Milliseconds after which a running Job is reported and no longer delays other Jobs. */
+const lateMs = 600_000;
+
+/** What a node's Job depends on besides its devices. */
+interface PrepareSettings {
+  readonly daemons: DaemonInputs;
+  readonly image: CephImage;
+  readonly kept: OthersKept;
+  /** Whether a Job may start. */
+  readonly isConfigured: boolean;
+  readonly findOnly: boolean;
+}
+
+/** A Job with the current request, and its answer. */
+interface Look {
+  readonly job: Job;
+  readonly findings: Findings | undefined;
+}
+
+/**
+ * Inspects a node's devices with one Job, whose answer stays in its Pod. A node whose devices all have OSDs gets no Job. The operator
+ * deletes a Job that has an outdated request, failed or lost its answer; the next pass creates a new one.
+ */
+export async function prepareNode(
+  world: World,
+  act: Act,
+  { daemons, image, kept, isConfigured, findOnly }: PrepareSettings,
+  storage: StorageNode,
+  osds: readonly PlacedOsd[],
+): Promise<Preparation> {
+  const { selection, hostname, node } = storage;
+  const { context } = daemons;
+  if (!selectsAnything(selection)) return { state: "prepared", findings: undefined };
+
+  const jobNames = prepareJobNames(hostname);
+  const bootId = node.status?.nodeInfo?.bootID || undefined;
+  const asked = {
+    hostname,
+    image: image.image,
+    mkfsDefaults: mkfsDefaultsOf(image.version),
+    selection,
+    keyType: keyTypeOf({ context, version: daemons.image, versions: daemons.plan }),
+    wipeOthersBut: kept.type === "these" ? kept.fsids : undefined,
+    findOnly,
+    bootId,
+  };
+  const [first, second] = jobNames.map((name) => prepareJob(context, { ...asked, name }));
+  const jobs = world.jobs.filter((j) => jobNames.includes(j.metadata.name ?? "")).sort(byAge);
+  const others = jobs.filter((job) => {
+    const wanted = [first, second].find((each) => each?.metadata.name === job.metadata.name);
+    return wanted === undefined || askedOf(job) !== askedOf(wanted) || isOutdated(job, wanted, world, applier);
+  });
+  for (const job of others) await remove(world, act, job);
+  const looks = await Promise.all(jobs.filter((job) => !others.includes(job)).map((job) => lookOf(world, act, job)));
+
+  const latest = looks.findIndex(({ findings }) => findings !== undefined);
+  const { job, findings } = looks[latest] ?? {};
+  if (job !== undefined && findings !== undefined) {
+    for (const look of looks.slice(latest + 1)) await remove(world, act, look.job);
+    const remarks = latest > 0 ? await followAgain(world, act, hostname, looks.slice(0, latest)) : [];
+    const next = job.metadata.name === jobNames[0] ? second : first;
+    const { nodes, deviceIntervalMs: intervalMs } = world;
+    const isDue =
+      latest === 0 && others.length === 0 && isLookDue({ node, nodes, selection, job, findings, osds, intervalMs, now: world.now });
+    return { state: "prepared", findings, remarks, ...(isDue && next !== undefined ? { again: next } : {}) };
+  }
+  const [current] = looks;
+  if (current !== undefined) return follow(world, act, storage, osds, current.job);
+  if (others.length > 0) return { state: "preparing", hasStarted: true };
+  if (hasNothingToFind(world, storage, osds)) return { state: "prepared", findings: undefined };
+  const bytes = first === undefined ? 0 : requestBytes(first);
+  if (bytes > mostRequestBytes) return { state: "tooLarge", bytes };
+  if (world.ceph === undefined || !isConfigured || first === undefined) return { state: "preparing", hasStarted: false };
+  const why = await rejectionOf(() => act.kube.apply(Job, first, { fieldManager }));
+  return why === undefined
+    ? { state: "preparing", hasStarted: true }
+    : { state: "failed", troubled: rejectedJob(first, why), recheckAfterMs: retryMs };
+}
+
+/** A Job that the API server rejects, for example because of a policy or a quota. */
+function rejectedJob({ metadata: { name = "" } }: Job, why: string): Troubled {
+  return { object: `Job ${name}`, trouble: rejectionTrouble(why, prepareFields) };
+}
+
+/** What to report about a node's Jobs in addition to their findings. */
+export function remarksOf(preparation: Preparation): readonly string[] {
+  return preparation.state === "prepared" ? (preparation.remarks ?? []) : [];
+}
+
+/**
+ * Inspects nodes again that are due, a few at a time. The previous findings stay valid until there is a new answer. A Job that hangs, or that
+ * the API server rejects, delays only its own node. Returns the rejected ones.
+ */
+export async function lookAgain(world: World, act: Act, preparations: readonly Preparation[]): Promise<readonly Troubled[]> {
+  if (world.ceph === undefined) return [];
+  const due = preparations.flatMap((each) => (each.state === "prepared" && each.again !== undefined ? [each.again] : []));
+  const running = world.jobs.filter((job) => isPrepareJob(job) && !hasJobEnded(job) && !isLate(job, world.now)).length;
+  let mayStart = looksAtATime(preparations.length) - running;
+  const rejected: Troubled[] = [];
+  for (const job of due) {
+    if (mayStart <= 0) break;
+    const why = await rejectionOf(() => createOnce(() => act.kube.create(Job, job)));
+    if (why === undefined) {
+      act.log.info("inspecting a node's devices again", { job: job.metadata.name });
+      mayStart -= 1;
+    } else rejected.push(rejectedJob(job, why));
+  }
+  return rejected;
+}
+
+/** A Job's answer, if it has one. The operator checks the API server before it considers the answer lost. */
+async function lookOf(world: World, act: Act, job: Job): Promise<Look> {
+  const findings = findingsOf(job, world.pods) ?? (isComplete(job) ? findingsOf(job, await podsOfJob(act.live, job)) : undefined);
+  return { job, findings };
+}
+
+/** Handles repeated inspections while the previous answer is valid: it reports a failed Job and deletes it after a while. */
+async function followAgain(world: World, act: Act, hostname: string, looks: readonly Look[]): Promise<string[]> {
+  const remarks: string[] = [];
+  for (const { job } of looks) {
+    const failedAt = failureOf(job);
+    const isStuck = failedAt !== undefined || isLate(job, world.now);
+    const trouble = isStuck ? (troubleOf(world, job) ?? lateTrouble(job, world.now)) : undefined;
+    if (isComplete(job) || (failedAt !== undefined && world.now - failedAt >= refusedAgainMs)) await remove(world, act, job);
+    else if (trouble !== undefined) remarks.push(sayLookFailed(hostname, { object: `Job ${job.metadata.name ?? ""}`, trouble }, world.now));
+  }
+  return remarks;
+}
+
+/** The progress of a node's only Job, which has no answer yet. */
+async function follow(world: World, act: Act, storage: StorageNode, osds: readonly PlacedOsd[], job: Job): Promise<Preparation> {
+  const trouble = troubleOf(world, job) ?? (isComplete(job) ? undefined : lateTrouble(job, world.now));
+  const troubled = trouble && { object: `Job ${job.metadata.name ?? ""}`, trouble };
+  const againAfterMs = retryAfter(job, world.now);
+  if (againAfterMs !== undefined && troubled !== undefined) {
+    if (againAfterMs === 0) await remove(world, act, job);
+    return { state: "failed", troubled, recheckAfterMs: Math.max(1000, againAfterMs) };
+  }
+  if (isComplete(job)) {
+    if (hasNothingToFind(world, storage, osds)) return { state: "prepared", findings: undefined };
+    await remove(world, act, job);
+    return { state: "preparing", hasStarted: true };
+  }
+  return { state: "preparing", hasStarted: true, troubled };
+}
+
+function troubleOf(world: World, job: Job): Trouble | undefined {
+  const trouble = jobTrouble(world, job, prepareFields);
+  return trouble && explainOsdExit(trouble);
+}
+
+/** Whether a Job takes longer than it would if all devices responded. */
+function isLate({ metadata }: Job, now: number): boolean {
+  return now - Date.parse(metadata.creationTimestamp ?? "") > lateMs;
+}
+
+/** The trouble of a Job that takes too long, if nothing else is known to be wrong with it. */
+function lateTrouble(job: Job, now: number): Trouble | undefined {
+  if (!isLate(job, now)) return undefined;
+  const since = Date.parse(job.metadata.creationTimestamp ?? "");
+  return { what: "is still running", since, help: "check the kernel log of its node: a disk may be hanging" };
+}
+
+/**
+ * Whether every device has its OSD, and no disk of a node that is gone may be here. The operator can know this without an inspection only if
+ * the spec names the devices.
+ */
+function hasNothingToFind(world: World, { selection, hostname }: StorageNode, osds: readonly PlacedOsd[]): boolean {
+  if (osds.some((osd) => isNodeGone(world, osd))) return false;
+  const taken = new Set(osds.filter((osd) => osd.hostname === hostname).map((osd) => osd.device));
+  return selection.devices.length > 0 && selection.devices.every((d) => taken.has(pathOf(d.fullpath ?? d.name ?? "")));
+}
+
+const pathOf = (name: string) => (name.startsWith("/") ? name : `/dev/${name}`);
+
+const isComplete = (job: Job) => jobEnd(job, "Complete") !== undefined;
+
+/** When the Job failed, in milliseconds since 1970; undefined if it has not. */
+function failureOf(job: Job): number | undefined {
+  const at = jobEnd(job, "Failed")?.lastTransitionTime;
+  return at === undefined ? undefined : Date.parse(at);
+}
+
+/** Newest first. */
+function byAge(a: Job, b: Job): number {
+  const [left = "", right = ""] = [a.metadata.creationTimestamp, b.metadata.creationTimestamp];
+  return left < right ? 1 : left > right ? -1 : 0;
+}
+
+async function remove(world: World, act: Act, job: Job): Promise<void> {
+  await act.kube.delete(
+    Job,
+    { namespace: world.context.namespace, name: job.metadata.name ?? "" },
+    { propagationPolicy: "Background", ...(job.metadata.uid ? { uid: job.metadata.uid } : {}) },
+  );
+}
+
+/** Whether this Job inspects devices for the operator. */
+export function isPrepareJob(job: Job): boolean {
+  return appOf(job) === apps.prepare;
+}

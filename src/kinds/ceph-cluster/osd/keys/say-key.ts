@@ -1,0 +1,34 @@
+import { sayShortly, type Trouble } from "../../../../daemons/diagnosis/trouble.ts";
+import { explainOsdExit } from "../explain-exit.ts";
+import type { KeyFinding } from "./keys.ts";
+
+/** The trouble of an OSD whose key the mons may not accept, with the Job's findings about its keys. */
+export function sayKey(trouble: Trouble, finding: KeyFinding, osd: number): Trouble {
+  const restart = "it starts when Kubernetes next restarts its Pod, within 5 minutes, or at once if you delete the Pod";
+  switch (finding.type) {
+    case "comparing":
+      return { ...trouble, help: "a Job is comparing the key on its disk with Ceph's key" };
+    case "failed": {
+      const explained = explainOsdExit(finding.trouble);
+      // the remedy for the script's answer, if it has one of its own
+      const help = explained.help === finding.trouble.help ? trouble.help : explained.help;
+      return { ...trouble, help: `the Job that compares its keys ${sayShortly(explained)}; the operator retries every 30 s; ${help}` };
+    }
+    case "answered":
+      switch (finding.answer) {
+        case "missing":
+          return { ...trouble, detail: `Ceph had no user osd.${osd}; the operator restored it with the key on the disk`, help: restart };
+        case "other":
+          return { ...trouble, detail: `the key on its disk differed from Ceph's; the disk now has Ceph's key`, help: restart };
+        case "purged":
+          return {
+            ...trouble,
+            detail: `osd.${osd} was purged: the OSD on this disk is no longer Ceph's osd.${osd}`,
+            help: "delete its Deployment, and wipe its device (wipefs --all) to create a new OSD on it",
+          };
+        case "same":
+        case "absent":
+          return trouble;
+      }
+  }
+}

@@ -1,0 +1,254 @@
+import { crushRules } from "../../../../ceph/commands/crush.ts";
+import { type OsdMap, osdMapTime } from "../../../../ceph/commands/osd.ts";
+import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
+import type { BuiltImage } from "../../../../daemons/image/daemon-images.ts";
+import { appOf } from "../../../../daemons/labels.ts";
+import { isReady, readySince } from "../../../../daemons/pod/pods.ts";
+import { type DaemonState, isChanged, isProven } from "../../../../daemons/rollout/decide.ts";
+import { followPlan } from "../../../../daemons/rollout/follow-plan.ts";
+import { lackOf } from "../../../../daemons/rollout/lack.ts";
+import { type Rollout, rollOut, type StopChoice } from "../../../../daemons/rollout/roll-out.ts";
+import { rejectionOf } from "../../../../kube/client/rejection-of.ts";
+import { ConfigMap, type Deployment, type Pod } from "../../../../kube/kinds.ts";
+import type { Act } from "../../pass/act.ts";
+import { apps, names } from "../../pass/names.ts";
+import type { DaemonInputs } from "../../pass/versions.ts";
+import type { World } from "../../pass/world.ts";
+import { osdType } from "../../pods/daemon-types.ts";
+import { ruleFieldOf } from "../../pods/rule-field.ts";
+import { askToStopOsds } from "../../storage/ask-to-stop-osds.ts";
+import { batchDomain, bucketOf } from "../../storage/batch-domain.ts";
+import { newestEpochBefore } from "../../storage/newest-epoch-before.ts";
+import { osdOfDeployment, type PlacedOsd } from "../../storage/placed-osd.ts";
+import { osdDeployment, osdsPerNode } from "../build.ts";
+import { chooseOsds } from "../devices/choose.ts";
+import type { OsdHold } from "./hold.ts";
+
+/**
+ * An OSD that has been down for this long although its Pod is ready may never come up without the change: for example, it rests after flapping.
+ */
+const stuckAfterMs = 60_000;
+
+/** Milliseconds until the mgr has new PG states, which it receives every 5 s: older states are from before the last OSD stopped. */
+const settleMs = 6000;
+
+/** With fewer OSDs, Ceph never allows one to stop: the operator updates them one by one anyway. */
+const fewestToAsk = 3;
+
+/** If this many updated OSDs did not come back, and no other OSD with the same change did, the operator assumes that none will. */
+const mostLost = 2;
+
+/** Maximum number of OSDs that are checked and named. */
+const mostNamed = 3;
+
+/**
+ * An updated OSD goes down, and its new Pod is created, within this time. An OSD that was down for longer had failed for another reason.
+ */
+const replacedWithinMs = 300_000;
+
+/** Updates the OSDs in batches within one failure domain that Ceph allows to stop together. The first batch is a single OSD. */
+export async function rollOutOsds(
+  world: World,
+  act: Act,
+  input: { daemons: DaemonInputs; wanted: readonly PlacedOsd[]; dump: OsdMap; mayChange: boolean },
+): Promise<Rollout<OsdHold>> {
+  const { daemons, wanted, dump, mayChange } = input;
+  const { context, image, plan } = daemons;
+  // before the OSDs that read it, and that start without it, too
+  const counts = wanted.length === 0 ? undefined : await rejectionOf(() => act.apply(ConfigMap, osdsPerNode(context, wanted)));
+  const up = new Set(dump.osds.filter((osd) => osd.up === 1).map(({ osd }) => `osd.${osd}`));
+  // apart from the OSD's own name and location, the template depends only on settings for all OSDs and on these
+  const resources = new Map(wanted.map((osd) => [`osd.${osd.id}`, JSON.stringify(osd.own?.resources ?? {})]));
+  const isIn = new Set(dump.osds.filter((osd) => osd.in === 1).map(({ osd }) => `osd.${osd}`));
+  const fields = new Map(wanted.map((osd) => [`osd.${osd.id}`, osd.own?.field ?? osdType.fields.resources]));
+  const built = wanted.map((osd) => ({ daemon: `osd.${osd.id}`, build: (image: BuiltImage) => osdDeployment(context, osd, image) }));
+  const followed = followPlan(plan, osdType.type, { ...world, image, mayChange, versions: world.ceph?.versions });
+  const stuck = await findStuck(world, act, dump, (id) => {
+    const daemon = built.find((each) => each.daemon === `osd.${id}`);
+    return daemon !== undefined && isOutdated(world, daemon.build(followed.imageFor(daemon.daemon)));
+  });
+  const moved = findMoved(world, wanted);
+  const rollout = await rollOut<OsdHold>(world, act, built, {
+    type: osdType,
+    ruleField: ruleFieldOf(context, "osd"),
+    ...followed,
+    serves: (daemon) => up.has(daemon),
+    isAwaited: (daemon) => isIn.has(daemon),
+    isStuck: (daemon) => stuck.has(daemon) || moved.has(daemon),
+    changeKey: (daemon) => resources.get(daemon) ?? "",
+    fieldsOf: (daemon) => ({ ...osdType.fields, resources: fields.get(daemon) ?? osdType.fields.resources }),
+    choose: (candidates, states) => choose(world, act, { candidates, states, wanted, dump }),
+  });
+  if (counts === undefined) return rollout;
+  return {
+    ...rollout,
+    rejected: [{ object: `ConfigMap ${names.osdsPerNode}`, trouble: rejectionTrouble(counts) }, ...(rollout.rejected ?? [])],
+  };
+}
+
+interface Choosing {
+  readonly candidates: readonly string[];
+  readonly states: readonly DaemonState[];
+  readonly wanted: readonly PlacedOsd[];
+  readonly dump: OsdMap;
+}
+
+async function choose(world: World, act: Act, asked: Choosing): Promise<StopChoice<OsdHold>> {
+  const neverOkToStop = await findNeverOkToStop(world, act, asked);
+  const choosing = {
+    ...asked,
+    candidates: asked.candidates.filter((daemon) => !neverOkToStop.has(daemon)),
+  };
+  const { candidates, dump } = choosing;
+  const [kept] = asked.candidates;
+  const whyKept = kept === undefined ? undefined : neverOkToStop.get(kept);
+  if (candidates.length === 0 && kept !== undefined && whyKept !== undefined)
+    return { held: { daemon: kept, why: whyKept }, isRefused: false };
+  const { upgrade } = world.context.spec;
+  const [first] = candidates;
+  if (first === undefined) return { stop: [] };
+  const wait = (why: OsdHold, recheckAfterMs?: number): StopChoice<OsdHold> => ({
+    held: { daemon: first, why, ...(recheckAfterMs === undefined ? {} : { recheckAfterMs }) },
+    isRefused: false,
+  });
+  if (upgrade.skipChecks || dump.osds.length < fewestToAsk) return { stop: [first] };
+  if (world.ceph?.status.mgrmap.available !== true) return wait({ type: "notOk", refusal: { type: "noMgr" }, pools: dump.pools });
+
+  const rest = lastReturn(world, [apps.osd]) + settleMs - world.now;
+  if (rest > 0) return wait({ type: "settling" }, rest);
+  const unclean = upgrade.needsCleanPgs ? uncleanPgs(world) : undefined;
+  const choice: StopChoice<OsdHold> =
+    unclean === undefined ? await askCeph(world, act, world.ceph, choosing) : { held: { daemon: first, why: unclean }, isRefused: true };
+  if ("stop" in choice || !upgrade.continueUnhealthy) return choice;
+  const until = lastReturn(world, [apps.mon, apps.mgr, apps.osd]) + upgrade.waitForOsdMs;
+  if (until <= world.now) return { stop: [first] };
+  return { ...choice, held: { ...choice.held, why: { type: "until", why: choice.held.why, until } } };
+}
+
+/** OSDs that would get the same change after which others of their kind did not come back, each with the reason. */
+async function findNeverOkToStop(world: World, act: Act, { states, dump }: Choosing): Promise<ReadonlyMap<string, OsdHold>> {
+  const reasons = new Map<string, OsdHold>();
+  for (const alike of groupsOf(states)) {
+    const away = alike.filter((each) => isChanged(each) && !each.isBack && each.trouble !== undefined);
+    if (away.length < mostLost || isProven(alike)) continue;
+    const lost = await downWithChange(world, act, dump, away);
+    if (lost.length >= mostLost)
+      for (const { daemon } of alike)
+        reasons.set(daemon, { type: "othersLost", lost: lost.map(({ daemon: each, trouble }) => ({ daemon: each, trouble })) });
+  }
+  return reasons;
+}
+
+/**
+ * Those that were running until their update or since: others were down before, and prove nothing. If there are many, the last ones to go
+ * down.
+ */
+async function downWithChange(world: World, act: Act, dump: OsdMap, away: readonly DaemonState[]): Promise<DaemonState[]> {
+  const epochs = new Map(dump.osds.map(({ osd, down_at }) => [`osd.${osd}`, down_at]));
+  const last = away.toSorted((a, b) => (epochs.get(b.daemon) ?? 0) - (epochs.get(a.daemon) ?? 0)).slice(0, mostNamed);
+  const found = await Promise.all(
+    last.map(async (state) => {
+      const epoch = epochs.get(state.daemon) ?? 0;
+      const made = madeAt(world, state.daemon);
+      if (world.ceph === undefined || epoch === 0 || made === undefined) return [];
+      const downAt = await osdMapTime(act.ceph, epoch, { signal: act.signal });
+      return downAt !== undefined && made - downAt < replacedWithinMs ? [state] : [];
+    }),
+  );
+  return found.flat();
+}
+
+/** The OSD's Pods that are not terminating. */
+function podsOf({ pods }: World, daemon: string): Pod[] {
+  return pods.filter(({ metadata: { labels, deletionTimestamp } }) => {
+    return labels?.["app"] === apps.osd && `osd.${labels["ceph_daemon_id"] ?? ""}` === daemon && deletionTimestamp === undefined;
+  });
+}
+
+/** When the OSD's current Pod was created: the previous one terminated first. */
+function madeAt(world: World, daemon: string): number | undefined {
+  const times = podsOf(world, daemon)
+    .map(({ metadata }) => Date.parse(metadata.creationTimestamp ?? ""))
+    .filter((time) => !Number.isNaN(time));
+  return times.length === 0 ? undefined : Math.max(...times);
+}
+
+/** Whether an OSD's Pod template differs from the wanted one. */
+function isOutdated({ deployments }: World, wanted: Deployment): boolean {
+  const found = deployments.find(({ metadata }) => metadata.name === wanted.metadata.name);
+  return lackOf(wanted, found) === "template";
+}
+
+/**
+ * OSDs that have long been down although their Pods are ready, among those with a change that may help (`hasChange`). One that went down just
+ * now may come back by itself.
+ */
+async function findStuck(world: World, act: Act, dump: OsdMap, hasChange: (id: number) => boolean): Promise<ReadonlySet<string>> {
+  const isLong = (since: number) => world.now - since >= stuckAfterMs;
+  const silent = dump.osds.filter(
+    ({ osd, up }) => up !== 1 && podsOf(world, `osd.${osd}`).some((pod) => isReady(pod) && isLong(readySince(pod))) && hasChange(osd),
+  );
+  const epochs = silent.map(({ down_at }) => down_at);
+  const newest = await newestEpochBefore(act, epochs, world.now - stuckAfterMs);
+  // an OSD that was never up has epoch 0
+  return new Set(silent.flatMap(({ osd, down_at }) => (down_at <= newest ? [`osd.${osd}`] : [])));
+}
+
+/** OSDs whose disks are on another node now: their Pods wait for a node that is gone. */
+function findMoved({ deployments }: World, wanted: readonly PlacedOsd[]): ReadonlySet<string> {
+  const hosts = new Map(wanted.map(({ id, hostname }) => [id, hostname]));
+  const deployed = deployments.filter((each) => appOf(each) === apps.osd).flatMap((each) => osdOfDeployment(each) ?? []);
+  return new Set(deployed.flatMap(({ id, hostname }) => ((hosts.get(id) ?? hostname) === hostname ? [] : [`osd.${id}`])));
+}
+
+/** Groups OSDs that get the same change. */
+function groupsOf(states: readonly DaemonState[]): readonly (readonly DaemonState[])[] {
+  return [...Map.groupBy(states, ({ changeKey }) => changeKey).values()];
+}
+
+async function askCeph(
+  world: World,
+  act: Act,
+  ceph: NonNullable<World["ceph"]>,
+  { candidates, states, wanted, dump }: Choosing,
+): Promise<StopChoice<OsdHold>> {
+  const trials = new Set(groupsOf(states).flatMap((alike) => (isProven(alike) ? [] : alike.map(({ daemon }) => daemon))));
+  const most = candidates.every((daemon) => trials.has(daemon)) ? 1 : world.context.spec.upgrade.osdsAtOnce;
+  const domain = most > 1 ? batchDomain(await crushRules(act.ceph), dump.pools) : "host";
+  const places = new Map(wanted.map((osd) => [`osd.${osd.id}`, osd]));
+  const choice = await chooseOsds({
+    candidates: candidates.flatMap((daemon) => {
+      const osd = places.get(daemon);
+      return osd === undefined ? [] : [{ id: osd.id, domain: bucketOf(osd.crushLocation, domain), isTrial: trials.has(daemon) }];
+    }),
+    most,
+    turn: Math.floor(world.now / settleMs),
+    ask: (ids) => askToStopOsds(ceph, act, ids),
+  });
+  if ("stop" in choice) return { stop: choice.stop.map((id) => `osd.${id}`) };
+  const { id, why } = choice.refused;
+  return { held: { daemon: `osd.${id}`, why: { type: "notOk", refusal: why, pools: dump.pools } }, isRefused: true };
+}
+
+/** PGs that are not clean; undefined if all are. */
+function uncleanPgs(world: World): OsdHold | undefined {
+  const states = (world.ceph?.status.pgmap.pgs_by_state ?? []).filter(({ state_name }) => {
+    const words = state_name.split("+");
+    return !words.includes("active") || !words.includes("clean");
+  });
+  return states.length === 0 ? undefined : { type: "unclean", states };
+}
+
+/**
+ * When the last of these daemons came back, in milliseconds since 1970. The times of Pods come from the clocks of their nodes: those in the
+ * future are wrong. The times of Deployments come from the control plane.
+ */
+function lastReturn({ pods, deployments, now }: World, daemons: readonly string[]): number {
+  const isOne = (object: Pod | Deployment) => daemons.includes(appOf(object) ?? "");
+  const ready = pods.filter((pod) => isOne(pod) && isReady(pod)).map(readySince);
+  const available = deployments.filter(isOne).flatMap(({ status }) => {
+    const condition = status?.conditions?.find(({ type }) => type === "Available");
+    return condition?.status === "True" ? Date.parse(condition.lastTransitionTime ?? "") || 0 : [];
+  });
+  return [...ready.filter((since) => since <= now), ...available].reduce((last, time) => Math.max(last, time), 0);
+}

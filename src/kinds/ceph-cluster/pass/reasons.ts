@@ -1,0 +1,214 @@
+import { profileReasons } from "../../../csi/reasons.ts";
+import { commonEvents, commonReasons } from "../../../reconcile/common-reasons.ts";
+import type { EventMeanings, Meanings } from "../../../reconcile/meanings.ts";
+import type { EventNote } from "../../../runtime/event-recorder.ts";
+
+/** Reasons of the conditions `Ready` and `Progressing`. */
+export const clusterReasons = {
+  ClusterCreated: { meaning: "the cluster matches the spec", helps: "–" },
+  InvalidSpec: commonReasons.InvalidSpec,
+  MissingRights: commonReasons.MissingRights,
+  SpecNotSupported: {
+    meaning:
+      "the spec requests a feature that the operator does not support (a stretch cluster with mons on volume claims); the operator creates no daemon, and a running cluster continues without the feature",
+    helps: "remove the field that the message names, or use another operator for this cluster",
+  },
+  IdentityMissing: {
+    meaning: "the Secret `rook-ceph-mon` is missing or damaged, but mons exist",
+    helps: "restore the Secret from a backup: the operator cannot re-create fsid and keys",
+  },
+  DetectingVersion: {
+    meaning: "a Job detects which Ceph version the image contains",
+    helps: "if the message names a problem of the Pod (image pull, scheduling), fix it",
+  },
+  UnsupportedVersion: {
+    meaning:
+      "the image contains a Ceph version older than 18.2; or, without `allowUnsupported`, one that is newer than 20.2 or known to damage data",
+    helps: "choose another image",
+  },
+  DowngradeRefused: {
+    meaning:
+      "the image contains an older Ceph version than the daemons run; the operator changes nothing, and the cluster stays at its version",
+    helps: "revert the image; within one release, `allowUnsupported` tries the downgrade anyway",
+  },
+  UpgradeRefused: {
+    meaning:
+      "the update cannot start: Ceph's health is HEALTH_ERR, the update would skip more than one release, Ceph still allows OSDs of a release that is too old (`require_osd_release`), or this update is known to fail",
+    helps: "fix what the message names, or update in two steps",
+  },
+  NotEnoughNodes: {
+    meaning:
+      "fewer nodes than `mon.count` can take a mon, or none can take a mon that the spec no longer allows on its node; the message names the reason for each other node",
+    helps: "add nodes, lower `mon.count`, set `mon.allowMultiplePerNode`, or change the field that the message names",
+  },
+  NodeDrained: {
+    meaning: "a node is cordoned, and daemons that cannot run elsewhere are down",
+    helps:
+      "finish the maintenance and `kubectl uncordon` the node; the message says which daemons are down, since when, and until when Ceph leaves their data in place ([failure modes](failure-modes.md#drained-nodes))",
+  },
+  StartingMons: {
+    meaning: "not every mon is in quorum, or a new mon is joining",
+    helps: "the message names the mon, its node and its problem, and when the operator replaces it unless it comes back",
+  },
+  UpdatingMons: {
+    meaning: "the operator updates the mons one by one, to a new image or a new Pod template",
+    helps: "the message shows the progress, the next mon and what it waits for",
+  },
+  ReplacingMon: {
+    meaning:
+      "a mon is lost, or uses another network or node than the spec now requests ([mons](design/0003-mons.md)); a new mon is joining to replace it",
+    helps: "nothing, unless the message names a problem of the new mon",
+  },
+  RemovingMon: {
+    meaning: "there is one mon too many, and the operator removes it",
+    helps: "nothing; if the removal waits, the message names the mon that has to join the quorum first",
+  },
+  MonFailoverBlocked: {
+    meaning: "a mon is lost, but no node can take a new one, or the mons have no majority",
+    helps:
+      "the message names the reason for each node; without a majority, bring mons back or restore the quorum ([failure modes](failure-modes.md))",
+  },
+  NetworkChangeBlocked: {
+    meaning:
+      "`spec.network` was changed, but the operator cannot replace the mons because no node can take a new one; the mons and the cluster keep running",
+    helps: "follow the message, which names the reason for each node; or revert `spec.network`",
+  },
+  CephUnreachable: {
+    meaning: "a Secret with a key is missing, and the operator can only restore the key from Ceph, whose mons do not answer",
+    helps: "bring the mons back",
+  },
+  ConfiguringCeph: {
+    meaning:
+      "Ceph refuses a value in `cephConfig`, or a Secret in `cephConfigFromSecret` is missing; if the option is in section `global` or `osd`, the operator creates no OSD meanwhile",
+    helps: "correct the value or create the Secret that the message names",
+  },
+  StartingMgrs: { meaning: "not every mgr is running, or a module is loading", helps: "the message names the mgr and its problem" },
+  UpdatingMgrs: { meaning: "the operator updates the mgrs one by one, the active mgr last", helps: "as for UpdatingMons" },
+  PreparingOSDs: {
+    meaning: "a Job inspects a node's devices",
+    helps: "if it failed, the message says why; the operator retries after 30 s",
+  },
+  StorageNotSupported: {
+    meaning:
+      "the spec requests OSDs that the operator does not support (encrypted, with a metadata device, on volume claims); the operator creates none there and keeps existing ones",
+    helps: "remove the field that the message names",
+  },
+  DaemonsNotSupported: commonReasons.DaemonsNotSupported,
+  DevicesRefused: {
+    meaning: "a device or node that the spec names cannot be used",
+    helps:
+      "the message names the reason for each; the operator inspects a device again after 10 minutes, or at once if you delete its Job `rook-ceph-osd-prepare-<node>`",
+  },
+  NoUsableDevices: {
+    meaning: "the spec selects devices, but no node, or no empty device",
+    helps: "the message names the reason for each node or device, or the missing field",
+  },
+  StartingOSDs: { meaning: "not every OSD is up and in", helps: "the message names the OSD, its node and its problem" },
+  UpdatingOSDs: {
+    meaning: "the operator updates the OSDs in batches of one failure domain",
+    helps: "the message shows the progress and names the OSD that waits, and the pool or PGs that it waits for",
+  },
+  StartingCrashCollectors: {
+    meaning:
+      "a crash collector is starting, in a new cluster or at the end of an update; one that restarts later or cannot run does not keep the cluster from Ready, whose message names the problem",
+    helps: "wait",
+  },
+  StartingLogCollectors: {
+    meaning: "a log collector is starting; as for StartingCrashCollectors",
+    helps: "wait",
+  },
+  StartingExporters: {
+    meaning: "an exporter is starting; as for StartingCrashCollectors",
+    helps: "wait",
+  },
+  ...profileReasons,
+  Deleting: {
+    meaning: "the operator deletes the cluster's daemons and, if `cleanupPolicy.confirmation` is set, its data",
+    helps: "the message names what it waits for",
+  },
+  NamespaceTaken: {
+    meaning: "the namespace already contains another CephCluster; the operator creates nothing for this one",
+    helps: "create it in another namespace",
+  },
+  DataDirTaken: {
+    meaning: "another CephCluster uses the same or an overlapping `dataDirHostPath`; the operator creates nothing for this one",
+    helps: "choose another folder",
+  },
+  FormerClusterGoing: {
+    meaning: "Kubernetes is still deleting the objects of an earlier CephCluster in this namespace",
+    helps: "wait; if this persists, remove the finalizer from the object that the message names",
+  },
+  NotReconciled: commonReasons.NotReconciled,
+  StepFailed: commonReasons.StepFailed,
+} as const satisfies Meanings;
+
+export type ConditionReason = keyof typeof clusterReasons;
+
+/** Reasons of the conditions `Deleting` and `DeletionIsBlocked`. */
+export const deletionReasons = {
+  ClusterDeleting: { meaning: "`Deleting=True`: a user has deleted the CephCluster", helps: "–" },
+  // unlike PersistentVolumes, see VolumesExist
+  ObjectHasDependents: {
+    meaning: "`DeletionIsBlocked=True`: other ceph.rook.io objects in its namespace depend on it; the message lists and counts them",
+    helps: "delete them",
+  },
+  VolumesExist: {
+    meaning: "`DeletionIsBlocked=True`: PersistentVolumes store their data in the cluster; the message lists them",
+    helps: "delete them, or set `cleanupPolicy.allowUninstallWithVolumes`",
+  },
+  DependentsUnknown: {
+    meaning:
+      "`DeletionIsBlocked=True`: the API server does not tell whether other objects depend on the cluster. `Unknown`: it does not tell either whether the clean-up has started, and the operator does nothing until it does",
+    helps: "see the API server's error in the message: often the permissions are older than the operator (manifests/common.yaml)",
+  },
+  ObjectHasNoDependents: commonReasons.ObjectHasNoDependents,
+} as const satisfies Meanings;
+
+export type DeletionReason = keyof typeof deletionReasons;
+
+/** Reasons of events on the CephCluster. */
+export const clusterEvents = {
+  ...commonEvents,
+  DeviceRefused: { type: "Warning", meaning: "the operator did not use a device; the message says which and why", helps: "–" },
+  SelectionOverridden: {
+    type: "Warning",
+    meaning: "a field of `storage` selects no device, because another field takes precedence; the message names both",
+    helps: "remove the field that you do not mean",
+  },
+  MonAdded: { type: "Normal", meaning: "the operator added a mon because `mon.count` requests more", helps: "–" },
+  MonFailover: { type: "Warning", meaning: "a mon is lost; the message says since when, and which mon replaces it", helps: "–" },
+  MonRemoved: { type: "Normal", meaning: "a mon has left the monmap", helps: "–" },
+  OSDRemoved: {
+    type: "Warning",
+    meaning: "the operator removed a dead OSD, because `removeOSDsIfOutAndSafeToRemove` is set",
+    helps: "replace the disk",
+  },
+  EvenMonCount: { type: "Warning", meaning: "`mon.count` is even, which tolerates no more failures than one mon less", helps: "–" },
+  InvalidSpec: { type: "Warning", meaning: "a field of the spec has an invalid value", helps: "–" },
+  KindNotSupported: {
+    type: "Normal",
+    meaning:
+      "about an object of another kind, when the operator takes over a cluster from Rook: it does not support the kind, so the object and its daemons stay as they are",
+    helps: "–",
+  },
+  Deleting: { type: "Normal", meaning: "nothing blocks the deletion any more", helps: "–" },
+  VolumesExist: { type: "Warning", meaning: "the deletion waits for the volumes that the message names", helps: "–" },
+  DependentsUnknown: {
+    type: "Warning",
+    meaning: "the deletion waits because the operator cannot determine what depends on the cluster",
+    helps: "–",
+  },
+  CleanupSkipped: { type: "Warning", meaning: "a node could not be cleaned because it no longer exists", helps: "–" },
+  CleanedUp: {
+    type: "Normal",
+    meaning: "a node was cleaned; the message lists wiped devices and removed folders; one event for each node, once all are clean",
+    helps: "–",
+  },
+} as const satisfies EventMeanings;
+
+export type EventReason = keyof typeof clusterEvents;
+
+/** An event about a CephCluster. */
+export interface ClusterEvent extends EventNote {
+  readonly reason: EventReason;
+}

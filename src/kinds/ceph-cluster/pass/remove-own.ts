@@ -1,0 +1,18 @@
+import { PersistentVolumeClaim } from "../../../kube/kinds.ts";
+import type { Kind, KubeObject, ObjectKey } from "../../../kube/object.ts";
+import { isOwnedBy } from "../../../kube/objects/is-owned-by.ts";
+import type { Act } from "./act.ts";
+import type { World } from "./world.ts";
+
+/** Deletes an object if it exists and belongs to the CephCluster. */
+export async function removeOwn<T extends KubeObject>({ context }: World, act: Act, kind: Kind<T>, key: ObjectKey): Promise<void> {
+  const found = await act.kube.get(kind, key);
+  if (isOwnedBy(found, context.owner.uid) && found?.metadata.uid !== undefined)
+    await act.kube.delete(kind, key, { uid: found.metadata.uid });
+}
+
+/** Deletes a volume claim and its data. Kubernetes keeps it until the Pod that uses it is gone. */
+export async function removeClaim({ live, kube }: Act, key: ObjectKey): Promise<void> {
+  const { uid, deletionTimestamp } = (await live.get(PersistentVolumeClaim, key))?.metadata ?? {};
+  if (uid !== undefined && deletionTimestamp === undefined) await kube.delete(PersistentVolumeClaim, key, { uid });
+}

@@ -1,0 +1,50 @@
+import type { Kube } from "../kube.ts";
+import { isKubeError } from "../kube-error.ts";
+import type { Kind, KubeObject, ManagedFields } from "../object.ts";
+import { type Applier, isApplied, isOfPredecessor } from "./is-applied.ts";
+import { takeOver, withManagers } from "./take-over.ts";
+
+/**
+ * Applies `desired` with server-side apply, but only if the object differs: a pass without changes sends no write. Reads through `kube`;
+ * with a cache, reading causes no request either.
+ *
+ * Guarantees: fields that the applier no longer sets are removed, whether it applied or updated them before, and so are the fields of its
+ * predecessors. Fields of other clients stay. If they are incompatible with `desired` (a volume with two sources, two ports with one name),
+ * the API server rejects the apply; then all fields of other clients in this object are removed. Caveat: the kind must have
+ * `keepsManagers`; objects of other kinds are applied on every call.
+ *
+ * @throws KubeError `conflict` if fields have to change their owner and the object has changed since it was read
+ * @example
+ * const { changed } = await applyWhenDifferent(kube, ConfigMap, desired, { fieldManager: "widgets" });
+ * if (changed) log.info("ConfigMap written", { name: desired.metadata.name });
+ */
+export async function applyWhenDifferent<T extends KubeObject>(
+  kube: Pick<Kube, "get" | "apply" | "mergePatch">,
+  kind: Kind<T>,
+  desired: T,
+  applier: Applier,
+): Promise<{ object: T; changed: boolean }> {
+  const { fieldManager } = applier;
+  const { name = "", namespace } = desired.metadata;
+  const found = await kube.get(kind, { name, ...(namespace === undefined ? {} : { namespace }) });
+  if (found !== undefined && isApplied(desired, found, applier)) return { object: found, changed: false };
+  const tracked = found && (await withManagers(kube, kind, found, fieldManager));
+  const from = (entry: ManagedFields) => isOfPredecessor(entry, applier, tracked?.metadata.managedFields);
+  // first, so that a single change of the object includes everything
+  const actual = tracked && (await takeOver(kube, kind, tracked, { fieldManager, from }));
+  const apply = () => kube.apply(kind, desired, { fieldManager });
+  const answer = (object: T) => ({ object, changed: object.metadata.resourceVersion !== found?.metadata.resourceVersion });
+  try {
+    const applied = await apply();
+    if (isApplied(desired, applied, applier)) return answer(applied);
+    // the applier has also written fields with another operation, such as creating the object
+    const own = await takeOver(kube, kind, applied, { fieldManager, from: ({ manager }) => manager === fieldManager });
+    return answer(own === applied ? applied : await apply());
+  } catch (error) {
+    if (actual === undefined || !isKubeError(error, "invalid")) throw error;
+    const taken = await takeOver(kube, kind, actual, { fieldManager, from: () => true });
+    // the desired object itself is invalid
+    if (taken === actual) throw error;
+    return answer(await apply());
+  }
+}

@@ -1,0 +1,144 @@
+import type { Clock } from "../clock.ts";
+import type { Kube, ListSelection } from "../kube.ts";
+import type { Logger } from "../logger.ts";
+import type { Kind, KubeObject } from "../object.ts";
+import { deepFreeze } from "./deep-freeze.ts";
+import { createKindCache, type KindCache } from "./kind-cache.ts";
+import { createReflector, type ReflectorTrouble } from "./reflector.ts";
+import { createObjectStore, isSelected, type ObjectStore, type StoreChange } from "./store.ts";
+
+/** A collection to cache. */
+export interface CachedKind<T extends KubeObject = KubeObject> {
+  kind: Kind<T>;
+  /** Absent: every namespace. The same kind may be listed once for each of several namespaces. */
+  namespace?: string;
+  /** Only objects with these labels are cached. `get` finds no others; a `list` without these labels goes to the server. */
+  labels?: Readonly<Record<string, string>>;
+  /** Labels that selections often use. */
+  labelKeys?: readonly string[];
+  /** Removes unused fields in place, to save memory. `get` and `list` do not return them. */
+  trim?: (object: T) => void;
+}
+
+export interface KindHealth {
+  kind: string;
+  namespace?: string;
+  synced: boolean;
+  objects: number;
+  /** Why it is currently not being watched, and since when (milliseconds since 1970). */
+  trouble?: ReflectorTrouble;
+}
+
+/** A cached collection. */
+export interface HeldKind {
+  /** Watches it until the signal aborts. */
+  run(signal: AbortSignal): void;
+  /** Whether objects of this kind in this namespace are cached; for an undefined namespace, whether those of all namespaces are. */
+  holds(kind: Kind, namespace: string | undefined): boolean;
+  /**
+   * The store with all objects that a selection may match; undefined if only the server can answer. Without a selection: the store for
+   * `get`.
+   */
+  reader(selection?: ListSelection): ObjectStore<KubeObject> | undefined;
+  /** Adds the result of this process's own write. The object is copied, because the caller owns it. */
+  wrote(object: KubeObject): void;
+  readonly removed: KindCache<KubeObject>["removed"];
+  /** Whether it has synced. */
+  isSynced(): boolean;
+  /** Whether the first list has succeeded or failed. */
+  hasLooked(): boolean;
+  health(): KindHealth;
+}
+
+export interface HeldKindOptions {
+  kube: Pick<Kube, "listForWatch" | "watch">;
+  clock: Clock;
+  log: Logger;
+  random: () => number;
+  freeze: boolean;
+  onChange: (kind: Kind, change: StoreChange) => void;
+  /** Called when the first list has ended, and when a list has succeeded for the first time. */
+  onProgress: () => void;
+}
+
+/**
+ * Creates a cached collection, which is idle until `run`.
+ *
+ * @example
+ * const held = holdKind({ kind: Pod }, { kube, clock, log, random: Math.random, freeze: false, onChange: () => {}, onProgress: () => {} });
+ * held.run(signal);
+ */
+export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
+  const { kind, namespace, labels = {}, trim } = spec;
+  const { kube, clock, log, random, freeze, onChange, onProgress } = options;
+  const store = createObjectStore<KubeObject>(spec.labelKeys);
+  let synced = false;
+  let looked = false;
+  const cache = createKindCache<KubeObject>({
+    store,
+    onChange: (change) => onChange(kind, change),
+    prepare: (object) => {
+      trim?.(object);
+      return freeze ? deepFreeze(object) : object;
+    },
+  });
+  const replace: KindCache<KubeObject>["replace"] = (items, version) => {
+    cache.replace(items, version);
+    if (synced) return;
+    synced = looked = true;
+    onProgress();
+  };
+  const failed = (): void => {
+    if (looked) return;
+    looked = true;
+    onProgress();
+  };
+  // the caller keeps the object that it wrote; it cannot change a frozen one
+  const copyOf = (object: KubeObject) => (trim === undefined && Object.isFrozen(object) ? object : structuredClone(object));
+  const source = tellingOfFailures(kube, failed);
+  const reflector = createReflector({
+    kube: source,
+    kind,
+    namespace,
+    labels: spec.labels,
+    sink: { ...cache, replace },
+    clock,
+    random,
+    log,
+  });
+  return {
+    run: (signal) => void reflector.run(signal),
+    holds: (of, where) =>
+      of.plural === kind.plural && of.apiVersion === kind.apiVersion && (namespace === undefined || namespace === where),
+    reader: (selection) => {
+      const isWithin = selection === undefined || Object.entries(labels).every(([name, value]) => selection.labels?.[name] === value);
+      // without permission to read the kind, the cache may be long out of date
+      return synced && isWithin && reflector.trouble()?.isForbidden !== true ? store : undefined;
+    },
+    // the watch never reports the deletion of an object that it does not select
+    wrote: (object) => (isSelected(object, { labels }) ? cache.wrote(copyOf(object)) : undefined),
+    removed: (key, uid) => cache.removed(key, uid),
+    isSynced: () => synced,
+    hasLooked: () => looked,
+    health: () => {
+      const trouble = reflector.trouble();
+      const place = namespace === undefined ? {} : { namespace };
+      return { kind: kind.kind, ...place, synced, objects: store.size, ...(trouble === undefined ? {} : { trouble }) };
+    },
+  };
+}
+
+/** Wraps `kube` to call `failed` before the error of a list is thrown. */
+function tellingOfFailures(kube: HeldKindOptions["kube"], failed: () => void): HeldKindOptions["kube"] {
+  return {
+    watch: (kind, options) => kube.watch(kind, options),
+    listForWatch: async (kind, options) => {
+      try {
+        return await kube.listForWatch(kind, options);
+      } catch (error) {
+        failed();
+        throw error;
+      }
+    },
+  };
+}

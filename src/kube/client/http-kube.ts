@@ -1,0 +1,113 @@
+import type { Clock } from "../clock.ts";
+import type { ClusterCredentials } from "../credentials/cluster-credentials.ts";
+import type { Kube, WriteOptions } from "../kube.ts";
+import type { Logger } from "../logger.ts";
+import type { Kind, KubeObject, ObjectKey } from "../object.ts";
+import { cleanObject } from "../objects/clean-object.ts";
+import { isObjectAbsent } from "../objects/is-object-absent.ts";
+import type { DeleteTeller } from "./delete-outcome.ts";
+import { httpDelete } from "./http-delete.ts";
+import { listPages, listSelected } from "./http-list.ts";
+import { createHttpSender } from "./http-sender.ts";
+import { createHttpTransport, type TransportRequest } from "./http-transport.ts";
+import { httpWatch } from "./http-watch.ts";
+import type { RequestInfo } from "./request-path.ts";
+import { collectionPath, nameRequest, objectPath } from "./request-path.ts";
+
+export interface HttpKubeOptions {
+  credentials: ClusterCredentials;
+  clock: Clock;
+  log: Logger;
+  /** The user agent in the server's audit log: `jackdaw/0.1.0`. */
+  userAgent: string;
+  /** Milliseconds after which a silent connection is given up; 30 s if absent. */
+  patienceMs?: number;
+  /** Uniform in [0, 1); `Math.random` if absent. */
+  random?: () => number;
+  /** Called for every request, including retries. */
+  onRequest?: (info: RequestInfo) => void;
+}
+
+export interface HttpKube extends Kube, DeleteTeller {
+  /** Closes all connections and watches; pending requests fail with `aborted`. */
+  close(): Promise<void>;
+}
+
+/**
+ * A client of the API server over HTTP.
+ *
+ * Guarantees: lists are read in pages of 500 with one consistent version. Objects have kind and apiVersion, and `managedFields` if their
+ * kind keeps them. Reads are retried up to three times after 429, 5xx and lost connections; writes only if the server has certainly not
+ * executed them (429, connection refused); `listForWatch` and `watch` never, because their callers have their own back-off. After a 401 the
+ * credentials are read again, once.
+ * Caveats: reads drop the annotation of `kubectl apply`, so an `update` of such an object removes it; use `mergePatch` to change objects of
+ * other clients. Bodies and credentials are never logged.
+ *
+ * @example
+ * const credentials = await loadCredentials({ env: process.env });
+ * const kube = createHttpKube({ credentials, clock: systemClock, log: silentLogger, userAgent: "widgets/1.0" });
+ * const pod = await kube.get(Pod, { namespace: "default", name: "web" });
+ * await kube.close();
+ */
+export function createHttpKube(options: HttpKubeOptions): HttpKube {
+  const { credentials, clock, log, userAgent, patienceMs, random = Math.random, onRequest } = options;
+  const transport = createHttpTransport({ credentials, userAgent, patienceMs });
+  const { send, sendOnce } = createHttpSender({ transport, credentials, clock, log, random, onRequest });
+  const onWatchOf = (of: Kind) => (code: string, seconds: number) => onRequest?.({ verb: "watch", kind: of.kind, code, seconds });
+
+  /** A request whose response is the object. */
+  const call = async <T extends KubeObject>(
+    verb: RequestInfo["verb"],
+    kind: Kind<T>,
+    key: ObjectKey,
+    { subresource, ...request }: Omit<TransportRequest, "what"> & WriteOptions,
+  ): Promise<T> => cleanObject(kind, (await send(verb, kind, { ...request, what: nameRequest(verb, kind, key, subresource) })) as T);
+
+  return {
+    get: async (kind, key) => {
+      try {
+        return await call("get", kind, key, { method: "GET", path: objectPath(kind, key) });
+      } catch (error) {
+        if (isObjectAbsent(error)) return undefined;
+        throw error;
+      }
+    },
+    list: (kind, selection = {}) => listSelected(send, kind, selection),
+    listForWatch: (kind, options = {}) => listPages(sendOnce, kind, options),
+    watch: (kind, options) => httpWatch({ transport, credentials, clock, random, onAnswer: onWatchOf(kind) }, kind, options),
+    create: (kind, object) => {
+      const path = collectionPath(kind, object.metadata.namespace);
+      return call("create", kind, keyOf(object), { method: "POST", path, body: JSON.stringify(object) });
+    },
+    update: (kind, object) => {
+      const key = keyOf(object);
+      return call("update", kind, key, { method: "PUT", path: objectPath(kind, key), body: JSON.stringify(object) });
+    },
+    apply: (kind, object, { fieldManager, subresource, dryRun }) => {
+      const key = keyOf(object);
+      return call("apply", kind, key, {
+        method: "PATCH",
+        path: objectPath(kind, key, subresource, { fieldManager, force: "true", dryRun: dryRun && "All" }),
+        body: JSON.stringify({ ...object, apiVersion: kind.apiVersion, kind: kind.kind }),
+        contentType: "application/apply-patch+yaml",
+        ...(subresource === undefined ? {} : { subresource }),
+      });
+    },
+    mergePatch: (kind, key, patch, { subresource } = {}) =>
+      call("patch", kind, key, {
+        method: "PATCH",
+        path: objectPath(kind, key, subresource),
+        body: JSON.stringify(patch),
+        contentType: "application/merge-patch+json",
+        ...(subresource === undefined ? {} : { subresource }),
+      }),
+    delete: async (kind, key, options) => (await httpDelete(send, kind, key, options)).type !== "absent",
+    deleteAndTell: (kind, key, options) => httpDelete(send, kind, key, options),
+    close: () => transport.close(),
+  };
+}
+
+function keyOf(object: KubeObject): ObjectKey {
+  const { namespace, name = object.metadata.generateName ?? "" } = object.metadata;
+  return namespace === undefined ? { name } : { namespace, name };
+}

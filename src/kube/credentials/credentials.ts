@@ -1,0 +1,67 @@
+import { access } from "node:fs/promises";
+import { delimiter, join } from "node:path";
+import { proxyFromEnvironment } from "../client/proxy.ts";
+import { type Clock, systemClock } from "../clock.ts";
+import type { ClusterCredentials } from "./cluster-credentials.ts";
+import { ConfigurationError } from "./configuration-error.ts";
+import { inClusterCredentials, serviceAccountDir } from "./in-cluster-credentials.ts";
+
+export interface LoadCredentialsOptions {
+  /** A kubeconfig file, which takes precedence over everything else. */
+  kubeconfig?: string | undefined;
+  /** A context in the kubeconfig; the current one if absent. */
+  context?: string | undefined;
+  /** The environment: KUBECONFIG, HOME, KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT, HTTPS_PROXY, HTTP_PROXY and NO_PROXY are read. */
+  env: Readonly<Record<string, string | undefined>>;
+  clock?: Clock;
+  /** The directory where the Pod's service account is mounted; Kubernetes' default if absent. */
+  serviceAccountDir?: string;
+}
+
+/**
+ * Finds the cluster like kubectl: the kubeconfig from the caller, or the list in `KUBECONFIG`; else the service account, if running in a Pod; else
+ * `~/.kube/config`.
+ *
+ * @throws ConfigurationError with one sentence that says what to do.
+ * @example const credentials = await loadCredentials({ env: process.env });
+ */
+export async function loadCredentials(options: LoadCredentialsOptions): Promise<ClusterCredentials> {
+  const { env, clock = systemClock } = options;
+  const context = options.context || undefined;
+  // loaded on demand: a Pod needs no parser
+  const fromFiles = async (files: readonly string[]) =>
+    (await import("./kubeconfig-credentials.ts")).kubeconfigCredentials({ files, context, env, clock });
+  if (options.kubeconfig) return fromFiles(await present([options.kubeconfig], "--kubeconfig"));
+  const named = (env["KUBECONFIG"] ?? "").split(delimiter).filter((file) => file !== "");
+  if (named.length > 0) return fromFiles(await present(named, "KUBECONFIG"));
+
+  const host = env["KUBERNETES_SERVICE_HOST"];
+  const dir = options.serviceAccountDir ?? serviceAccountDir;
+  if (context === undefined && host !== undefined && host !== "" && (await isThere(join(dir, "token")))) {
+    const credentials = await inClusterCredentials({ host, port: env["KUBERNETES_SERVICE_PORT"] ?? "443", clock, dir });
+    const proxyUrl = proxyFromEnvironment(credentials.server, env);
+    return proxyUrl === undefined ? credentials : { ...credentials, proxyUrl };
+  }
+  const home = env["HOME"] ?? env["USERPROFILE"];
+  const usual = home === undefined || home === "" ? undefined : join(home, ".kube", "config");
+  if (usual !== undefined && (await isThere(usual))) return fromFiles([usual]);
+  throw new ConfigurationError(`No kubeconfig found: set one with --kubeconfig or KUBECONFIG, or create ${usual ?? "~/.kube/config"}.`);
+}
+
+/** As with kubectl, files in a list may be missing if at least one exists. */
+async function present(files: string[], setting: string): Promise<string[]> {
+  const there: string[] = [];
+  for (const file of files) if (await isThere(file)) there.push(file);
+  if (there.length > 0) return there;
+  // the error for a missing file would print these credentials
+  if (files.some((file) => /[\n{]/.test(file) || file.length > 255))
+    throw new ConfigurationError(`${setting} seems to contain a kubeconfig, not a path: write it to a file, and set the file's path.`);
+  return files;
+}
+
+function isThere(path: string): Promise<boolean> {
+  return access(path).then(
+    () => true,
+    () => false,
+  );
+}

@@ -1,0 +1,96 @@
+import { doNotReconcileLabel } from "../daemons/labels.ts";
+import { missingRight } from "../kube/client/missing-right.ts";
+import { isKubeError } from "../kube/kube-error.ts";
+import type { Reconciler, Request, Result } from "../runtime/reconciler.ts";
+import type { OperatorDependencies } from "./dependencies.ts";
+import { hasFinalizer, heldByOthers, withFinalizer, withoutFinalizer } from "./finalizer.ts";
+import { ObjectGoneError } from "./guarded.ts";
+import type { Holding, ManagedKind, ManagedObject, Worked } from "./managed-kind.ts";
+import { waiting } from "./outcome.ts";
+import type { PassResult } from "./pass-result.ts";
+import { report } from "./report.ts";
+import { tellNotReconciled } from "./tell-not-reconciled.ts";
+import { withoutRight } from "./without-right.ts";
+
+/**
+ * The reconciler of a kind, with the parts that all kinds share. It skips unmanaged objects, calls the kind, and reports the result in
+ * conditions and events. It keeps no state between passes, and never decides by a status.
+ */
+export function createReconciler<T extends ManagedObject, Own extends string = never>(
+  kind: ManagedKind<T, Own>,
+  deps: OperatorDependencies,
+): Reconciler {
+  return {
+    async reconcile(request, signal) {
+      const object = await deps.kube.get(kind.kind, request);
+      if (object === undefined) {
+        await kind.gone?.(deps, request);
+        return {};
+      }
+      if (object.metadata.labels?.[doNotReconcileLabel] !== undefined) {
+        await tellNotReconciled(deps, kind.kind, object, kind.traits.messageFields);
+        return {};
+      }
+      try {
+        const result = await work(kind, holdingOf(kind, deps, object, { request, signal })).catch((error: unknown) =>
+          refusedTo(deps, object, error),
+        );
+        if (result === "released" || result === undefined) return {};
+        await report(kind, deps, result.latest ?? object, result);
+        return again(result);
+      } catch (error) {
+        // the watch triggers the next pass
+        if (error instanceof ObjectGoneError) return {};
+        throw error;
+      }
+    },
+  };
+}
+
+/** Calls the kind, except for an object that only has finalizers of other controllers left. */
+async function work<T extends ManagedObject, Own extends string>(kind: ManagedKind<T, Own>, holding: Holding<T>): Promise<Worked<T, Own>> {
+  const { object } = holding;
+  if (object.metadata.deletionTimestamp === undefined || hasFinalizer(kind.kind, object)) return kind.work(holding);
+  const message = heldByOthers(kind.kind, object);
+  return message === undefined ? undefined : { outcomes: [waiting("Deleting", message)], deletion: { state: "going" } };
+}
+
+/** The result of a pass that failed because of a missing permission. @throws the error if it has another cause */
+function refusedTo<T extends ManagedObject>({ operatorNamespace }: OperatorDependencies, { metadata }: T, error: unknown): Worked<T> {
+  const right = missingRight(error);
+  if (right === undefined) throw error;
+  const isDeleting = metadata.deletionTimestamp !== undefined;
+  return { outcomes: [withoutRight(right, operatorNamespace)], ...(isDeleting ? { deletion: { state: "unknown" } } : {}) };
+}
+
+function holdingOf<T extends ManagedObject>(
+  { kind }: Pick<ManagedKind<T>, "kind">,
+  deps: OperatorDependencies,
+  object: T,
+  { request: key, signal }: { readonly request: Request; readonly signal: AbortSignal },
+): Holding<T> {
+  return {
+    deps,
+    object,
+    signal,
+    hold: async () => (hasFinalizer(kind, object) ? object : deps.kube.mergePatch(kind, key, withFinalizer(kind, object))),
+    asItIsNow: async () => {
+      const now = await deps.live.get(kind, key);
+      return now !== undefined && now.metadata.uid === object.metadata.uid && hasFinalizer(kind, now) ? now : undefined;
+    },
+    release: async (latest) => {
+      try {
+        await deps.kube.mergePatch(kind, key, withoutFinalizer(kind, latest));
+        deps.log.info("removed", { kind: kind.kind, ...key });
+      } catch (error) {
+        if (!isKubeError(error, "notFound")) throw error;
+      }
+    },
+  };
+}
+
+function again({ outcomes, rechecks = [] }: Pick<PassResult, "outcomes" | "rechecks">): Result {
+  const delays = outcomes.flatMap((o) => ("recheckAfterMs" in o && o.recheckAfterMs !== undefined ? [o.recheckAfterMs] : []));
+  delays.push(...rechecks);
+  return delays.length === 0 ? {} : { requeueAfterMs: Math.min(...delays) };
+}

@@ -1,0 +1,44 @@
+import type { CachedKind } from "../kube/cache/held-kind.ts";
+import type { Kind } from "../kube/object.ts";
+import type { OperatorKind, ReadKind } from "./operator-kind.ts";
+
+/** The kinds that the operator caches. */
+export interface HeldKinds {
+  /** Kinds to cache in all namespaces, or in the only one that the operator watches. */
+  readonly kinds: readonly CachedKind[];
+  /** Kinds to cache in a namespace with a CephCluster. */
+  readonly inHomes: (namespace: string) => readonly CachedKind[];
+}
+
+/** All kinds that the reconcilers of these kinds read, each one once. `watchNamespace` is the only namespace to watch, if set. */
+export function heldKinds(operatorKinds: readonly OperatorKind[], watchNamespace: string | undefined): HeldKinds {
+  const own = new Set(operatorKinds.map(({ kind }) => idOf(kind)));
+  const reads = operatorKinds.flatMap((each) => each.reads).filter(({ kind }) => !own.has(idOf(kind)));
+  const inHomes = merged(reads.filter(({ where }) => where === "homes"));
+  return {
+    kinds: [
+      ...operatorKinds.map(({ kind }) => ({ kind, ...(watchNamespace === undefined ? {} : { namespace: watchNamespace }) })),
+      ...merged(reads.filter(({ where }) => where === "everywhere")).map(({ kind }) => ({ kind })),
+    ],
+    inHomes: (namespace) =>
+      inHomes.map(({ kind, isLabelled }) => ({
+        kind,
+        // all have the label of their cluster, and passes list those of one daemon type
+        ...(isLabelled === true ? { labels: { rook_cluster: namespace }, labelKeys: ["app"] } : {}),
+      })),
+  };
+}
+
+/** Merges the entries for each kind, so that the result covers all readers. */
+function merged(reads: readonly ReadKind[]): readonly ReadKind[] {
+  const all = new Map<string, ReadKind>();
+  for (const read of reads) {
+    const known = all.get(idOf(read.kind));
+    all.set(idOf(read.kind), { ...read, isLabelled: read.isLabelled === true && known?.isLabelled !== false });
+  }
+  return [...all.values()];
+}
+
+function idOf({ apiVersion, kind }: Kind): string {
+  return `${apiVersion}/${kind}`;
+}

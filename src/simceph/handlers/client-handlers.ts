@@ -1,0 +1,127 @@
+import { CephError } from "../../ceph/ceph-error.ts";
+import { pgState } from "../state/placement-groups.ts";
+import { isServed } from "../state/sim-filesystem.ts";
+import { addReplicatedRule } from "./crush-handlers.ts";
+import { refuse, type SimCall, type SimHandler, type SimHandlers, text } from "./sim-command.ts";
+
+type Objects = Map<string, readonly string[]>;
+
+const longestNamespace = 256;
+
+/** What clients do by themselves: to the CRUSH map, to the objects of a pool, and in a file system. */
+export const clientHandlers: Readonly<SimHandlers> = {
+  "crush rule create-two-step": (call) =>
+    addReplicatedRule(call, { within: { copies: Number(text(call, "copies")), type: text(call, "sub_type") } }),
+  "rbd namespace create": served((objects, call) => {
+    const namespace = text(call, "namespace");
+    if (namespace === "") throw refuse(call, "EINVAL", "refused with errno 22");
+    if (Buffer.byteLength(namespace) > longestNamespace) throw refuse(call, "EUNKNOWN", "refused with errno 36");
+    const known = objects.get("rbd_namespace") ?? [];
+    if (known.includes(`name_${namespace}`)) throw refuse(call, "EEXIST", "refused with errno 17");
+    objects.set("rbd_namespace", [...known, `name_${namespace}`]);
+    objects.set(`${namespace}/rbd_directory`, ["state"]);
+    objects.set(`${namespace}/rbd_trash`, []);
+    return "";
+  }),
+  "rbd namespace remove": served((objects, call) => {
+    const namespace = text(call, "namespace");
+    if (namespace === "") throw refuse(call, "EINVAL", "refused with errno 22");
+    const known = objects.get("rbd_namespace") ?? [];
+    if (!known.includes(`name_${namespace}`)) throw refuse(call, "ENOENT", "refused with errno 2");
+    const [directory, trash] = [`${namespace}/rbd_directory`, `${namespace}/rbd_trash`] as const;
+    const images = [...(objects.get(directory) ?? []), ...(objects.get(trash) ?? [])].filter((key) => key.startsWith("id_"));
+    if (images.length > 0) throw refuse(call, "EBUSY", "refused with errno 16");
+    for (const object of [directory, trash]) objects.delete(object);
+    objects.set(
+      "rbd_namespace",
+      known.filter((key) => key !== `name_${namespace}`),
+    );
+    return "";
+  }),
+  "rbd group rm": served((objects, call) => {
+    const key = `name_${text(call, "group")}`;
+    const isThere = objects.get(inNamespace(call, "rbd_group_directory"))?.includes(key) === true;
+    return isThere ? drop(objects, call, "rbd_group_directory", [key]) : "";
+  }),
+  "rbd snap rm": served((objects, call) => {
+    const key = `snapshot_${Number(text(call, "snap_id")).toString(16).padStart(16, "0")}`;
+    return drop(objects, call, `rbd_header.${text(call, "image_id")}`, [key]);
+  }),
+  "rados rm": served((objects, call) => {
+    if (!objects.delete(inNamespace(call, text(call, "objname")))) throw refuse(call, "ENOENT", "refused with errno 2");
+    return "";
+  }),
+  "fs pin get": (call) => {
+    const { state, command } = call;
+    const filesystem = state.fsMap.filesystems.get(text(call, "vol_name"));
+    if (filesystem === undefined) throw refuse(call, "ENOENT", "error in mount: No such file or directory [Errno 2]");
+    if (!isServed(state.fsMap, filesystem.name)) throw new CephError("timedOut", command.prefix, "no MDS serves the file system");
+    const group = filesystem.groups.get(text(call, "path").replace("/volumes/", ""));
+    if (group === undefined) throw refuse(call, "ENOENT", "error in getxattr: No such file or directory [Errno 2]");
+    return group.pins;
+  },
+};
+
+/** The tasks of the mgr's module rbd_support. Here they end at once. */
+export const rbdTaskHandlers: Readonly<SimHandlers> = {
+  "rbd task add remove": taskFor("image_spec", (objects, call, image) => {
+    const directory = objects.get(inNamespace(call, "rbd_directory")) ?? [];
+    const keys = (prefix: string) => directory.filter((key) => key.startsWith(prefix));
+    const at = keys("name_").indexOf(`name_${image}`);
+    if (at === -1) throw refuse(call, "ENOENT", `Image ${text(call, "image_spec")} does not exist`);
+    // omaps have no values here: names and ids are in the same order
+    const id = keys("id_")[at] ?? "";
+    if (hasSnapshots(objects, call, id)) throw refuse(call, "EBUSY", `Image ${text(call, "image_spec")} has snapshots`);
+    return drop(objects, call, "rbd_directory", [`name_${image}`, id]);
+  }),
+  "rbd task add trash remove": taskFor("image_id_spec", (objects, call, id) =>
+    // the task of an image with snapshots fails later
+    hasSnapshots(objects, call, `id_${id}`) ? "" : drop(objects, call, "rbd_trash", [`id_${id}`]),
+  ),
+};
+
+function hasSnapshots(objects: Objects, call: SimCall, idKey: string): boolean {
+  const header = objects.get(inNamespace(call, `rbd_header.${idKey.slice("id_".length)}`)) ?? [];
+  return header.some((key) => key.startsWith("snapshot_"));
+}
+
+/** A task for `pool/namespace/image`. */
+function taskFor(argument: string, handle: (objects: Objects, call: SimCall, image: string) => unknown): SimHandler {
+  return (call) => {
+    const [pool = "", namespace = "", image = ""] = text(call, argument).split("/");
+    const inPlace = { ...call, command: { ...call.command, pool, namespace } };
+    return served((objects) => handle(objects, inPlace, image))(inPlace);
+  };
+}
+
+function inNamespace(call: SimCall, object: string): string {
+  return `${text(call, "namespace")}/${object}`;
+}
+
+/** Removes keys of an object's omap. */
+function drop(objects: Objects, call: SimCall, name: string, keys: readonly string[]): string {
+  const object = inNamespace(call, name);
+  const found = objects.get(object) ?? [];
+  if (!keys.some((key) => found.includes(key))) throw refuse(call, "ENOENT", "refused with errno 2");
+  objects.set(
+    object,
+    found.filter((key) => !keys.includes(key)),
+  );
+  return "";
+}
+
+/** A client waits without a limit for the OSDs of a pool. An erasure coded pool has no omaps. */
+function served(handle: (objects: Objects, call: SimCall) => unknown): SimHandler {
+  return (call) => {
+    const { state, command } = call;
+    const name = text(call, "pool");
+    const pool = state.pools.find(({ pool_name }) => pool_name === name);
+    if (pool === undefined) throw refuse(call, "ENOENT", `cannot open pool ${name}`);
+    if (!pgState(state, pool).includes("active")) throw new CephError("timedOut", command.prefix, "no answer within 15 s");
+    if (pool.type === 3 && command.prefix === "rbd namespace create") throw refuse(call, "EOPNOTSUPP", "refused with errno 95");
+    const objects = new Map(state.objects.get(pool.pool));
+    const answer = handle(objects, call);
+    state.objects.set(pool.pool, objects);
+    return answer;
+  };
+}

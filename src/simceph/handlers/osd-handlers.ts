@@ -1,0 +1,244 @@
+import { CephError } from "../../ceph/ceph-error.ts";
+import { changeOsdMap } from "../state/observe.ts";
+import { pgState, poolsThatNeed } from "../state/placement-groups.ts";
+import { releaseMajor, releaseName, type SimOsd, stamp } from "../state/sim-state.ts";
+import { newKey } from "./auth-handlers.ts";
+import { newOsd, osdMap, osdMetadata, osdTree, osdUsage } from "./osd-answers.ts";
+import { list, monVersion, refuse, type SimCall, type SimHandlers, text } from "./sim-command.ts";
+
+/** Releases that Ceph knows but the simulation does not support. */
+const formerReleases: readonly string[] = ["luminous", "mimic", "nautilus", "octopus", "pacific"];
+
+/** Commands for the OSD map and OSDs. */
+export const osdHandlers: Readonly<SimHandlers> = {
+  "osd dump": (call) => {
+    const { state, command } = call;
+    if (command["epoch"] === undefined) return osdMap(state);
+    const at = state.osdEpochs.get(Number(command["epoch"]));
+    if (at === undefined) throw refuse(call, "ENOENT", `there is no map for epoch ${text(call, "epoch")}`);
+    // for old epochs only the time is stored
+    return { epoch: Number(command["epoch"]), fsid: state.fsid, modified: stamp(at) };
+  },
+  "osd tree": ({ state }) => osdTree(state),
+  "osd df": ({ state }) => osdUsage(state),
+  "osd ls": ({ state }) => [...state.osds.keys()],
+  "osd crush class ls": ({ state }) => [...new Set([...state.osds.values()].filter((osd) => osd.upFrom > 0).map((osd) => osd.deviceClass))],
+  "osd metadata": (call) => {
+    if (call.command["id"] === undefined) return [...call.state.osds.values()].map(osdMetadata);
+    return osdMetadata(known(call, text(call, "id")));
+  },
+  "osd new": (call) => {
+    if (!isUuid(text(call, "uuid"))) throw refuse(call, "EINVAL", `invalid UUID value '${text(call, "uuid")}'.`);
+    return makeOsd(call);
+  },
+  "osd purge": (call) => remove(call, (osd) => osd.up),
+  "osd purge-actual": (call) => remove(call, (osd) => osd.up),
+  "osd purge-new": (call) => remove(call, (osd) => osd.upFrom > 0),
+  "osd out": (call) => mark(call, false),
+  "osd in": (call) => mark(call, true),
+  "osd ok-to-stop": (call) => {
+    needMgr(call);
+    const ids = osdIds(call);
+    if (ids.length === 0) throw refuse(call, "EINVAL", "must specify one or more OSDs");
+    const pools = poolsThatNeed(call.state, ids);
+    const all = call.state.pools.reduce((sum, pool) => sum + pool.pg_num, 0);
+    const count = pools.reduce((sum, pool) => sum + pool.pg_num, 0);
+    const report = { ok_to_stop: count === 0, osds: ids, num_ok_pgs: all - count, num_not_ok_pgs: count };
+    if (count === 0) return report;
+    const pgs = pools.flatMap((pool) => Array.from({ length: pool.pg_num }, (_, n) => `${pool.pool}.${n.toString(16)}`));
+    throw new CephError("EBUSY", call.command.prefix, `unsafe to stop osd(s) at this time (${count} PGs are or would become offline)`, {
+      answer: { ...report, bad_become_inactive: pgs },
+    });
+  },
+  "osd safe-to-destroy": (call) => {
+    needMgr(call);
+    return safeToDestroy(call);
+  },
+  "osd set": (call) => flag(call, true),
+  "osd unset": (call) => flag(call, false),
+  "osd set-group": (call) => bucketFlags(call, true),
+  "osd unset-group": (call) => bucketFlags(call, false),
+  "osd set-full-ratio": (call) => ratio(call, "full"),
+  "osd set-backfillfull-ratio": (call) => ratio(call, "backfillfull"),
+  "osd set-nearfull-ratio": (call) => ratio(call, "nearfull"),
+  "osd require-osd-release": (call) => {
+    const release = text(call, "release");
+    checkRelease(call, release);
+    const behind = [...call.state.osds.values()].some((osd) => osd.up && releaseName(osd.version) < release);
+    if (behind) throw refuse(call, "EPERM", `not all up OSDs have CEPH_FEATURE_SERVER_${release.toUpperCase()} feature`);
+    if (call.state.requireOsdRelease !== release) changeOsdMap(call.state, call.now);
+    call.state.requireOsdRelease = release;
+    return "";
+  },
+};
+
+/** Ceph has no statistics of an OSD that is down: it then requires that all PGs are clean. */
+function safeToDestroy(call: SimCall): unknown {
+  const { state } = call;
+  const ids = osdIds(call);
+  const isClean = state.pools.every((pool) => pgState(state, pool) === "active+clean");
+  const osds = ids.flatMap((id) => state.osds.get(id) ?? []);
+  const active = osds.filter((osd) => osd.in && state.pools.length > 0).map(({ id }) => id);
+  const missing = osds.filter((osd) => !osd.up && !isClean && !active.includes(osd.id)).map(({ id }) => id);
+  if (active.length > 0) throw refuse(call, "EBUSY", `OSD(s) ${active.join()} have ${state.pools.length} pgs currently mapped to them.`);
+  if (missing.length > 0)
+    throw refuse(call, "EAGAIN", `OSD(s) ${missing.join()} have no reported stats, and not all PGs are active+clean.`);
+  return { safe_to_destroy: ids, active, missing_stats: missing, stored_pgs: [] };
+}
+
+/** Creates an OSD with its key, or finds the one with this uuid, which may be any string here. */
+export function makeOsd(call: SimCall): { osdid: number } {
+  const { state, input } = call;
+  const secrets = (input.trim() === "" ? {} : JSON.parse(input)) as { cephx_secret?: string; crush_device_class?: string };
+  const uuid = text(call, "uuid");
+  const known = [...state.osds.values()].find((each) => each.uuid === uuid);
+  const as = { deviceClass: secrets.crush_device_class ?? "hdd", version: call.version };
+  const osd = known ?? newOsd(state, uuid, { id: freeId(call, uuid), ...as });
+  if (!state.entities.has(`osd.${osd.id}`)) {
+    const caps = { mgr: "allow profile osd", mon: "allow profile osd", osd: "allow *" };
+    state.entities.set(`osd.${osd.id}`, { key: secrets.cephx_secret ?? newKey(call), caps });
+    changeOsdMap(state, call.now);
+  }
+  return { osdid: osd.id };
+}
+
+/** The id of a new OSD: the requested one, or the lowest free one. The remaining user of a removed OSD blocks its id. */
+function freeId(call: SimCall, uuid: string): number {
+  const { osds, entities } = call.state;
+  let id = call.command["id"] === undefined ? 0 : Number(text(call, "id"));
+  if (call.command["id"] === undefined) while (osds.has(id)) id++;
+  if (osds.has(id)) throw refuse(call, "EINVAL", `id ${id} already in use and does not match uuid ${uuid}`);
+  if (entities.has(`osd.${id}`)) throw refuse(call, "EEXIST", `entity osd.${id} exists but key does not match`);
+  return id;
+}
+
+/** An OSD's answer to `tell`. */
+export const osdTellHandlers: Readonly<SimHandlers> = {
+  getomap: (call) => {
+    const pool = call.state.pools.find(({ pool_name }) => pool_name === text(call, "pool"));
+    if (pool === undefined) throw refuse(call, "ENOENT", "invalid pool");
+    const keys = call.state.objects.get(pool.pool)?.get(text(call, "objname"));
+    return keys === undefined ? "error=-2" : `header=${keys.map((key) => ` key=${key} val=\u0004`).join("")}`;
+  },
+  version: ({ version }) => ({ version, release: releaseName(version), release_type: "stable" }),
+  status: (call) => {
+    const osd = known(call, String(call.command["osd"]));
+    return { cluster_fsid: call.state.fsid, osd_fsid: osd.uuid, whoami: osd.id, state: "active", num_pgs: call.state.pools.length };
+  },
+};
+
+/** The OSD ids in a command; the OSDs may not exist. */
+function osdIds(call: SimCall): number[] {
+  return list(call, "ids").map((word) => {
+    const id = word.replace(/^osd\./, "");
+    if (!/^\d+$/.test(id)) throw refuse(call, "EINVAL", `Expected option value to be integer, got '${id}'invalid osd id '${id}'`);
+    return Number(id);
+  });
+}
+
+/** Rejects a release that the mons do not know, one that is more than a release behind them, and a downgrade. */
+function checkRelease(call: SimCall, release: string): void {
+  const [wanted, required] = [releaseMajor(release), releaseMajor(call.state.requireOsdRelease)];
+  const mons = Number.parseInt(monVersion(call), 10);
+  if (wanted === undefined && !formerReleases.includes(release)) throw refuse(call, "EINVAL", `unrecognized release ${release}`);
+  if (wanted !== undefined && wanted > mons) throw refuse(call, "EINVAL", `unrecognized release ${release}`);
+  if (wanted === undefined || wanted < mons - 2) throw refuse(call, "EPERM", "not supported for this release");
+  if (required !== undefined && wanted < required)
+    throw refuse(call, "EPERM", "require_osd_release cannot be lowered once it has been set");
+}
+
+function known(call: SimCall, id: string): SimOsd {
+  const number = Number(id.replace(/^osd\./, ""));
+  const osd = call.state.osds.get(number);
+  if (osd === undefined) throw refuse(call, "ENOENT", `osd.${number} does not exist`);
+  return osd;
+}
+
+function remove(call: SimCall, isInUse: (osd: SimOsd) => boolean): string {
+  const id = Number(text(call, "id").replace(/^osd\./, ""));
+  const osd = call.state.osds.get(id);
+  if (osd?.in === true && call.state.pools.length > 0 && call.command["yes_i_really_mean_it"] !== true)
+    throw refuse(call, "EBUSY", `OSD(s) ${id} have PGs currently mapped to them.`);
+  if (call.command["yes_i_really_mean_it"] !== true)
+    throw refuse(call, "EPERM", "Are you SURE? Did you verify with 'ceph osd safe-to-destroy'?");
+  if (osd === undefined) return "";
+  if (isInUse(osd)) throw refuse(call, "EBUSY", `osd.${id} is not \`down\`.`);
+  call.state.osds.delete(id);
+  call.state.entities.delete(`osd.${id}`);
+  changeOsdMap(call.state, call.now);
+  return "";
+}
+
+function mark(call: SimCall, isIn: boolean): string {
+  for (const osd of osdIds(call).flatMap((id) => call.state.osds.get(id) ?? [])) {
+    if (osd.in === isIn) continue;
+    osd.in = isIn;
+    changeOsdMap(call.state, call.now);
+  }
+  return "";
+}
+
+function flag(call: SimCall, isSet: boolean): string {
+  const name = text(call, "key");
+  if (!flagsOfAll.includes(name)) throw refuse(call, "EINVAL", `unrecognized flag '${name}'`);
+  if (call.state.osdFlags.has(name) === isSet) return "";
+  if (isSet) call.state.osdFlags.add(name);
+  else call.state.osdFlags.delete(name);
+  changeOsdMap(call.state, call.now);
+  return "";
+}
+
+const flagsOfAll: readonly string[] = [
+  ...[
+    "full",
+    "pause",
+    "noup",
+    "nodown",
+    "noout",
+    "noin",
+    "nobackfill",
+    "norebalance",
+    "norecover",
+    "noscrub",
+    "nodeep-scrub",
+    "notieragent",
+  ],
+  ...["nosnaptrim", "noautoscale", "pglog_hardlimit"],
+];
+const flagsOfBuckets: readonly string[] = ["noup", "nodown", "noin", "noout"];
+
+/** Sets or clears flags on buckets or single OSDs. */
+function bucketFlags(call: SimCall, isSet: boolean): string {
+  const { state } = call;
+  const flags = text(call, "flags").split(",");
+  const unknown = flags.find((name) => !flagsOfBuckets.includes(name));
+  if (unknown !== undefined) throw refuse(call, "EINVAL", `unrecognized flag '${unknown}'`);
+  const buckets = new Set([...state.osds.values()].flatMap((osd) => [`osd.${osd.id}`, ...osd.location.map(([, name]) => name)]));
+  if (list(call, "who").length === 0) throw refuse(call, "EINVAL", "must specify at least one or more targets to set/unset");
+  for (const name of list(call, "who")) {
+    if (!buckets.has(name)) throw refuse(call, "EINVAL", `unable to parse item '${name}'`);
+    const before = state.crushNodeFlags.get(name) ?? new Set<string>();
+    const after = new Set([...before, ...flags].filter((each) => isSet || !flags.includes(each)));
+    if (after.size === before.size) continue;
+    if (after.size === 0) state.crushNodeFlags.delete(name);
+    else state.crushNodeFlags.set(name, after);
+    changeOsdMap(state, call.now);
+  }
+  return "";
+}
+
+function ratio(call: SimCall, name: "full" | "backfillfull" | "nearfull"): string {
+  call.state.osdRatios[name] = Number(text(call, "ratio"));
+  changeOsdMap(call.state, call.now);
+  return "";
+}
+
+/** The mons forward some commands to the mgr, and wait until one is active. */
+function needMgr(call: SimCall): void {
+  if (call.state.mgrs.length === 0) throw new CephError("timedOut", call.command.prefix, "no mgr is active");
+}
+
+/** Whether a string is a uuid in the format of `uuidgen`. */
+export function isUuid(text: string): boolean {
+  return /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i.test(text);
+}

@@ -1,0 +1,21 @@
+import type { Node } from "../../kube/kinds.ts";
+import type { SimState } from "../state/sim-state.ts";
+import type { SimDisks } from "./sim-disks.ts";
+
+const caps = { mgr: "allow profile osd", mon: "allow profile osd", osd: "allow *" } as const;
+
+/** Simulates compare-key.py for simulated disks and returns its answer. `ceph` is the OSD's cluster. */
+export function compareKey(text: string, node: Node, disks: SimDisks, ceph: SimState | undefined): string {
+  const { osd, uuid } = JSON.parse(text) as { readonly osd: number; readonly uuid: string };
+  if (ceph?.osds.get(osd)?.uuid !== uuid) return "purged";
+  const disk = disks.on(node).find(({ content }) => content.type === "osd" && content.uuid === uuid);
+  if (disk === undefined) return "absent";
+  const known = ceph.entities.get(`osd.${osd}`);
+  if (known === undefined) {
+    ceph.entities.set(`osd.${osd}`, { key: disk.osdKey ?? "", caps: { ...caps } });
+    return "missing";
+  }
+  if (disk.osdKey === known.key) return "same";
+  disk.osdKey = known.key;
+  return "other";
+}

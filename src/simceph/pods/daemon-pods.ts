@@ -1,0 +1,77 @@
+import type { Container, Pod } from "../../kube/kinds.ts";
+import { type CrushPlace, parsePlace } from "../state/crush-place.ts";
+import { daemonAddress } from "./daemon-address.ts";
+import type { DaemonView } from "./daemon-view.ts";
+
+export type SimDaemonType = "mon" | "mgr" | "osd" | "mds";
+
+/** A daemon as derived from its Pod. */
+export interface DaemonPod {
+  readonly id: string;
+  /** The UID of the Pod. */
+  readonly uid: string;
+  readonly ready: boolean;
+  /** `--fsid`: the daemon's cluster; undefined if the flag is absent. */
+  readonly fsid: string | undefined;
+  /** Its address: a mon's `--public-addr`, else the Pod's address; empty if peers cannot reach it. */
+  readonly host: string;
+  readonly nodeName: string;
+  readonly version: string;
+  /** The parsed `--crush-location` of an OSD. */
+  readonly location: CrushPlace;
+  /** `--ms-bind-msgr1=false`: it has no address of the older protocol. */
+  readonly isMsgr2Only: boolean;
+  /** The value of an environment variable in the daemon's container. */
+  env(name: string): string | undefined;
+}
+
+/** The Pods of one type of daemon in a namespace, by id. A terminating Pod counts while it is ready. */
+export function daemonPods(view: DaemonView, namespace: string, type: SimDaemonType, defaultVersion: string): DaemonPod[] {
+  return view
+    .pods(namespace, `rook-ceph-${type}`)
+    .flatMap((pod) => {
+      const id = pod.metadata.labels?.[type] ?? pod.metadata.labels?.["ceph_daemon_id"];
+      return id === undefined ? [] : [daemonPod(view, pod, type, id, defaultVersion)];
+    })
+    .sort((a, b) => Number(a.id) - Number(b.id) || (a.id < b.id ? -1 : 1));
+}
+
+function daemonPod(view: DaemonView, pod: Pod, type: string, id: string, defaultVersion: string): DaemonPod {
+  const container = pod.spec?.containers.find((candidate) => candidate.name === type) ?? pod.spec?.containers[0];
+  const address = daemonAddress(pod, container, type === "mon" ? flag(container, "--public-addr") : undefined);
+  return {
+    id,
+    uid: pod.metadata.uid ?? "",
+    ready:
+      address !== undefined &&
+      pod.status?.phase !== "Failed" &&
+      (pod.status?.conditions ?? []).some((c) => c.type === "Ready" && c.status === "True"),
+    fsid: flag(container, "--fsid"),
+    host: address ?? "",
+    nodeName: pod.spec?.nodeName ?? pod.spec?.nodeSelector?.["kubernetes.io/hostname"] ?? "",
+    version: /:v?(\d+\.\d+\.\d+)/.exec(container?.image ?? "")?.[1] ?? defaultVersion,
+    isMsgr2Only: container?.args?.includes("--ms-bind-msgr1=false") === true,
+    location: placeInPod(container),
+    env: (name) => {
+      const variable = container?.env?.find((candidate) => candidate.name === name);
+      const from = variable?.valueFrom?.secretKeyRef;
+      if (from === undefined) return variable?.value;
+      const data = view.secret(pod.metadata.namespace ?? "", from.name ?? "")?.data?.[from.key];
+      return data === undefined ? undefined : Buffer.from(data, "base64").toString();
+    },
+  };
+}
+
+/** The CRUSH location that an OSD's container gives its daemon; empty if it gives none. */
+export function placeInPod(container: Container | undefined): CrushPlace {
+  return parsePlace(flag(container, "--crush-location") ?? "");
+}
+
+/** A flag's value, from `--flag=value` or from the next argument. */
+function flag(container: Container | undefined, name: string): string | undefined {
+  const words = [...(container?.command ?? []), ...(container?.args ?? [])];
+  const joined = words.find((word) => word.startsWith(`${name}=`));
+  if (joined !== undefined) return joined.slice(name.length + 1);
+  const index = words.indexOf(name);
+  return index < 0 ? undefined : words[index + 1];
+}

@@ -1,0 +1,70 @@
+import {
+  type ConfigMap,
+  ConfigMap as ConfigMapKind,
+  type Node,
+  Node as NodeKind,
+  PersistentVolumeClaim,
+  type Pod,
+  Pod as PodKind,
+  type Secret,
+  Secret as SecretKind,
+} from "../../kube/kinds.ts";
+import type { KubeStore } from "../../simkube/api/store.ts";
+import { hasPower } from "../../simkube/controllers/nodes.ts";
+import { nodeIps } from "../../simkube/controllers/pod-lives.ts";
+import { typedStore } from "../../simkube/controllers/sim-kinds.ts";
+
+/** The simulated Ceph's view of its daemons. Returned objects must not be changed. */
+export interface DaemonView {
+  /** Pods that can run, by their label `app`. */
+  pods(namespace: string, app: string): readonly Pod[];
+  secret(namespace: string, name: string): Secret | undefined;
+  /** Changes whenever the Pods may have changed; if absent, they are read for each command. */
+  version?(): number;
+}
+
+/** What Pods mount, in addition. */
+export interface DaemonsAndMounts extends DaemonView {
+  configMap(namespace: string, name: string): ConfigMap | undefined;
+  /** The id of a claim's volume. */
+  volume(namespace: string, claim: string): string | undefined;
+}
+
+/** The daemons of a simulated Kubernetes: Pods on nodes with power whose addresses are still valid. */
+export function daemonsIn(kubeStore: KubeStore): DaemonsAndMounts {
+  const store = typedStore(kubeStore);
+  const byApp = new Map<string, Map<string, Pod>>();
+  let version = 0;
+  const idOf = (namespace: string, app: string) => `${namespace}/${app}`;
+  const note = (pod: Pod, isThere: boolean): void => {
+    const app = pod.metadata.labels?.["app"];
+    if (app === undefined) return;
+    version += 1;
+    const id = idOf(pod.metadata.namespace ?? "", app);
+    const pods = byApp.get(id) ?? new Map<string, Pod>();
+    byApp.set(id, pods);
+    if (isThere) pods.set(pod.metadata.uid ?? "", pod);
+    else pods.delete(pod.metadata.uid ?? "");
+  };
+  for (const pod of store.list(PodKind)) note(pod, true);
+  kubeStore.subscribe((resource, { object, type }) => {
+    if (resource.kind === "Pod") note(object, type !== "deleted");
+    if (resource.kind === "Node") version += 1;
+  });
+  const runs = (pod: Pod): boolean => {
+    const node = pod.spec?.nodeName ? store.get(NodeKind, { name: pod.spec.nodeName }) : undefined;
+    return node !== undefined && hasPower(node) && isReachable(pod, node);
+  };
+  return {
+    pods: (namespace, app) => [...(byApp.get(idOf(namespace, app))?.values() ?? [])].filter(runs),
+    secret: (namespace, name) => store.get(SecretKind, { namespace, name }),
+    configMap: (namespace, name) => store.get(ConfigMapKind, { namespace, name }),
+    volume: (namespace, name) => store.get(PersistentVolumeClaim, { namespace, name })?.spec?.volumeName,
+    version: () => version,
+  };
+}
+
+/** A daemon on the host network keeps listening on the address that its node had when it started. */
+function isReachable({ spec, status }: Pod, node: Node): boolean {
+  return spec?.hostNetwork !== true || status?.podIP === undefined || nodeIps(node).includes(status.podIP);
+}

@@ -1,0 +1,171 @@
+import type { DaemonPod } from "../pods/daemon-pods.ts";
+import type { SimFilesystem, SimMds } from "./sim-filesystem.ts";
+import type { SimState } from "./sim-state.ts";
+
+/** Milliseconds from taking over a rank until the MDS is active. */
+const takeOverMs = 1000;
+/** Milliseconds that stopping a rank takes; a real cluster also needs seconds. */
+const stoppingMs = 3000;
+
+/** Updates the MDSs from their Pods, and assigns ranks to them. */
+export function observeMdss(state: SimState, pods: readonly DaemonPod[], now: number): void {
+  const { fsMap } = state;
+  const isKnown = ({ uid }: DaemonPod) => fsMap.mdss.some((mds) => mds.uid === uid);
+  // an authenticated MDS keeps its session if its key is removed
+  const running = pods.filter((pod) => pod.ready && (isKnown(pod) || hasKey(state, pod.id)));
+  const gone = fsMap.mdss.filter((mds) => !running.some(({ uid }) => uid === mds.uid));
+  for (const mds of gone) leaveRank(state, mds);
+  fsMap.mdss = fsMap.mdss.filter((mds) => !gone.includes(mds));
+  for (const pod of running) {
+    if (isKnown(pod)) continue;
+    fsMap.lastGid += 1;
+    fsMap.mdss.push({
+      gid: fsMap.lastGid,
+      name: pod.id,
+      uid: pod.uid,
+      host: pod.host,
+      version: pod.version,
+      state: "standby",
+      filesystem: undefined,
+      rank: -1,
+      until: undefined,
+    });
+    fsMap.epoch += 1;
+  }
+  if (gone.length > 0) fsMap.epoch += 1;
+  assignRanks(state, now);
+}
+
+/** Completes finished transitions, and assigns a standby to every rank without an MDS. */
+export function assignRanks(state: SimState, now: number): void {
+  const { fsMap } = state;
+  for (const mds of fsMap.mdss) {
+    if (mds.until === undefined || mds.until > now) continue;
+    mds.until = undefined;
+    fsMap.epoch += 1;
+    const filesystem = fsMap.filesystems.get(mds.filesystem ?? "");
+    if (filesystem !== undefined) filesystem.changedAt = now;
+    if (mds.state !== "stopping") {
+      mds.state = "active";
+      continue;
+    }
+    filesystem?.ranks.delete(mds.rank);
+    filesystem?.stopped.add(mds.rank);
+    standBy(state, mds);
+  }
+  for (const filesystem of fsMap.filesystems.values()) {
+    if (!filesystem.joinable) continue;
+    fillRanks(state, filesystem, now);
+    resize(state, filesystem, now);
+    follow(state, filesystem);
+  }
+}
+
+/** All ranks of a file system lose their MDSs, which restart if they can authenticate. */
+export function failRanks(state: SimState, filesystem: SimFilesystem): void {
+  for (const mds of state.fsMap.mdss) if (mds.filesystem === filesystem.name) leaveRank(state, mds, true);
+  state.fsMap.mdss = state.fsMap.mdss.filter((mds) => hasKey(state, mds.name));
+}
+
+const hasKey = (state: SimState, mds: string): boolean => state.entities.has(`mds.${mds}`);
+
+/** Whether any rank has no MDS, or an MDS that is not active yet. */
+export function isDegraded(state: SimState, filesystem: SimFilesystem): boolean {
+  return [...filesystem.ranks.values()].some((gid) => {
+    const mds = state.fsMap.mdss.find((each) => each.gid === gid);
+    return mds === undefined || (mds.state !== "active" && mds.state !== "stopping");
+  });
+}
+
+/** The MDSs that could take over a rank of this file system: its standby-replay MDSs, and standbys for it or for any file system. */
+export function standbysFor(state: SimState, filesystem: SimFilesystem): SimMds[] {
+  return state.fsMap.mdss.filter((mds) =>
+    mds.state === "standby" ? true : mds.state === "standby-replay" && mds.filesystem === filesystem.name,
+  );
+}
+
+/** The file system that an MDS prefers; undefined: any. */
+export function preferenceOf(state: SimState, mds: SimMds): SimFilesystem | undefined {
+  return state.fsMap.filesystems.get(state.config.get(`mds.${mds.name}//mds_join_fs`)?.value ?? "");
+}
+
+function fillRanks(state: SimState, filesystem: SimFilesystem, now: number): void {
+  for (const [rank, gid] of filesystem.ranks) {
+    if (gid !== undefined) continue;
+    const follower = state.fsMap.mdss.find(
+      (mds) => mds.state === "standby-replay" && mds.filesystem === filesystem.name && mds.rank === rank,
+    );
+    const next = follower ?? bestStandby(state, filesystem);
+    if (next !== undefined) take(state, filesystem, next, rank, "replay", now);
+  }
+}
+
+function resize(state: SimState, filesystem: SimFilesystem, now: number): void {
+  const { ranks } = filesystem;
+  const isWhole = !isDegraded(state, filesystem);
+  if (ranks.size < filesystem.maxMds && isWhole) {
+    const next = bestStandby(state, filesystem);
+    const rank = ranks.size;
+    if (next === undefined) return;
+    take(state, filesystem, next, rank, "creating", now);
+    filesystem.standbyCountWanted ??= 1;
+    for (const pool of [filesystem.metadataPool, ...filesystem.dataPools.slice(0, 1)]) state.fsMap.usedPools.add(pool);
+  }
+  const isStopping = state.fsMap.mdss.some((mds) => mds.filesystem === filesystem.name && mds.state === "stopping");
+  if (ranks.size > filesystem.maxMds && isWhole && !isStopping) {
+    const last = state.fsMap.mdss.find(({ gid }) => gid === ranks.get(ranks.size - 1));
+    if (last === undefined) return;
+    last.state = "stopping";
+    last.until = now + stoppingMs;
+    filesystem.changedAt = now;
+    state.fsMap.epoch += 1;
+  }
+}
+
+function follow(state: SimState, filesystem: SimFilesystem): void {
+  const followers = () => state.fsMap.mdss.filter((mds) => mds.state === "standby-replay" && mds.filesystem === filesystem.name);
+  if (!filesystem.allowStandbyReplay) {
+    for (const mds of followers()) standBy(state, mds);
+    return;
+  }
+  for (const [rank, gid] of filesystem.ranks) {
+    const serves = state.fsMap.mdss.some((mds) => mds.gid === gid && mds.state === "active");
+    if (!serves || followers().some((mds) => mds.rank === rank)) continue;
+    const next = bestStandby(state, filesystem);
+    if (next === undefined) return;
+    Object.assign(next, { state: "standby-replay", filesystem: filesystem.name, rank });
+    state.fsMap.epoch += 1;
+  }
+}
+
+/** Chooses like the mons: first a standby that prefers this file system, then one without a preference, then any. */
+function bestStandby(state: SimState, filesystem: SimFilesystem): SimMds | undefined {
+  const standbys = state.fsMap.mdss.filter((mds) => mds.state === "standby");
+  return (
+    standbys.find((mds) => preferenceOf(state, mds) === filesystem) ??
+    standbys.find((mds) => preferenceOf(state, mds) === undefined) ??
+    standbys[0]
+  );
+}
+
+function take(state: SimState, filesystem: SimFilesystem, mds: SimMds, rank: number, how: "replay" | "creating", now: number): void {
+  filesystem.ranks.set(rank, mds.gid);
+  filesystem.stopped.delete(rank);
+  Object.assign(mds, { state: how, filesystem: filesystem.name, rank, until: now + takeOverMs });
+  filesystem.changedAt = now;
+  state.fsMap.epoch += 1;
+}
+
+/** An MDS loses its rank. A rank that was stopping is then stopped, any other one failed. */
+function leaveRank(state: SimState, mds: SimMds, staysBehind = false): void {
+  const filesystem = state.fsMap.filesystems.get(mds.filesystem ?? "");
+  if (filesystem?.ranks.get(mds.rank) === mds.gid) filesystem.ranks.set(mds.rank, undefined);
+  if (staysBehind) standBy(state, mds);
+}
+
+/** The MDS restarts as a standby. */
+function standBy(state: SimState, mds: SimMds): void {
+  state.fsMap.lastGid += 1;
+  state.fsMap.epoch += 1;
+  Object.assign(mds, { gid: state.fsMap.lastGid, state: "standby", filesystem: undefined, rank: -1, until: undefined });
+}

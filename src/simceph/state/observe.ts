@@ -1,0 +1,231 @@
+import { msgr1Port, msgr2Port, parseMonHost } from "../../ceph/mon-host.ts";
+import { type DaemonPod, daemonPods, type SimDaemonType } from "../pods/daemon-pods.ts";
+import type { DaemonView } from "../pods/daemon-view.ts";
+import { type CrushPlace, placeOf, updatesCrushOnStart } from "./crush-place.ts";
+import { assignRanks, observeMdss } from "./mds.ts";
+import { finishPools } from "./placement-groups.ts";
+import { smallestSize } from "./sim-pools.ts";
+import {
+  globalSetting,
+  majority,
+  releaseMajor,
+  type SimMgr,
+  type SimMon,
+  type SimOsd,
+  type SimPool,
+  type SimState,
+  stamp,
+} from "./sim-state.ts";
+
+export interface Observation {
+  readonly view: DaemonView;
+  readonly namespace: string;
+  readonly version: string;
+  readonly now: number;
+}
+
+/** Updates a cluster from its Pods: the mons in quorum, the active mgr, and the OSDs that are up. */
+export function observe(state: SimState, from: Observation): void {
+  const { view, namespace, version, now } = from;
+  finishPools(state, now);
+  markOut(state, now);
+  // other state that determines which daemons are up: keys, flags and the OSD map
+  const seen = `${view.version?.() ?? Number.NaN} ${state.entities.size} ${state.osds.size} ${state.monEpoch} ${state.osdFlags.has("noup")}`;
+  if (state.seen === seen) {
+    if (hasQuorum(state)) assignRanks(state, now);
+    return;
+  }
+  state.seen = view.version === undefined ? "" : seen;
+  const pods = (type: SimDaemonType) =>
+    daemonPods(view, namespace, type, version).filter(({ fsid }) => fsid === undefined || fsid === state.fsid);
+  observeMons(
+    state,
+    pods("mon").filter(({ version: its }) => major(its) >= state.minMonRelease),
+    now,
+  );
+  if (!hasQuorum(state)) return;
+  observeMgrs(state, pods("mgr"), now);
+  observeOsds(state, pods("osd"), now);
+  observeMdss(state, pods("mds"), now);
+  const pool = mgrPool(state, now);
+  if (pool !== undefined) {
+    state.poolMax = pool.pool;
+    state.pools.push(pool);
+    changeOsdMap(state, now);
+  }
+}
+
+const major = (version: string) => Number.parseInt(version, 10);
+
+/** Whether a majority of the mons in the monmap is in quorum. */
+export function hasQuorum(state: SimState): boolean {
+  return state.quorum.length >= majority(state.mons.length);
+}
+
+/** Creates a new epoch of the OSD map. */
+export function changeOsdMap(state: SimState, now: number): void {
+  state.osdEpoch++;
+  state.osdsChangedAt = now;
+  state.osdEpochs.set(state.osdEpoch, now);
+}
+
+/** Creates a new epoch of the monmap, with a new election. */
+export function changeMonMap(state: SimState, now: number): void {
+  state.monEpoch++;
+  state.monsChangedAt = now;
+  state.quorumSince = now;
+  state.electionEpoch += 2;
+}
+
+/** Whether a mon with its store on this node was removed from the monmap. Such a mon exits on every start. */
+export function wasRemoved(state: SimState, mon: { readonly id: string; readonly nodeName: string }): boolean {
+  return state.monStores.has(storeOf(mon)) && !state.mons.some(({ name }) => name === mon.id);
+}
+
+const storeOf = ({ id, nodeName }: { readonly id: string; readonly nodeName: string }) => `${nodeName} ${id}`;
+
+function observeMons(state: SimState, pods: readonly DaemonPod[], now: number): void {
+  const ready = pods.filter((pod) => pod.ready);
+  // a mon whose own addresses differ from those in the monmap runs, but does not join others
+  const joins = (mon: SimMon, pod: DaemonPod) =>
+    pod.host === mon.host && (state.mons.length === 1 || pod.isMsgr2Only === (mon.port === msgr2Port));
+  const inQuorum = () => state.mons.filter((mon) => ready.some((pod) => joins(mon, pod)));
+  for (const mon of state.mons) {
+    const pod = ready.find(({ host }) => host === mon.host);
+    if (pod === undefined) continue;
+    mon.name = pod.id;
+    mon.version = pod.version;
+  }
+  if (inQuorum().length >= majority(state.mons.length)) {
+    for (const pod of ready.filter((each) => !state.mons.some((mon) => mon.host === each.host) && !wasRemoved(state, each))) {
+      // a mon comes back with a different address: remove the old entry
+      state.mons = [...state.mons.filter(({ name }) => name !== pod.id), monOf(pod)];
+      changeMonMap(state, now);
+    }
+  }
+  const quorum = inQuorum().map(({ name }) => name);
+  if (quorum.length === state.mons.length)
+    state.minMonRelease = Math.max(state.minMonRelease, Math.min(...state.mons.map((mon) => major(mon.version))));
+  if (quorum.length >= majority(state.mons.length)) for (const pod of ready) if (quorum.includes(pod.id)) state.monStores.add(storeOf(pod));
+  if (quorum.join() === state.quorum.join()) return;
+  state.quorum = quorum;
+  state.quorumSince = now;
+  state.electionEpoch += 2;
+}
+
+/** A mon joins with the addresses that the other daemons have for it. */
+function monOf(pod: DaemonPod): SimMon {
+  const address = parseMonHost(pod.env("ROOK_CEPH_MON_HOST") ?? "").find(({ host }) => host === pod.host);
+  const isNew = address !== undefined && address.v1 === undefined;
+  return { name: pod.id, host: pod.host, port: isNew ? msgr2Port : msgr1Port, version: pod.version };
+}
+
+function observeMgrs(state: SimState, pods: readonly DaemonPod[], now: number): void {
+  const running = pods
+    .filter((pod) => pod.ready && state.entities.has(`mgr.${pod.id}`))
+    .map(({ id, uid, version }): SimMgr => ({ name: id, pod: uid, version }));
+  // an mgr in a new Pod was down in between, even if unobserved, and queues behind the other standbys
+  const stayed = state.mgrs.flatMap((mgr) => running.find(({ name, pod }) => name === mgr.name && pod === mgr.pod) ?? []);
+  const mgrs = [...stayed, ...running.filter((mgr) => !stayed.includes(mgr))];
+  if (JSON.stringify(mgrs) === JSON.stringify(state.mgrs)) return;
+  if (mgrs[0]?.pod !== state.mgrs[0]?.pod) state.mgrActiveSince = now;
+  state.mgrs = mgrs;
+  state.mgrEpoch++;
+}
+
+/**
+ * Whether Ceph lets an OSD of this version start with this `require_osd_release`: never an older one, and a newer one by at most two
+ * releases.
+ */
+function suitsRelease(version: string, required: string): boolean {
+  const ahead = major(version) - (releaseMajor(required) ?? major(version));
+  return ahead >= 0 && ahead <= 2;
+}
+
+function observeOsds(state: SimState, pods: readonly DaemonPod[], now: number): void {
+  const running = new Map(pods.filter(({ ready }) => ready).map((pod) => [Number(pod.id), pod]));
+  for (const osd of state.osds.values()) {
+    const pod = running.get(osd.id);
+    const mayJoin = pod !== undefined && suitsRelease(pod.version, state.requireOsdRelease) && !state.osdFlags.has("noup");
+    const up = mayJoin && state.entities.has(`osd.${osd.id}`);
+    // a new Pod: the OSD was down in between, even if unobserved
+    if (osd.up && (!up || pod?.uid !== osd.pod)) goDown(state, osd, now);
+    if (pod !== undefined && up) {
+      osd.version = pod.version;
+      osd.hostname = pod.nodeName;
+      osd.pod = pod.uid;
+    }
+    if (up === osd.up) continue;
+    osd.up = true;
+    changeOsdMap(state, now);
+    if (osd.autoOut) osd.in = true;
+    osd.autoOut = false;
+    const isFirst = osd.upFrom === 0;
+    osd.upFrom = state.osdEpoch;
+    if (pod !== undefined && updatesCrushOnStart(state)) osd.location = placeOf(state, osd, askedPlace(pod));
+    if (isFirst && !state.osdFlags.has("noin")) osd.in = true;
+  }
+}
+
+function goDown(state: SimState, osd: SimOsd, now: number): void {
+  osd.up = false;
+  changeOsdMap(state, now);
+  osd.downAt = state.osdEpoch;
+  osd.downStamp = now;
+}
+
+/** Ceph's defaults for `mon_osd_down_out_interval`, in milliseconds, and `mon_osd_min_in_ratio`. */
+const downOutMs = 600_000;
+const minInRatio = 0.75;
+
+/**
+ * Marks OSDs out that have been down for long, so that their data is copied to others; unless `noout` is set or too many are already out.
+ */
+function markOut(state: SimState, now: number): void {
+  const osds = [...state.osds.values()];
+  for (const osd of osds) {
+    const names = [`osd.${osd.id}`, ...osd.location.map(([, name]) => name)];
+    const stays = state.osdFlags.has("noout") || names.some((name) => state.crushNodeFlags.get(name)?.has("noout") === true);
+    if (!osd.in || osd.up || osd.upFrom === 0 || now - osd.downStamp < downOutMs || stays) continue;
+    if (osds.filter((each) => each.in).length / osds.length < minInRatio) return;
+    osd.in = false;
+    osd.autoOut = true;
+    changeOsdMap(state, now);
+  }
+}
+
+/** The place that an OSD names, or Ceph's default. */
+const askedPlace = ({ location, nodeName }: DaemonPod): CrushPlace =>
+  location.length > 0
+    ? location
+    : [
+        ["root", "default"],
+        ["host", nodeName],
+      ];
+
+/** The pool that the first active mgr creates for itself once an OSD is up; undefined if it is not due yet or already exists. */
+export function mgrPool(state: SimState, now: number): SimPool | undefined {
+  const isDue = state.mgrs.length > 0 && [...state.osds.values()].some((osd) => osd.up && osd.in);
+  if (!isDue || state.pools.some(({ pool_name }) => pool_name === ".mgr")) return undefined;
+  const size = Number(globalSetting(state, "osd_pool_default_size", ["mon"]) ?? 3);
+  return {
+    pool: state.poolMax + 1,
+    pool_name: ".mgr",
+    create_time: stamp(now),
+    flags_names: "hashpspool",
+    type: 1,
+    size,
+    min_size: smallestSize(size),
+    crush_rule: 0,
+    pg_num: 1,
+    pg_num_target: 1,
+    pg_placement_num_target: 1,
+    pg_autoscale_mode: "on",
+    quota_max_bytes: 0,
+    quota_max_objects: 0,
+    fast_read: false,
+    erasure_code_profile: "",
+    options: { pg_num_max: 32, pg_num_min: 1 },
+    application_metadata: { mgr: {} },
+  };
+}

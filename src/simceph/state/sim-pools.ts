@@ -1,0 +1,72 @@
+import type { CrushRule } from "../../ceph/commands/crush.ts";
+import type { SimOsd, SimPool, SimState } from "./sim-state.ts";
+
+/** The default CRUSH rule of a new cluster. */
+export const firstRule: Readonly<CrushRule> = {
+  rule_id: 0,
+  rule_name: "replicated_rule",
+  type: 1,
+  steps: [{ op: "take", item: -1, item_name: "default" }, { op: "chooseleaf_firstn", num: 0, type: "host" }, { op: "emit" }],
+};
+
+/** The default erasure code profile of a new cluster. */
+export const firstProfile: Readonly<Record<string, string>> = { k: "2", m: "2", plugin: "isa", technique: "reed_sol_van" };
+
+/** The default `min_size` for a number of copies, if osd_pool_default_min_size is 0. */
+export function smallestSize(size: number): number {
+  return size - Math.floor(size / 2);
+}
+
+/** The part of a CRUSH rule between a `take` and its `emit`: places some copies below one root. */
+interface RulePart {
+  readonly root: string;
+  readonly deviceClass: string | undefined;
+  readonly failureDomain: string;
+  /** The maximum number of failure domains. */
+  readonly domains: number;
+  /** The number of copies in each. */
+  readonly copiesEach: number;
+}
+
+/** The number of copies of each PG in a pool, if CRUSH may choose these OSDs and some of them have lost their data. */
+export function copiesOf(state: SimState, pool: SimPool, osds: readonly SimOsd[], lacks: (osd: SimOsd) => boolean): number {
+  const parts = partsOf(
+    state.crushRules.find(({ rule_id }) => rule_id === pool.crush_rule),
+    pool.size,
+  );
+  const copies = parts.map((part) => {
+    const chosen = Math.min(part.domains, domainsIn(part, osds).size);
+    return Math.max(0, chosen - domainsIn(part, osds.filter(lacks)).size) * part.copiesEach;
+  });
+  return Math.min(
+    pool.size,
+    copies.reduce((sum, each) => sum + each, 0),
+  );
+}
+
+function domainsIn({ root, deviceClass, failureDomain }: RulePart, osds: readonly SimOsd[]): ReadonlySet<string> {
+  const names = osds.flatMap((osd) => {
+    const isBelow = osd.location.some(([, name]) => name === root) && (deviceClass === undefined || osd.deviceClass === deviceClass);
+    if (!isBelow) return [];
+    if (failureDomain === "osd") return [`osd.${osd.id}`];
+    return osd.location.filter(([type]) => type === failureDomain).map(([, name]) => name);
+  });
+  return new Set(names);
+}
+
+/** 0 stands for all remaining copies. */
+function partsOf({ steps }: CrushRule = firstRule, size: number): readonly RulePart[] {
+  const parts: RulePart[] = [];
+  let left = size;
+  for (const [index, { op, item_name }] of steps.entries()) {
+    if (op !== "take") continue;
+    const end = steps.findIndex((step, at) => at > index && step.op === "take");
+    const [first, ...more] = steps.slice(index, end === -1 ? undefined : end).filter((step) => step.op.startsWith("choose"));
+    const copiesEach = more.reduce((product, { num }) => product * (num || 1), 1);
+    const domains = first?.num || Math.ceil(left / copiesEach);
+    left = Math.max(0, left - domains * copiesEach);
+    const [root = "default", deviceClass] = (item_name ?? "").split("~");
+    parts.push({ root, deviceClass, failureDomain: first?.type ?? "host", domains, copiesEach });
+  }
+  return parts;
+}

@@ -1,0 +1,175 @@
+import type { ConfigSetting } from "../../ceph/commands/config.ts";
+import type { CrushRule } from "../../ceph/commands/crush.ts";
+import type { HealthStatus } from "../../ceph/commands/health.ts";
+import type { PoolDetail } from "../../ceph/commands/pool.ts";
+import type { MonPort } from "../../ceph/mon-host.ts";
+import type { SimFsMap } from "./sim-filesystem.ts";
+
+/** The complete state of a simulated Ceph cluster. Times are milliseconds since 1970. */
+export interface SimState {
+  readonly fsid: string;
+  /** The namespace of its Pods. */
+  readonly namespace: string;
+  /** The basis of the last observation of the daemons; see `observe`. */
+  seen: string;
+  readonly createdAt: number;
+  monEpoch: number;
+  monsChangedAt: number;
+  /** The monmap, by rank. */
+  mons: SimMon[];
+  /** Names of the mons in quorum; with less than a majority the cluster does not respond. */
+  quorum: string[];
+  quorumSince: number;
+  /** Stores of mons that have been in quorum: `node1 a`. */
+  readonly monStores: Set<string>;
+  electionEpoch: number;
+  /** The lowest major version that a mon must have to join: all mons in quorum once had it. */
+  minMonRelease: number;
+  readonly monCiphers: Map<string, string>;
+  readonly entities: Map<string, SimEntity>;
+  readonly config: Map<string, ConfigSetting>;
+  readonly configKeys: Map<string, string>;
+  mgrEpoch: number;
+  /** The active mgr, followed by the standbys. */
+  mgrs: SimMgr[];
+  mgrActiveSince: number;
+  readonly mgrModules: Set<string>;
+  /** Modules that are missing in the mgrs' image (empty reason) or cannot run, each with the reason. */
+  readonly brokenModules: Map<string, string>;
+  /** Undefined while it is off. */
+  dashboard: SimDashboard | undefined;
+  /** Passwords by user. */
+  readonly dashboardUsers: Map<string, string>;
+  osdEpoch: number;
+  osdsChangedAt: number;
+  /** The creation time of each epoch of the OSD map. */
+  readonly osdEpochs: Map<number, number>;
+  readonly osds: Map<number, SimOsd>;
+  readonly osdFlags: Set<string>;
+  /** Flags of CRUSH buckets and single OSDs, by name. */
+  readonly crushNodeFlags: Map<string, ReadonlySet<string>>;
+  readonly osdRatios: { full: number; backfillfull: number; nearfull: number };
+  requireOsdRelease: string;
+  /** A changed pool is replaced, not modified. */
+  readonly pools: SimPool[];
+  /** The highest pool id so far. */
+  poolMax: number;
+  readonly crushRules: CrushRule[];
+  /** Erasure code profiles by name. */
+  readonly erasureCodeProfiles: Map<string, Readonly<Record<string, string>>>;
+  /** By pool id: the omap keys of each object by name, prefixed with its RADOS namespace and a slash. */
+  readonly objects: Map<number, Map<string, readonly string[]>>;
+  readonly fsMap: SimFsMap;
+  readonly mutes: Map<string, { sticky: boolean; ttl?: string }>;
+  /** Kernel clients of the older protocol: `client.csi-rbd-node at 10.0.0.7`. */
+  readonly oldClients: Set<string>;
+  /** Health checks that a test has set. */
+  readonly extraChecks: Map<string, SimHealthCheck>;
+}
+
+/** A pool, including the settings of `osd pool set` that have no separate field. */
+export interface SimPool extends PoolDetail {
+  readonly pool: number;
+  readonly options: Readonly<Record<string, string | number>>;
+}
+
+export interface SimMon {
+  name: string;
+  readonly host: string;
+  /** See `MonPort`. */
+  port: MonPort;
+  /** The version of the daemon that last ran at this address. */
+  version: string;
+}
+
+export interface SimEntity {
+  key: string;
+  caps: Record<string, string>;
+}
+
+export interface SimMgr {
+  readonly name: string;
+  /** UID of the Pod that runs it. */
+  readonly pod: string;
+  readonly version: string;
+}
+
+/** The dashboard of an active mgr. */
+export interface SimDashboard {
+  /** UID of that mgr's Pod. */
+  readonly pod: string;
+  /** In milliseconds since 1970. */
+  readonly startedAt: number;
+  /** Contains the options with which it serves; undefined while it waits for its configuration. */
+  readonly url?: string;
+}
+
+export interface SimOsd {
+  readonly id: number;
+  readonly uuid: string;
+  up: boolean;
+  in: boolean;
+  /** 0 if it was never up. */
+  upFrom: number;
+  downAt: number;
+  /** When it last went down, in milliseconds since 1970; 0: never. */
+  downStamp: number;
+  /** Ceph marked it out automatically, and marks it in when it comes up. */
+  autoOut: boolean;
+  /** Places in CRUSH, highest first: `["root", "default"], ["host", "node1"]`; empty if it was never up. */
+  location: [type: string, name: string][];
+  deviceClass: string;
+  /** UID of the Pod that last ran it; empty if it was never up. */
+  pod: string;
+  /** From that Pod. */
+  hostname: string;
+  version: string;
+  /** In TiB; changed by users and `osd crush reweight`. */
+  crushWeight: number;
+  /** In KiB. */
+  sizeKib: number;
+}
+
+export interface SimHealthCheck {
+  readonly severity: Exclude<HealthStatus, "HEALTH_OK">;
+  readonly message: string;
+  readonly count?: number;
+  readonly detail?: readonly string[];
+}
+
+/** The number of mons that form a quorum of `count`. */
+export function majority(count: number): number {
+  return Math.floor(count / 2) + 1;
+}
+
+/** Formats a timestamp as in Ceph's maps. */
+export function stamp(ms: number): string {
+  return new Date(ms).toISOString().replace("Z", "000+0000");
+}
+
+const releases: Readonly<Record<string, string>> = { "17": "quincy", "18": "reef", "19": "squid", "20": "tentacle" };
+
+/** The release name of a version such as 20.2.4. */
+export function releaseName(version: string): string {
+  return releases[version.split(".")[0] ?? ""] ?? "unknown";
+}
+
+/** 20 for `tentacle`; undefined for an unknown release. */
+export function releaseMajor(release: string): number | undefined {
+  const major = Object.keys(releases).find((each) => releases[each] === release);
+  return major === undefined ? undefined : Number(major);
+}
+
+/** The version string of a daemon. */
+export function fullVersion(version: string): string {
+  return `ceph version ${version} (0000000000000000000000000000000000000000) ${releaseName(version)} (stable)`;
+}
+
+/** The value of a global option, as the daemons see it. */
+export function globalSetting(state: SimState, name: string, sections: readonly string[]): string | undefined {
+  for (const section of [...sections, "global"]) {
+    const setting = state.config.get(`${section}//${name}`);
+    if (setting !== undefined) return setting.value;
+  }
+  return undefined;
+}

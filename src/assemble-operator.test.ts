@@ -1,8 +1,8 @@
 import { expect, test } from "@jest/globals";
 import { Registry } from "prom-client";
 import { createTestWorld, type TestWorld } from "../test/support/test-world.ts";
+import { CephClient } from "./api/ceph-client/ceph-client.ts";
 import { assembleOperator } from "./assemble-operator.ts";
-import { CephClient } from "./kinds/ceph-client/ceph-client.ts";
 import { operatorKinds } from "./kinds/index.ts";
 import { Namespace, Node } from "./kube/kinds.ts";
 import type { Kube } from "./kube/kube.ts";

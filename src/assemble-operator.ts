@@ -1,3 +1,4 @@
+import { CephCluster } from "./api/ceph-cluster/ceph-cluster.ts";
 import type { CephConnector } from "./ceph/ceph.ts";
 import { createCsiProbe } from "./csi/csi-probe.ts";
 import type { HostAccess } from "./daemons/pod/host-access.ts";
@@ -16,7 +17,6 @@ import { createLeaderElection, type LeaderElection } from "./runtime/leader-elec
 import { createManager, type Manager, type ManagerOptions } from "./runtime/manager.ts";
 import type { RuntimeMetrics } from "./runtime/metrics.ts";
 import type { Request } from "./runtime/reconciler.ts";
-import { CephCluster } from "./schema/ceph-cluster.ts";
 
 /** The Lease for leader election among several operators. */
 const lease = "rook-ceph-operator";

@@ -53,7 +53,7 @@ async function main(args: readonly string[]): Promise<number> {
     }
     case "crds": {
       const file = readFlags(rest, "the flags", ["write"]).write;
-      const { renderCrds } = await import("./schema/crd.ts");
+      const { renderCrds } = await import("./api/crd/crd.ts");
       const { loadCrds } = await import("./kinds/index.ts");
       const text = renderCrds(await loadCrds());
       return file === undefined ? print(text) : save(file, text);

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test } from "@jest/globals";
+import { CephCluster, type CephClusterSpec } from "../src/api/ceph-cluster/ceph-cluster.ts";
 import type { CephCommand, CephCommandOptions } from "../src/ceph/ceph.ts";
 import { CephError } from "../src/ceph/ceph-error.ts";
 import { Deployment } from "../src/kube/kinds.ts";
-import { CephCluster, type CephClusterSpec } from "../src/schema/ceph-cluster.ts";
 import { makeCephNamespace } from "../src/simceph/sim-cluster.ts";
 import { type CrashWorld, type CrashWorldState, clusterOf, createCrashWorld } from "./crash/crash-world.ts";
 import { giveHomeRights } from "./support/give-rights.ts";

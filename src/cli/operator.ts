@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { Registry } from "prom-client";
+import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import { assembleOperator } from "../assemble-operator.ts";
 import type { CephIdentity } from "../ceph/ceph.ts";
 import { clientFiles, writeClientFiles } from "../ceph/client-config.ts";
@@ -20,7 +21,6 @@ import { type MetricsText, startHealthServer } from "../runtime/health-server.ts
 import { createWinstonLogger } from "../runtime/logging.ts";
 import { createRuntimeMetrics } from "../runtime/metrics.ts";
 import { registerProcessMetrics } from "../runtime/process-metrics.ts";
-import { CephCluster } from "../schema/ceph-cluster.ts";
 import { version } from "../version.ts";
 import { createOperatorConfig, type OperatorConfig } from "./operator-config/operator-config.ts";
 import type { Settings } from "./settings.ts";

@@ -1,6 +1,7 @@
+import { daemonIndex } from "../ceph/daemon-letters.ts";
 import { type MonPort, msgr1Port, msgr2Port, parseMonEndpoints } from "../ceph/mon-host.ts";
 import type { ConfigMap, Deployment, Service } from "../kube/kinds.ts";
-import { apps, daemonIndex } from "./names.ts";
+import { apps } from "./names.ts";
 import { daemonContainer } from "./pod/daemon-container.ts";
 
 /** A mon as recorded in Kubernetes; unknown properties are absent. */

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
+import type { CephClusterSpec } from "../api/ceph-cluster/ceph-cluster.ts";
+import { type ClusterProblem, type ResourcesKey } from "../api/ceph-cluster/cluster-problem.ts";
+import { validateCluster } from "../api/ceph-cluster/validate-cluster.ts";
+import { leastMemory } from "../api/shared/memory-problems.ts";
 import type { Container, Deployment, ResourceRequirements } from "../kube/kinds.ts";
 import { parseQuantity } from "../kube/objects/quantity.ts";
-import type { CephClusterSpec } from "../schema/ceph-cluster.ts";
-import { type ClusterProblem, type ResourcesKey } from "../schema/cluster-problem.ts";
-import { leastMemory } from "../schema/memory-problems.ts";
-import { validateCluster } from "../schema/validate-cluster.ts";
 import { appOf } from "./labels.ts";
 
 /**

@@ -1,9 +1,9 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../test/support/test-world.ts";
+import { CephFilesystem } from "../api/ceph-filesystem/ceph-filesystem.ts";
 import { Deployment, Node, Pod } from "../kube/kinds.ts";
 import { KubeError } from "../kube/kube-error.ts";
 import type { Condition } from "../runtime/conditions.ts";
-import { CephFilesystem } from "./ceph-filesystem/ceph-filesystem.ts";
 
 const namespace = "rook-ceph";
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };

@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { fixtureOf, kindFixtures, oneNodeSpec } from "../../test/kinds/kind-fixtures.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../test/support/test-world.ts";
+import type { CephClusterSpec } from "../api/ceph-cluster/ceph-cluster.ts";
 import type { Kind } from "../kube/object.ts";
-import type { CephClusterSpec } from "../schema/ceph-cluster.ts";
 
 const kinds: readonly Kind[] = kindFixtures.map(({ kind }) => kind);
 

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
+import { fieldsWithoutEffect } from "../api/ceph-cluster/unsupported.ts";
 import type { ChildObject } from "../reconcile/child-kind.ts";
-import { fieldsWithoutEffect } from "../schema/unsupported.ts";
 import { childKinds } from "./index.ts";
 
 const folder = new URL("../../manifests/examples/", import.meta.url);

@@ -1,3 +1,4 @@
+import type { CrdDefinition } from "../api/crd/crd.ts";
 import { type DaemonType, inUpdateOrder } from "../daemons/daemon-type.ts";
 import type { Kind } from "../kube/object.ts";
 import type { ChildKind, ChildObject } from "../reconcile/child-kind.ts";
@@ -5,7 +6,6 @@ import type { WantedDaemons } from "../reconcile/dependencies.ts";
 import type { OperatorKind } from "../reconcile/operator-kind.ts";
 import { operatorKindOf } from "../reconcile/operator-kind-of.ts";
 import { triggeredByChildren } from "../reconcile/triggered-by-children.ts";
-import type { CrdDefinition } from "../schema/crd.ts";
 import { blockPoolKind } from "./ceph-block-pool/kind.ts";
 import { radosNamespaceKind } from "./ceph-block-pool-rados-namespace/kind.ts";
 import { clientKind } from "./ceph-client/kind.ts";

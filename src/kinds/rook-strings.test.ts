@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld } from "../../test/support/test-world.ts";
-import { CephCluster } from "../schema/ceph-cluster.ts";
-import { CephBlockPool } from "./ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPool } from "../api/ceph-block-pool/ceph-block-pool.ts";
+import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 

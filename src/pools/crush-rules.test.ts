@@ -1,9 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
+import type { PoolSpec } from "../api/shared/pool-spec.ts";
 import type { CrushMap, CrushRule } from "../ceph/commands/crush.ts";
 import type { Places } from "./crush-places.ts";
 import { isUsed, leftRules, missingInCrush, type RuleObstacle, ruleFor, ruleOf, samePlaces, wantedPlaces } from "./crush-rules.ts";
 import type { PoolView } from "./look-at-pool.ts";
-import type { PoolSpec } from "./pool-spec.ts";
 
 const hosts: Places = { root: "default", deviceClass: undefined, failureDomain: "host" };
 const racksOfSsds: Places = { root: "default", deviceClass: "ssd", failureDomain: "rack" };

@@ -1,9 +1,9 @@
+import { type WantedPool, wantedFailureDomain, wantedSubDomains } from "../api/shared/pool-spec.ts";
 import type { CrushMap, CrushRule, ReplicatedRule } from "../ceph/commands/crush.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { countDomains, hasRoot, isPlain, type Places, placesOf } from "./crush-places.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import type { PoolAction } from "./pool-action.ts";
-import { type WantedPool, wantedFailureDomain, wantedSubDomains } from "./pool-spec.ts";
 
 /** Why a pool cannot have the CRUSH rule of its spec. `isComing`: the cluster is new, and its OSDs may still add what is missing. */
 export type RuleObstacle =

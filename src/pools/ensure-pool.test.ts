@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { coded, createPoolScene, replicated, threeNodes } from "../../test/support/pool-scene.ts";
+import type { PoolSpec } from "../api/shared/pool-spec.ts";
 import { poolSettings } from "../ceph/commands/pool.ts";
-import type { PoolSpec } from "./pool-spec.ts";
 import { removePool } from "./remove-pool.ts";
 
 const scene = createPoolScene();

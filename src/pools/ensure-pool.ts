@@ -1,3 +1,4 @@
+import { copiesPerDomainOf, isErasureCoded, type PoolSpec, sizeOf, type WantedPool } from "../api/shared/pool-spec.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import type { CephStatus } from "../ceph/commands/cluster.ts";
@@ -22,7 +23,6 @@ import { lookAtPool, type PoolView } from "./look-at-pool.ts";
 import { planCreation } from "./plan-creation.ts";
 import { hasFlag, planSettings } from "./plan-settings.ts";
 import { type PoolAction, perform } from "./pool-action.ts";
-import { copiesPerDomainOf, isErasureCoded, type PoolSpec, sizeOf, type WantedPool } from "./pool-spec.ts";
 import type { PoolReason } from "./reasons.ts";
 
 /** What a pass knows in addition to the pool. */

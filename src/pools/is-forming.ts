@@ -1,4 +1,4 @@
-import type { CephCluster } from "../schema/ceph-cluster.ts";
+import type { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 
 const formingMs = 300_000;
 

@@ -1,5 +1,5 @@
+import { isErasureCoded, type PoolSpec, type WantedPool } from "../api/shared/pool-spec.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
-import { isErasureCoded, type PoolSpec, type WantedPool } from "./pool-spec.ts";
 import { wantedSettings } from "./wanted-settings.ts";
 
 /** A setting of a pool in Ceph that is not in its spec. It may come from an earlier spec or from a user: Ceph does not record that. */

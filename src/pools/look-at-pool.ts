@@ -1,8 +1,8 @@
+import { isErasureCoded, type WantedPool } from "../api/shared/pool-spec.ts";
 import type { Ceph, CephCommandOptions } from "../ceph/ceph.ts";
 import { type CrushMap, crushDump } from "../ceph/commands/crush.ts";
 import { type ErasureCodeProfile, erasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import { type PoolDetail, type PoolSettings, poolDetails, poolSettings } from "../ceph/commands/pool.ts";
-import { isErasureCoded, type WantedPool } from "./pool-spec.ts";
 import { wantedSettings } from "./wanted-settings.ts";
 
 /** A pool in Ceph's maps, with its CRUSH rule and erasure code profile. */

@@ -1,10 +1,10 @@
+import { isErasureCoded, sizeOf, type WantedPool } from "../api/shared/pool-spec.ts";
 import type { ErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import type { NewPool } from "../ceph/commands/pool.ts";
 import { type Places, placesOf } from "./crush-places.ts";
 import { isUsed, missingInCrush, type RuleObstacle, ruleFor, wantedPlaces } from "./crush-rules.ts";
 import { type PoolView, profileNameOf } from "./look-at-pool.ts";
 import type { PoolAction } from "./pool-action.ts";
-import { isErasureCoded, sizeOf, type WantedPool } from "./pool-spec.ts";
 
 /** Why the operator cannot create a pool. */
 export type CreationObstacle =

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
+import type { PoolSpec } from "../api/shared/pool-spec.ts";
 import type { CrushRule } from "../ceph/commands/crush.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import { planRule, type RulePlan, type WhyRuleStays } from "./plan-rule.ts";
-import type { PoolSpec } from "./pool-spec.ts";
 
 const plain = (rule_id: number, rule_name: string, failureDomain: string, taken = "default"): CrushRule => ({
   rule_id,

@@ -1,10 +1,10 @@
+import { copiesPerDomainOf, isErasureCoded, type PoolSpec, sizeOf, type WantedPool } from "../api/shared/pool-spec.ts";
 import type { CrushRule } from "../ceph/commands/crush.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { copiesEachOf, countDomains, type Places, placesOf } from "./crush-places.ts";
 import { isOwnRule, leftRules, missingInCrush, type RuleObstacle, ruleFor, ruleOf, samePlaces, wantedPlaces } from "./crush-rules.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import type { PoolAction } from "./pool-action.ts";
-import { copiesPerDomainOf, isErasureCoded, type PoolSpec, sizeOf, type WantedPool } from "./pool-spec.ts";
 
 /** What to do with the CRUSH rule of an existing pool. */
 export type RulePlan =

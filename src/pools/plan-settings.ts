@@ -1,3 +1,4 @@
+import { isErasureCoded, type PoolSpec, sizeOf, type WantedPool } from "../api/shared/pool-spec.ts";
 import type { ErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { sameValue } from "../ceph/config-value.ts";
@@ -7,7 +8,6 @@ import { type RuleObstacle, ruleOf } from "./crush-rules.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import { type KeptRule, planRule, type UnnamedRule } from "./plan-rule.ts";
 import type { PoolAction } from "./pool-action.ts";
-import { isErasureCoded, type PoolSpec, sizeOf, type WantedPool } from "./pool-spec.ts";
 import { wantedSettings } from "./wanted-settings.ts";
 
 /** Why an existing pool cannot match its spec. */

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { createPoolScene, replicated } from "../../test/support/pool-scene.ts";
 import type { RunningOsd } from "../../test/support/running-ceph.ts";
+import type { PoolSpec } from "../api/shared/pool-spec.ts";
 import type { CrushRule } from "../ceph/commands/crush.ts";
-import type { PoolSpec } from "./pool-spec.ts";
 
 const scene = createPoolScene();
 const { ensure, settle, giveRule, ruleOf, rules, changes } = scene;

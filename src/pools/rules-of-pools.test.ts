@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { createRunningCeph, type RunningCeph } from "../../test/support/running-ceph.ts";
+import type { PoolSpec, WantedPool } from "../api/shared/pool-spec.ts";
 import { clusterStatus } from "../ceph/commands/cluster.ts";
 import { type CrushRule, crushDump } from "../ceph/commands/crush.ts";
 import { poolDetails } from "../ceph/commands/pool.ts";
 import { ensurePool, type PoolFindings } from "./ensure-pool.ts";
-import type { PoolSpec, WantedPool } from "./pool-spec.ts";
 
 const replicated = (size: number, more: Partial<PoolSpec> = {}): PoolSpec => ({ replicated: { size }, ...more });
 

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { createPoolScene, replicated } from "../../test/support/pool-scene.ts";
-import { poolProblems } from "./pool-problems.ts";
-import type { PoolSpec } from "./pool-spec.ts";
+import { poolProblems } from "../api/shared/pool-problems.ts";
+import type { PoolSpec } from "../api/shared/pool-spec.ts";
 
 const scene = createPoolScene();
 const { ensure, settle, rules, changes } = scene;

@@ -1,4 +1,4 @@
-import type { PoolSpec } from "./pool-spec.ts";
+import type { PoolSpec } from "../api/shared/pool-spec.ts";
 
 /** Settings in the spec, by their names in `ceph osd pool set`. The autoscale mode comes first, because others depend on it. */
 export function wantedSettings({ parameters, replicated, compressionMode }: PoolSpec): ReadonlyMap<string, string> {

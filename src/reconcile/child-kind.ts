@@ -1,5 +1,5 @@
-import type { SpecProblem } from "../schema/spec-problem.ts";
-import type { FieldTable } from "../schema/unsupported.ts";
+import type { FieldTable } from "../api/ceph-cluster/unsupported.ts";
+import type { SpecProblem } from "../api/shared/spec-problem.ts";
 import type { ChildPass } from "./child-pass.ts";
 import type { CommonReason } from "./common-reasons.ts";
 import type { Dependents } from "./dependents.ts";

@@ -1,8 +1,8 @@
+import type { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import type { CephStatus } from "../ceph/commands/cluster.ts";
 import type { Deployment } from "../kube/kinds.ts";
 import type { Kind, KubeObject, OwnerReference } from "../kube/object.ts";
-import type { CephCluster } from "../schema/ceph-cluster.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 import type { ManagedObject } from "./managed-kind.ts";
 import type { KindEvent } from "./pass-result.ts";

@@ -1,3 +1,4 @@
+import type { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import { applier } from "../daemons/names.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
@@ -7,7 +8,6 @@ import { Deployment } from "../kube/kinds.ts";
 import type { KubeReader } from "../kube/kube.ts";
 import { isKubeError } from "../kube/kube-error.ts";
 import type { Kind, KubeObject } from "../kube/object.ts";
-import type { CephCluster } from "../schema/ceph-cluster.ts";
 import type { ChildKind, ChildObject } from "./child-kind.ts";
 import type { ChildPass } from "./child-pass.ts";
 import type { OperatorDependencies } from "./dependencies.ts";

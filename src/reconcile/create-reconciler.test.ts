@@ -1,9 +1,9 @@
 import { expect, test } from "@jest/globals";
 import { createTestWorld } from "../../test/support/test-world.ts";
-import { CephClient } from "../kinds/ceph-client/ceph-client.ts";
+import { CephClient } from "../api/ceph-client/ceph-client.ts";
+import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import { clientKind } from "../kinds/ceph-client/kind.ts";
 import type { Kube } from "../kube/kube.ts";
-import { CephCluster } from "../schema/ceph-cluster.ts";
 import { createReconciler } from "./create-reconciler.ts";
 import { managedChild } from "./operator-kind-of.ts";
 

@@ -1,3 +1,4 @@
+import type { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import type { CephConnector } from "../ceph/ceph.ts";
 import type { DaemonType } from "../daemons/daemon-type.ts";
 import type { HostAccess } from "../daemons/pod/host-access.ts";
@@ -7,7 +8,6 @@ import type { Kube, KubeReader } from "../kube/kube.ts";
 import type { Logger } from "../kube/logger.ts";
 import type { Kind } from "../kube/object.ts";
 import type { EventRecorder } from "../runtime/event-recorder.ts";
-import type { CephCluster } from "../schema/ceph-cluster.ts";
 
 /**
  * Lists the daemons of one kind in a CephCluster, each with the Deployment that it should have. Changes nothing. Daemons that do not exist yet

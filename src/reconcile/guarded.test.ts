@@ -1,6 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import { jumpingClock } from "../../test/support/jumping-clock.ts";
-import { CephClient } from "../kinds/ceph-client/ceph-client.ts";
+import { CephClient } from "../api/ceph-client/ceph-client.ts";
 import { ConfigMap } from "../kube/kinds.ts";
 import { createFakeKube } from "../simkube/api/fake-kube.ts";
 import { createVirtualClock } from "../simkube/virtual-clock.ts";

@@ -1,7 +1,7 @@
+import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
+import { fieldsWithoutEffect } from "../api/ceph-cluster/unsupported.ts";
 import { ConfigMap, Deployment, Pod, Secret, Service } from "../kube/kinds.ts";
 import { triggerOwner, triggerSelf, triggerViewed } from "../runtime/triggers.ts";
-import { CephCluster } from "../schema/ceph-cluster.ts";
-import { fieldsWithoutEffect } from "../schema/unsupported.ts";
 import type { ChildKind, ChildObject } from "./child-kind.ts";
 import { workOnChild } from "./child-work.ts";
 import { createReconciler } from "./create-reconciler.ts";

@@ -1,9 +1,9 @@
+import type { CrdDefinition } from "../api/crd/crd.ts";
 import type { DaemonType } from "../daemons/daemon-type.ts";
 import type { KubeReader } from "../kube/kube.ts";
 import type { Kind, KubeObject } from "../kube/object.ts";
 import type { Reconciler, Request } from "../runtime/reconciler.ts";
 import type { Trigger } from "../runtime/triggers.ts";
-import type { CrdDefinition } from "../schema/crd.ts";
 import type { OperatorDependencies, WantedDaemons } from "./dependencies.ts";
 import type { EventMeanings, Meanings } from "./meanings.ts";
 

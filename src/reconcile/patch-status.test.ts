@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import { CephClient } from "../kinds/ceph-client/ceph-client.ts";
+import { CephClient } from "../api/ceph-client/ceph-client.ts";
 import { createFakeKube } from "../simkube/api/fake-kube.ts";
 import { patchStatus } from "./patch-status.ts";
 

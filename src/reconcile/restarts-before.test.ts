@@ -1,12 +1,12 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
 import { exampleFilesystem } from "../../test/support/example-filesystem.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../test/support/test-world.ts";
+import { CephCluster, type CephClusterSpec } from "../api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem } from "../api/ceph-filesystem/ceph-filesystem.ts";
 import { imageOfDeployment } from "../daemons/image/daemon-images.ts";
 import { lackOf } from "../daemons/rollout/lack.ts";
-import { CephFilesystem } from "../kinds/ceph-filesystem/ceph-filesystem.ts";
 import { Deployment } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/object.ts";
-import { CephCluster, type CephClusterSpec } from "../schema/ceph-cluster.ts";
 
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 const namespace = "rook-ceph";

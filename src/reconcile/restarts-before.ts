@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import type { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import { imageFinder } from "../daemons/image/daemon-images.ts";
 import { doNotReconcileLabel } from "../daemons/labels.ts";
 import { applier } from "../daemons/names.ts";
@@ -8,7 +9,6 @@ import { hasPredecessor } from "../kube/apply/is-applied.ts";
 import { rejectionOf } from "../kube/client/rejection-of.ts";
 import { Deployment } from "../kube/kinds.ts";
 import type { Kube } from "../kube/kube.ts";
-import type { CephCluster } from "../schema/ceph-cluster.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { SpecProblem } from "../schema/spec-problem.ts";
+import type { SpecProblem } from "../api/shared/spec-problem.ts";
 
 /** The condition message for invalid fields of any kind's spec. */
 export function sayProblems(problems: readonly SpecProblem[]): string {

@@ -1,6 +1,6 @@
+import type { CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../../src/api/ceph-cluster/defaults.ts";
 import type { DaemonContext } from "../../src/daemons/pod/context.ts";
-import type { CephClusterSpec } from "../../src/schema/ceph-cluster.ts";
-import { withDefaults } from "../../src/schema/defaults.ts";
 
 const fsid = "11111111-2222-3333-4444-555555555555";
 const spec: CephClusterSpec = { cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" }, dataDirHostPath: "/var/lib/rook" };

@@ -1,7 +1,10 @@
+import { CephBlockPoolRadosNamespace } from "../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import type { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
+import { CephFilesystemSubVolumeGroup } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { cephConnection, clientProfile } from "../../src/csi/build.ts";
 import { daemonKeySecret } from "../../src/daemons/daemon-key-secret.ts";
 import { profileSpec as namespaceProfile } from "../../src/kinds/ceph-block-pool-rados-namespace/profile.ts";
-import { CephBlockPoolRadosNamespace } from "../../src/kinds/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { clientSecret } from "../../src/kinds/ceph-client/build.ts";
 import { crashCollector } from "../../src/kinds/ceph-cluster/agents/crash-collectors.ts";
 import { exporter, exporterMetrics } from "../../src/kinds/ceph-cluster/agents/exporter.ts";
@@ -23,12 +26,9 @@ import type { PlacedMon } from "../../src/kinds/ceph-cluster/pass/placed-mon.ts"
 import type { PlacedOsd } from "../../src/kinds/ceph-cluster/storage/placed-osd.ts";
 import { versionJob } from "../../src/kinds/ceph-cluster/version/build.ts";
 import { mdsBudget, mdsDeployment } from "../../src/kinds/ceph-filesystem/build.ts";
-import type { CephFilesystem } from "../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
 import { profileSpec as groupProfile } from "../../src/kinds/ceph-filesystem-subvolume-group/profile.ts";
-import { CephFilesystemSubVolumeGroup } from "../../src/kinds/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import type { Node } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import { buildContexts } from "./build-contexts.ts";
 
 /** An object, and the function that made it. */

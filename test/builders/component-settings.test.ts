@@ -1,4 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
+import { actingFields } from "../../src/api/ceph-cluster/acting-fields.ts";
+import { withDefaults } from "../../src/api/ceph-cluster/defaults.ts";
 import type { DaemonContext } from "../../src/daemons/pod/context.ts";
 import { crashCollector } from "../../src/kinds/ceph-cluster/agents/crash-collectors.ts";
 import { exporter } from "../../src/kinds/ceph-cluster/agents/exporter.ts";
@@ -10,8 +12,6 @@ import { osdDeployment } from "../../src/kinds/ceph-cluster/osd/build.ts";
 import { prepareJob } from "../../src/kinds/ceph-cluster/osd/devices/prepare-job.ts";
 import { versionJob } from "../../src/kinds/ceph-cluster/version/build.ts";
 import type { Deployment, Job } from "../../src/kube/kinds.ts";
-import { actingFields } from "../../src/schema/acting-fields.ts";
-import { withDefaults } from "../../src/schema/defaults.ts";
 import { buildContexts } from "./build-contexts.ts";
 import { builderInputs } from "./built-objects.ts";
 

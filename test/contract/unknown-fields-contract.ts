@@ -1,9 +1,9 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
+import { CephCluster, type CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { clusterCrd } from "../../src/api/ceph-cluster/schema/crd.ts";
+import { crdOf } from "../../src/api/crd/crd.ts";
 import { CustomResourceDefinition } from "../../src/kube/kinds.ts";
 import type { Kube } from "../../src/kube/kube.ts";
-import { clusterCrd } from "../../src/schema/ceph-cluster/crd.ts";
-import { CephCluster, type CephClusterSpec } from "../../src/schema/ceph-cluster.ts";
-import { crdOf } from "../../src/schema/crd.ts";
 import { isServed, unlessThere } from "./cases-contract.ts";
 
 /** What becomes of fields of a CephCluster that its CRD does not have. */

@@ -1,4 +1,4 @@
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { type CrashWorld, type CrashWorldOptions, type CrashWorldState, clusterKey, createCrashWorld } from "./crash-world.ts";
 import type { Workload } from "./workload.ts";
 

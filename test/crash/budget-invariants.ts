@@ -1,6 +1,6 @@
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { hasBudgets } from "../../src/daemons/pod/has-budgets.ts";
 import { Node, type Pod } from "../../src/kube/kinds.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { hasQuorum } from "../../src/simceph/state/observe.ts";
 import { pgState, poolsThatNeed } from "../../src/simceph/state/placement-groups.ts";

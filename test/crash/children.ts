@@ -1,8 +1,8 @@
-import { CephBlockPool } from "../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
-import type { CephBlockPoolRadosNamespace } from "../../src/kinds/ceph-block-pool-rados-namespace/rados-namespace.ts";
-import { CephClient } from "../../src/kinds/ceph-client/ceph-client.ts";
-import { CephFilesystem } from "../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
-import { CephFilesystemSubVolumeGroup, sayPins } from "../../src/kinds/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import type { CephBlockPoolRadosNamespace } from "../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
+import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
+import { CephFilesystemSubVolumeGroup, sayPins } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { Secret } from "../../src/kube/kinds.ts";
 import { type Child, childOf } from "./child.ts";
 import { type CrashWorld, clusterKey } from "./crash-world.ts";

@@ -1,6 +1,6 @@
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { Clock } from "../../src/kube/clock.ts";
 import { Deployment, Job } from "../../src/kube/kinds.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import type { Change } from "../../src/simkube/api/change-log.ts";
 import { fieldsOf, type SimObject } from "../../src/simkube/api/sim-object.ts";

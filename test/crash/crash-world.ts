@@ -1,3 +1,5 @@
+import type { CephCluster, CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { crdOf } from "../../src/api/crd/crd.ts";
 import { assembleOperator, type OperatorParts } from "../../src/assemble-operator.ts";
 import type { CephConnector } from "../../src/ceph/ceph.ts";
 import { isMutation } from "../../src/ceph/is-mutation.ts";
@@ -6,8 +8,6 @@ import { loadCrds, operatorKinds } from "../../src/kinds/index.ts";
 import { sleepBy } from "../../src/kube/clock.ts";
 import { CustomResourceDefinition, Namespace, Node } from "../../src/kube/kinds.ts";
 import type { IpFamily } from "../../src/kube/objects/ip-family.ts";
-import type { CephCluster, CephClusterSpec } from "../../src/schema/ceph-cluster.ts";
-import { crdOf } from "../../src/schema/crd.ts";
 import { createSimCluster, makeNamespace, type SimCluster, type SimClusterState } from "../../src/simceph/sim-cluster.ts";
 import { accountUser } from "../../src/simkube/api/authorize.ts";
 import { authorizedKube } from "../../src/simkube/api/authorized-kube.ts";

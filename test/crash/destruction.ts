@@ -1,6 +1,6 @@
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { operatorKinds } from "../../src/kinds/index.ts";
 import { Job, Pod } from "../../src/kube/kinds.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import type { DiskWrite } from "../../src/simceph/pods/sim-disks.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import type { SimObject } from "../../src/simkube/api/sim-object.ts";

@@ -1,6 +1,6 @@
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { Clock } from "../../src/kube/clock.ts";
 import { Deployment, Node, Pod, PodDisruptionBudget } from "../../src/kube/kinds.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import type { Change } from "../../src/simkube/api/change-log.ts";
 import { budgetsOf } from "../../src/simkube/api/evict.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, Node, Pod, Service } from "../../src/kube/kinds.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import { createVirtualClock } from "../../src/simkube/virtual-clock.ts";
 import { differences } from "./compare.ts";
 import { type CrashWorld, type CrashWorldOptions, clusterKey, clusterOf, createCrashWorld } from "./crash-world.ts";

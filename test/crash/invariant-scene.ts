@@ -1,12 +1,12 @@
+import { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPoolRadosNamespace } from "../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
+import { CephFilesystemSubVolumeGroup } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import type { CephCommand } from "../../src/ceph/ceph.ts";
-import { CephBlockPool } from "../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
-import { CephBlockPoolRadosNamespace } from "../../src/kinds/ceph-block-pool-rados-namespace/rados-namespace.ts";
-import { CephClient } from "../../src/kinds/ceph-client/ceph-client.ts";
-import { CephFilesystem } from "../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
-import { CephFilesystemSubVolumeGroup } from "../../src/kinds/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { Pod } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import { createSimCluster, makeCephNamespace, type SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { createFakeKube, type FakeKube } from "../../src/simkube/api/fake-kube.ts";
 import { type TypedStore, typedStore } from "../../src/simkube/controllers/sim-kinds.ts";

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
+import { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
 import type { CephCommand } from "../../src/ceph/ceph.ts";
-import { CephBlockPool } from "../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
-import { CephClient } from "../../src/kinds/ceph-client/ceph-client.ts";
 import { ConfigMap, Deployment, Event, Job, Node, Pod, PodDisruptionBudget, Secret } from "../../src/kube/kinds.ts";
 import { disksAnnotation } from "../../src/simkube/controllers/nodes.ts";
 import { createScene, makeSceneBeginning, namespace, type Scene, type SceneBeginning } from "./invariant-scene.ts";

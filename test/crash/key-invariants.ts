@@ -1,4 +1,4 @@
-import { CephFilesystem, isMdsOf } from "../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
+import { CephFilesystem, isMdsOf } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { type Pod, Pod as PodKind } from "../../src/kube/kinds.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { hasQuorum } from "../../src/simceph/state/observe.ts";

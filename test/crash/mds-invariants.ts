@@ -1,5 +1,5 @@
+import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { isSettled } from "../../src/daemons/pod/pods.ts";
-import { CephFilesystem } from "../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
 import { Deployment } from "../../src/kube/kinds.ts";
 import { forceDeletion } from "../../src/reconcile/is-forced.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";

@@ -1,6 +1,6 @@
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { isSettled } from "../../src/daemons/pod/pods.ts";
 import { ConfigMap, Deployment, Node, Pod, type Secret } from "../../src/kube/kinds.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { wasRemoved } from "../../src/simceph/state/observe.ts";
 import { majority } from "../../src/simceph/state/sim-state.ts";

@@ -1,6 +1,6 @@
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { isSettled } from "../../src/daemons/pod/pods.ts";
 import { Deployment } from "../../src/kube/kinds.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import type { Change } from "../../src/simkube/api/change-log.ts";
 import { mayBeDestroyed } from "./destruction.ts";

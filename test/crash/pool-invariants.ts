@@ -1,5 +1,5 @@
-import { CephBlockPool, poolNameOf } from "../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
-import { sizeOf } from "../../src/pools/pool-spec.ts";
+import { CephBlockPool, poolNameOf } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { sizeOf } from "../../src/api/shared/pool-spec.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 
 /** Watches that no pool goes with images in it unless that is forced, and that no pool is called Ready that is not as asked. */

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
+import { CephCluster, type CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, Node, Pod, Secret } from "../../src/kube/kinds.ts";
-import { CephCluster, type CephClusterSpec } from "../../src/schema/ceph-cluster.ts";
 import { disksAnnotation, powerAnnotation } from "../../src/simkube/controllers/nodes.ts";
 import { type CrashWorld, clusterKey, clusterOf, createCrashWorld } from "./crash-world.ts";
 

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
+import { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import type { CephCommand } from "../../src/ceph/ceph.ts";
-import { CephBlockPool } from "../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
 import { operatorKinds } from "../../src/kinds/index.ts";
 import { Pod, Secret } from "../../src/kube/kinds.ts";
 import { createScene, keepDown, makeSceneBeginning, namespace, type Scene, type SceneBeginning } from "./invariant-scene.ts";

@@ -1,7 +1,7 @@
-import { doNotReconcileLabel } from "../../src/daemons/labels.ts";
-import { applicationOf, CephBlockPool, poolNameOf } from "../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
-import { CephBlockPoolRadosNamespace, placeOf } from "../../src/kinds/ceph-block-pool-rados-namespace/rados-namespace.ts";
-import { CephClient, secretNameOf, userOf } from "../../src/kinds/ceph-client/ceph-client.ts";
+import { applicationOf, CephBlockPool, poolNameOf } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPoolRadosNamespace, placeOf } from "../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { CephClient, secretNameOf, userOf } from "../../src/api/ceph-client/ceph-client.ts";
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import {
   CephFilesystem,
   dataPoolsOf,
@@ -10,16 +10,16 @@ import {
   nameOf,
   ranksOf,
   standbysOf,
-} from "../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
+} from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import {
   CephFilesystemSubVolumeGroup,
   groupNameOf,
   pinsOf,
   quotaOf,
-} from "../../src/kinds/ceph-filesystem-subvolume-group/subvolume-group.ts";
+} from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import { doNotReconcileLabel } from "../../src/daemons/labels.ts";
 import { Deployment, Secret } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { majority, type SimState } from "../../src/simceph/state/sim-state.ts";
 import { fieldsOf } from "../../src/simkube/api/sim-object.ts";

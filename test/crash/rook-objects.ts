@@ -1,9 +1,9 @@
+import { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { makeCephxKey } from "../../src/ceph/cephx-key.ts";
-import { CephClient } from "../../src/kinds/ceph-client/ceph-client.ts";
-import { CephFilesystem } from "../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
 import { ConfigMap, Deployment, Job, Node, PodDisruptionBudget, Secret, Service } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import type { SimObject } from "../../src/simkube/api/sim-object.ts";
 import { type CrashWorld, clusterKey } from "./crash-world.ts";
 import recorded from "./fixtures/rook-1.20.6.json" with { type: "json" };

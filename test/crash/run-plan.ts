@@ -1,4 +1,4 @@
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { beginningOf, optionsOf } from "./beginnings.ts";
 import { askEachCluster } from "./clusters.ts";
 import { watchConditionTimes } from "./condition-times.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
-import { CephClient } from "../../src/kinds/ceph-client/ceph-client.ts";
+import { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, Event, Pod, Secret } from "../../src/kube/kinds.ts";
 import { KubeError } from "../../src/kube/kube-error.ts";
 import { cephIdentity } from "../../src/reconcile/ceph-identity.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import { allowances } from "./allowances.ts";
 import { differences } from "./compare.ts";
 import { type CrashWorld, clusterKey } from "./crash-world.ts";

@@ -1,4 +1,4 @@
-import type { CephCluster, CephClusterSpec } from "../../src/schema/ceph-cluster.ts";
+import type { CephCluster, CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { clusterOf } from "./crash-world.ts";
 
 /** A cluster of one mon, one mgr, and whatever OSDs its nodes have, so that plans are few and cheap. */

@@ -1,6 +1,6 @@
+import { CephCluster, type CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { CustomResourceDefinition } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
-import { CephCluster, type CephClusterSpec } from "../../src/schema/ceph-cluster.ts";
 import { csiDefinitions } from "../support/csi-definitions.ts";
 import { serviceMonitorDefinition } from "../support/service-monitor-definition.ts";
 import { type CrashWorld, clusterKey } from "./crash-world.ts";

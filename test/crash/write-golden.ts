@@ -1,4 +1,4 @@
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { clusterKey, clusterOf, createCrashWorld } from "./crash-world.ts";
 import { endStateOf } from "./end-state.ts";
 import { createGoldenFiles } from "./golden-files.ts";

@@ -1,5 +1,5 @@
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Pod } from "../../src/kube/kinds.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { fieldsOf } from "../../src/simkube/api/sim-object.ts";
 import type { OperatorWrite } from "./operator-waist.ts";

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import { crdOf } from "../../src/api/crd/crd.ts";
 import { loadCrds } from "../../src/kinds/index.ts";
 import { systemClock } from "../../src/kube/clock.ts";
 import { CustomResourceDefinition } from "../../src/kube/kinds.ts";
-import { crdOf } from "../../src/schema/crd.ts";
 import { createKubeStore } from "../../src/simkube/api/store.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { type ApiServer, startApiServer } from "../../src/simkube/http/api-server.ts";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { CephCluster } from "../../src/schema/ceph-cluster.ts";
+import type { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { inlineCommands } from "../support/inline-commands.ts";
 import { prometheusRuleDefinition } from "../support/prometheus-rule-definition.ts";
 import { serviceMonitorDefinition } from "../support/service-monitor-definition.ts";

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { CephBlockPool } from "../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
-import type { CephBlockPoolRadosNamespace } from "../../src/kinds/ceph-block-pool-rados-namespace/rados-namespace.ts";
-import type { CephClient } from "../../src/kinds/ceph-client/ceph-client.ts";
-import type { CephFilesystem } from "../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
-import type { CephFilesystemSubVolumeGroup } from "../../src/kinds/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import type { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import type { CephBlockPoolRadosNamespace } from "../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import type { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
+import type { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
+import type { CephFilesystemSubVolumeGroup } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
 import { ceph, cephCluster, clusterName, deployToolbox, toolbox } from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";

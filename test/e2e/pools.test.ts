@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { CephBlockPool } from "../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
-import type { CephBlockPoolRadosNamespace } from "../../src/kinds/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import type { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import type { CephBlockPoolRadosNamespace } from "../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { ceph, createCephCluster, deployToolbox, toolbox, waitForReady } from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { applyObjects, getObject, kubectl } from "./support/kubectl.ts";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import type { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import type { OsdTree } from "../../src/ceph/commands/osd.ts";
-import type { CephBlockPool } from "../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
 import { ceph, cephCluster, clusterName, deployToolbox, toolbox, waitForReady } from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { applyObjects, kubectl } from "./support/kubectl.ts";

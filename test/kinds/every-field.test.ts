@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
+import { fieldsWithoutEffect, obsoleteFields, unsupportedFields } from "../../src/api/ceph-cluster/unsupported.ts";
+import { structuralSchema } from "../../src/api/crd/structural-schema.ts";
 import { loadCrds } from "../../src/kinds/index.ts";
-import { structuralSchema } from "../../src/schema/structural-schema.ts";
-import { fieldsWithoutEffect, obsoleteFields, unsupportedFields } from "../../src/schema/unsupported.ts";
 import { fieldTable } from "../support/spec-fields.ts";
 import { covers, fieldAt, leavesOf, specWith, valuesFor } from "../support/spec-leaves.ts";
 

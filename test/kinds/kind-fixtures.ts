@@ -1,10 +1,10 @@
-import { CephBlockPool } from "../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
-import { CephBlockPoolRadosNamespace } from "../../src/kinds/ceph-block-pool-rados-namespace/rados-namespace.ts";
-import { CephClient } from "../../src/kinds/ceph-client/ceph-client.ts";
-import { CephFilesystem } from "../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
-import { CephFilesystemSubVolumeGroup } from "../../src/kinds/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPoolRadosNamespace } from "../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
+import { CephCluster, type CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
+import { CephFilesystemSubVolumeGroup } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import type { Kind, KubeObject, ObjectKey } from "../../src/kube/object.ts";
-import { CephCluster, type CephClusterSpec } from "../../src/schema/ceph-cluster.ts";
 
 /** What the contract of kinds has to know of one: objects of it, as small as they can be, on a cluster of one node. */
 export interface KindFixture {

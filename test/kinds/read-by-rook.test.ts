@@ -1,11 +1,11 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
-import { CephClient } from "../../src/kinds/ceph-client/ceph-client.ts";
+import { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
+import { CephCluster, type CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { osdDeployment } from "../../src/kinds/ceph-cluster/osd/build.ts";
 import { osdOfDeployment } from "../../src/kinds/ceph-cluster/storage/placed-osd.ts";
-import { CephFilesystem } from "../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
 import { ConfigMap, type Container, Deployment, Node, Secret, Service } from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
-import { CephCluster, type CephClusterSpec } from "../../src/schema/ceph-cluster.ts";
 import { buildContexts } from "../builders/build-contexts.ts";
 import { type CrashWorld, clusterKey, clusterOf, createCrashWorld } from "../crash/crash-world.ts";
 import { rooksObjects } from "../crash/rook-objects.ts";

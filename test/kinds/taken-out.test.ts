@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { z } from "zod";
+import { clientSpec } from "../../src/api/ceph-client/schema.ts";
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { filesystemSpec } from "../../src/api/ceph-filesystem/schema.ts";
+import { poolSpec } from "../../src/api/shared/pool-schema.ts";
+import type { PoolSpec } from "../../src/api/shared/pool-spec.ts";
 import { clusterStatus } from "../../src/ceph/commands/cluster.ts";
 import { configDump } from "../../src/ceph/commands/config.ts";
-import { clientSpec } from "../../src/kinds/ceph-client/schema.ts";
-import { filesystemSpec } from "../../src/kinds/ceph-filesystem/schema.ts";
 import { ensurePool } from "../../src/pools/ensure-pool.ts";
-import type { PoolSpec } from "../../src/pools/pool-spec.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
-import { poolSpec } from "../../src/schema/pool-schema.ts";
 import { createRunningCeph } from "../support/running-ceph.ts";
 import { createTestWorld } from "../support/test-world.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import { parseDuration } from "../../src/schema/duration.ts";
+import { parseDuration } from "../../src/api/shared/duration.ts";
 import type { AlertCase, SeriesValues } from "./alert-case.ts";
 import { cephCases } from "./ceph-cases.ts";
 import { type AlertRule, alertsOf } from "./manifests.ts";

@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { operatorKinds } from "../../src/kinds/index.ts";
 import { Node } from "../../src/kube/kinds.ts";
 import { isKubeError } from "../../src/kube/kube-error.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
 import { createTestWorld, type TestWorld } from "../support/test-world.ts";
 import { dropped, ends, withoutEffect } from "./ends.ts";
 

@@ -1,4 +1,4 @@
-import type { CrdDefinition } from "../../src/schema/crd.ts";
+import type { CrdDefinition } from "../../src/api/crd/crd.ts";
 import { type Effect, fieldTable, type SpecField, specFields } from "./spec-fields.ts";
 
 /** The text of docs/fields.md: which fields of each kind act. */

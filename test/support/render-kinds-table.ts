@@ -1,5 +1,5 @@
+import type { CrdDefinition } from "../../src/api/crd/crd.ts";
 import { foreignKinds } from "../../src/kinds/index.ts";
-import type { CrdDefinition } from "../../src/schema/crd.ts";
 import { specFields } from "./spec-fields.ts";
 
 const start = "<!-- kinds: `make manifests` writes this table -->\n";

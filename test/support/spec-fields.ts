@@ -1,8 +1,8 @@
+import { actingFields, deadFields, usualValues } from "../../src/api/ceph-cluster/acting-fields.ts";
+import { type FieldTable, fieldsWithoutEffect, unsupportedFields } from "../../src/api/ceph-cluster/unsupported.ts";
+import { type CrdDefinition, crdOf } from "../../src/api/crd/crd.ts";
 import { childKinds } from "../../src/kinds/index.ts";
 import type { ChildObject } from "../../src/reconcile/child-kind.ts";
-import { actingFields, deadFields, usualValues } from "../../src/schema/acting-fields.ts";
-import { type CrdDefinition, crdOf } from "../../src/schema/crd.ts";
-import { type FieldTable, fieldsWithoutEffect, unsupportedFields } from "../../src/schema/unsupported.ts";
 
 /** `acts`; `none`: no effect yet; `obsolete`: no effect is needed. */
 export type Effect = "acts" | "none" | "obsolete";

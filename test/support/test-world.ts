@@ -1,3 +1,5 @@
+import { CephCluster, type CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { crdOf } from "../../src/api/crd/crd.ts";
 import { isCsiInstalled } from "../../src/csi/is-csi-installed.ts";
 import { fieldManager } from "../../src/daemons/names.ts";
 import { clusterKind } from "../../src/kinds/ceph-cluster/kind.ts";
@@ -11,8 +13,6 @@ import type { OperatorDependencies } from "../../src/reconcile/dependencies.ts";
 import type { Condition } from "../../src/runtime/conditions.ts";
 import type { EventNote } from "../../src/runtime/event-recorder.ts";
 import type { Request, Result } from "../../src/runtime/reconciler.ts";
-import { CephCluster, type CephClusterSpec } from "../../src/schema/ceph-cluster.ts";
-import { crdOf } from "../../src/schema/crd.ts";
 import type { FakeCeph } from "../../src/simceph/fake-ceph.ts";
 import type { SimDisks } from "../../src/simceph/pods/sim-disks.ts";
 import type { SimFolders } from "../../src/simceph/pods/sim-folders.ts";

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "@jest/globals";
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { clusterCrd } from "../../src/api/ceph-cluster/schema/crd.ts";
+import { crdOf } from "../../src/api/crd/crd.ts";
 import type { CephCommandOptions } from "../../src/ceph/ceph.ts";
 import { isCephError } from "../../src/ceph/ceph-error.ts";
 import { CustomResourceDefinition } from "../../src/kube/kinds.ts";
 import { isKubeError } from "../../src/kube/kube-error.ts";
-import { clusterCrd } from "../../src/schema/ceph-cluster/crd.ts";
-import { CephCluster } from "../../src/schema/ceph-cluster.ts";
-import { crdOf } from "../../src/schema/crd.ts";
 import { createSimCluster } from "../../src/simceph/sim-cluster.ts";
 import { mergePatch } from "../../src/simkube/api/merge-patch.ts";
 import type { SimObject } from "../../src/simkube/api/sim-object.ts";

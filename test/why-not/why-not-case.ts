@@ -1,5 +1,5 @@
+import type { CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
-import type { CephClusterSpec } from "../../src/schema/ceph-cluster.ts";
 import type { CrashWorld } from "../crash/crash-world.ts";
 
 /** A problem: how to cause it, what the status must report, and how to fix it. */

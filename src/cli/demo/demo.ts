@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { Registry } from "prom-client";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { assembleOperator, type Operator } from "../../assemble-operator.ts";
 import { createHttpKube, type HttpKube } from "../../kube/client/http-kube.ts";
 import { type Clock, monotonicMs, systemClock } from "../../kube/clock.ts";
 import { loadCredentials } from "../../kube/credentials/credentials.ts";
 import { silentLogger } from "../../kube/logger.ts";
 import { createRuntimeMetrics } from "../../runtime/metrics.ts";
-import { CephCluster } from "../../schema/ceph-cluster.ts";
 import { version } from "../../version.ts";
 import { demoCluster, demoImages } from "./demo-cluster.ts";
 import { type DemoOptions, readDemoOptions } from "./demo-options.ts";

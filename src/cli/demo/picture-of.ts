@@ -1,5 +1,5 @@
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { isKubeError } from "../../kube/kube-error.ts";
-import { CephCluster } from "../../schema/ceph-cluster.ts";
 import type { KubeStore } from "../../simkube/api/store.ts";
 import type { Picture } from "./screen.ts";
 

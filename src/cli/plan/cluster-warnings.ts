@@ -1,9 +1,9 @@
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { inputRemarks } from "../../kinds/ceph-cluster/input-remarks.ts";
 import { Deployment } from "../../kube/kinds.ts";
 import type { KubeReader } from "../../kube/kube.ts";
 import { olderRookOf } from "../../reconcile/take-over-refusal.ts";
-import { CephCluster } from "../../schema/ceph-cluster.ts";
-import { withDefaults } from "../../schema/defaults.ts";
 
 /**
  * What a user should know about each cluster before the operator takes it over. A status has such remarks only once the cluster is Ready,

@@ -11,15 +11,15 @@ import {
   setClusterSpec,
 } from "../../../test/crash/user-acts.ts";
 import { exampleFilesystem } from "../../../test/support/example-filesystem.ts";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import type { CephConnector } from "../../ceph/ceph.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import { isMutation } from "../../ceph/is-mutation.ts";
 import { CephConnection } from "../../csi/ceph-connection.ts";
 import { ServiceMonitor } from "../../kinds/ceph-cluster/metrics/service-monitor.ts";
-import { CephFilesystem } from "../../kinds/ceph-filesystem/ceph-filesystem.ts";
 import { Deployment, PersistentVolumeClaim, Pod, Secret } from "../../kube/kinds.ts";
 import type { Kind } from "../../kube/object.ts";
-import { CephCluster } from "../../schema/ceph-cluster.ts";
 import { explainPlan } from "./explain.ts";
 import { exitCodeOf, isEmpty, makePlan, type Plan, type PlanOptions, type Progress } from "./make-plan.ts";
 

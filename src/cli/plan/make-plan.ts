@@ -1,3 +1,5 @@
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { crdOf } from "../../api/crd/crd.ts";
 import type { CephCommand, CephConnector } from "../../ceph/ceph.ts";
 import { CephConnection } from "../../csi/ceph-connection.ts";
 import { ClientProfile } from "../../csi/client-profile.ts";
@@ -17,8 +19,6 @@ import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { heldKinds } from "../../reconcile/held-kinds.ts";
 import { reachCeph } from "../../reconcile/reach-ceph.ts";
 import type { Condition } from "../../runtime/conditions.ts";
-import { CephCluster } from "../../schema/ceph-cluster.ts";
-import { crdOf } from "../../schema/crd.ts";
 import {
   createFakeKube,
   createKubeStore,

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "@jest/globals";
 import { change, live, request, sayOf } from "../../../test/support/mon-world.ts";
 import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { Node, Pod } from "../../kube/kinds.ts";
-import { CephCluster } from "../../schema/ceph-cluster.ts";
 
 const start = () => createSettledWorld({ devices: { node1: ["sdb"] }, nodes: 2, spec: { mon: { count: 1 }, mgr: { count: 1 } } });
 const setSpec = (world: TestWorld, spec: object) => world.kube.mergePatch(CephCluster, request, { spec });

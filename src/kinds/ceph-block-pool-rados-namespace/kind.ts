@@ -1,6 +1,6 @@
+import { namespaceProblems } from "../../api/ceph-block-pool-rados-namespace/problems.ts";
+import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import type { ChildKind } from "../../reconcile/child-kind.ts";
-import { namespaceProblems } from "./problems.ts";
-import { CephBlockPoolRadosNamespace } from "./rados-namespace.ts";
 import { namespaceReasons } from "./reasons.ts";
 import { reconcileNamespace } from "./reconcile.ts";
 import { namespaceDependents, removeNamespace } from "./remove.ts";
@@ -12,7 +12,7 @@ export const radosNamespaceKind: Readonly<ChildKind<CephBlockPoolRadosNamespace>
     "A RADOS namespace in the pool `blockPoolName`, which separates the RBD images of several tenants, and a ClientProfile for CSI volumes in it. The operator adopts an existing one, and several objects may share one. " +
     "Deleting the last of them removes the RADOS namespace. The deletion waits while the namespace contains images, also in the trash. With the annotation " +
     '`rook.io/force-deletion: "true"` the operator deletes them too, with their snapshots. The default namespace of a pool always stays.',
-  crd: async () => (await import("./schema.ts")).namespaceCrd,
+  crd: async () => (await import("../../api/ceph-block-pool-rados-namespace/schema.ts")).namespaceCrd,
   reasons: namespaceReasons,
   deletionCondition: { type: "RadosNamespaceDeletionIsBlocked", blocked: "RadosNamespaceNotEmpty", free: "RadosNamespaceEmpty" },
   isDependent: true,

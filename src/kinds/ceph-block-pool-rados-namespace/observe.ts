@@ -1,10 +1,10 @@
+import { type CephBlockPoolRadosNamespace, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
 import { rbdNamespaceState } from "../../ceph/commands/rbd.ts";
 import { otherService } from "../../pools/plan-settings.ts";
 import type { ChildPass } from "../../reconcile/child-pass.ts";
 import type { NamespaceFact } from "./explain.ts";
-import { type CephBlockPoolRadosNamespace, placeOf } from "./rados-namespace.ts";
 
 export type Pass = ChildPass<CephBlockPoolRadosNamespace>;
 

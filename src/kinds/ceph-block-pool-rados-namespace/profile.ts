@@ -1,10 +1,10 @@
+import { CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { chosenSecret } from "../../csi/chosen-secret.ts";
 import type { ProfileSecrets } from "../../csi/client-profile.ts";
 import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/ensure-client-profile.ts";
 import { removeClientProfile } from "../../csi/remove-client-profile.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
 import type { Pass } from "./observe.ts";
-import { CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "./rados-namespace.ts";
 
 /**
  * Ensures the ClientProfile with which the CSI drivers create images in the namespace. Objects for the same namespace and with the same

@@ -1,12 +1,12 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../../test/support/csi-definitions.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
+import { namespaceProblems } from "../../api/ceph-block-pool-rados-namespace/problems.ts";
+import { CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import { ClientProfile } from "../../csi/client-profile.ts";
 import { CustomResourceDefinition } from "../../kube/kinds.ts";
 import { defineKind, type KubeObject } from "../../kube/object.ts";
-import { namespaceProblems } from "./problems.ts";
-import { CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "./rados-namespace.ts";
 
 const namespace = "rook-ceph";
 const apiVersion = "ceph.rook.io/v1";

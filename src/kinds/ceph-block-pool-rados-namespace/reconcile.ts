@@ -1,3 +1,4 @@
+import { type CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { createRbdNamespace, removeRbdNamespace } from "../../ceph/commands/rbd.ts";
 import type { ChildFindings } from "../../reconcile/child-kind.ts";
@@ -5,7 +6,6 @@ import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../re
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
 import { look, type Pass } from "./observe.ts";
 import { ensureProfile } from "./profile.ts";
-import { type CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "./rados-namespace.ts";
 import type { NamespaceReason } from "./reasons.ts";
 
 /**

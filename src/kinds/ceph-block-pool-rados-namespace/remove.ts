@@ -1,3 +1,4 @@
+import { CephBlockPoolRadosNamespace, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { emptyRbdNamespace, rbdContents, removeRbdLeftovers, removeRbdNamespace } from "../../ceph/commands/rbd.ts";
 import { defineKind } from "../../kube/object.ts";
@@ -7,7 +8,6 @@ import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/o
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
 import { look, type Pass } from "./observe.ts";
 import { removeProfile } from "./profile.ts";
-import { CephBlockPoolRadosNamespace, placeOf } from "./rados-namespace.ts";
 import type { NamespaceReason } from "./reasons.ts";
 
 /** Kinds do not import each other: this definition is only for checking whether the CephBlockPool is deleted with its contents. */

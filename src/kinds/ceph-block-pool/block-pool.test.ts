@@ -1,9 +1,9 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
+import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { blockPoolProblems } from "../../api/ceph-block-pool/problems.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import type { KubeObject } from "../../kube/object.ts";
-import { CephBlockPool } from "./ceph-block-pool.ts";
-import { blockPoolProblems } from "./problems.ts";
 
 const namespace = "rook-ceph";
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };

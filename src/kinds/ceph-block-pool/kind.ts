@@ -1,7 +1,7 @@
-import { poolFieldTable } from "../../pools/pool-fields.ts";
+import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { blockPoolProblems } from "../../api/ceph-block-pool/problems.ts";
+import { poolFieldTable } from "../../api/shared/pool-fields.ts";
 import type { ChildKind } from "../../reconcile/child-kind.ts";
-import { CephBlockPool } from "./ceph-block-pool.ts";
-import { blockPoolProblems } from "./problems.ts";
 import { blockPoolReasons } from "./reasons.ts";
 import { reconcileBlockPool } from "./reconcile.ts";
 import { blockPoolDependents, removeBlockPool } from "./remove.ts";
@@ -13,7 +13,7 @@ export const blockPoolKind: Readonly<ChildKind<CephBlockPool>> = {
     "A replicated or erasure coded Ceph pool, with its own CRUSH rule or erasure code profile, its settings, quotas and application. " +
     "Deleting it removes the pool once the pool is empty: no images, also none in the trash, no RADOS namespaces and no other objects. With the annotation " +
     '`rook.io/force-deletion: "true"` the operator removes the pool with its contents. It never removes the pool `.mgr`.',
-  crd: async () => (await import("./schema.ts")).blockPoolCrd,
+  crd: async () => (await import("../../api/ceph-block-pool/schema.ts")).blockPoolCrd,
   reasons: blockPoolReasons,
   deletionCondition: { type: "PoolDeletionIsBlocked", blocked: "PoolNotEmpty", free: "PoolEmpty" },
   isDependent: true,

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { createRunningCeph, type RunningCeph } from "../../../test/support/running-ceph.ts";
+import type { PoolSpec } from "../../api/shared/pool-spec.ts";
 import { clusterStatus } from "../../ceph/commands/cluster.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
 import { ensurePool } from "../../pools/ensure-pool.ts";
-import type { PoolSpec } from "../../pools/pool-spec.ts";
 import { sayDependents } from "../../reconcile/dependents.ts";
 import { poolContents } from "./pool-contents.ts";
 

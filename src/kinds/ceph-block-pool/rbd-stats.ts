@@ -1,7 +1,7 @@
+import { CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { configDump, configRemove, configSet } from "../../ceph/commands/config.ts";
 import type { ChildPass } from "../../reconcile/child-pass.ts";
 import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import { CephBlockPool, poolNameOf } from "./ceph-block-pool.ts";
 import { explainBlockPool } from "./explain.ts";
 
 /** The mgr option with the pools whose images have metrics, separated by commas. */

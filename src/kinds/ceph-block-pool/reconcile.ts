@@ -1,11 +1,11 @@
+import { applicationOf, CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { isErasureCoded, poolDefaultsOf, type WantedPool } from "../../api/shared/pool-spec.ts";
 import { ensurePool } from "../../pools/ensure-pool.ts";
 import { isForming } from "../../pools/is-forming.ts";
-import { isErasureCoded, poolDefaultsOf, type WantedPool } from "../../pools/pool-spec.ts";
 import type { ChildFindings } from "../../reconcile/child-kind.ts";
 import type { ChildPass } from "../../reconcile/child-pass.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
 import { blocked } from "../../reconcile/outcome.ts";
-import { applicationOf, CephBlockPool, poolNameOf } from "./ceph-block-pool.ts";
 import { explainBlockPool } from "./explain.ts";
 import { rbdStats } from "./rbd-stats.ts";
 

@@ -1,3 +1,4 @@
+import { applicationOf, CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
 import { isKubeError } from "../../kube/kube-error.ts";
@@ -8,7 +9,6 @@ import type { Dependents } from "../../reconcile/child-kind.ts";
 import type { ChildPass } from "../../reconcile/child-pass.ts";
 import { isForced } from "../../reconcile/is-forced.ts";
 import type { StepOutcome } from "../../reconcile/outcome.ts";
-import { applicationOf, CephBlockPool, poolNameOf } from "./ceph-block-pool.ts";
 import { poolContents } from "./pool-contents.ts";
 import { rbdStats } from "./rbd-stats.ts";
 

@@ -1,10 +1,10 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
+import { CephClient } from "../../api/ceph-client/ceph-client.ts";
+import { clientProblems } from "../../api/ceph-client/problems.ts";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { cephxKeyType } from "../../ceph/cephx-key.ts";
 import { Secret } from "../../kube/kinds.ts";
-import { CephCluster } from "../../schema/ceph-cluster.ts";
-import { CephClient } from "./ceph-client.ts";
-import { clientProblems } from "./problems.ts";
 
 const namespace = "rook-ceph";
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };

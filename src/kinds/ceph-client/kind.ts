@@ -1,7 +1,7 @@
+import { CephClient } from "../../api/ceph-client/ceph-client.ts";
+import { clientProblems } from "../../api/ceph-client/problems.ts";
 import { Secret } from "../../kube/kinds.ts";
 import type { ChildKind } from "../../reconcile/child-kind.ts";
-import { CephClient } from "./ceph-client.ts";
-import { clientProblems } from "./problems.ts";
 import { clientReasons } from "./reasons.ts";
 import { reconcileClient } from "./reconcile.ts";
 import { removeClient } from "./remove.ts";
@@ -11,7 +11,7 @@ export const clientKind: Readonly<ChildKind<CephClient>> = {
   kind: CephClient,
   about:
     "A Ceph user `client.<name>` with the capabilities in `caps`, and its key in the Secret `rook-ceph-client-<object's name>` (keys `<name>`, `userID`, `userKey`). Deleting it removes the user from Ceph, unless another CephClient manages the same user.",
-  crd: async () => (await import("./schema.ts")).clientCrd,
+  crd: async () => (await import("../../api/ceph-client/schema.ts")).clientCrd,
   reasons: clientReasons,
   isDependent: true,
   reads: [{ kind: Secret, where: "homes" }],

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { CephClient, keyTypeOf, secretNameOf, userOf } from "../../api/ceph-client/ceph-client.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import type { CephxKeyType } from "../../ceph/cephx-key.ts";
 import { cephxKeyType } from "../../ceph/cephx-key.ts";
@@ -12,7 +13,6 @@ import type { ChildPass } from "../../reconcile/child-pass.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
 import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import { clientSecret } from "./build.ts";
-import { CephClient, keyTypeOf, secretNameOf, userOf } from "./ceph-client.ts";
 import type { KeyTypeRefusal } from "./explain.ts";
 import { explainClient } from "./explain.ts";
 

@@ -1,8 +1,8 @@
+import { CephClient, userOf } from "../../api/ceph-client/ceph-client.ts";
+import { isReservedUser } from "../../api/ceph-client/is-reserved-user.ts";
 import { authGet, authRemove } from "../../ceph/commands/auth.ts";
 import type { ChildPass } from "../../reconcile/child-pass.ts";
 import { done, type StepOutcome } from "../../reconcile/outcome.ts";
-import { CephClient, userOf } from "./ceph-client.ts";
-import { isReservedUser } from "./is-reserved-user.ts";
 
 /** Removes the user from Ceph, unless another CephClient manages it or the name is reserved: the operator never created such a user. */
 export async function removeClient({ ceph, deps, object, namespace }: ChildPass<CephClient>): Promise<StepOutcome<never>> {

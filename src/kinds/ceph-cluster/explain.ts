@@ -1,8 +1,8 @@
+import type { DemandType, UnmetDemand, UnmetOsdDemand } from "../../api/ceph-cluster/unmet-demands.ts";
 import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import type { UnsupportedDaemon, UnsupportedStorage } from "../../daemons/unsupported-daemons.ts";
 import type { TakeOverRefusal } from "../../reconcile/take-over-refusal.ts";
-import type { DemandType, UnmetDemand, UnmetOsdDemand } from "../../schema/unmet-demands.ts";
 import type { IgnoredInput } from "./takeover/ignored-inputs.ts";
 
 /** Why the operator does not support each demand, and why it cannot simply ignore it. */

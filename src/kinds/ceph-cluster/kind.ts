@@ -1,11 +1,11 @@
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
+import { unsupportedFields } from "../../api/ceph-cluster/unsupported.ts";
 import { ConfigMap, Deployment, Job, Node, PersistentVolumeClaim, Pod, PodDisruptionBudget, Secret, Service } from "../../kube/kinds.ts";
 import { createReconciler } from "../../reconcile/create-reconciler.ts";
 import type { ManagedKind } from "../../reconcile/managed-kind.ts";
 import type { OperatorKind } from "../../reconcile/operator-kind.ts";
 import { triggerMapped, triggerOwner, triggerSelf, triggerViewed } from "../../runtime/triggers.ts";
-import { CephCluster } from "../../schema/ceph-cluster.ts";
-import { withDefaults } from "../../schema/defaults.ts";
-import { unsupportedFields } from "../../schema/unsupported.ts";
 import { ServiceMonitor } from "./metrics/service-monitor.ts";
 import { nodeView } from "./node-view.ts";
 import { clusterEvents, clusterReasons, deletionReasons, type EventReason } from "./pass/reasons.ts";
@@ -33,7 +33,7 @@ export const clusterKind: Readonly<OperatorKind<CephCluster>> = {
     "A Ceph cluster: mons, mgrs, OSDs and what they need. While it is being deleted, it also has the conditions `Deleting` and `DeletionIsBlocked`. If the deletion is blocked, the operator keeps the cluster running, and `Ready` and `Progressing` report its state.",
   reasons: { ...clusterReasons, ...deletionReasons },
   events: clusterEvents,
-  crd: async () => (await import("../../schema/ceph-cluster/crd.ts")).clusterCrd,
+  crd: async () => (await import("../../api/ceph-cluster/schema/crd.ts")).clusterCrd,
   isDependent: false,
   daemonTypes: updatedTypes,
   wantedDaemons,

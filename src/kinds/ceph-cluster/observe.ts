@@ -1,3 +1,5 @@
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { CephError, isCephError } from "../../ceph/ceph-error.ts";
 import { clusterStatus, daemonVersions } from "../../ceph/commands/cluster.ts";
@@ -15,8 +17,6 @@ import { cephIdentity } from "../../reconcile/ceph-identity.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { guarded } from "../../reconcile/guarded.ts";
 import { restartsBefore } from "../../reconcile/restarts-before.ts";
-import { CephCluster } from "../../schema/ceph-cluster.ts";
-import { withDefaults } from "../../schema/defaults.ts";
 import type { Act } from "./pass/act.ts";
 import { namedByLabel } from "./pass/named-by-label.ts";
 import { apps } from "./pass/names.ts";

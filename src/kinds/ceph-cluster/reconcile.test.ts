@@ -1,9 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
 import { createSettledWorld, createTestWorld } from "../../../test/support/test-world.ts";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import { ConfigMap, Deployment, Job, Pod, PodDisruptionBudget, Secret, Service } from "../../kube/kinds.ts";
 import { KubeError } from "../../kube/kube-error.ts";
-import { CephCluster } from "../../schema/ceph-cluster.ts";
 
 const request = { namespace: "rook-ceph", name: "rook-ceph" };
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };

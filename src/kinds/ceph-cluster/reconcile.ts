@@ -1,5 +1,5 @@
+import { unmetOsdDemands } from "../../api/ceph-cluster/unmet-demands.ts";
 import type { ClusterIdentity } from "../../daemons/identity.ts";
-import { unmetOsdDemands } from "../../schema/unmet-demands.ts";
 import { ensureCrashCollectors } from "./agents/crash-collectors.ts";
 import { ensureExporters } from "./agents/exporters.ts";
 import { ensureLogCollectors } from "./agents/log-collectors.ts";

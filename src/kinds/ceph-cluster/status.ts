@@ -1,3 +1,4 @@
+import type { CephClusterStatus } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { CephStatus, CephVersions } from "../../ceph/commands/cluster.ts";
 import { oldestImage } from "../../daemons/image/plan-versions.ts";
 import { appOf } from "../../daemons/labels.ts";
@@ -5,7 +6,6 @@ import { isOwnedBy } from "../../kube/objects/is-owned-by.ts";
 import { isSameJson } from "../../kube/objects/is-same-json.ts";
 import type { DeletionState } from "../../reconcile/pass-result.ts";
 import { cut, type Verdict } from "../../reconcile/verdict.ts";
-import type { CephClusterStatus } from "../../schema/ceph-cluster.ts";
 import { apps } from "./pass/names.ts";
 import type { EventReason } from "./pass/reasons.ts";
 import type { World } from "./pass/world.ts";

@@ -1,8 +1,8 @@
+import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import { isMsgr2Only } from "../../daemons/msgr2-only.ts";
 import type { WantedDaemon } from "../../daemons/rollout/roll-out.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
-import type { CephCluster } from "../../schema/ceph-cluster.ts";
 import { wantedMgrs } from "./mgr/build.ts";
 import { wantedMons } from "./mon/wanted-mons.ts";
 import { observe } from "./observe.ts";

@@ -1,3 +1,7 @@
+import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { unmetClusterDemands } from "../../api/ceph-cluster/unmet-demands.ts";
+import { obsoleteFields } from "../../api/ceph-cluster/unsupported.ts";
+import { validateCluster } from "../../api/ceph-cluster/validate-cluster.ts";
 import { crushClasses } from "../../ceph/commands/crush.ts";
 import { orUndefined, unansweredAgainMs } from "../../ceph/or-undefined.ts";
 import { harmfulFields, sayHarmfulField } from "../../daemons/diagnosis/harmful-fields.ts";
@@ -9,10 +13,6 @@ import { ObjectGoneError } from "../../reconcile/guarded.ts";
 import { isNamespaceGoing } from "../../reconcile/is-namespace-going.ts";
 import type { Holding, Worked } from "../../reconcile/managed-kind.ts";
 import { takeOverRefusal } from "../../reconcile/take-over-refusal.ts";
-import type { CephCluster } from "../../schema/ceph-cluster.ts";
-import { unmetClusterDemands } from "../../schema/unmet-demands.ts";
-import { obsoleteFields } from "../../schema/unsupported.ts";
-import { validateCluster } from "../../schema/validate-cluster.ts";
 import { removeCsi } from "./csi/remove.ts";
 import { deletion, deletionHeld } from "./deletion/step.ts";
 import { explainCluster, sayClusterDemands, sayObsolete, sayRefusal, sayUnmanaged } from "./explain.ts";

@@ -1,8 +1,8 @@
+import { type CephFilesystemSubVolumeGroup, groupNameOf } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { filesystemIn, fsDump, isServed } from "../../ceph/commands/fs.ts";
 import { type SubvolumeGroup, subvolumeGroup } from "../../ceph/commands/subvolume-groups.ts";
 import type { ChildPass } from "../../reconcile/child-pass.ts";
-import { type CephFilesystemSubVolumeGroup, groupNameOf } from "./subvolume-group.ts";
 
 export type Pass = ChildPass<CephFilesystemSubVolumeGroup>;
 

@@ -1,11 +1,11 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../../test/support/csi-definitions.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { ClientProfile } from "../../csi/client-profile.ts";
 import { CustomResourceDefinition, Secret } from "../../kube/kinds.ts";
-import { CephCluster } from "../../schema/ceph-cluster.ts";
-import { CephFilesystem } from "../ceph-filesystem/ceph-filesystem.ts";
-import { CephFilesystemSubVolumeGroup } from "./subvolume-group.ts";
 
 const namespace = "rook-ceph";
 const apiVersion = "ceph.rook.io/v1";

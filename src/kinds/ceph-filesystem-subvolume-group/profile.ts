@@ -1,12 +1,12 @@
+import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
+import { CephFilesystemSubVolumeGroup, clusterIdOf, groupNameOf } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { chosenSecret } from "../../csi/chosen-secret.ts";
 import type { ProfileSecrets } from "../../csi/client-profile.ts";
 import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/ensure-client-profile.ts";
 import { driverMountOptions, type MountOptions, mountOptionsOf } from "../../csi/mount-options.ts";
 import { removeClientProfile } from "../../csi/remove-client-profile.ts";
-import type { CephCluster } from "../../schema/ceph-cluster.ts";
-import { withDefaults } from "../../schema/defaults.ts";
 import type { Pass } from "./observe.ts";
-import { CephFilesystemSubVolumeGroup, clusterIdOf, groupNameOf } from "./subvolume-group.ts";
 
 /** Ensures the ClientProfile with which the CSI drivers create volumes in the group. */
 export async function ensureProfile(pass: Pass): Promise<EnsuredProfile> {

@@ -1,3 +1,11 @@
+import {
+  CephFilesystemSubVolumeGroup,
+  clusterIdOf,
+  groupNameOf,
+  pinsOf,
+  quotaOf,
+  sayPins,
+} from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import {
   createSubvolumeGroup,
@@ -13,7 +21,6 @@ import { explainGroup, type GroupFact } from "./explain.ts";
 import { look, type Pass } from "./observe.ts";
 import { ensureProfile } from "./profile.ts";
 import type { GroupReason } from "./reasons.ts";
-import { CephFilesystemSubVolumeGroup, clusterIdOf, groupNameOf, pinsOf, quotaOf, sayPins } from "./subvolume-group.ts";
 
 type Outcome = StepOutcome<GroupReason>;
 type Findings = ChildFindings<NonNullable<CephFilesystemSubVolumeGroup["status"]>>;

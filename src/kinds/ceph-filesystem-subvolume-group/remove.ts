@@ -1,3 +1,4 @@
+import { CephFilesystemSubVolumeGroup, groupNameOf } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import {
   csiGroup,
@@ -16,7 +17,6 @@ import { explainGroup, type GroupFact } from "./explain.ts";
 import { look, type Pass } from "./observe.ts";
 import { removeProfile } from "./profile.ts";
 import type { GroupReason } from "./reasons.ts";
-import { CephFilesystemSubVolumeGroup, groupNameOf } from "./subvolume-group.ts";
 
 /** Kinds do not import each other: this definition is only for checking whether the CephFilesystem exists. */
 const Filesystem = defineKind({ apiVersion: "ceph.rook.io/v1", kind: "CephFilesystem", plural: "cephfilesystems", namespaced: true });

@@ -1,10 +1,16 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
+import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { groupProblems } from "../../api/ceph-filesystem-subvolume-group/problems.ts";
+import {
+  CephFilesystemSubVolumeGroup,
+  clusterIdOf,
+  pinsOf,
+  quotaOf,
+  sayPins,
+} from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import type { GroupPins } from "../../ceph/commands/subvolume-groups.ts";
 import { Deployment } from "../../kube/kinds.ts";
-import { CephFilesystem } from "../ceph-filesystem/ceph-filesystem.ts";
-import { groupProblems } from "./problems.ts";
-import { CephFilesystemSubVolumeGroup, clusterIdOf, pinsOf, quotaOf, sayPins } from "./subvolume-group.ts";
 
 const namespace = "rook-ceph";
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };

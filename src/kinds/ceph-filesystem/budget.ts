@@ -1,3 +1,4 @@
+import { nameOf, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { rejectionTrouble } from "../../daemons/diagnosis/rejection-trouble.ts";
 import { hasBudgets } from "../../daemons/pod/has-budgets.ts";
 import { rejectionOf } from "../../kube/client/rejection-of.ts";
@@ -6,7 +7,6 @@ import { isOwnedBy } from "../../kube/objects/is-owned-by.ts";
 import { done, type StepOutcome } from "../../reconcile/outcome.ts";
 import { withRejections } from "../../reconcile/with-rejections.ts";
 import { mdsBudget } from "./build.ts";
-import { nameOf, names } from "./ceph-filesystem.ts";
 import { contextFor, type Pass, type View } from "./observe.ts";
 
 /** Applies the PodDisruptionBudget that limits how many MDSs a drain evicts, if the CephCluster manages such budgets. */

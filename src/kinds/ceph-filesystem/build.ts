@@ -1,3 +1,4 @@
+import { type CephFilesystem, filesystemLabel, nameOf, names, ranksOf, standbysOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import type { BuiltImage } from "../../daemons/image/daemon-images.ts";
 import { appLabels, daemonLabels } from "../../daemons/labels.ts";
 import { serviceAccounts } from "../../daemons/names.ts";
@@ -8,7 +9,6 @@ import { leaveLostNode } from "../../daemons/pod/leave-lost-node.ts";
 import { preferEmptierNodes, schedulingOf, spreadOverNodes } from "../../daemons/pod/placement.ts";
 import { daemonFlags, keyringVolume, rangeFlags } from "../../daemons/pod/pod-parts.ts";
 import type { Deployment, PodDisruptionBudget } from "../../kube/kinds.ts";
-import { type CephFilesystem, filesystemLabel, nameOf, names, ranksOf, standbysOf } from "./ceph-filesystem.ts";
 import { mdsType } from "./daemon-type.ts";
 import mdsScript from "./mds.sh";
 

@@ -1,3 +1,4 @@
+import { nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
@@ -7,7 +8,6 @@ import { subvolumeGroups, subvolumes } from "../../ceph/commands/subvolume-group
 import { sayUncounted } from "../../pools/say-uncounted.ts";
 import { whyUncounted } from "../../pools/why-uncounted.ts";
 import type { Dependents } from "../../reconcile/dependents.ts";
-import { nameOf } from "./ceph-filesystem.ts";
 import type { Pass } from "./observe.ts";
 
 /**

@@ -1,7 +1,7 @@
+import { nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { createSubvolumeGroup, csiGroup, subvolumeGroups } from "../../ceph/commands/subvolume-groups.ts";
 import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import { nameOf } from "./ceph-filesystem.ts";
 import { explainFilesystem } from "./explain.ts";
 import type { Pass } from "./observe.ts";
 import type { FilesystemReason } from "./reasons.ts";

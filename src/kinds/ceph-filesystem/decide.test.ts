@@ -1,17 +1,17 @@
 import { describe, expect, test } from "@jest/globals";
 import { versionOf } from "../../../test/support/versions.ts";
+import type { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { filesystemProblems, newFilesystemProblems } from "../../api/ceph-filesystem/problems.ts";
 import type { MdsInfo, MdsMap } from "../../ceph/commands/fs.ts";
 import { type DaemonState, decideRollout, type RolloutDecision } from "../../daemons/rollout/decide.ts";
 import type { Deployment } from "../../kube/kinds.ts";
 import { updatedTypes } from "../ceph-cluster/pods/daemon-types.ts";
-import type { CephFilesystem } from "./ceph-filesystem.ts";
 import { hasSettled, missingSettings, wantedSettings } from "./decide.ts";
 import { mdsImages } from "./mds-image.ts";
 import { mdsSettings } from "./mds-keys.ts";
 import { holdOf, inChangeOrder, mayMixReleases } from "./mds-rollout.ts";
 import type { MdsRole } from "./mds-view.ts";
 import { howVersionsGo } from "./observe.ts";
-import { filesystemProblems, newFilesystemProblems } from "./problems.ts";
 
 /** `a:active:template` is an MDS with a rank whose template has changed; with `!` at the end it is not back. */
 function mds(text: string): { readonly role: MdsRole; readonly state: DaemonState } {

@@ -1,3 +1,11 @@
+import {
+  type CephFilesystem,
+  dataPoolsOf,
+  metadataPoolOf,
+  nameOf,
+  ranksOf,
+  standbysOf,
+} from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import type { MdsMap } from "../../ceph/commands/fs.ts";
 import { csiGroup } from "../../ceph/commands/subvolume-groups.ts";
 import { shellWord } from "../../ceph/quote.ts";
@@ -7,7 +15,6 @@ import { readySince, timeOfDay } from "../../daemons/pod/pods.ts";
 import { sayHold } from "../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../daemons/rollout/roll-out.ts";
 import { forceDeletion } from "../../reconcile/is-forced.ts";
-import { type CephFilesystem, dataPoolsOf, metadataPoolOf, nameOf, ranksOf, standbysOf } from "./ceph-filesystem.ts";
 import { mdsType } from "./daemon-type.ts";
 import type { MdsVersions } from "./decide.ts";
 import type { MdsHold } from "./mds-rollout.ts";

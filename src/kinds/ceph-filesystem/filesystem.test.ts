@@ -1,13 +1,13 @@
 import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import type { CephCommand } from "../../ceph/ceph.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import { Deployment, PodDisruptionBudget, Secret } from "../../kube/kinds.ts";
 import type { Kube } from "../../kube/kube.ts";
 import { createReconciler } from "../../reconcile/create-reconciler.ts";
 import { managedChild } from "../../reconcile/operator-kind-of.ts";
-import { CephCluster } from "../../schema/ceph-cluster.ts";
-import { CephFilesystem } from "./ceph-filesystem.ts";
 import { filesystemKind } from "./kind.ts";
 
 const namespace = "rook-ceph";

@@ -1,8 +1,8 @@
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem, filesystemLabel, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { daemonFinder } from "../../daemons/image/daemon-images.ts";
 import { Deployment } from "../../kube/kinds.ts";
 import { specVersionOf } from "../../kube/objects/spec-version.ts";
-import { CephCluster } from "../../schema/ceph-cluster.ts";
-import { CephFilesystem, filesystemLabel, nameOf } from "./ceph-filesystem.ts";
 import { type Pass, typesBefore, type View } from "./observe.ts";
 
 /**

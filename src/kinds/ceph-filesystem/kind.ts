@@ -1,11 +1,11 @@
+import type { FieldTable } from "../../api/ceph-cluster/unsupported.ts";
+import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { filesystemProblems } from "../../api/ceph-filesystem/problems.ts";
+import { poolFieldTable } from "../../api/shared/pool-fields.ts";
+import type { PoolSpec } from "../../api/shared/pool-spec.ts";
 import { Deployment, Pod, PodDisruptionBudget, Secret } from "../../kube/kinds.ts";
-import { poolFieldTable } from "../../pools/pool-fields.ts";
-import type { PoolSpec } from "../../pools/pool-spec.ts";
 import type { ChildKind } from "../../reconcile/child-kind.ts";
-import type { FieldTable } from "../../schema/unsupported.ts";
-import { CephFilesystem } from "./ceph-filesystem.ts";
 import { mdsType } from "./daemon-type.ts";
-import { filesystemProblems } from "./problems.ts";
 import { filesystemReasons } from "./reasons.ts";
 import { reconcileFilesystem } from "./reconcile.ts";
 import { filesystemDependents, removeFilesystemOf } from "./remove.ts";
@@ -16,7 +16,7 @@ export const filesystemKind: Readonly<ChildKind<CephFilesystem>> = {
   kind: CephFilesystem,
   about:
     'A CephFS file system with its pools `<name>-metadata`, `<name>-data0` …, its MDSs (Deployments `rook-ceph-mds-<name>-a` …, as many as `activeCount`, twice as many with `activeStandby`), and the subvolume group `csi`. Deleting it removes all of that from Ceph, except what the `preserve…OnDelete` fields keep. An object without `dataPools` adopts an existing file system, which stays too. The deletion waits while the file system has CephFilesystemSubVolumeGroups, subvolumes or files; with the annotation `rook.io/force-deletion: "true"` subvolumes and files do not block it.',
-  crd: async () => (await import("./schema.ts")).filesystemCrd,
+  crd: async () => (await import("../../api/ceph-filesystem/schema.ts")).filesystemCrd,
   reasons: filesystemReasons,
   isDependent: true,
   daemonTypes: [mdsType],

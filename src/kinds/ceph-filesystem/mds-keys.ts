@@ -1,3 +1,4 @@
+import { type CephFilesystem, nameOf, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { type ConfigSetting, configDump, configSet, settingOwner } from "../../ceph/commands/config.ts";
 import { sameValue } from "../../ceph/config-value.ts";
 import { rejectionTrouble } from "../../daemons/diagnosis/rejection-trouble.ts";
@@ -7,7 +8,6 @@ import { keyTypeOf } from "../../daemons/key-type.ts";
 import { ownedBy } from "../../daemons/pod/metadata.ts";
 import { rejectionOf } from "../../kube/client/rejection-of.ts";
 import { parseQuantity } from "../../kube/objects/quantity.ts";
-import { type CephFilesystem, nameOf, names } from "./ceph-filesystem.ts";
 import { mdsType } from "./daemon-type.ts";
 import type { MdsImages } from "./mds-image.ts";
 import { contextFor, type Pass } from "./observe.ts";

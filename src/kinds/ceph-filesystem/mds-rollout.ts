@@ -1,10 +1,10 @@
+import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
+import { standbysOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { mdsOkToStop } from "../../ceph/commands/mds.ts";
 import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { type Rollout, rollOut } from "../../daemons/rollout/roll-out.ts";
 import { restartsBefore } from "../../reconcile/restarts-before.ts";
-import { withDefaults } from "../../schema/defaults.ts";
 import { mdsDeployment } from "./build.ts";
-import { standbysOf } from "./ceph-filesystem.ts";
 import { mdsType } from "./daemon-type.ts";
 import { hasSettled } from "./decide.ts";
 import type { MdsView } from "./mds-view.ts";

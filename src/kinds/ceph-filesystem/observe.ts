@@ -1,3 +1,5 @@
+import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
+import { type CephFilesystem, filesystemLabel, isMdsOf, mdsNamesOf, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { type CephVersion, compareCephVersions, parseCephVersion } from "../../ceph/ceph-version.ts";
 import { daemonVersions } from "../../ceph/commands/cluster.ts";
 import { type Filesystem, type FsMap, filesystemIn, fsDump } from "../../ceph/commands/fs.ts";
@@ -13,8 +15,6 @@ import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { usableSpec } from "../../daemons/usable-spec.ts";
 import { Deployment, Pod } from "../../kube/kinds.ts";
 import type { ChildPass } from "../../reconcile/child-pass.ts";
-import { withDefaults } from "../../schema/defaults.ts";
-import { type CephFilesystem, filesystemLabel, isMdsOf, mdsNamesOf, nameOf } from "./ceph-filesystem.ts";
 import { mdsType } from "./daemon-type.ts";
 import type { MdsVersions } from "./decide.ts";
 import { type MdsImages, mdsImages } from "./mds-image.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
+import type { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import type { PoolDetail } from "../../ceph/commands/pool.ts";
-import type { CephFilesystem } from "./ceph-filesystem.ts";
 import { poolsOfOthers, poolsToRemove } from "./own-pools.ts";
 
 const filesystem: CephFilesystem = {

@@ -1,6 +1,6 @@
+import { type CephFilesystem, dataPoolsOf, metadataPoolOf, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import type { FsMap } from "../../ceph/commands/fs.ts";
 import type { PoolDetail } from "../../ceph/commands/pool.ts";
-import { type CephFilesystem, dataPoolsOf, metadataPoolOf, nameOf } from "./ceph-filesystem.ts";
 
 /**
  * Pools in the spec that belong to another service or file system. The operator neither changes them nor removes them with the

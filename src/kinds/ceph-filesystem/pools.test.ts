@@ -1,7 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
 import { exampleFilesystem } from "../../../test/support/example-filesystem.ts";
 import { createSettledWorld } from "../../../test/support/test-world.ts";
-import { CephFilesystem } from "./ceph-filesystem.ts";
+import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 const copies = { replicated: { size: 3 } };

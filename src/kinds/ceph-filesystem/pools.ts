@@ -1,11 +1,11 @@
+import { type CephFilesystem, dataPoolsOf, metadataPoolOf, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { poolDefaultsOf, type WantedPool } from "../../api/shared/pool-spec.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { addDataPool, allowSeveralFilesystems, type Filesystem, newFilesystem } from "../../ceph/commands/fs.ts";
 import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
 import { ensurePool, type PoolFindings } from "../../pools/ensure-pool.ts";
 import { isForming } from "../../pools/is-forming.ts";
-import { poolDefaultsOf, type WantedPool } from "../../pools/pool-spec.ts";
 import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
-import { type CephFilesystem, dataPoolsOf, metadataPoolOf, nameOf } from "./ceph-filesystem.ts";
 import { explainFilesystem, type FilesystemFact } from "./explain.ts";
 import type { Pass, View } from "./observe.ts";
 import { poolsOfOthers } from "./own-pools.ts";

@@ -1,7 +1,7 @@
+import { nameOf, ranksOf, standbysOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { type Filesystem, type MdsInfo, type MdsMap, setFilesystem, takenAway } from "../../ceph/commands/fs.ts";
 import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import { nameOf, ranksOf, standbysOf } from "./ceph-filesystem.ts";
 import { type FilesystemSettings, hasSettled, type MdsVersions, missingSettings, wantedSettings } from "./decide.ts";
 import { explainFilesystem, sayRanks } from "./explain.ts";
 import type { Pass } from "./observe.ts";

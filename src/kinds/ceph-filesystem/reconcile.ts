@@ -1,16 +1,16 @@
+import { type CephFilesystem, isMdsOf, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { newFilesystemProblems } from "../../api/ceph-filesystem/problems.ts";
 import { type Filesystem, filesystemIn, fsDump, isServed } from "../../ceph/commands/fs.ts";
 import type { ChildFindings, ChildReason } from "../../reconcile/child-kind.ts";
 import { blocked, type StepOutcome } from "../../reconcile/outcome.ts";
 import { sayProblems } from "../../reconcile/say-problems.ts";
 import { budget } from "./budget.ts";
-import { type CephFilesystem, isMdsOf, nameOf } from "./ceph-filesystem.ts";
 import { ensureCsiGroup } from "./csi-group.ts";
 import { isAsSeen } from "./is-as-seen.ts";
 import { mdssOf } from "./mds-view.ts";
 import { mdss } from "./mdss.ts";
 import { look, type Pass, type View } from "./observe.ts";
 import { pools } from "./pools.ts";
-import { newFilesystemProblems } from "./problems.ts";
 import { activeOf, ranks } from "./ranks.ts";
 import type { FilesystemReason } from "./reasons.ts";
 import { isBeingRemoved } from "./removal-mark.ts";

@@ -1,7 +1,7 @@
+import { names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { authGet, authRemove } from "../../ceph/commands/auth.ts";
 import type { Filesystem } from "../../ceph/commands/fs.ts";
 import { Secret } from "../../kube/kinds.ts";
-import { names } from "./ceph-filesystem.ts";
 import type { Pass } from "./observe.ts";
 
 // The contents of a failed file system cannot be listed. The operator itself fails a file system before it removes it. To recognize that

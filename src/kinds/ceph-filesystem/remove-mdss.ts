@@ -1,8 +1,8 @@
+import { isMdsOf, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { authGet, authRemove } from "../../ceph/commands/auth.ts";
 import { type ConfigSetting, configRemove } from "../../ceph/commands/config.ts";
 import { Deployment, Pod, Secret } from "../../kube/kinds.ts";
 import { isOwnedBy } from "../../kube/objects/is-owned-by.ts";
-import { isMdsOf, names } from "./ceph-filesystem.ts";
 import { mdsType } from "./daemon-type.ts";
 import { mdsSettingNames } from "./mds-keys.ts";
 import type { Pass } from "./observe.ts";

@@ -1,3 +1,4 @@
+import { type CephFilesystem, dataPoolsOf, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { configDump } from "../../ceph/commands/config.ts";
 import { type Filesystem, failFilesystem, filesystemIn, fsDump, removeFilesystem } from "../../ceph/commands/fs.ts";
@@ -8,7 +9,6 @@ import { removePool } from "../../pools/remove-pool.ts";
 import type { ChildReason, Dependents } from "../../reconcile/child-kind.ts";
 import { isForced } from "../../reconcile/is-forced.ts";
 import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import { type CephFilesystem, dataPoolsOf, nameOf } from "./ceph-filesystem.ts";
 import { contentsOf } from "./contents.ts";
 import { explainFilesystem } from "./explain.ts";
 import { isAsSeen } from "./is-as-seen.ts";

@@ -1,7 +1,7 @@
+import { CephFilesystem, mdsNamesOf, ranksOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { configDump } from "../../ceph/commands/config.ts";
 import { mdsOkToStop } from "../../ceph/commands/mds.ts";
 import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import { CephFilesystem, mdsNamesOf, ranksOf } from "./ceph-filesystem.ts";
 import { hasSettled } from "./decide.ts";
 import { explainSurplus, type SurplusFact } from "./explain.ts";
 import type { Pass, View } from "./observe.ts";

@@ -1,11 +1,11 @@
+import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem, mdsNamesOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import type { WantedDaemon } from "../../daemons/rollout/roll-out.ts";
 import { Deployment } from "../../kube/kinds.ts";
 import { cephIdentity } from "../../reconcile/ceph-identity.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
-import type { CephCluster } from "../../schema/ceph-cluster.ts";
 import { mdsDeployment } from "./build.ts";
-import { CephFilesystem, mdsNamesOf } from "./ceph-filesystem.ts";
 import { contextFor } from "./observe.ts";
 
 /** The MDSs of all CephFilesystems of a CephCluster, each with the Deployment that it should have. */

@@ -1,11 +1,11 @@
 import { expect, test } from "@jest/globals";
 import { parse } from "yaml";
 import { createTestWorld } from "../../../test/support/test-world.ts";
+import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { crdOf } from "../../api/crd/crd.ts";
 import { loadCrds } from "../../kinds/index.ts";
 import { systemClock } from "../../kube/clock.ts";
 import { CustomResourceDefinition, Namespace } from "../../kube/kinds.ts";
-import type { CephCluster } from "../../schema/ceph-cluster.ts";
-import { crdOf } from "../../schema/crd.ts";
 import { createKubeStore } from "../api/store.ts";
 import { typedStore } from "../controllers/sim-kinds.ts";
 import { type ApiServer, startApiServer } from "./api-server.ts";

@@ -1,6 +1,6 @@
 import { pathToFileURL } from "node:url";
+import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { CustomResourceDefinition } from "../../../src/kube/kinds.ts";
-import { CephCluster, type CephClusterSpec } from "../../../src/schema/ceph-cluster.ts";
 import { fieldsOf, type SimObject } from "../../../src/simkube/api/sim-object.ts";
 import { bundleTree } from "../../releases/bundle-tree.ts";
 import { csiDefinitions } from "../../support/csi-definitions.ts";

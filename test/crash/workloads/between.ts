@@ -1,7 +1,7 @@
-import { CephClient } from "../../../src/kinds/ceph-client/ceph-client.ts";
+import { CephClient } from "../../../src/api/ceph-client/ceph-client.ts";
+import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { ConfigMap, Deployment, Job, Secret } from "../../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../../src/kube/object.ts";
-import { CephCluster } from "../../../src/schema/ceph-cluster.ts";
 import type { FakeWrite } from "../../../src/simkube/api/fake-writes.ts";
 import type { Child } from "../child.ts";
 import { children, clientChild, clientOf } from "../children.ts";

@@ -1,5 +1,5 @@
+import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import type { CephCommand } from "../../../src/ceph/ceph.ts";
-import { CephBlockPool } from "../../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
 import { Pod } from "../../../src/kube/kinds.ts";
 import { clientChild, filesystemChild, groupChild, keyInSecret, onePool, poolChild, poolOf } from "../children.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";

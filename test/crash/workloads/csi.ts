@@ -1,11 +1,11 @@
+import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPoolRadosNamespace } from "../../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
+import { CephFilesystemSubVolumeGroup } from "../../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { CephConnection } from "../../../src/csi/ceph-connection.ts";
 import { ClientProfile } from "../../../src/csi/client-profile.ts";
-import { CephBlockPool } from "../../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
-import { CephBlockPoolRadosNamespace } from "../../../src/kinds/ceph-block-pool-rados-namespace/rados-namespace.ts";
-import { CephFilesystem } from "../../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
-import { CephFilesystemSubVolumeGroup } from "../../../src/kinds/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { Node, Secret, Service } from "../../../src/kube/kinds.ts";
-import { CephCluster } from "../../../src/schema/ceph-cluster.ts";
 import { poolOf, radosNamespaceOf } from "../children.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";

@@ -1,6 +1,6 @@
-import { CephClient } from "../../../src/kinds/ceph-client/ceph-client.ts";
+import { CephClient } from "../../../src/api/ceph-client/ceph-client.ts";
+import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, Node } from "../../../src/kube/kinds.ts";
-import { CephCluster } from "../../../src/schema/ceph-cluster.ts";
 import { powerAnnotation } from "../../../src/simkube/controllers/nodes.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";

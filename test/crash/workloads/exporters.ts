@@ -1,6 +1,6 @@
+import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { ServiceMonitor } from "../../../src/kinds/ceph-cluster/metrics/service-monitor.ts";
 import { Deployment, Service } from "../../../src/kube/kinds.ts";
-import { CephCluster, type CephClusterSpec } from "../../../src/schema/ceph-cluster.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";
 import { installPrometheusOperator, setClusterSpec } from "../user-acts.ts";

@@ -1,6 +1,6 @@
+import type { CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { ServiceMonitor } from "../../../src/kinds/ceph-cluster/metrics/service-monitor.ts";
 import { Deployment, Secret } from "../../../src/kube/kinds.ts";
-import type { CephClusterSpec } from "../../../src/schema/ceph-cluster.ts";
 import type { SimState } from "../../../src/simceph/state/sim-state.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";

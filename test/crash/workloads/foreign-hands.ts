@@ -1,8 +1,8 @@
+import { CephClient } from "../../../src/api/ceph-client/ceph-client.ts";
+import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { fieldManager } from "../../../src/daemons/names.ts";
-import { CephClient } from "../../../src/kinds/ceph-client/ceph-client.ts";
 import { ConfigMap, type Container, Deployment, Job, Node, Pod, type PodSpec, Secret, Service } from "../../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../../src/kube/object.ts";
-import { CephCluster, type CephClusterSpec } from "../../../src/schema/ceph-cluster.ts";
 import type { SimObject } from "../../../src/simkube/api/sim-object.ts";
 import { clientOf, filesystemChild, groupChild } from "../children.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";

@@ -1,5 +1,5 @@
-import { CephClient } from "../../../src/kinds/ceph-client/ceph-client.ts";
-import { CephFilesystem } from "../../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
+import { CephClient } from "../../../src/api/ceph-client/ceph-client.ts";
+import { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { Deployment, Pod, Secret } from "../../../src/kube/kinds.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";
 import { type Restarts, watchRestarts } from "../restarts.ts";

@@ -1,6 +1,6 @@
-import { CephBlockPool } from "../../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, Node, Pod } from "../../../src/kube/kinds.ts";
-import { CephCluster } from "../../../src/schema/ceph-cluster.ts";
 import { disksAnnotation, powerAnnotation } from "../../../src/simkube/controllers/nodes.ts";
 import { type Child } from "../child.ts";
 import { children, filesystemChild, groupChild, poolOf } from "../children.ts";

@@ -1,5 +1,5 @@
+import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { isMutation } from "../../../src/ceph/is-mutation.ts";
-import { CephCluster } from "../../../src/schema/ceph-cluster.ts";
 import type { Child } from "../child.ts";
 import { children, clientChild } from "../children.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";

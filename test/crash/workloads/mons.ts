@@ -1,6 +1,6 @@
+import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { doNotReconcileLabel } from "../../../src/daemons/labels.ts";
 import { ConfigMap, Deployment, Node, Pod, Service } from "../../../src/kube/kinds.ts";
-import { CephCluster, type CephClusterSpec } from "../../../src/schema/ceph-cluster.ts";
 import { brokenMonsAnnotation } from "../../../src/simceph/pods/ceph-pods.ts";
 import { powerAnnotation } from "../../../src/simkube/controllers/nodes.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";

@@ -1,6 +1,6 @@
+import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { MonPort } from "../../../src/ceph/mon-host.ts";
 import { ConfigMap, Node, Service } from "../../../src/kube/kinds.ts";
-import { CephCluster, type CephClusterSpec } from "../../../src/schema/ceph-cluster.ts";
 import { powerAnnotation } from "../../../src/simkube/controllers/nodes.ts";
 import { setNodeAddresses } from "../../support/set-node-addresses.ts";
 import { filesystemChild } from "../children.ts";

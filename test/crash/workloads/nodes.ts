@@ -1,5 +1,5 @@
+import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, Node, Pod } from "../../../src/kube/kinds.ts";
-import { CephCluster, type CephClusterSpec } from "../../../src/schema/ceph-cluster.ts";
 import { disksAnnotation, powerAnnotation } from "../../../src/simkube/controllers/nodes.ts";
 import { cordon, drainNode, taint } from "../../support/drain-node.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";

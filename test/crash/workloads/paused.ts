@@ -1,5 +1,5 @@
+import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Deployment } from "../../../src/kube/kinds.ts";
-import { CephCluster } from "../../../src/schema/ceph-cluster.ts";
 import type { Child } from "../child.ts";
 import { children } from "../children.ts";
 import { clusterKey } from "../crash-world.ts";

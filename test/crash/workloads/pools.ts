@@ -1,4 +1,4 @@
-import { CephBlockPool } from "../../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import type { SimPool } from "../../../src/simceph/state/sim-state.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";
 import { notReady, removeCluster, type Workload } from "../workload.ts";

@@ -1,5 +1,5 @@
-import { CephBlockPool } from "../../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
-import { CephBlockPoolRadosNamespace } from "../../../src/kinds/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPoolRadosNamespace } from "../../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { forceDeletion } from "../../../src/reconcile/is-forced.ts";
 import { poolOf, radosNamespaceOf } from "../children.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";

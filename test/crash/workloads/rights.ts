@@ -1,8 +1,8 @@
-import { CephBlockPoolRadosNamespace } from "../../../src/kinds/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { CephBlockPoolRadosNamespace } from "../../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Namespace } from "../../../src/kube/kinds.ts";
 import type { ObjectKey } from "../../../src/kube/object.ts";
 import type { Condition } from "../../../src/runtime/conditions.ts";
-import { CephCluster } from "../../../src/schema/ceph-cluster.ts";
 import { makeCephNamespace } from "../../../src/simceph/sim-cluster.ts";
 import { giveHomeRights, takeHomeRights } from "../../support/give-rights.ts";
 import { clientChild, filesystemChild, groupChild, poolChild, radosNamespaceOf } from "../children.ts";

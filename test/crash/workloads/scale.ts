@@ -1,6 +1,6 @@
+import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { ConditionReason } from "../../../src/kinds/ceph-cluster/pass/reasons.ts";
 import { Deployment } from "../../../src/kube/kinds.ts";
-import { CephCluster } from "../../../src/schema/ceph-cluster.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";
 import { editObject, mustGet, setClusterSpec } from "../user-acts.ts";
 import { notReady, type Workload } from "../workload.ts";

@@ -1,5 +1,5 @@
-import { CephFilesystem } from "../../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
-import { CephFilesystemSubVolumeGroup, sayPins } from "../../../src/kinds/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
+import { CephFilesystemSubVolumeGroup, sayPins } from "../../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { forceDeletion } from "../../../src/reconcile/is-forced.ts";
 import { exampleFilesystem } from "../../support/example-filesystem.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";

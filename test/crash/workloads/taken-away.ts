@@ -1,10 +1,10 @@
+import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { CephClient } from "../../../src/api/ceph-client/ceph-client.ts";
+import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
+import { CephFilesystemSubVolumeGroup, sayPins } from "../../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { doNotReconcileLabel } from "../../../src/daemons/labels.ts";
-import { CephBlockPool } from "../../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
-import { CephClient } from "../../../src/kinds/ceph-client/ceph-client.ts";
-import { CephFilesystem } from "../../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
-import { CephFilesystemSubVolumeGroup, sayPins } from "../../../src/kinds/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { Deployment, Secret } from "../../../src/kube/kinds.ts";
-import { CephCluster, type CephClusterSpec } from "../../../src/schema/ceph-cluster.ts";
 import { clientOf, filesystemOf, groupOf, keyInSecret, onePool, poolOf } from "../children.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";

@@ -1,8 +1,8 @@
-import { CephBlockPool } from "../../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
-import { CephBlockPoolRadosNamespace } from "../../../src/kinds/ceph-block-pool-rados-namespace/rados-namespace.ts";
-import { CephClient } from "../../../src/kinds/ceph-client/ceph-client.ts";
-import { CephFilesystem } from "../../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
-import { CephFilesystemSubVolumeGroup } from "../../../src/kinds/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPoolRadosNamespace } from "../../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { CephClient } from "../../../src/api/ceph-client/ceph-client.ts";
+import { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
+import { CephFilesystemSubVolumeGroup } from "../../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import type { Kind, KubeObject } from "../../../src/kube/object.ts";
 import { clientOf, filesystemOf, groupOf, keyInSecret, onePool, poolOf, radosNamespaceOf } from "../children.ts";
 import type { CrashWorld } from "../crash-world.ts";

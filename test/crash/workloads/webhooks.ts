@@ -1,6 +1,6 @@
+import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { type Container, Deployment, Job, Pod, type PodSpec } from "../../../src/kube/kinds.ts";
 import type { KubeObject } from "../../../src/kube/object.ts";
-import { CephCluster } from "../../../src/schema/ceph-cluster.ts";
 import type { Webhook } from "../../../src/simkube/api/kube-store.ts";
 import type { SimObject } from "../../../src/simkube/api/sim-object.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import type { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { Deployment } from "../../../src/kube/kinds.ts";
-import type { CephCluster } from "../../../src/schema/ceph-cluster.ts";
 import { inlineCommands } from "../../support/inline-commands.ts";
 import { ceph, clusterName, readCephCluster, waitForReady } from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import type { CephClient } from "../../../src/api/ceph-client/ceph-client.ts";
+import type { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import type { OsdTree } from "../../../src/ceph/commands/osd.ts";
-import type { CephClient } from "../../../src/kinds/ceph-client/ceph-client.ts";
-import type { CephFilesystem } from "../../../src/kinds/ceph-filesystem/ceph-filesystem.ts";
 import type { Pod, PodDisruptionBudget } from "../../../src/kube/kinds.ts";
 import type { KubeObject } from "../../../src/kube/object.ts";
 import type { Condition } from "../../../src/runtime/conditions.ts";

@@ -1,4 +1,4 @@
-import type { CephBlockPool } from "../../../src/kinds/ceph-block-pool/ceph-block-pool.ts";
+import type { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import type { ConfigMap, Deployment, Pod, Secret } from "../../../src/kube/kinds.ts";
 import type { KubeObject } from "../../../src/kube/object.ts";
 import { execInPod, getObject, kubectl, listObjects } from "./kubectl.ts";

@@ -1,6 +1,6 @@
+import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Job, Node, Pod } from "../../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../../src/kube/object.ts";
-import { CephCluster, type CephClusterSpec } from "../../../src/schema/ceph-cluster.ts";
 import { disksAnnotation, powerAnnotation } from "../../../src/simkube/controllers/nodes.ts";
 import type { PodPlan } from "../../../src/simkube/controllers/pod-behaviour.ts";
 import { type CrashWorld, clusterKey } from "../../crash/crash-world.ts";

@@ -1,11 +1,11 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { serviceMonitorDefinition } from "../../../../test/support/service-monitor-definition.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../../test/support/test-world.ts";
+import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { configDump } from "../../../ceph/commands/config.ts";
 import { CustomResourceDefinition, Deployment, Job, Node, Secret, Service } from "../../../kube/kinds.ts";
 import { KubeError } from "../../../kube/kube-error.ts";
 import type { Kind } from "../../../kube/object.ts";
-import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
 import { ServiceMonitor } from "../metrics/service-monitor.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };

@@ -1,6 +1,6 @@
+import { fieldOfOption } from "../../../api/ceph-cluster/option-fields.ts";
 import { type ConfigSetting, settingOwner } from "../../../ceph/commands/config.ts";
 import { sameValue } from "../../../ceph/config-value.ts";
-import { fieldOfOption } from "../../../schema/option-fields.ts";
 import type { SpecLeftover } from "../pass/say-leftovers.ts";
 import { countersOfMgrs, isOfConnections, type WantedOption } from "./wanted-options.ts";
 

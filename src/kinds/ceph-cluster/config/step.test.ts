@@ -1,12 +1,12 @@
 import { describe, expect, test } from "@jest/globals";
 import { storedValues } from "../../../../test/contract/stored-values.ts";
 import { createSettledWorld, createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { clusterStatus } from "../../../ceph/commands/cluster.ts";
 import { configDump, configRemove, configSet } from "../../../ceph/commands/config.ts";
 import { muteHealth } from "../../../ceph/commands/health.ts";
 import { Secret, Service } from "../../../kube/kinds.ts";
-import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 const small: CephClusterSpec = { mon: { count: 1 }, mgr: { count: 1 } };

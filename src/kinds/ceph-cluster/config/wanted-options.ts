@@ -1,5 +1,5 @@
-import type { NormalizedClusterSpec, NormalizedNetwork } from "../../../schema/defaults.ts";
-import { fieldOfOption } from "../../../schema/option-fields.ts";
+import type { NormalizedClusterSpec, NormalizedNetwork } from "../../../api/ceph-cluster/defaults.ts";
+import { fieldOfOption } from "../../../api/ceph-cluster/option-fields.ts";
 
 /** An option with its wanted value in the mons' configuration. */
 export interface WantedOption {

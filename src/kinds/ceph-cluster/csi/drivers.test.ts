@@ -2,12 +2,12 @@ import { describe, expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
 import { cephfsDriver, driverDefinitions } from "../../../../test/support/csi-drivers.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
 import { ClientProfile } from "../../../csi/client-profile.ts";
 import { mountOptionsOf, OperatorConfig } from "../../../csi/mount-options.ts";
 import { ConfigMap, CustomResourceDefinition } from "../../../kube/kinds.ts";
 import { Driver } from "../../../reconcile/csi-drivers.ts";
-import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
-import { withDefaults } from "../../../schema/defaults.ts";
 
 const namespace = "rook-ceph";
 const key = { namespace, name: "rook-ceph" };

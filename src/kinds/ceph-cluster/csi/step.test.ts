@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../../test/support/test-world.ts";
+import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephConnection } from "../../../csi/ceph-connection.ts";
 import { ClientProfile } from "../../../csi/client-profile.ts";
 import { ConfigMap, CustomResourceDefinition, Secret, Service } from "../../../kube/kinds.ts";
-import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
 
 const namespace = "rook-ceph";
 const key = { namespace, name: "rook-ceph" };

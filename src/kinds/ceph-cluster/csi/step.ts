@@ -1,10 +1,10 @@
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { applyOwn } from "../../../csi/apply-own.ts";
 import { cephConnection } from "../../../csi/build.ts";
 import { CephConnection } from "../../../csi/ceph-connection.ts";
 import { ensureClientProfile } from "../../../csi/ensure-client-profile.ts";
 import { driverMountOptions } from "../../../csi/mount-options.ts";
 import { appOf } from "../../../daemons/labels.ts";
-import { CephCluster } from "../../../schema/ceph-cluster.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";

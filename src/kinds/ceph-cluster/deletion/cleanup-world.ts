@@ -1,3 +1,4 @@
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { knownMons } from "../../../daemons/known-mons.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { hasEnded } from "../../../daemons/pod/pods.ts";
@@ -5,7 +6,6 @@ import { hostnameOf, isNodeReady, matchesAffinity, untoleratedTaint } from "../.
 import { ConfigMap, Deployment, Job, Node, Pod } from "../../../kube/kinds.ts";
 import type { KubeObject } from "../../../kube/object.ts";
 import { hasJobEnded } from "../../../kube/objects/jobs.ts";
-import { CephCluster } from "../../../schema/ceph-cluster.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
 import { createSettledWorld, createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { CephClient } from "../../../api/ceph-client/ceph-client.ts";
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { ClientProfile } from "../../../csi/client-profile.ts";
 import { ConfigMap, CustomResourceDefinition, Deployment, PersistentVolume, Pod, Secret, Service } from "../../../kube/kinds.ts";
 import type { Kube } from "../../../kube/kube.ts";
 import { KubeError } from "../../../kube/kube-error.ts";
 import { defineKind, type KubeObject } from "../../../kube/object.ts";
-import { CephCluster } from "../../../schema/ceph-cluster.ts";
-import { CephClient } from "../../ceph-client/ceph-client.ts";
 import { clusterKind } from "../kind.ts";
 
 const namespace = "rook-ceph";

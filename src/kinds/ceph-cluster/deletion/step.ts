@@ -1,10 +1,10 @@
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { missingRight } from "../../../kube/client/missing-right.ts";
 import { ConfigMap, Job, Secret } from "../../../kube/kinds.ts";
 import { isKubeError } from "../../../kube/kube-error.ts";
 import type { Kind, KubeObject, ObjectKey } from "../../../kube/object.ts";
 import { hasFinalizer, isHeldBy, releasedBy } from "../../../reconcile/finalizer.ts";
 import { tenantOf } from "../../../reconcile/tenant.ts";
-import { CephCluster } from "../../../schema/ceph-cluster.ts";
 import type { Act } from "../pass/act.ts";
 import type { Deletion } from "../pass/deletion.ts";
 import { apps, disasterProtection, names } from "../pass/names.ts";

@@ -1,5 +1,5 @@
+import { goRegex } from "../../../api/shared/go-regex.ts";
 import type { CephStatus } from "../../../ceph/commands/cluster.ts";
-import { goRegex } from "../../../schema/go-regex.ts";
 
 /**
  * What the PGs allow. `clean`: every copy is in its place. `settling`: PGs are only changing their state, for example after an OSD came up;

@@ -2,8 +2,8 @@ import { describe, expect, test } from "@jest/globals";
 import { drainNode } from "../../../../test/support/drain-node.ts";
 import { change, cutPower, keyOf, live, request, sayOf } from "../../../../test/support/mon-world.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { Node, Pod, PodDisruptionBudget } from "../../../kube/kinds.ts";
-import { CephCluster } from "../../../schema/ceph-cluster.ts";
 import { typedStore } from "../../../simkube/controllers/sim-kinds.ts";
 
 const two = ["sdb", "sdc"];

@@ -1,12 +1,12 @@
 import { type CephxKeyType, makeCephxKey } from "../../../ceph/cephx-key.ts";
 import { authCaps, authGet, authImport } from "../../../ceph/commands/auth.ts";
+import { daemonLetters } from "../../../ceph/daemon-letters.ts";
 import { type KeyringEntry, parseKeyring } from "../../../ceph/keyring.ts";
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import type { ClusterIdentity } from "../../../daemons/identity.ts";
 import { keyTypeOf } from "../../../daemons/key-type.ts";
 import { appOf } from "../../../daemons/labels.ts";
-import { daemonLetters } from "../../../daemons/names.ts";
 import { createOnce } from "../../../kube/apply/create-once.ts";
 import { rejectionOf } from "../../../kube/client/rejection-of.ts";
 import { Secret } from "../../../kube/kinds.ts";

@@ -1,6 +1,6 @@
+import { daemonLetters } from "../../../ceph/daemon-letters.ts";
 import type { BuiltImage } from "../../../daemons/image/daemon-images.ts";
 import { appLabels, daemonLabels } from "../../../daemons/labels.ts";
-import { daemonLetters } from "../../../daemons/names.ts";
 import { clusterSecret } from "../../../daemons/pod/cluster-secret.ts";
 import type { BuildContext, DaemonContext } from "../../../daemons/pod/context.ts";
 import { daemonDeployment } from "../../../daemons/pod/daemon-deployment.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
 import { createSettledWorld, createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { clusterStatus } from "../../../ceph/commands/cluster.ts";
-import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
 
 const request = { namespace: "rook-ceph", name: "rook-ceph" };
 

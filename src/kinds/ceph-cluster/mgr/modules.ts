@@ -1,3 +1,5 @@
+import type { NormalizedClusterSpec } from "../../../api/ceph-cluster/defaults.ts";
+import { isUnusableModule } from "../../../api/ceph-cluster/is-unusable-module.ts";
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import { configKeyExists } from "../../../ceph/commands/config-key.ts";
@@ -10,8 +12,6 @@ import {
 import { disableMgrModule, enableMgrModule, mgrModules as listMgrModules, type MgrModule, mgrDump } from "../../../ceph/commands/mgr.ts";
 import { createOnce } from "../../../kube/apply/create-once.ts";
 import { Secret } from "../../../kube/kinds.ts";
-import type { NormalizedClusterSpec } from "../../../schema/defaults.ts";
-import { isUnusableModule } from "../../../schema/is-unusable-module.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";

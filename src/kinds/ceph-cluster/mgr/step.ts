@@ -1,8 +1,8 @@
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { authGet, authRemove } from "../../../ceph/commands/auth.ts";
 import { mgrStat } from "../../../ceph/commands/mgr.ts";
+import { daemonLetters } from "../../../ceph/daemon-letters.ts";
 import { appOf } from "../../../daemons/labels.ts";
-import { daemonLetters } from "../../../daemons/names.ts";
 import { isReady, newestRunning } from "../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { followPlan } from "../../../daemons/rollout/follow-plan.ts";

@@ -1,3 +1,4 @@
+import type { ClaimSettings } from "../../../api/ceph-cluster/mon-defaults.ts";
 import { msgr2Port } from "../../../ceph/mon-host.ts";
 import type { BuiltImage } from "../../../daemons/image/daemon-images.ts";
 import { appLabels, daemonLabels, daemonSelector } from "../../../daemons/labels.ts";
@@ -9,7 +10,6 @@ import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { spreadOverNodes } from "../../../daemons/pod/placement.ts";
 import { daemonFlags, hostFolder, keyringVolume } from "../../../daemons/pod/pod-parts.ts";
 import type { Deployment, EnvVar, PersistentVolumeClaim, PodSpec, Service, Volume } from "../../../kube/kinds.ts";
-import type { ClaimSettings } from "../../../schema/mon-defaults.ts";
 import { apps, names, serviceAccounts } from "../pass/names.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import { settingsOf } from "../pods/component-settings.ts";

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../../test/support/test-world.ts";
+import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, Node, PersistentVolumeClaim, Pod } from "../../../kube/kinds.ts";
-import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
 import { powerAnnotation } from "../../../simkube/controllers/nodes.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };

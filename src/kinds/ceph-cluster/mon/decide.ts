@@ -1,4 +1,4 @@
-import { daemonIndex } from "../../../daemons/names.ts";
+import { daemonIndex } from "../../../ceph/daemon-letters.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { MonView } from "./observe.ts";
 import type { MonPlace, RefusingNode } from "./place.ts";

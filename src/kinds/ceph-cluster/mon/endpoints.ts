@@ -1,5 +1,6 @@
+import { daemonIndex } from "../../../ceph/daemon-letters.ts";
 import { appOf } from "../../../daemons/labels.ts";
-import { applier, daemonIndex } from "../../../daemons/names.ts";
+import { applier } from "../../../daemons/names.ts";
 import { isApplied } from "../../../kube/apply/is-applied.ts";
 import { ConfigMap, Secret } from "../../../kube/kinds.ts";
 import { isOwnedBy } from "../../../kube/objects/is-owned-by.ts";

@@ -1,5 +1,5 @@
+import { daemonIndex, daemonLetters } from "../../../ceph/daemon-letters.ts";
 import { type KnownMon } from "../../../daemons/known-mons.ts";
-import { daemonIndex, daemonLetters } from "../../../daemons/names.ts";
 import { hostnameOf, isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node } from "../../../kube/kinds.ts";
 import { type MonZones, nextZones, zoneOf } from "./zones.ts";

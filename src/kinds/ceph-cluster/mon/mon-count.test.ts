@@ -1,7 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
 import { allAre, change, live, monsOf, request, sayOf, setCount, startWith } from "../../../../test/support/mon-world.ts";
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { Node } from "../../../kube/kinds.ts";
-import { CephCluster } from "../../../schema/ceph-cluster.ts";
 
 describe("the number of mons", () => {
   test("goes from one to three to five to three to one, one mon at a time, with new letters", async () => {

@@ -1,7 +1,7 @@
+import type { NormalizedClusterSpec } from "../../../api/ceph-cluster/defaults.ts";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import type { Deployment, Node } from "../../../kube/kinds.ts";
 import { familyOf, type IpFamily } from "../../../kube/objects/ip-family.ts";
-import type { NormalizedClusterSpec } from "../../../schema/defaults.ts";
 import type { MonLocation } from "./location.ts";
 import { nodeAddress } from "./node-address.ts";
 

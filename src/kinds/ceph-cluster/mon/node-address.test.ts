@@ -1,8 +1,8 @@
 import { describe, expect, test } from "@jest/globals";
 import { setNodeAddresses } from "../../../../test/support/set-node-addresses.ts";
 import { createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import type { CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { Node } from "../../../kube/kinds.ts";
-import type { CephClusterSpec } from "../../../schema/ceph-cluster.ts";
 import { typedStore } from "../../../simkube/controllers/sim-kinds.ts";
 
 const onHost: CephClusterSpec = { network: { provider: "host" }, mon: { count: 3 }, mgr: { count: 1 } };

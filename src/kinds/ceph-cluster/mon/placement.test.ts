@@ -1,8 +1,8 @@
 import { describe, expect, test } from "@jest/globals";
 import { change, keyOf, live, monsOf, request, sayOf } from "../../../../test/support/mon-world.ts";
 import { createSettledWorld, createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, Node, Pod } from "../../../kube/kinds.ts";
-import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
 
 const labels = { app: "rook-ceph-mon" };
 const devices = { node1: ["sdb"] };

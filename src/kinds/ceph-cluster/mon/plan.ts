@@ -1,6 +1,6 @@
+import { daemonLetters } from "../../../ceph/daemon-letters.ts";
 import { parseMonEndpoints } from "../../../ceph/mon-host.ts";
 import { requestedMonPort } from "../../../daemons/msgr2-only.ts";
-import { daemonLetters } from "../../../daemons/names.ts";
 import { ConfigMap, Deployment, Node, Pod, Service } from "../../../kube/kinds.ts";
 import type { KubeReader } from "../../../kube/kube.ts";
 import type { Act } from "../pass/act.ts";

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { daemonIndex } from "../../../ceph/daemon-letters.ts";
 import type { MonPort } from "../../../ceph/mon-host.ts";
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
@@ -6,7 +7,6 @@ import { imageOfDeployment } from "../../../daemons/image/daemon-images.ts";
 import { monPortOf } from "../../../daemons/known-mons.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { requestedMonPort } from "../../../daemons/msgr2-only.ts";
-import { daemonIndex } from "../../../daemons/names.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { followPlan } from "../../../daemons/rollout/follow-plan.ts";

@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import type { CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, Node } from "../../../kube/kinds.ts";
-import type { CephClusterSpec } from "../../../schema/ceph-cluster.ts";
 import { powerAnnotation } from "../../../simkube/controllers/nodes.ts";
 
 const rooms = { node1: "a", node2: "a", node3: "a", node4: "b", node5: "c", node6: "d" };

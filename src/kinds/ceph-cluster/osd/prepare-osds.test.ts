@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { deviceTree, type RecordedDevice } from "../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../test/support/has-python.ts";
 import onTree from "../../../../test/support/prepare-on-tree.py";
-import { regexAutomaton } from "../../../schema/regex-automaton.ts";
+import { regexAutomaton } from "../../../api/shared/regex-automaton.ts";
 import devicesScript from "../../../scripts/devices.py";
 import neverOpened from "../../../scripts/never-opened.sh";
 import partitionsScript from "../../../scripts/partitions.py";

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../../test/support/test-world.ts";
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { markOsdsOut, osdDump, purgeOsd } from "../../../ceph/commands/osd.ts";
 import { Deployment, Node } from "../../../kube/kinds.ts";
-import { CephCluster } from "../../../schema/ceph-cluster.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 const name = "rook-ceph-osd-1";

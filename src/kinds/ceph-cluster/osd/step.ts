@@ -1,7 +1,7 @@
+import type { UnmetOsdDemand } from "../../../api/ceph-cluster/unmet-demands.ts";
 import { type OsdMap, osdTree } from "../../../ceph/commands/osd.ts";
 import { imageFor } from "../../../daemons/image/plan-versions.ts";
 import { appOf } from "../../../daemons/labels.ts";
-import type { UnmetOsdDemand } from "../../../schema/unmet-demands.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";

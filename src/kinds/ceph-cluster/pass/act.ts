@@ -1,8 +1,8 @@
+import type { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import type { Ceph } from "../../../ceph/ceph.ts";
 import type { Kube, KubeReader } from "../../../kube/kube.ts";
 import type { Logger } from "../../../kube/logger.ts";
 import type { Kind, KubeObject } from "../../../kube/object.ts";
-import type { CephCluster } from "../../../schema/ceph-cluster.ts";
 import type { ClusterEvent } from "./reasons.ts";
 
 /** The clients and functions through which a pass over one CephCluster acts. */

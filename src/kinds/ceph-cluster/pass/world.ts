@@ -1,8 +1,8 @@
+import type { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import type { CephStatus, CephVersions } from "../../../ceph/commands/cluster.ts";
 import type { Warnings } from "../../../daemons/diagnosis/warnings.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import type { Deployment, Job, Node, Pod } from "../../../kube/kinds.ts";
-import type { CephCluster } from "../../../schema/ceph-cluster.ts";
 
 /** The state of a CephCluster's objects and of Ceph at one moment, as one pass sees it. Steps do not change it. */
 export interface World {

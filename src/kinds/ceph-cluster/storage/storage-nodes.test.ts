@@ -1,8 +1,8 @@
 import { describe, expect, test } from "@jest/globals";
 import { buildContexts } from "../../../../test/builders/build-contexts.ts";
+import type { CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
 import type { Node } from "../../../kube/kinds.ts";
-import type { CephClusterSpec } from "../../../schema/ceph-cluster.ts";
-import { withDefaults } from "../../../schema/defaults.ts";
 import { placementOf } from "../pods/placement.ts";
 import { storageNodes } from "./storage-nodes.ts";
 

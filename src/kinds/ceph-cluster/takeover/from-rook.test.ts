@@ -5,11 +5,11 @@ import { hasNothingOfRook, letRookWrite, recordedKinds } from "../../../../test/
 import { smallCluster } from "../../../../test/crash/small-cluster.ts";
 import { editObject, setClusterSpec, withMetadata } from "../../../../test/crash/user-acts.ts";
 import { installDriver } from "../../../../test/support/csi-drivers.ts";
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { explainPlan } from "../../../cli/plan/explain.ts";
 import { exitCodeOf, makePlan } from "../../../cli/plan/make-plan.ts";
 import { ConfigMap, Deployment, Node, type PodSpec } from "../../../kube/kinds.ts";
 import type { Kind, KubeObject, ManagedFields } from "../../../kube/object.ts";
-import { CephCluster } from "../../../schema/ceph-cluster.ts";
 
 const { namespace } = clusterKey;
 const [mon, mgr, osd] = ["rook-ceph-mon-a", "rook-ceph-mgr-a", "rook-ceph-osd-0"];

@@ -1,8 +1,8 @@
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { ConfigMap, Deployment, Job, PodDisruptionBudget, Secret, Service } from "../../../kube/kinds.ts";
 import type { KubeReader } from "../../../kube/kube.ts";
 import type { Kind, KubeObject } from "../../../kube/object.ts";
 import { isHeldBy } from "../../../reconcile/finalizer.ts";
-import { CephCluster } from "../../../schema/ceph-cluster.ts";
 import { apps, disasterProtection, names } from "../pass/names.ts";
 import { type Outcome, waiting } from "../pass/outcome.ts";
 import { explainTenancy } from "./explain.ts";

@@ -1,11 +1,11 @@
 import { posix } from "node:path";
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
 import { missingRight } from "../../../kube/client/missing-right.ts";
 import { Secret } from "../../../kube/kinds.ts";
 import type { KubeReader } from "../../../kube/kube.ts";
 import { hasFinalizer } from "../../../reconcile/finalizer.ts";
 import { tenantOf } from "../../../reconcile/tenant.ts";
-import { CephCluster } from "../../../schema/ceph-cluster.ts";
-import { withDefaults } from "../../../schema/defaults.ts";
 import { names } from "../pass/names.ts";
 import { blocked, type Outcome } from "../pass/outcome.ts";
 import { explainTenancy } from "./explain.ts";

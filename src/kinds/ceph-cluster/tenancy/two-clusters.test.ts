@@ -1,9 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { ConfigMap, Deployment, Node, Secret } from "../../../kube/kinds.ts";
 import type { ObjectKey } from "../../../kube/object.ts";
 import type { OperatorDependencies } from "../../../reconcile/dependencies.ts";
-import { CephCluster, type CephClusterSpec } from "../../../schema/ceph-cluster.ts";
 import { makeCephNamespace } from "../../../simceph/sim-cluster.ts";
 import { typedStore } from "../../../simkube/controllers/sim-kinds.ts";
 import { clusterKind } from "../kind.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld } from "../../../../../test/support/test-world.ts";
+import { CephCluster, type CephClusterSpec } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { Job, Node, Secret } from "../../../../kube/kinds.ts";
-import { CephCluster, type CephClusterSpec } from "../../../../schema/ceph-cluster.ts";
 import { disksAnnotation } from "../../../../simkube/controllers/nodes.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };

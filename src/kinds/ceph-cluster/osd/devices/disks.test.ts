@@ -1,9 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld } from "../../../../../test/support/test-world.ts";
+import { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { authGetOrCreate } from "../../../../ceph/commands/auth.ts";
 import { purgeOsd } from "../../../../ceph/commands/osd.ts";
 import { Deployment, Job, Node } from "../../../../kube/kinds.ts";
-import { CephCluster } from "../../../../schema/ceph-cluster.ts";
 import { disksAnnotation, powerAnnotation } from "../../../../simkube/controllers/nodes.ts";
 import { osdOfDeployment } from "../../storage/placed-osd.ts";
 

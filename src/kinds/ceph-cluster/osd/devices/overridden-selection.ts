@@ -1,4 +1,4 @@
-import type { NormalizedNode, NormalizedStorage } from "../../../../schema/defaults.ts";
+import type { NormalizedNode, NormalizedStorage } from "../../../../api/ceph-cluster/defaults.ts";
 import { isSelecting, type SelectingField, selectingFields, selectionOf } from "../../storage/storage-nodes.ts";
 
 /** A field that selects no devices because of another one; both are paths below `spec`. */

@@ -1,3 +1,4 @@
+import { regexAutomaton } from "../../../../api/shared/regex-automaton.ts";
 import type { CephxKeyType } from "../../../../ceph/cephx-key.ts";
 import { appLabels, nodeLabel } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
@@ -6,7 +7,6 @@ import { nodeObjectName } from "../../../../daemons/pod/node-object-name.ts";
 import { configVolume, hostFolder, imageEnv, imageOf, keyringVolume, lastMessage, monEnv } from "../../../../daemons/pod/pod-parts.ts";
 import type { Job } from "../../../../kube/kinds.ts";
 import { escapeReferences, expandReferences } from "../../../../kube/objects/variable-references.ts";
-import { regexAutomaton } from "../../../../schema/regex-automaton.ts";
 import devicesScript from "../../../../scripts/devices.py";
 import neverOpened from "../../../../scripts/never-opened.sh";
 import partitionsScript from "../../../../scripts/partitions.py";

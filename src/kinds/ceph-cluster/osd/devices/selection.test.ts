@@ -1,7 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
 import { createTestWorld } from "../../../../../test/support/test-world.ts";
+import type { CephClusterSpec } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, Node, Pod } from "../../../../kube/kinds.ts";
-import type { CephClusterSpec } from "../../../../schema/ceph-cluster.ts";
 import { disksAnnotation } from "../../../../simkube/controllers/nodes.ts";
 
 type Storage = NonNullable<CephClusterSpec["storage"]>;

@@ -1,0 +1,65 @@
+import { z } from "zod";
+import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import { childStatusFields } from "../shared/conditions-schema.ts";
+import { text } from "../shared/fields.ts";
+import { fixed, neverRemoved } from "../shared/fixed.ts";
+import { keptStatusFields } from "../shared/kept-status-schema.ts";
+import { schedule } from "../shared/pool-schema.ts";
+
+const mirroring = z
+  .object({
+    mode: z.enum(["", "pool", "image"]).describe("What to mirror: every image (pool) or only selected images (image)."),
+    remoteNamespace: text("Name of the RADOS namespace in the other cluster. Defaults to the same name."),
+    snapshotSchedules: z.array(schedule).describe("Schedules for mirroring snapshots.").optional(),
+  })
+  .describe("Mirroring to another Ceph cluster.")
+  .optional();
+
+/** The spec of a CephBlockPoolRadosNamespace, with Rook's field names. */
+export const namespaceSpec = z
+  .object({
+    blockPoolName: fixed("blockPoolName").describe("Name of the CephBlockPool that contains the RADOS namespace."),
+    name: fixed("name")
+      .describe(
+        "Name of the RADOS namespace in the pool. Defaults to the name of the CephBlockPoolRadosNamespace. `<implicit>` is the default namespace, which every pool has.",
+      )
+      .optional(),
+    clusterID: fixed("clusterID", { minLength: 1, maxLength: 36, pattern: "^[a-zA-Z0-9_-]+$" })
+      .describe("ID of the RADOS namespace for the clusterID of StorageClasses. Defaults to an ID derived from its names.")
+      .optional(),
+    mirroring,
+  })
+  .meta(neverRemoved("name", "clusterID"))
+  .describe("Desired state of the RADOS namespace.");
+
+const { mirroringStatus, mirroringInfo, snapshotScheduleStatus } = keptStatusFields;
+
+/** The status of a CephBlockPoolRadosNamespace; only the operator writes it. */
+export const namespaceStatus = z
+  .object({
+    ...childStatusFields,
+    ...{ mirroringStatus, mirroringInfo, snapshotScheduleStatus },
+    info: z
+      .object({ clusterID: text("ID of the RADOS namespace for the clusterID of StorageClasses.") })
+      .describe("Information about the RADOS namespace.")
+      .nullable()
+      .optional(),
+  })
+  .describe("Observed state of the RADOS namespace. Only the operator writes it.");
+
+/** The CustomResourceDefinition of CephBlockPoolRadosNamespace. */
+export const namespaceCrd: Readonly<CrdDefinition> = {
+  kind: "CephBlockPoolRadosNamespace",
+  plural: "cephblockpoolradosnamespaces",
+  shortNames: ["cephbprns", "cephrns"],
+  description: "A RADOS namespace in a pool, which separates RBD images of several tenants.",
+  columns: [
+    column("Phase", "string", ".status.phase"),
+    column("BlockPool", "string", ".spec.blockPoolName"),
+    column("Age", "date", ".metadata.creationTimestamp"),
+    readyColumn,
+    messageColumn,
+  ],
+  spec: namespaceSpec,
+  status: namespaceStatus,
+};

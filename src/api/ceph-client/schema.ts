@@ -1,0 +1,72 @@
+import { z } from "zod";
+import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import { childStatusFields } from "../shared/conditions-schema.ts";
+import { flag, oneOf, rules, text } from "../shared/fields.ts";
+import { keptStatusFields } from "../shared/kept-status-schema.ts";
+
+/** A renamed user would stay in Ceph under its old name, with a valid key. The rule also covers setting and removing the field. */
+const oneName = {
+  rule: "(has(self.name) ? self.name : '') == (has(oldSelf.name) ? oldSelf.name : '')",
+  message: "name cannot be changed; create another CephClient for the new user, and delete this one",
+} as const;
+
+/** The spec of a CephClient, with Rook's field names. */
+export const clientSpec = z
+  .object({
+    caps: z.record(z.string(), z.string()).describe("Capabilities of the user by daemon type, such as `mon: allow r`."),
+    name: text("Name of the Ceph user without `client.`. Defaults to the name of the CephClient."),
+    secretName: z
+      .string()
+      .meta(rules({ rule: "self == oldSelf", message: "secretName cannot be changed in one step; remove it first, then set the new name" }))
+      .describe("Secret in which the key is stored. Defaults to `rook-ceph-client-` and the name of the CephClient.")
+      .optional(),
+    removeSecret: flag("Do not create a Secret: the key is then available only from Ceph."),
+    security: z
+      .object({
+        cephx: z
+          .object({
+            keyRotationPolicy: oneOf(["", "Disabled", "KeyGeneration"], "When the key is rotated."),
+            keyGeneration: z
+              .int()
+              .min(0)
+              .max(4_294_967_295)
+              .meta({ ...rules({ rule: "self >= oldSelf", message: "keyGeneration can only increase" }), format: "int64" })
+              .describe("Increase this number to rotate the key.")
+              .optional(),
+            keyType: oneOf(
+              ["", "aes", "aes256k"],
+              "Key type of a new user. Kernels before 7.0 require aes. An existing key keeps its type.",
+            ),
+          })
+          .meta(rules({ rule: "!has(oldSelf.keyGeneration) || has(self.keyGeneration)", message: "keyGeneration cannot be removed" }))
+          .describe("Settings of the user's cephx key.")
+          .optional(),
+      })
+      .describe("Security settings.")
+      .optional(),
+  })
+  .meta(rules(oneName))
+  .describe("Desired state of the Ceph user.");
+
+/** The status of a CephClient; only the operator writes it. */
+export const clientStatus = z
+  .object({
+    ...childStatusFields,
+    cephx: keptStatusFields.cephx,
+    info: z
+      .object({ secretName: text("Secret that contains the key.") })
+      .describe("Location of the key.")
+      .optional(),
+  })
+  .describe("Observed state of the user. Only the operator writes it.");
+
+/** The CustomResourceDefinition of CephClient. */
+export const clientCrd: Readonly<CrdDefinition> = {
+  kind: "CephClient",
+  plural: "cephclients",
+  shortNames: ["cephcl"],
+  description: "A Ceph user, with its key in a Secret.",
+  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
+  spec: clientSpec,
+  status: clientStatus,
+};

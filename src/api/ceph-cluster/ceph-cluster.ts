@@ -1,0 +1,22 @@
+// No zod at run time here: the operator needs only the types, and zod costs memory.
+import type { z } from "zod";
+import { defineKind, type KubeObject } from "../../kube/object.ts";
+import type { clusterSpec } from "./schema/spec.ts";
+import type { clusterStatus } from "./schema/status.ts";
+
+/** The spec as the API server returns it: every field may be missing, and some may be null. */
+export type CephClusterSpec = z.input<typeof clusterSpec>;
+export type CephClusterStatus = z.infer<typeof clusterStatus>;
+
+/** A Ceph cluster. */
+export interface CephCluster extends KubeObject {
+  spec: CephClusterSpec;
+  status?: CephClusterStatus;
+}
+
+export const CephCluster = defineKind<CephCluster>({
+  apiVersion: "ceph.rook.io/v1",
+  kind: "CephCluster",
+  plural: "cephclusters",
+  namespaced: true,
+});

@@ -1,0 +1,92 @@
+import { z } from "zod";
+import { secretKey } from "../../shared/common.ts";
+import { flag, keepsUnknown, oneOf, rules, text, texts, whole } from "../../shared/fields.ts";
+
+const unchanging = rules({ rule: "self == oldSelf", message: "dataDirHostPath cannot be changed: it contains the mons' data" });
+
+/** Cluster-wide configuration. */
+export const configFields = {
+  cephConfig: z
+    .record(z.string(), z.record(z.string(), z.string()))
+    .describe("Ceph configuration options by section (global, mon, osd.3 …) and name. An option removed here stays set in Ceph.")
+    .nullable()
+    .optional(),
+  cephConfigFromSecret: z
+    .record(z.string(), z.record(z.string(), secretKey))
+    .describe("Like cephConfig, with values from Secrets in this namespace.")
+    .nullable()
+    .optional(),
+  dataDirHostPath: z
+    .string()
+    .regex(/^\/(\S+)/)
+    .meta(unchanging)
+    .describe("Host directory for mon data, logs and crash reports. It must not contain the data of another cluster.")
+    .optional(),
+  csi: z
+    .object({
+      cephfs: z
+        .object({
+          fuseMountOptions: text("Mount options for ceph-fuse."),
+          kernelMountOptions: text("Mount options for the kernel client."),
+        })
+        .describe("Settings for CephFS volumes.")
+        .optional(),
+      readAffinity: z
+        .object({
+          crushLocationLabels: texts("Node labels that give a client's location in the CRUSH map."),
+          enabled: flag("Let clients read from the nearest OSD."),
+        })
+        .describe("Which OSDs clients read from.")
+        .optional(),
+      skipUserCreation: flag("Do not create Ceph users for the CSI drivers."),
+    })
+    .describe("Settings for the CSI drivers of this cluster.")
+    .optional(),
+  external: z
+    .object({ enable: flag("Connect to a Ceph cluster that is managed elsewhere, and create no daemons.") })
+    .meta(keepsUnknown)
+    .describe("A Ceph cluster outside this Kubernetes cluster.")
+    .nullable()
+    .optional(),
+  cleanupPolicy: z
+    .object({
+      allowUninstallWithVolumes: flag("Delete the CephCluster even while PersistentVolumes still use it."),
+      confirmation: z
+        .string()
+        .regex(/^$|^yes-really-destroy-data$/)
+        .describe("Set to yes-really-destroy-data to destroy the cluster's data on all nodes and disks when this CephCluster is deleted.")
+        .nullable()
+        .optional(),
+      sanitizeDisks: z
+        .object({
+          dataSource: oneOf(["zero", "random"], "Data that method complete writes to the disks."),
+          iteration: whole("Number of times the disks are overwritten. Defaults to 1.", { format: "int32" }),
+          method: oneOf(
+            ["complete", "quick"],
+            "quick removes Ceph's metadata from the disk; complete overwrites the whole disk. Defaults to quick.",
+          ),
+        })
+        .describe("How disks are wiped.")
+        .nullable()
+        .optional(),
+      wipeDevicesFromOtherClusters: flag("Wipe and use selected devices that contain OSDs of another cluster."),
+    })
+    .describe("What to do with the data when this CephCluster is deleted.")
+    .nullable()
+    .optional(),
+  disruptionManagement: z
+    .object({
+      machineDisruptionBudgetNamespace: text("No effect; accepted for compatibility with Rook."),
+      manageMachineDisruptionBudgets: flag("No effect; accepted for compatibility with Rook."),
+      managePodBudgets: flag("Create PodDisruptionBudgets that limit how many daemons a node drain evicts at once."),
+      osdMaintenanceTimeout: whole("Minutes before Ceph may mark the OSDs of a drained node out. Defaults to 30.", {
+        format: "int64",
+      }),
+      pgHealthCheckTimeout: whole("No effect; accepted for compatibility with Rook.", { format: "int64" }),
+      pgHealthyRegex: text("Regular expression for the states in which a placement group (PG) is healthy."),
+    })
+    .describe("Protection of the daemons during node drains.")
+    .nullable()
+    .optional(),
+  removeOSDsIfOutAndSafeToRemove: flag("Remove OSDs that are down and out once Ceph no longer needs their data."),
+} as const;

@@ -1,0 +1,122 @@
+import { z } from "zod";
+import { claimTemplate, quantity } from "../../shared/common.ts";
+import { flag, oneOf, port, rules, text, textLike, texts, whole } from "../../shared/fields.ts";
+
+const zone = z.object({
+  arbiter: flag("Whether this is the arbiter zone: it has a tie-breaker mon and no OSDs."),
+  name: text("Name of the zone, as in the node label failureDomainLabel."),
+  volumeClaimTemplate: claimTemplate.describe("Volume claim template for the mons in this zone.").optional(),
+});
+
+// 9 is the maximum of mon.count; the bound keeps the CEL cost of the rules within the API server's budget
+const zones = z.array(zone).meta({ maxItems: 9 });
+
+const monRules = rules(
+  {
+    rule: "!has(self.zones) || size(self.zones) <= (has(self.count) && self.count > 0 ? self.count : 3)",
+    message: "mon.zones has more zones than mon.count has mons",
+  },
+  {
+    rule: "!has(self.stretchCluster) || (has(self.stretchCluster.zones) && size(self.stretchCluster.zones) == 3)",
+    message: "mon.stretchCluster requires exactly three zones",
+  },
+);
+
+/** The daemons of the cluster, except OSDs. */
+export const daemonsFields = {
+  mon: z
+    .object({
+      allowMultiplePerNode: flag("Allow several mons on one node. Not for production: losing that node can cost the quorum."),
+      count: whole(
+        "Number of mons. Defaults to 3; use 5 to tolerate two failures. Use an odd number: an even one tolerates no more failures.",
+        {
+          minimum: 0,
+          maximum: 9,
+        },
+      ),
+      externalMonIDs: texts("IDs of mons in this quorum that are managed elsewhere."),
+      failureDomainLabel: text("Node label that contains the zone, for mon.zones. Defaults to topology.kubernetes.io/zone."),
+      floatingMon: z
+        .object({
+          configmapName: z.string().min(1).max(253).describe("ConfigMap with the settings of the mon's volume."),
+          name: z
+            .string()
+            .min(1)
+            .max(1)
+            .regex(/^[a-z]$/)
+            .describe("ID of the mon: one letter."),
+        })
+        .describe("A mon that moves between two nodes together with its replicated volume.")
+        .optional(),
+      stretchCluster: z
+        .object({
+          failureDomainLabel: text("Node label that contains the zone. Defaults to topology.kubernetes.io/zone."),
+          subFailureDomain: text("Failure domain for the replicas within a zone. Defaults to host."),
+          zones: zones.describe("Exactly three zones, one of them the arbiter.").nullable().optional(),
+        })
+        .describe("A cluster stretched over two sites, with a tie-breaker mon at a third.")
+        .optional(),
+      volumeClaimTemplate: claimTemplate.describe("Volume claim template for the mons' data, instead of dataDirHostPath.").optional(),
+      zones: zones.describe("Zones for the mons: each new mon runs in the zone that has the fewest.").optional(),
+    })
+    .meta(monRules)
+    .describe("The mons (Ceph monitors). They store the cluster maps; a majority of them must run.")
+    .nullable()
+    .optional(),
+  mgr: z
+    .object({
+      allowMultiplePerNode: flag("Allow several mgrs on one node."),
+      count: whole("Number of mgrs. Defaults to 1; with 2, one is a standby.", { minimum: 0, maximum: 5 }),
+      hostNetwork: flag("Run the mgrs on the host network, regardless of spec.network."),
+      modules: z
+        .array(
+          z.object({
+            enabled: flag("Whether the module is enabled."),
+            name: text("Name of the module. For dashboard and prometheus, use dashboard.enabled and monitoring.metricsDisabled instead."),
+            settings: z
+              .object({
+                balancerMode: oneOf(["", "crush-compat", "upmap", "read", "upmap-read"], "Mode of the balancer module."),
+              })
+              .describe("Settings of the module.")
+              .optional(),
+          }),
+        )
+        .describe("Modules to enable or disable.")
+        .nullable()
+        .optional(),
+    })
+    .describe("The mgrs (Ceph managers). They serve metrics, the dashboard and other modules.")
+    .nullable()
+    .optional(),
+  crashCollector: z
+    .object({
+      daysToRetain: whole("Days after which crash reports are deleted. By default they are kept."),
+      disable: flag("Do not run crash collectors, which post crash reports to Ceph."),
+    })
+    .describe("Collection of the daemons' crash reports.")
+    .nullable()
+    .optional(),
+  logCollector: z
+    .object({
+      enabled: flag("Also write the daemons' logs to files in dataDirHostPath, and rotate them."),
+      maxLogSize: quantity.describe("Size at which a log file is rotated. Defaults to 500M.").optional(),
+      periodicity: textLike("^$|^(hourly|daily|weekly|monthly|1h|24h|1d)$", "How often log files are rotated."),
+    })
+    .describe("Log files of the daemons.")
+    .nullable()
+    .optional(),
+  dashboard: z
+    .object({
+      enabled: flag(
+        "Enable the dashboard. The operator creates a Service, and the Secret rook-ceph-dashboard-password for the user admin.",
+      ),
+      port: port("Port of the dashboard. Defaults to 8443 with ssl and to 7000 without."),
+      prometheusEndpoint: text("URL of the Prometheus from which the dashboard reads its graphs."),
+      prometheusEndpointSSLVerify: flag("Verify the TLS certificate of that Prometheus."),
+      ssl: flag("Serve the dashboard over TLS. Ceph creates a self-signed certificate unless you provide one."),
+      urlPrefix: text("URL path prefix of the dashboard."),
+    })
+    .describe("Ceph's dashboard.")
+    .nullable()
+    .optional(),
+} as const;

@@ -1,0 +1,41 @@
+import { z } from "zod";
+import { objectReference } from "../../shared/common.ts";
+import { flag, port, text } from "../../shared/fields.ts";
+
+/** Metrics for Prometheus. */
+export const monitoringFields = {
+  monitoring: z
+    .object({
+      enabled: flag("Create ServiceMonitors for the Prometheus Operator."),
+      exporter: z
+        .object({
+          hostNetwork: z.boolean().describe("Run the exporters on the host network.").nullable().optional(),
+          perfCountersPrioLimit: z.int().meta({ format: "int64" }).describe("Lowest priority of the counters to export.").default(5),
+          port: z.int().min(1).max(65_535).meta({ format: "int32" }).describe("Port of the exporters. Defaults to 9926.").optional(),
+          statsPeriodSeconds: z.int().meta({ format: "int64" }).describe("Seconds between two readings of the counters.").default(5),
+        })
+        .describe(
+          "The ceph-exporters, one per node. They export the daemons' performance counters. If the image contains no ceph-exporter, the mgrs do.",
+        )
+        .optional(),
+      externalMgrEndpoints: z
+        .array(
+          z.object({
+            hostname: text("Host name of the mgr."),
+            ip: z.string().describe("IP address of the mgr."),
+            nodeName: text("Node of the mgr."),
+            targetRef: objectReference.describe("Object that the address belongs to.").optional(),
+          }),
+        )
+        .describe("Addresses of mgrs outside this Kubernetes cluster.")
+        .nullable()
+        .optional(),
+      externalMgrPrometheusPort: port("Metrics port of those mgrs. Defaults to 9283."),
+      interval: text("Interval between metric collections, such as 10s."),
+      metricsDisabled: flag("Disable the metrics of mgrs and exporters."),
+      port: port("Metrics port of the mgrs. Defaults to 9283."),
+    })
+    .describe("Metrics for Prometheus.")
+    .nullable()
+    .optional(),
+} as const;

@@ -1,0 +1,123 @@
+import { z } from "zod";
+import { flag, oneOf, rules, text, textLike, texts, whole } from "./fields.ts";
+
+const classOf = (which: string) => z.string().min(1).describe(`Device class of the ${which} copies.`);
+
+const replicated = z
+  .object({
+    size: z.int().meta({ minimum: 0 }).describe("Number of copies of each object. With 1, the loss of one device loses data."),
+    requireSafeReplicaSize: flag("Reject a size of 1."),
+    targetSizeRatio: z
+      .number()
+      .min(0)
+      .describe("Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.")
+      .optional(),
+    replicasPerFailureDomain: whole("Number of copies in each failure domain.", { minimum: 1 }),
+    subFailureDomain: text("Failure domain for the copies within one failure domain. Defaults to host."),
+    hybridStorage: z
+      .object({ primaryDeviceClass: classOf("first"), secondaryDeviceClass: classOf("other") })
+      .describe("Store the first copy on a different device class than the others.")
+      .nullable()
+      .optional(),
+  })
+  .describe("Replication: store full copies of each object.")
+  .optional();
+
+const erasureCoded = z
+  .object({
+    dataChunks: z.int().meta({ minimum: 0 }).describe("Number of chunks into which an object is split."),
+    codingChunks: z.int().meta({ minimum: 0 }).describe("Number of additional chunks: as many chunks may be lost without data loss."),
+    algorithm: oneOf(["isa", "jerasure"], "Erasure code plugin. Defaults to Ceph's default."),
+    stripeUnit: oneOf(["4Ki", "16Ki", "64Ki", "256Ki", "1Mi"], "Size of the stripe unit: the consecutive data of an object in one chunk."),
+    crushNumFailureDomains: whole("Number of failure domains over which the chunks are spread.", { minimum: 1, format: "int32" }),
+    crushOSDsPerFailureDomain: whole("Number of chunks in each failure domain.", { minimum: 1, format: "int32" }),
+  })
+  .meta(
+    rules({
+      rule: "has(self.crushNumFailureDomains) == has(self.crushOSDsPerFailureDomain)",
+      message: "crushNumFailureDomains and crushOSDsPerFailureDomain must be specified together",
+    }),
+  )
+  .describe("Erasure coding: store data and coding chunks, which needs less space than replication.")
+  .optional();
+
+/** A schedule of mirroring snapshots. */
+export const schedule = z.object({
+  path: text("Images to which the schedule applies. Defaults to all images."),
+  interval: text("Interval between snapshots, such as `24h`."),
+  startTime: text("Start time of the schedule (ISO 8601)."),
+});
+
+const mirroring = z
+  .object({
+    enabled: flag("Mirror the pool to another cluster."),
+    mode: oneOf(["pool", "image", "init-only"], "What to mirror: every image of the pool (pool) or only selected images (image)."),
+    peers: z
+      .object({ secretNames: texts("Names of the Secrets with the peers' bootstrap tokens.") })
+      .describe("The peer clusters.")
+      .nullable()
+      .optional(),
+    snapshotSchedules: z.array(schedule).describe("Schedules for mirroring snapshots.").optional(),
+  })
+  .describe("Mirroring to another Ceph cluster.")
+  .optional();
+
+const statusCheck = z
+  .object({
+    mirror: z
+      .object({
+        disabled: flag("Disable the mirroring check."),
+        interval: text("Interval between checks."),
+        timeout: text("No effect; accepted for compatibility with Rook."),
+      })
+      .describe("Check of the mirroring status.")
+      .nullable()
+      .optional(),
+  })
+  .describe("Periodic checks.")
+  .nullable()
+  .optional();
+
+const quotas = z
+  .object({
+    maxBytes: whole("Maximum size in bytes; 0 means no limit. maxSize takes precedence.", { minimum: 0, format: "int64" }),
+    maxSize: textLike("^[0-9]+[\\.]?[0-9]*([KMGTPE]i|[kMGTPE])?$", "Maximum size, such as `10Gi`; 0 means no limit."),
+    maxObjects: whole("Maximum number of objects; 0 means no limit.", { minimum: 0, format: "int64" }),
+  })
+  .describe("Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.")
+  .nullable()
+  .optional();
+
+/** The fields of a pool, with Rook's names, in CephBlockPool, CephFilesystem and CephObjectStore. */
+export const poolFields = {
+  failureDomain: text("CRUSH bucket type over which copies or chunks are spread: osd, host, rack, zone … Defaults to host."),
+  crushRoot: z.string().describe("CRUSH root of the pool. Defaults to the CephCluster's.").nullable().optional(),
+  deviceClass: z.string().describe("Device class of the pool: hdd, ssd or nvme. Defaults to any.").nullable().optional(),
+  enableCrushUpdates: z
+    .boolean()
+    .describe("Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.")
+    .nullable()
+    .optional(),
+  replicated,
+  erasureCoded,
+  compressionMode: z
+    .enum(["none", "passive", "aggressive", "force", ""])
+    .describe("Deprecated; use the parameter compression_mode instead.")
+    .nullable()
+    .optional(),
+  parameters: z
+    .record(z.string(), z.string())
+    .describe(
+      "Pool settings by name, as for `ceph osd pool set`. Removing one here leaves it set in Ceph; the status reports how to clear it.",
+    )
+    .nullable()
+    .optional(),
+  quotas,
+  application: text("Application that uses the pool: rbd, cephfs, rgw …"),
+  enableRBDStats: flag("Export per-image metrics of this pool to Prometheus."),
+  mirroring,
+  statusCheck,
+} as const;
+
+/** A pool within the spec of another kind. */
+export const poolSpec = z.object(poolFields);

@@ -9,7 +9,7 @@ import {
 import type { MdsMap } from "../../ceph/commands/fs.ts";
 import { csiGroup } from "../../ceph/commands/subvolume-groups.ts";
 import { shellWord } from "../../ceph/quote.ts";
-import { podTroubleOf } from "../../daemons/diagnosis/pod-trouble.ts";
+import { deploymentTrouble } from "../../daemons/diagnosis/daemon-trouble.ts";
 import { sayTrouble } from "../../daemons/diagnosis/trouble.ts";
 import { readySince, timeOfDay } from "../../daemons/pod/pods.ts";
 import { sayHold } from "../../daemons/rollout/explain.ts";
@@ -148,11 +148,11 @@ function sayMdsHold(hold: MdsHold): string {
 function troubleOf({ name, isBack, found, pod, role, state }: MdsView, now: number): string | undefined {
   if (isBack) return undefined;
   if (found === undefined) return `mds ${name} is being created`;
-  if (pod === undefined) return `mds ${name} has no Pod`;
-  const where = pod.spec?.nodeName === undefined ? "" : ` on ${pod.spec.nodeName}`;
-  const since = `since ${timeOfDay(readySince(pod))}`;
-  const trouble = podTroubleOf(pod, { now, fields: mdsType.fields });
+  const where = pod?.spec?.nodeName === undefined ? "" : ` on ${pod.spec.nodeName}`;
+  const trouble = deploymentTrouble(found, pod === undefined ? [] : [pod], { now, fields: mdsType.fields });
   if (trouble !== undefined) return `mds ${name}${where} ${sayTrouble(trouble, now)}`;
+  if (pod === undefined) return `mds ${name} has no Pod`;
+  const since = `since ${timeOfDay(readySince(pod))}`;
   if (role === "none") return `mds ${name}${where} is not registered in Ceph yet (${since})`;
   return `mds ${name}${where} is ${role === "moving" ? state : "not ready"} (${since})`;
 }

@@ -91,6 +91,26 @@ describe("a CephFilesystem", () => {
     });
   });
 
+  test("reports an MDS that a user scaled to 0, with the command that starts it", async () => {
+    await world.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-mds-myfs-b" }, { spec: { replicas: 0 } });
+    await world.settle();
+
+    expect((await ready())?.message).toMatch(
+      /mds myfs-b is scaled to 0 by \S+ \(since .*\); to start it: kubectl -n rook-ceph scale deployment rook-ceph-mds-myfs-b --replicas=1/,
+    );
+  });
+
+  test("reports why the API server refuses the Pod of an MDS", async () => {
+    const name = "rook-ceph-mds-myfs-b";
+    await world.kube.mergePatch(Deployment, { namespace, name }, { spec: { replicas: 0 } });
+    await world.settle();
+    const refusal = { type: "ReplicaFailure", status: "True", message: `pods "${name}-x" is forbidden: exceeded quota: pods` };
+    await world.kube.mergePatch(Deployment, { namespace, name }, { status: { conditions: [refusal] } }, { subresource: "status" });
+    await world.reconcileOthers();
+
+    expect((await ready())?.message).toContain("mds myfs-b has no Pod: exceeded quota: pods; ");
+  });
+
   test("gets another data pool, and keeps one that was removed from the spec", async () => {
     await change({ dataPools: [{ name: "replicated", replicated: { size: 3 } }, { replicated: { size: 2 } }] });
     await world.settle();

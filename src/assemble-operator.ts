@@ -7,9 +7,10 @@ import { createScopedKube } from "./kube/cache/scoped-kube.ts";
 import type { Clock } from "./kube/clock.ts";
 import type { Kube, KubeReader } from "./kube/kube.ts";
 import type { Logger } from "./kube/logger.ts";
+import { createReconciler } from "./reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "./reconcile/dependencies.ts";
 import { heldKinds } from "./reconcile/held-kinds.ts";
-import type { OperatorKind } from "./reconcile/operator-kind.ts";
+import type { KindDefinition } from "./reconcile/kind-definition.ts";
 import { readReadiness } from "./reconcile/read-readiness.ts";
 import { type Controller, createController } from "./runtime/controller.ts";
 import { createKubeEventRecorder } from "./runtime/kube-event-recorder.ts";
@@ -71,7 +72,7 @@ export interface Operator {
 /** Assembles the operator: caches, a controller for each kind, leader election and events. Nothing runs before `manager.run`. */
 export function assembleOperator(parts: OperatorParts): Operator {
   const { kube, clock, random, log, metrics, watchNamespace } = parts;
-  const controllers = new Map<OperatorKind, Controller>();
+  const controllers = new Map<KindDefinition, Controller>();
   const cache = createScopedKube({
     ...{ kube, clock, log, random },
     ...heldKinds(operatorKinds, watchNamespace),
@@ -97,7 +98,7 @@ export function assembleOperator(parts: OperatorParts): Operator {
       operatorKind,
       createController({
         name: operatorKind.kind.kind.toLowerCase(),
-        reconciler: operatorKind.createReconciler(dependencies),
+        reconciler: createReconciler(operatorKind, dependencies),
         triggers: operatorKind.triggers({
           reader: cache,
           enqueue: (request) => enqueue(operatorKind, request),
@@ -126,14 +127,14 @@ export function assembleOperator(parts: OperatorParts): Operator {
 
 /** Functions that enqueue objects. Without a namespace they enqueue those of all namespaces that the operator watches. */
 interface Triggers {
-  readonly enqueue: (operatorKind: OperatorKind, request: Request) => void;
-  readonly triggerKind: (operatorKind: OperatorKind, namespace?: string) => void;
+  readonly enqueue: (operatorKind: KindDefinition, request: Request) => void;
+  readonly triggerKind: (operatorKind: KindDefinition, namespace?: string) => void;
   readonly triggerAll: (namespace?: string) => void;
 }
 
 /** They ignore namespaces that the operator does not watch: the cache would read those from the API server, and a pass would change them. */
 function triggersOf(
-  controllers: ReadonlyMap<OperatorKind, Controller>,
+  controllers: ReadonlyMap<KindDefinition, Controller>,
   cache: KubeReader,
   { watchNamespace, log }: OperatorParts,
 ): Triggers {
@@ -197,13 +198,13 @@ function electionOf({
 /**
  * Requests for all cached objects of a kind, in one namespace or in all. The cache answers at once as long as the operator may read them.
  */
-async function requestsFor(cache: KubeReader, { kind }: OperatorKind, namespace: string | undefined): Promise<Request[]> {
+async function requestsFor(cache: KubeReader, { kind }: KindDefinition, namespace: string | undefined): Promise<Request[]> {
   const objects = await cache.list(kind, namespace === undefined ? {} : { namespace });
   return objects.map(({ metadata }) => ({ namespace: metadata.namespace ?? "", name: metadata.name ?? "" }));
 }
 
 /** The interval between passes over a cached object. */
-const intervalOf = (cache: KubeReader, operatorKind: OperatorKind) => async (request: Request) => {
+const intervalOf = (cache: KubeReader, operatorKind: KindDefinition) => async (request: Request) => {
   const object = await cache.get(operatorKind.kind, request);
   return object === undefined ? undefined : operatorKind.intervalFor(object);
 };

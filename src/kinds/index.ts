@@ -1,10 +1,9 @@
 import type { CrdDefinition } from "../api/crd/crd.ts";
 import { type DaemonType, inUpdateOrder } from "../daemons/daemon-type.ts";
 import type { Kind } from "../kube/object.ts";
-import type { ChildKind, ChildObject } from "../reconcile/child-kind.ts";
+import type { ChildObject, ChildParts } from "../reconcile/child-kind.ts";
 import type { WantedDaemons } from "../reconcile/dependencies.ts";
-import type { OperatorKind } from "../reconcile/operator-kind.ts";
-import { operatorKindOf } from "../reconcile/operator-kind-of.ts";
+import type { KindDefinition } from "../reconcile/kind-definition.ts";
 import { triggeredByChildren } from "../reconcile/triggered-by-children.ts";
 import { blockPoolKind } from "./ceph-block-pool/kind.ts";
 import { radosNamespaceKind } from "./ceph-block-pool-rados-namespace/kind.ts";
@@ -15,7 +14,7 @@ import { subvolumeGroupKind } from "./ceph-filesystem-subvolume-group/kind.ts";
 import { notReconciled } from "./not-reconciled.ts";
 
 /** The kinds that belong to a CephCluster. docs/design/0004-kinds.md describes how to add one. */
-export const childKinds: readonly ChildKind<ChildObject>[] = [
+export const childKinds: readonly (KindDefinition & ChildParts<ChildObject>)[] = [
   clientKind,
   blockPoolKind,
   radosNamespaceKind,
@@ -24,12 +23,12 @@ export const childKinds: readonly ChildKind<ChildObject>[] = [
 ];
 
 /** Every kind that the operator reconciles. */
-export const operatorKinds: readonly OperatorKind[] = [
+export const operatorKinds: readonly KindDefinition[] = [
   triggeredByChildren(
     clusterKind,
     childKinds.map(({ kind }) => kind),
   ),
-  ...childKinds.map(operatorKindOf),
+  ...childKinds,
 ];
 
 /** Rook's kinds that the operator does not reconcile. */

@@ -1,19 +1,19 @@
-import type { FieldTable } from "../api/ceph-cluster/unsupported.ts";
-import type { SpecProblem } from "../api/shared/spec-problem.ts";
-import type { ChildPass } from "./child-pass.ts";
+import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
+import { type FieldTable, fieldsWithoutEffect } from "../api/ceph-cluster/unsupported.ts";
+import { ConfigMap, Deployment, Pod, Secret, Service } from "../kube/kinds.ts";
+import { triggerOwner, triggerSelf, triggerViewed } from "../runtime/triggers.ts";
+import { type ChildSteps, workOnChild } from "./child-work.ts";
 import type { CommonReason } from "./common-reasons.ts";
-import type { Dependents } from "./dependents.ts";
-import type { ManagedObject, ManagedStatus } from "./managed-kind.ts";
-import type { OperatorKind } from "./operator-kind.ts";
-import type { StepOutcome } from "./outcome.ts";
+import type { KindDefinition, ManagedObject, ReadKind, StatusTraits } from "./kind-definition.ts";
 
+export type { ChildFindings } from "./child-work.ts";
 export type { Dependents } from "./dependents.ts";
 
 /** An object that belongs to the CephCluster of its namespace: a pool, a file system, a client. */
 export type ChildObject = ManagedObject;
 
 /** A condition that reports whether an object's deletion is blocked. */
-export interface DeletionCondition {
+interface DeletionCondition {
   readonly type: string;
   /** Its reason while something uses the object. */
   readonly blocked: string;
@@ -21,35 +21,78 @@ export interface DeletionCondition {
   readonly free: string;
 }
 
-/** Result of a reconcile pass: the outcomes of its steps, and more for the status. */
-export interface ChildFindings<S> {
-  /** The outcomes of all steps, in order. */
-  readonly outcomes: readonly StepOutcome<string>[];
-  /** The status fields that are specific to the kind. Missing or undefined ones are removed from the status, except `keptFields`. */
-  readonly status: Omit<S, keyof ManagedStatus>;
-  /** Appended to the message when the object is Ready. */
-  readonly remarks?: readonly string[];
+/** Possible reasons of a child's conditions. */
+export type ChildReason<Own extends string> = Own | CommonReason;
+
+/** What a kind that belongs to a CephCluster says of itself. */
+export interface ChildParts<T extends ChildObject>
+  extends ChildSteps<T>,
+    Omit<KindDefinition<T>, "events" | "triggers" | "intervalFor" | "traits" | "withoutEffect" | "work" | "gone"> {
+  /** Rook's equivalent of `DeletionIsBlocked` for this kind, with its two reasons. */
+  readonly deletionCondition?: DeletionCondition;
+  /** The fields of this spec that have an effect; the operator reports all others. */
+  fields(object: T): FieldTable;
+}
+
+/** Kinds that the operator reads to find the Ceph cluster of a namespace. */
+const cluster: readonly ReadKind[] = [
+  { kind: Pod, where: "homes", isLabelled: true },
+  { kind: Deployment, where: "homes", isLabelled: true },
+  { kind: Service, where: "homes", isLabelled: true },
+  { kind: Secret, where: "homes" },
+  { kind: ConfigMap, where: "homes" },
+];
+
+/**
+ * The definition of a kind that belongs to a CephCluster. Changes of the object, of objects that it owns and of its CephCluster trigger a
+ * pass: after a change of the CephCluster, Ceph may respond again.
+ */
+export function defineChildKind<T extends ChildObject>(child: ChildParts<T>): Readonly<KindDefinition<T, never> & ChildParts<T>> {
+  const { kind, reads } = child;
+  return {
+    ...child,
+    reads: [...cluster, ...reads],
+    triggers: ({ triggerNamespace }) => [
+      triggerSelf(kind),
+      ...reads.map((read) => triggerOwner(read.kind, kind)),
+      triggerViewed(CephCluster, clusterView, ({ metadata }) => {
+        triggerNamespace(metadata.namespace ?? "");
+        return [];
+      }),
+    ],
+    intervalFor: ({ status }) => (status?.phase === "Ready" ? 30_000 : 10_000),
+    traits: childTraits(child),
+    withoutEffect: (object) => fieldsWithoutEffect(object.spec, child.fields(object)),
+    work: (holding) => workOnChild(child, holding),
+  };
 }
 
 /**
- * One kind of object that belongs to a CephCluster. All functions are idempotent and write only differences. `workOnChild` contains what
- * all these kinds share: finding the cluster, checking that Ceph responds, the finalizer.
+ * The fields of a CephCluster that trigger passes over the objects in its namespace. During an update, its message and Ceph's health change every
+ * few seconds, and nothing in its namespace depends on them.
  */
-export interface ChildKind<T extends ChildObject>
-  extends Omit<OperatorKind<T>, "createReconciler" | "triggers" | "intervalFor" | "events"> {
-  /** Rook's equivalent of `DeletionIsBlocked` for this kind, with its two reasons. */
-  readonly deletionCondition?: DeletionCondition;
-  /** Problems that the schema cannot catch; empty for a valid spec. */
-  problems(object: T): readonly SpecProblem[];
-  /** The fields of this spec that have an effect; the operator reports all others. */
-  fields(object: T): FieldTable;
-  /** Makes Ceph and Kubernetes match the spec, as far as possible now. Throws the errors of Ceph and Kubernetes. */
-  reconcile(pass: ChildPass<T>): Promise<ChildFindings<NonNullable<T["status"]>>>;
-  /** What still uses the object. It is removed only once this list is empty. */
-  dependents(pass: ChildPass<T>): Promise<readonly Dependents[]>;
-  /** Removes what was created in Ceph; done when nothing is left. Kubernetes deletes objects with an owner reference. */
-  remove(pass: ChildPass<T>): Promise<StepOutcome<string>>;
+function clusterView({ metadata, status }: CephCluster): unknown {
+  const { uid, generation, deletionTimestamp, labels, annotations } = metadata;
+  const conditions = (status?.conditions ?? []).map((condition) => [condition.type, condition.status, condition.reason]);
+  return { uid, generation, deletionTimestamp, labels, annotations, conditions };
 }
 
-/** Possible reasons of a child's conditions. */
-export type ChildReason<Own extends string> = Own | CommonReason;
+/** How a kind that belongs to a CephCluster fills the common parts of the status. */
+function childTraits<T extends ChildObject>({ deletionCondition }: ChildParts<T>): StatusTraits<T> {
+  const ofDeletion = [
+    { type: "DeletionIsBlocked", blocked: "ObjectHasDependents", free: "ObjectHasNoDependents" },
+    ...(deletionCondition === undefined ? [] : [deletionCondition]),
+  ];
+  return {
+    done: { reason: "ReconcileSucceeded", message: "Everything matches the spec" },
+    unsaid: (who, isDeleting) =>
+      isDeleting ? { reason: "Deleting", message: `Removing ${who}` } : { reason: "CephUnreachable", message: "Configuring" },
+    blockedPhase: "Failure",
+    deletionConditions: (who, deletion) =>
+      ofDeletion.map(({ type, blocked, free }) =>
+        deletion.state === "blocked"
+          ? { type, status: "True", reason: blocked, message: deletion.message }
+          : { type, status: "False", reason: free, message: `Nothing uses ${who} any more` },
+      ),
+  };
+}

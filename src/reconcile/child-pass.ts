@@ -4,7 +4,7 @@ import type { CephStatus } from "../ceph/commands/cluster.ts";
 import type { Deployment } from "../kube/kinds.ts";
 import type { Kind, KubeObject, OwnerReference } from "../kube/object.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
-import type { ManagedObject } from "./managed-kind.ts";
+import type { ManagedObject } from "./kind-definition.ts";
 import type { KindEvent } from "./pass-result.ts";
 
 /** The context of one reconcile pass over one object of a CephCluster. Each pass has a new one. */

@@ -1,4 +1,5 @@
 import type { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
+import type { SpecProblem } from "../api/shared/spec-problem.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import { applier } from "../daemons/names.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
@@ -8,13 +9,12 @@ import { Deployment } from "../kube/kinds.ts";
 import type { KubeReader } from "../kube/kube.ts";
 import { isKubeError } from "../kube/kube-error.ts";
 import type { Kind, KubeObject } from "../kube/object.ts";
-import type { ChildKind, ChildObject } from "./child-kind.ts";
 import type { ChildPass } from "./child-pass.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 import { type Dependents, sayDependents } from "./dependents.ts";
 import { guarded } from "./guarded.ts";
 import { isNamespaceGoing } from "./is-namespace-going.ts";
-import type { Holding } from "./managed-kind.ts";
+import type { Holding, KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
 import { blocked, recheckDelay, type StepOutcome, waiting } from "./outcome.ts";
 import type { DeletionState, PassResult } from "./pass-result.ts";
 import { reachCeph } from "./reach-ceph.ts";
@@ -23,6 +23,28 @@ import { sayProblems } from "./say-problems.ts";
 import { takeOverRefusal } from "./take-over-refusal.ts";
 import { tenantOf } from "./tenant.ts";
 
+/** Result of a reconcile pass: the outcomes of its steps, and more for the status. */
+export interface ChildFindings<S> {
+  /** The outcomes of all steps, in order. */
+  readonly outcomes: readonly StepOutcome<string>[];
+  /** The status fields that are specific to the kind. Missing or undefined ones are removed from the status, except `keptFields`. */
+  readonly status: Omit<S, keyof ManagedStatus>;
+  /** Appended to the message when the object is Ready. */
+  readonly remarks?: readonly string[];
+}
+
+/** What a kind that belongs to a CephCluster does in a pass. All functions are idempotent and write only differences. */
+export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition<T>, "kind"> {
+  /** Problems that the schema cannot catch; empty for a valid spec. */
+  problems(object: T): readonly SpecProblem[];
+  /** Makes Ceph and Kubernetes match the spec, as far as possible now. Throws the errors of Ceph and Kubernetes. */
+  reconcile(pass: ChildPass<T>): Promise<ChildFindings<NonNullable<T["status"]>>>;
+  /** What still uses the object. It is removed only once this list is empty. */
+  dependents(pass: ChildPass<T>): Promise<readonly Dependents[]>;
+  /** Removes what was created in Ceph; done when nothing is left. Kubernetes deletes objects with an owner reference. */
+  remove(pass: ChildPass<T>): Promise<StepOutcome<string>>;
+}
+
 /** Milliseconds between two checks of dependents, at least: the object is reconciled completely each time, and Ceph may respond slowly. */
 const dependentsAgainMs = 1000;
 
@@ -30,7 +52,7 @@ const dependentsAgainMs = 1000;
  * Runs one reconcile pass over an object that belongs to a CephCluster: finds the cluster, checks that Ceph responds, keeps a finalizer
  * while the object has data in Ceph, and lets the kind create or remove it.
  */
-export async function workOnChild<T extends ChildObject>(kind: ChildKind<T>, holding: Holding<T>): Promise<PassResult | "released"> {
+export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, holding: Holding<T>): Promise<PassResult | "released"> {
   const { deps, object, signal } = holding;
   const { namespace = "", deletionTimestamp } = object.metadata;
   const isDeleting = deletionTimestamp !== undefined;
@@ -88,7 +110,7 @@ export async function workOnChild<T extends ChildObject>(kind: ChildKind<T>, hol
   }
 }
 
-async function letGo<T extends ChildObject>({ object, release }: Holding<T>): Promise<"released"> {
+async function letGo<T extends ManagedObject>({ object, release }: Holding<T>): Promise<"released"> {
   await release(object);
   return "released";
 }
@@ -105,19 +127,19 @@ function withoutCluster(cluster: "none" | "doomed", namespace: string): StepOutc
 const ofUnsupportedCluster = ({ metadata: { name = "" } }: CephCluster) =>
   `The operator cannot take over CephCluster ${name} from Rook, so it changes nothing there; the status of the CephCluster says why`;
 
-function heldUp(object: ChildObject, dependents: readonly Dependents[]): DeletionState {
+function heldUp(object: ManagedObject, dependents: readonly Dependents[]): DeletionState {
   const message = `${whoIs(object)} will not be deleted until all dependents are removed: ${dependents.map(sayDependents).join(", ")}`;
   return { state: "blocked", reason: "ObjectHasDependents", message };
 }
 
 /** Reconciles an object whose deletion is blocked, because its users still rely on it. Reports only what is unfinished. */
-async function keepAlive<T extends ChildObject>(kind: ChildKind<T>, pass: ChildPass<T>): Promise<PassResult> {
+async function keepAlive<T extends ManagedObject>(kind: ChildSteps<T>, pass: ChildPass<T>): Promise<PassResult> {
   if (kind.problems(pass.object).length > 0) return { outcomes: [] };
   const { outcomes, status } = await kind.reconcile(pass);
   return { outcomes: outcomes.filter(({ state }) => state !== "done"), status };
 }
 
-function passOver<T extends ChildObject>(object: T, cluster: CephCluster, deps: OperatorDependencies, signal: AbortSignal) {
+function passOver<T extends ManagedObject>(object: T, cluster: CephCluster, deps: OperatorDependencies, signal: AbortSignal) {
   const { namespace = "", name = "" } = object.metadata;
   return {
     deps,

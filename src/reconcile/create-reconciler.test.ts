@@ -5,7 +5,6 @@ import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import { clientKind } from "../kinds/ceph-client/kind.ts";
 import type { Kube } from "../kube/kube.ts";
 import { createReconciler } from "./create-reconciler.ts";
-import { managedChild } from "./operator-kind-of.ts";
 
 test("an object is not released if its CephCluster is missing only in the cache", async () => {
   const key = { namespace: "rook-ceph", name: "images" };
@@ -20,7 +19,7 @@ test("an object is not released if its CephCluster is missing only in the cache"
   await kube.delete(CephClient, key);
 
   const list: Kube["list"] = async (kind, selection) => (kind.kind === CephCluster.kind ? [] : kube.list(kind, selection));
-  const reconciler = createReconciler(managedChild(clientKind), { ...dependencies, kube: { ...kube, list }, live: kube });
+  const reconciler = createReconciler(clientKind, { ...dependencies, kube: { ...kube, list }, live: kube });
   await reconciler.reconcile(key, new AbortController().signal);
 
   expect((await kube.get(CephClient, key))?.metadata.finalizers).toEqual(["cephclient.ceph.rook.io"]);
@@ -36,7 +35,7 @@ test("an object with only finalizers of other controllers reports its deletion",
     spec: { caps: { mon: "allow r" } },
   });
   await kube.delete(CephClient, key);
-  const reconciler = createReconciler(managedChild(clientKind), { ...dependencies, kube, live: kube });
+  const reconciler = createReconciler(clientKind, { ...dependencies, kube, live: kube });
 
   await reconciler.reconcile(key, new AbortController().signal);
 

@@ -5,7 +5,7 @@ import type { Reconciler, Request, Result } from "../runtime/reconciler.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 import { hasFinalizer, heldByOthers, withFinalizer, withoutFinalizer } from "./finalizer.ts";
 import { ObjectGoneError } from "./guarded.ts";
-import type { Holding, ManagedKind, ManagedObject, Worked } from "./managed-kind.ts";
+import type { Holding, KindDefinition, ManagedObject, Worked } from "./kind-definition.ts";
 import { waiting } from "./outcome.ts";
 import type { PassResult } from "./pass-result.ts";
 import { report } from "./report.ts";
@@ -17,7 +17,7 @@ import { withoutRight } from "./without-right.ts";
  * conditions and events. It keeps no state between passes, and never decides by a status.
  */
 export function createReconciler<T extends ManagedObject, Own extends string = never>(
-  kind: ManagedKind<T, Own>,
+  kind: KindDefinition<T, Own>,
   deps: OperatorDependencies,
 ): Reconciler {
   return {
@@ -48,7 +48,10 @@ export function createReconciler<T extends ManagedObject, Own extends string = n
 }
 
 /** Calls the kind, except for an object that only has finalizers of other controllers left. */
-async function work<T extends ManagedObject, Own extends string>(kind: ManagedKind<T, Own>, holding: Holding<T>): Promise<Worked<T, Own>> {
+async function work<T extends ManagedObject, Own extends string>(
+  kind: KindDefinition<T, Own>,
+  holding: Holding<T>,
+): Promise<Worked<T, Own>> {
   const { object } = holding;
   if (object.metadata.deletionTimestamp === undefined || hasFinalizer(kind.kind, object)) return kind.work(holding);
   const message = heldByOthers(kind.kind, object);
@@ -64,7 +67,7 @@ function refusedTo<T extends ManagedObject>({ operatorNamespace }: OperatorDepen
 }
 
 function holdingOf<T extends ManagedObject>(
-  { kind }: Pick<ManagedKind<T>, "kind">,
+  { kind }: Pick<KindDefinition<T>, "kind">,
   deps: OperatorDependencies,
   object: T,
   { request: key, signal }: { readonly request: Request; readonly signal: AbortSignal },

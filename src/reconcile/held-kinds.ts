@@ -1,6 +1,6 @@
 import type { CachedKind } from "../kube/cache/held-kind.ts";
 import type { Kind } from "../kube/object.ts";
-import type { OperatorKind, ReadKind } from "./operator-kind.ts";
+import type { KindDefinition, ReadKind } from "./kind-definition.ts";
 
 /** The kinds that the operator caches. */
 export interface HeldKinds {
@@ -11,7 +11,7 @@ export interface HeldKinds {
 }
 
 /** All kinds that the reconcilers of these kinds read, each one once. `watchNamespace` is the only namespace to watch, if set. */
-export function heldKinds(operatorKinds: readonly OperatorKind[], watchNamespace: string | undefined): HeldKinds {
+export function heldKinds(operatorKinds: readonly KindDefinition[], watchNamespace: string | undefined): HeldKinds {
   const own = new Set(operatorKinds.map(({ kind }) => idOf(kind)));
   const reads = operatorKinds.flatMap((each) => each.reads).filter(({ kind }) => !own.has(idOf(kind)));
   const inHomes = merged(reads.filter(({ where }) => where === "homes"));

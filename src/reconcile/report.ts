@@ -2,14 +2,14 @@ import type { KubeObject } from "../kube/object.ts";
 import { isSameJson } from "../kube/objects/is-same-json.ts";
 import { type ConditionUpdate, setCondition } from "../runtime/conditions.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
-import type { ManagedKind, ManagedObject, ManagedStatus } from "./managed-kind.ts";
+import type { KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
 import type { KindEvent, PassResult } from "./pass-result.ts";
 import { patchStatus } from "./patch-status.ts";
 import { cut, type Verdict, verdictOf } from "./verdict.ts";
 
 /** Reports the result of a pass: writes the status if it changed, and then the events. */
 export async function report<T extends ManagedObject, Own extends string>(
-  kind: ManagedKind<T, Own>,
+  kind: KindDefinition<T, Own>,
   deps: OperatorDependencies,
   object: T,
   result: PassResult<Own>,
@@ -49,7 +49,7 @@ export function whoIs({ kind, metadata: { namespace = "", name = "" } }: KubeObj
 }
 
 function verdictFor<T extends ManagedObject, Own extends string>(
-  { traits }: ManagedKind<T, Own>,
+  { traits }: KindDefinition<T, Own>,
   object: T,
   result: PassResult<Own>,
 ): Verdict {
@@ -59,7 +59,7 @@ function verdictFor<T extends ManagedObject, Own extends string>(
 
 /** The phase and the conditions. Only the times of earlier conditions are preserved. */
 function commonStatus<T extends ManagedObject, Own extends string>(
-  { traits }: ManagedKind<T, Own>,
+  { traits }: KindDefinition<T, Own>,
   object: T,
   { deletion }: PassResult<Own>,
   { verdict, now }: { readonly verdict: Verdict; readonly now: number },
@@ -79,7 +79,7 @@ function commonStatus<T extends ManagedObject, Own extends string>(
 }
 
 function tellsTheSame<T extends ManagedObject, Own extends string>(
-  { traits }: ManagedKind<T, Own>,
+  { traits }: KindDefinition<T, Own>,
   old: T["status"] | undefined,
   wanted: NonNullable<T["status"]>,
 ): boolean {
@@ -90,7 +90,7 @@ function tellsTheSame<T extends ManagedObject, Own extends string>(
 
 /** Events for changes: what the new status reports and the old one did not. */
 function eventsOf<T extends ManagedObject, Own extends string>(
-  { traits, ...kind }: ManagedKind<T, Own>,
+  { traits, ...kind }: KindDefinition<T, Own>,
   object: T,
   told: PassResult<Own> & {
     readonly unsupported: readonly string[];

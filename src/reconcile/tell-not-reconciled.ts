@@ -22,7 +22,7 @@ export async function tellNotReconciled<T extends Conditioned>(
   deps: Pick<OperatorDependencies, "kube" | "live" | "clock" | "events">,
   kind: Kind<T>,
   object: T,
-  inStatus: readonly (keyof NonNullable<T["status"]> & string)[] = [],
+  inStatus: readonly string[] = [],
 ): Promise<void> {
   const { generation = 0, deletionTimestamp } = object.metadata;
   const waits = deletionTimestamp === undefined ? "" : "; its deletion then continues";

@@ -1,13 +1,13 @@
 import type { Kind, KubeObject } from "../kube/object.ts";
 import type { Condition } from "../runtime/conditions.ts";
 import { triggerViewed } from "../runtime/triggers.ts";
-import type { OperatorKind } from "./operator-kind.ts";
+import type { KindDefinition } from "./kind-definition.ts";
 
 /**
  * Extends `parent`, so that a change of a child's `Ready` in the same namespace triggers a pass. Ceph's health and versions in the parent's
  * status have then changed, and no other watch reports that.
  */
-export function triggeredByChildren<T extends KubeObject>(parent: OperatorKind<T>, children: readonly Kind[]): OperatorKind<T> {
+export function triggeredByChildren(parent: KindDefinition, children: readonly Kind[]): KindDefinition {
   return {
     ...parent,
     triggers: (context) => [

@@ -9,6 +9,7 @@ import { KubeError } from "../../src/kube/kube-error.ts";
 import { silentLogger } from "../../src/kube/logger.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import type { IpFamily } from "../../src/kube/objects/ip-family.ts";
+import { createReconciler } from "../../src/reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "../../src/reconcile/dependencies.ts";
 import type { Condition } from "../../src/runtime/conditions.ts";
 import type { EventNote } from "../../src/runtime/event-recorder.ts";
@@ -179,13 +180,14 @@ export async function createTestWorld({
     folders,
     clock,
     dependencies,
-    reconcile: (request) => clusterKind.createReconciler(dependencies).reconcile(request, signal),
+    reconcile: (request) => createReconciler(clusterKind, dependencies).reconcile(request, signal),
     reconcileOthers: async () => {
       for (const operatorKind of operatorKinds.filter(({ kind }) => kind.kind !== CephCluster.kind))
         for (const { metadata } of await kube.list(operatorKind.kind))
-          await operatorKind
-            .createReconciler(dependencies)
-            .reconcile({ namespace: metadata.namespace ?? "", name: metadata.name ?? "" }, signal);
+          await createReconciler(operatorKind, dependencies).reconcile(
+            { namespace: metadata.namespace ?? "", name: metadata.name ?? "" },
+            signal,
+          );
     },
     async settle() {
       for (let round = 0; round < 60; round += 1) {

@@ -1,12 +1,12 @@
 import { namespaceProblems } from "../../api/ceph-block-pool-rados-namespace/problems.ts";
 import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
-import type { ChildKind } from "../../reconcile/child-kind.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { namespaceReasons } from "./reasons.ts";
 import { reconcileNamespace } from "./reconcile.ts";
 import { namespaceDependents, removeNamespace } from "./remove.ts";
 
 /** CephBlockPoolRadosNamespace: a RADOS namespace for RBD images. */
-export const radosNamespaceKind: Readonly<ChildKind<CephBlockPoolRadosNamespace>> = {
+export const radosNamespaceKind = defineChildKind<CephBlockPoolRadosNamespace>({
   kind: CephBlockPoolRadosNamespace,
   about:
     "A RADOS namespace in the pool `blockPoolName`, which separates the RBD images of several tenants, and a ClientProfile for CSI volumes in it. The operator adopts an existing one, and several objects may share one. " +
@@ -22,4 +22,4 @@ export const radosNamespaceKind: Readonly<ChildKind<CephBlockPoolRadosNamespace>
   reconcile: reconcileNamespace,
   dependents: namespaceDependents,
   remove: removeNamespace,
-};
+});

@@ -1,13 +1,13 @@
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { blockPoolProblems } from "../../api/ceph-block-pool/problems.ts";
 import { poolFieldTable } from "../../api/shared/pool-fields.ts";
-import type { ChildKind } from "../../reconcile/child-kind.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { blockPoolReasons } from "./reasons.ts";
 import { reconcileBlockPool } from "./reconcile.ts";
 import { blockPoolDependents, removeBlockPool } from "./remove.ts";
 
 /** CephBlockPool: a Ceph pool. */
-export const blockPoolKind: Readonly<ChildKind<CephBlockPool>> = {
+export const blockPoolKind = defineChildKind<CephBlockPool>({
   kind: CephBlockPool,
   about:
     "A replicated or erasure coded Ceph pool, with its own CRUSH rule or erasure code profile, its settings, quotas and application. " +
@@ -26,4 +26,4 @@ export const blockPoolKind: Readonly<ChildKind<CephBlockPool>> = {
   reconcile: reconcileBlockPool,
   dependents: blockPoolDependents,
   remove: removeBlockPool,
-};
+});

@@ -1,13 +1,13 @@
 import { CephClient } from "../../api/ceph-client/ceph-client.ts";
 import { clientProblems } from "../../api/ceph-client/problems.ts";
 import { Secret } from "../../kube/kinds.ts";
-import type { ChildKind } from "../../reconcile/child-kind.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { clientReasons } from "./reasons.ts";
 import { reconcileClient } from "./reconcile.ts";
 import { removeClient } from "./remove.ts";
 
 /** CephClient: a Ceph user with its key in a Secret. */
-export const clientKind: Readonly<ChildKind<CephClient>> = {
+export const clientKind = defineChildKind<CephClient>({
   kind: CephClient,
   about:
     "A Ceph user `client.<name>` with the capabilities in `caps`, and its key in the Secret `rook-ceph-client-<object's name>` (keys `<name>`, `userID`, `userKey`). Deleting it removes the user from Ceph, unless another CephClient manages the same user.",
@@ -23,4 +23,4 @@ export const clientKind: Readonly<ChildKind<CephClient>> = {
   reconcile: reconcileClient,
   dependents: () => Promise.resolve([]),
   remove: removeClient,
-};
+});

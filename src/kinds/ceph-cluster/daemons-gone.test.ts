@@ -4,6 +4,7 @@ import { createSettledWorld, createTestWorld, type TestWorld } from "../../../te
 import type { Ceph, CephCommand, CephCommandOptions } from "../../ceph/ceph.ts";
 import { withinLimits } from "../../ceph/limits.ts";
 import { Pod } from "../../kube/kinds.ts";
+import { createReconciler } from "../../reconcile/create-reconciler.ts";
 import { clusterKind } from "./kind.ts";
 
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
@@ -24,7 +25,7 @@ function passUntilSilence(world: TestWorld, isFirst: (command: CephCommand, opti
     ...world.ceph,
     connect: (...given: Parameters<TestWorld["ceph"]["connect"]>) => silent(world.ceph.connect(...given)),
   };
-  const reconciler = clusterKind.createReconciler({ ...world.dependencies, connector });
+  const reconciler = createReconciler(clusterKind, { ...world.dependencies, connector });
   void reconciler.reconcile(request, new AbortController().signal).then(() => (pass.isOver = true));
   return pass;
 }

@@ -2,9 +2,7 @@ import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { unsupportedFields } from "../../api/ceph-cluster/unsupported.ts";
 import { ConfigMap, Deployment, Job, Node, PersistentVolumeClaim, Pod, PodDisruptionBudget, Secret, Service } from "../../kube/kinds.ts";
-import { createReconciler } from "../../reconcile/create-reconciler.ts";
-import type { ManagedKind } from "../../reconcile/managed-kind.ts";
-import type { OperatorKind } from "../../reconcile/operator-kind.ts";
+import type { KindDefinition } from "../../reconcile/kind-definition.ts";
 import { triggerMapped, triggerOwner, triggerSelf, triggerViewed } from "../../runtime/triggers.ts";
 import { ServiceMonitor } from "./metrics/service-monitor.ts";
 import { nodeView } from "./node-view.ts";
@@ -14,20 +12,8 @@ import { clusterTraits } from "./traits.ts";
 import { wantedDaemons } from "./wanted-daemons.ts";
 import { workOnCluster } from "./work.ts";
 
-/** How the shared reconciler handles a CephCluster. */
-const managedCluster: Readonly<ManagedKind<CephCluster, EventReason>> = {
-  kind: CephCluster,
-  traits: clusterTraits,
-  withoutEffect: ({ spec }) => unsupportedFields(spec),
-  work: workOnCluster,
-  gone: async ({ kube, connector }, { namespace }) => {
-    // not awaited: a call to a cluster that no longer exists returns late
-    if ((await kube.list(CephCluster, { namespace })).length === 0) void connector.release(namespace);
-  },
-};
-
 /** How the operator registers the kind CephCluster. */
-export const clusterKind: Readonly<OperatorKind<CephCluster>> = {
+export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
   kind: CephCluster,
   about:
     "A Ceph cluster: mons, mgrs, OSDs and what they need. While it is being deleted, it also has the conditions `Deleting` and `DeletionIsBlocked`. If the deletion is blocked, the operator keeps the cluster running, and `Ready` and `Progressing` report its state.",
@@ -64,7 +50,13 @@ export const clusterKind: Readonly<OperatorKind<CephCluster>> = {
       return [];
     }),
   ],
-  createReconciler: (deps) => createReconciler(managedCluster, deps),
+  traits: clusterTraits,
+  withoutEffect: ({ spec }) => unsupportedFields(spec),
+  work: workOnCluster,
+  gone: async ({ kube, connector }, { namespace }) => {
+    // not awaited: a call to a cluster that no longer exists returns late
+    if ((await kube.list(CephCluster, { namespace })).length === 0) void connector.release(namespace);
+  },
   intervalFor: ({ spec, status }) => {
     const { healthCheck, storage } = withDefaults(spec);
     const forOsds = storage.removesDeadOsds ? healthCheck.osdIntervalMs : undefined;

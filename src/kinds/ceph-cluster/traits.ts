@@ -1,5 +1,5 @@
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
-import type { StatusTraits } from "../../reconcile/managed-kind.ts";
+import type { StatusTraits } from "../../reconcile/kind-definition.ts";
 import type { DeletionState } from "../../reconcile/pass-result.ts";
 import type { Condition } from "../../runtime/conditions.ts";
 import type { ConditionReason, DeletionReason, EventReason } from "./pass/reasons.ts";

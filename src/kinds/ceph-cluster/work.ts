@@ -11,7 +11,7 @@ import { Secret } from "../../kube/kinds.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { ObjectGoneError } from "../../reconcile/guarded.ts";
 import { isNamespaceGoing } from "../../reconcile/is-namespace-going.ts";
-import type { Holding, Worked } from "../../reconcile/managed-kind.ts";
+import type { Holding, Worked } from "../../reconcile/kind-definition.ts";
 import { takeOverRefusal } from "../../reconcile/take-over-refusal.ts";
 import { removeCsi } from "./csi/remove.ts";
 import { deletion, deletionHeld } from "./deletion/step.ts";

@@ -1,12 +1,12 @@
 import { groupProblems } from "../../api/ceph-filesystem-subvolume-group/problems.ts";
 import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
-import type { ChildKind } from "../../reconcile/child-kind.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { groupReasons } from "./reasons.ts";
 import { reconcileGroup } from "./reconcile.ts";
 import { groupDependents, removeGroup } from "./remove.ts";
 
 /** CephFilesystemSubVolumeGroup: a group of CephFS subvolumes. */
-export const subvolumeGroupKind: Readonly<ChildKind<CephFilesystemSubVolumeGroup>> = {
+export const subvolumeGroupKind = defineChildKind<CephFilesystemSubVolumeGroup>({
   kind: CephFilesystemSubVolumeGroup,
   about:
     'A group of subvolumes in the CephFS `filesystemName`, with its quota, data pool and MDS pinning, and a ClientProfile for CSI volumes in it. The operator adopts an existing group, such as `csi`. Deleting the object removes the group from the file system, except `csi`, which belongs to the CephFilesystem. The deletion waits while the group contains subvolumes. With the annotation `rook.io/force-deletion: "true"` the operator deletes them too, with their snapshots.',
@@ -19,4 +19,4 @@ export const subvolumeGroupKind: Readonly<ChildKind<CephFilesystemSubVolumeGroup
   reconcile: reconcileGroup,
   dependents: groupDependents,
   remove: removeGroup,
-};
+});

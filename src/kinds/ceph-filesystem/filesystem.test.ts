@@ -7,7 +7,6 @@ import { CephError } from "../../ceph/ceph-error.ts";
 import { Deployment, PodDisruptionBudget, Secret } from "../../kube/kinds.ts";
 import type { Kube } from "../../kube/kube.ts";
 import { createReconciler } from "../../reconcile/create-reconciler.ts";
-import { managedChild } from "../../reconcile/operator-kind-of.ts";
 import { filesystemKind } from "./kind.ts";
 
 const namespace = "rook-ceph";
@@ -91,26 +90,6 @@ describe("a CephFilesystem", () => {
     });
   });
 
-  test("reports an MDS that a user scaled to 0, with the command that starts it", async () => {
-    await world.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-mds-myfs-b" }, { spec: { replicas: 0 } });
-    await world.settle();
-
-    expect((await ready())?.message).toMatch(
-      /mds myfs-b is scaled to 0 by \S+ \(since .*\); to start it: kubectl -n rook-ceph scale deployment rook-ceph-mds-myfs-b --replicas=1/,
-    );
-  });
-
-  test("reports why the API server refuses the Pod of an MDS", async () => {
-    const name = "rook-ceph-mds-myfs-b";
-    await world.kube.mergePatch(Deployment, { namespace, name }, { spec: { replicas: 0 } });
-    await world.settle();
-    const refusal = { type: "ReplicaFailure", status: "True", message: `pods "${name}-x" is forbidden: exceeded quota: pods` };
-    await world.kube.mergePatch(Deployment, { namespace, name }, { status: { conditions: [refusal] } }, { subresource: "status" });
-    await world.reconcileOthers();
-
-    expect((await ready())?.message).toContain("mds myfs-b has no Pod: exceeded quota: pods; ");
-  });
-
   test("gets another data pool, and keeps one that was removed from the spec", async () => {
     await change({ dataPools: [{ name: "replicated", replicated: { size: 3 } }, { replicated: { size: 2 } }] });
     await world.settle();
@@ -168,7 +147,7 @@ describe("a CephFilesystem", () => {
       const now = await kube.get(kind, request);
       return now !== undefined && kind.kind === CephFilesystem.kind ? Object.assign(structuredClone(now), older) : now;
     };
-    const reconciler = createReconciler(managedChild(filesystemKind), { ...dependencies, kube: { ...kube, get }, live: kube });
+    const reconciler = createReconciler(filesystemKind, { ...dependencies, kube: { ...kube, get }, live: kube });
     world.ceph.clearCommands();
     kube.clearWrites();
 

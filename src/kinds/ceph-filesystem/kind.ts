@@ -4,7 +4,7 @@ import { filesystemProblems } from "../../api/ceph-filesystem/problems.ts";
 import { poolFieldTable } from "../../api/shared/pool-fields.ts";
 import type { PoolSpec } from "../../api/shared/pool-spec.ts";
 import { Deployment, Pod, PodDisruptionBudget, Secret } from "../../kube/kinds.ts";
-import type { ChildKind } from "../../reconcile/child-kind.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { mdsType } from "./daemon-type.ts";
 import { filesystemReasons } from "./reasons.ts";
 import { reconcileFilesystem } from "./reconcile.ts";
@@ -12,7 +12,7 @@ import { filesystemDependents, removeFilesystemOf } from "./remove.ts";
 import { wantedMdss } from "./wanted-mdss.ts";
 
 /** CephFilesystem: a CephFS file system with its pools and MDSs. */
-export const filesystemKind: Readonly<ChildKind<CephFilesystem>> = {
+export const filesystemKind = defineChildKind<CephFilesystem>({
   kind: CephFilesystem,
   about:
     'A CephFS file system with its pools `<name>-metadata`, `<name>-data0` …, its MDSs (Deployments `rook-ceph-mds-<name>-a` …, as many as `activeCount`, twice as many with `activeStandby`), and the subvolume group `csi`. Deleting it removes all of that from Ceph, except what the `preserve…OnDelete` fields keep. An object without `dataPools` adopts an existing file system, which stays too. The deletion waits while the file system has CephFilesystemSubVolumeGroups, subvolumes or files; with the annotation `rook.io/force-deletion: "true"` subvolumes and files do not block it.',
@@ -32,7 +32,7 @@ export const filesystemKind: Readonly<ChildKind<CephFilesystem>> = {
   reconcile: reconcileFilesystem,
   dependents: filesystemDependents,
   remove: removeFilesystemOf,
-};
+});
 
 const acting = ["metadataServer", "preservePoolNames", "preserveFilesystemOnDelete", "preservePoolsOnDelete"] as const;
 

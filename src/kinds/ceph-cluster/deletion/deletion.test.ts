@@ -8,6 +8,7 @@ import { ConfigMap, CustomResourceDefinition, Deployment, PersistentVolume, Pod,
 import type { Kube } from "../../../kube/kube.ts";
 import { KubeError } from "../../../kube/kube-error.ts";
 import { defineKind, type KubeObject } from "../../../kube/object.ts";
+import { createReconciler } from "../../../reconcile/create-reconciler.ts";
 import { clusterKind } from "../kind.ts";
 
 const namespace = "rook-ceph";
@@ -75,7 +76,7 @@ describe("a CephCluster", () => {
       return old as KubeObject as never;
     };
 
-    const reconciler = clusterKind.createReconciler({ ...world.dependencies, kube: { ...world.kube, get } });
+    const reconciler = createReconciler(clusterKind, { ...world.dependencies, kube: { ...world.kube, get } });
     await reconciler.reconcile(request, new AbortController().signal);
 
     expect(now.metadata.generation).toBe((old.metadata.generation ?? 0) + 1);

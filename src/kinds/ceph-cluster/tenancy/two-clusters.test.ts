@@ -3,6 +3,7 @@ import { createSettledWorld, type TestWorld } from "../../../../test/support/tes
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { ConfigMap, Deployment, Node, Secret } from "../../../kube/kinds.ts";
 import type { ObjectKey } from "../../../kube/object.ts";
+import { createReconciler } from "../../../reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "../../../reconcile/dependencies.ts";
 import { makeCephNamespace } from "../../../simceph/sim-cluster.ts";
 import { typedStore } from "../../../simkube/controllers/sim-kinds.ts";
@@ -248,7 +249,7 @@ describe("a CephCluster in another namespace, with another folder", () => {
     } as OperatorDependencies;
 
     for (let round = 0; round < 20; round += 1) {
-      await clusterKind.createReconciler(late).reconcile(elsewhere, new AbortController().signal);
+      await createReconciler(clusterKind, late).reconcile(elsewhere, new AbortController().signal);
       await world.clock.advance(15_000);
     }
 

@@ -1,0 +1,129 @@
+import type { CrdDefinition } from "../api/crd/crd.ts";
+import type { DaemonType } from "../daemons/daemon-type.ts";
+import type { KubeReader } from "../kube/kube.ts";
+import type { Kind, KubeObject } from "../kube/object.ts";
+import type { Condition } from "../runtime/conditions.ts";
+import type { Request } from "../runtime/reconciler.ts";
+import type { Trigger } from "../runtime/triggers.ts";
+import type { CommonEvent } from "./common-reasons.ts";
+import type { OperatorDependencies, WantedDaemons } from "./dependencies.ts";
+import type { EventMeanings, Meanings } from "./meanings.ts";
+import type { DeletionState, PassResult } from "./pass-result.ts";
+import type { Verdict } from "./verdict.ts";
+
+/** A kind that reconcilers read. The operator caches all objects of its own kinds, and of other kinds those described here. */
+export interface ReadKind {
+  readonly kind: Kind;
+  /** `homes`: in namespaces with a CephCluster; `everywhere`: in the whole Kubernetes cluster, as for nodes. */
+  readonly where: "homes" | "everywhere";
+  /** Whether to read and cache only objects with the label `rook_cluster`. */
+  readonly isLabelled?: boolean;
+}
+
+/** Functions that watches use to trigger passes. */
+export interface TriggerContext {
+  /** The operator's cache. */
+  readonly reader: KubeReader;
+  /** Enqueues one object of the kind. */
+  readonly enqueue: (request: Request) => void;
+  /** Enqueues all objects of the kind in a namespace, or in all that the operator watches if it is missing. */
+  readonly triggerNamespace: (namespace?: string) => void;
+}
+
+/** Status fields of every kind. */
+export interface ManagedStatus {
+  phase?: string | undefined;
+  observedGeneration?: number | undefined;
+  conditions?: Condition[] | undefined;
+}
+
+/** An object that the operator reconciles. */
+export interface ManagedObject extends KubeObject {
+  spec: object;
+  status?: ManagedStatus;
+}
+
+/** The context of one pass over one object, with the functions for its finalizer. */
+export interface Holding<T extends ManagedObject> {
+  readonly deps: OperatorDependencies;
+  readonly object: T;
+  readonly signal: AbortSignal;
+  /**
+   * Adds the kind's finalizer if it is missing, so that the object cannot disappear unnoticed. Must run before anything is created for it.
+   * Returns the object.
+   */
+  readonly hold: () => Promise<T>;
+  /**
+   * Reads the object that is being deleted from the API server, as the basis for what to remove. Undefined if the operator has already
+   * released it: Kubernetes deletes what it owned.
+   */
+  readonly asItIsNow: () => Promise<T | undefined>;
+  /**
+   * Removes the kind's finalizer. The API server deletes the object once no other finalizer is left. `latest` is the last version that was
+   * read.
+   */
+  readonly release: (latest: KubeObject) => Promise<void>;
+}
+
+/** Result of a pass: `released` if the finalizer was removed, undefined if the operator had already released the object. */
+export type Worked<T extends ManagedObject, Own extends string = never> =
+  /** `latest`: a newer version of the object, if the pass has read one. The result is compared with its status. */
+  (PassResult<Own> & { readonly latest?: T | undefined }) | "released" | undefined;
+
+/** How a kind fills the common parts of the status; `Own` are its specific event reasons. */
+export interface StatusTraits<T extends ManagedObject, Own extends string = never> {
+  /** For a Ready object. */
+  readonly done: { readonly reason: string; readonly message: string };
+  /** While no step has a message. `who` looks like `CephClient "rook-ceph/a"`. */
+  readonly unsaid: (who: string, isDeleting: boolean) => { readonly reason: string; readonly message: string };
+  /** The phase while a step is blocked. */
+  readonly blockedPhase: "Failure" | "Progressing";
+  /** Its conditions while it is being deleted. */
+  deletionConditions(who: string, deletion: DeletionState<Own>): readonly Pick<Condition, "type" | "status" | "reason" | "message">[];
+  /** Rook's status fields that derive from the verdict. */
+  fieldsOf?(verdict: Verdict, deletion: DeletionState<Own> | undefined): Partial<NonNullable<T["status"]>>;
+  /** Status fields that repeat the message of the conditions. */
+  readonly messageFields?: readonly string[];
+  /** Whether two statuses are equivalent except for the times of conditions. Defaults to strict equality. */
+  isSame?(left: NonNullable<T["status"]>, right: NonNullable<T["status"]>): boolean;
+  /** The reason of the event while a step is blocked. */
+  readonly failureEvent?: (reason: string) => CommonEvent | Own;
+  /** The reason of the event for the start of the removal; no event if missing. */
+  readonly removalEvent?: CommonEvent | Own;
+}
+
+/**
+ * One kind that the operator reconciles; `Own` are its specific event reasons. src/kinds/index.ts lists all of them. `defineChildKind` fills in
+ * what is the same for all kinds that belong to a CephCluster.
+ */
+export interface KindDefinition<T extends ManagedObject = ManagedObject, Own extends string = string> {
+  readonly kind: Kind<T>;
+  /** Description for docs/kinds.md. */
+  readonly about: string;
+  /** All its condition reasons; for a kind that belongs to a CephCluster, without `commonReasons`. */
+  readonly reasons: Meanings;
+  /** Its event reasons. Defaults to `commonEvents`. */
+  readonly events?: EventMeanings;
+  /** Loaded on demand, because schemas cost memory and the running operator does not need them. */
+  readonly crd: () => Promise<CrdDefinition>;
+  /** Whether objects of this kind block the deletion of the CephCluster in their namespace. */
+  readonly isDependent: boolean;
+  /** The daemon types that it runs. */
+  readonly daemonTypes?: readonly DaemonType[];
+  /** Lists them, so that daemons of later types can wait for their changes. Required with `daemonTypes`. */
+  readonly wantedDaemons?: WantedDaemons;
+  /** Other kinds that its reconciler reads. */
+  readonly reads: readonly ReadKind[];
+  /** Kinds whose objects it reads and writes one by one in the namespaces with a CephCluster, without a cache. */
+  readonly uncached?: readonly Kind[];
+  triggers(context: TriggerContext): readonly Trigger[];
+  /** Milliseconds until the next pass if no watch triggers one. */
+  intervalFor(object: T): number;
+  readonly traits: StatusTraits<T, Own>;
+  /** Paths of fields that are set and have no effect. */
+  withoutEffect(object: T): readonly string[];
+  /** Runs one pass. Idempotent. Throws the errors of Ceph and Kubernetes. */
+  work(holding: Holding<T>): Promise<Worked<T, Own>>;
+  /** Called when the object no longer exists. */
+  gone?(deps: OperatorDependencies, request: Request): Promise<void>;
+}

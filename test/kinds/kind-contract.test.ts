@@ -1,7 +1,8 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { operatorKinds } from "../../src/kinds/index.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
-import type { OperatorKind } from "../../src/reconcile/operator-kind.ts";
+import { createReconciler } from "../../src/reconcile/create-reconciler.ts";
+import type { KindDefinition } from "../../src/reconcile/kind-definition.ts";
 import type { Condition } from "../../src/runtime/conditions.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../support/test-world.ts";
 import { fixtureOf, kindFixtures, oneNodeSpec } from "./kind-fixtures.ts";
@@ -147,10 +148,10 @@ describe.each(operatorKinds.map((operatorKind) => [operatorKind.kind.kind, opera
   });
 });
 
-type Told = KubeObject & { status?: { conditions?: Condition[] } };
+type Told = KubeObject & { status?: { conditions?: Condition[] | undefined } };
 
 /** What a test of the contract does with the kind's object, and sees. */
-function createScene(world: TestWorld, operatorKind: OperatorKind) {
+function createScene(world: TestWorld, operatorKind: KindDefinition) {
   const { kind } = operatorKind;
   const { key } = fixtureOf(kind);
   const object = (): Promise<Told | undefined> => world.kube.get(kind, key);
@@ -163,7 +164,7 @@ function createScene(world: TestWorld, operatorKind: OperatorKind) {
     remove: () => world.kube.delete(kind, key),
     wipeStatus: () => world.kube.mergePatch(kind, key, { status: null }, { subresource: "status" }),
     /** One pass over the object alone. */
-    pass: () => operatorKind.createReconciler(world.dependencies).reconcile(key, new AbortController().signal),
+    pass: () => createReconciler(operatorKind, world.dependencies).reconcile(key, new AbortController().signal),
     eventsOf: (reason: string) => world.events().filter((note) => note.reason === reason),
     /** Begins to look at what the operator does. */
     forget: () => {

@@ -1,9 +1,9 @@
 import { commonEvents, commonReasons } from "../../src/reconcile/common-reasons.ts";
+import type { KindDefinition } from "../../src/reconcile/kind-definition.ts";
 import type { EventMeanings, Meanings } from "../../src/reconcile/meanings.ts";
-import type { OperatorKind } from "../../src/reconcile/operator-kind.ts";
 
 /** The text of docs/kinds.md: what each kind is, and every reason that it may give. */
-export function kindsPage(kinds: readonly OperatorKind[]): string {
+export function kindsPage(kinds: readonly KindDefinition[]): string {
   return `# Every kind and every reason
 
 For administrators: what each kind is, and the reasons of its conditions and events. \`make manifests\` generates this page from the code; do
@@ -29,7 +29,7 @@ ${eventTable(commonEvents)}${kinds
   .join("")}`;
 }
 
-function sectionOf({ kind, about, reasons, events }: OperatorKind): string {
+function sectionOf({ kind, about, reasons, events }: KindDefinition): string {
   const all = events === undefined ? "Additional reasons" : "Reasons of its conditions";
   const own = Object.keys(reasons).length === 0 ? "It has no additional reasons.\n" : `${all}:\n\n${table(reasons)}`;
   return `\n## ${kind.kind}\n\n${about}\n\n${own}${events === undefined ? "" : `\nIts events:\n\n${eventTable(events)}`}`;

@@ -15,6 +15,7 @@ import type { KubeReader } from "../../kube/kube.ts";
 import { isKubeError } from "../../kube/kube-error.ts";
 import { silentLogger } from "../../kube/logger.ts";
 import type { Kind, KubeObject } from "../../kube/object.ts";
+import { createReconciler } from "../../reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { heldKinds } from "../../reconcile/held-kinds.ts";
 import { reachCeph } from "../../reconcile/reach-ceph.ts";
@@ -236,7 +237,7 @@ function dependenciesFor(
 async function reconcileAll(dependencies: OperatorDependencies): Promise<void> {
   const signal = new AbortController().signal;
   for (const operatorKind of operatorKinds) {
-    const reconciler = operatorKind.createReconciler(dependencies);
+    const reconciler = createReconciler(operatorKind, dependencies);
     for (const { metadata } of await dependencies.kube.list(operatorKind.kind))
       await reconciler.reconcile({ namespace: metadata.namespace ?? "", name: metadata.name ?? "" }, signal);
   }
@@ -274,7 +275,7 @@ function withoutSecrets({ kind }: SimObject, change: FieldChange): FieldChange {
   return { field: change.field, ...("from" in change ? { from: hidden } : {}), ...("to" in change ? { to: hidden } : {}) };
 }
 
-function statusOf({ kind }: Kind, object: KubeObject & { status?: { conditions?: readonly Condition[] } }): PlannedStatus {
+function statusOf({ kind }: Kind, object: KubeObject & { status?: { conditions?: readonly Condition[] | undefined } }): PlannedStatus {
   const ready = object.status?.conditions?.find(({ type }) => type === "Ready");
   const { namespace = "", name = "" } = object.metadata;
   return { kind, namespace, name, isReady: ready?.status === "True", reason: ready?.reason ?? "", message: ready?.message ?? "" };

@@ -21,16 +21,18 @@ import { dataVolume } from "./claim.ts";
 import monScript from "./mon.sh";
 
 /** The labels of a mon's objects and of its Pods. */
-export const monLabels = (context: BuildContext, id: string) => ({
-  ...daemonLabels({
-    namespace: context.namespace,
-    clusterName: context.clusterName,
-    operatorNamespace: context.operatorNamespace,
-    type: monType,
-    id,
-  }),
-  mon_daemon: "true",
-});
+export function monLabels(context: BuildContext, id: string): Record<string, string> {
+  return {
+    ...daemonLabels({
+      namespace: context.namespace,
+      clusterName: context.clusterName,
+      operatorNamespace: context.operatorNamespace,
+      type: monType,
+      id,
+    }),
+    mon_daemon: "true",
+  };
+}
 
 /** The Service whose cluster IP is the mon's permanent address in the monmap. `clusterIP` restores the address of a lost Service. */
 export function monService(context: BuildContext, { id, port }: Pick<PlacedMon, "id" | "port">, clusterIP?: string): Service {

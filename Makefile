@@ -40,7 +40,7 @@ dist/main.mjs: node_modules/.package-lock.json build.mjs $(sources)
 	@touch $@
 
 .PHONY: manifests
-manifests: install ## generates manifests/crds.yaml, docs/kinds.md, docs/fields.md, files in charts/, and the tables in README.md and docs/monitoring.md
+manifests: install ## generates manifests/crds.yaml, files in charts/, and docs/reference/
 	npm run --silent manifests
 
 .PHONY: image

@@ -1,5 +1,5 @@
 # The operator. Several replicas are allowed: one works, the others stand by. Needs common.yaml and crds.yaml.
-# Settings that can change while the operator runs; see "Settings of the operator" in docs/reference.md. The kubectl plugin needs at least one key.
+# Settings that can change while the operator runs; see docs/reference/settings.md. The kubectl plugin needs at least one key.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -8,7 +8,7 @@ import { version } from "./version.ts";
 /** Same as in package.json: the libraries require features of this version. */
 const oldestNode = [24, 5] as const;
 
-const usage = `usage: jackdaw operator [--kubeconfig FILE] [--context NAME] [--log-level debug] …   runs the operator (docs/reference.md has every flag)
+const usage = `usage: jackdaw operator [--kubeconfig FILE] [--context NAME] [--log-level debug] …   runs the operator (docs/reference/settings.md has every flag)
        jackdaw plan [--kubeconfig FILE] [--watch-namespace NAME] [--output json]     prints what the operator would do, and does nothing; exits with 2 if there is something to do
        jackdaw demo [--nodes 3] [--osds-per-node 2] [--once]                         starts a simulated cluster and shows what the operator does
        jackdaw crds [--write FILE]                                                   prints the CustomResourceDefinitions

@@ -62,7 +62,7 @@ cephImage:
   allowUnsupported: false
   imagePullPolicy:
 
-# The spec of the CephCluster, except for its image and monitoring. docs/fields.md lists the fields that have an effect.
+# The spec of the CephCluster, except for its image and monitoring. docs/reference/fields.md lists the fields that have an effect.
 cephClusterSpec:
   dataDirHostPath: /var/lib/rook
   skipUpgradeChecks: false

@@ -1,4 +1,4 @@
-# Alerts about Ceph, for the Prometheus Operator. docs/monitoring.md explains each of them. One object covers all Ceph clusters.
+# Alerts about Ceph, for the Prometheus Operator. docs/reference/alerts.md explains each of them. One object covers all Ceph clusters.
 # Names and labels are those of Rook's alerts, so silences and routes for them continue to work.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

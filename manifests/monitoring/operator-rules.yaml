@@ -1,4 +1,4 @@
-# What Prometheus needs to scrape the operator, and alerts about it, for the Prometheus Operator. docs/monitoring.md explains each alert.
+# What Prometheus needs to scrape the operator, and alerts about it, for the Prometheus Operator. docs/reference/alerts.md explains each alert.
 apiVersion: v1
 kind: Service
 metadata:
@@ -84,7 +84,7 @@ spec:
             severity: warning
           annotations:
             summary: The operator does not see changes of the kind {{ $labels.kind }}
-            description: It decides by old objects, or waits. The operator's log names the missing permission or CRD; apply `manifests/crds.yaml` and `manifests/common.yaml` of its release. If the alert has the label `namespace`, see "Rights of the operator" in `docs/reference.md`.
+            description: It decides by old objects, or waits. The operator's log names the missing permission or CRD; apply `manifests/crds.yaml` and `manifests/common.yaml` of its release. If the alert has the label `namespace`, see `docs/reference/rights.md`.
         - alert: JackdawObjectNotReady
           expr: max by (kind, namespace, name) (jackdaw_object_not_ready_seconds) > 3600
           labels:

@@ -97,7 +97,7 @@ describe("the manifests", () => {
     const names = accounts.map(({ metadata }) => metadata.name ?? "").sort();
     expect(constraints?.users).toEqual(names.map((name) => `system:serviceaccount:rook-ceph:${name}`));
 
-    const page = readFileSync(new URL("../docs/failure-modes.md", folder), "utf8");
+    const page = readFileSync(new URL("../docs/install.md", folder), "utf8");
     const [, said = ""] = page.split("The service accounts whose Pods pull images:");
     for (const name of names) expect(said.split("\n## ")[0]).toContain(`\`${name}\``);
   });

@@ -3,7 +3,7 @@ import type { HostAccess } from "../daemons/pod/host-access.ts";
 import { isDnsLabel } from "../kube/objects/dns-names.ts";
 import { readFlags, SettingsError } from "./read-flags.ts";
 
-/** One setting of the operator: a flag and its environment variable. docs/reference.md lists all of them. */
+/** One setting of the operator: a flag and its environment variable. docs/reference/settings.md lists all of them. */
 export interface Setting {
   readonly flag: string;
   readonly env?: string;

@@ -13,7 +13,7 @@ import { filesystemKind } from "./ceph-filesystem/kind.ts";
 import { subvolumeGroupKind } from "./ceph-filesystem-subvolume-group/kind.ts";
 import { notReconciled } from "./not-reconciled.ts";
 
-/** The kinds that belong to a CephCluster. docs/design/0004-kinds.md describes how to add one. */
+/** The kinds that belong to a CephCluster. CONTRIBUTING.md describes how to add one. */
 export const childKinds: readonly (KindDefinition & ChildParts<ChildObject>)[] = [
   clientKind,
   blockPoolKind,

@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
-import { kindsPage } from "../../test/support/render-kinds-page.ts";
 import { renderCrds } from "../api/crd/crd.ts";
 import { childKinds, dependentKinds, foreignKinds, loadCrds, operatorKinds } from "./index.ts";
 
@@ -26,10 +25,6 @@ function verbsOn(resource: string): string[] {
 describe("the kinds", () => {
   test("are in manifests/crds.yaml; `make manifests` writes it", async () => {
     expect(textOf("manifests/crds.yaml")).toBe(renderCrds(await loadCrds()));
-  });
-
-  test("are in docs/kinds.md; `make manifests` writes it", () => {
-    expect(textOf("docs/kinds.md")).toBe(kindsPage(operatorKinds));
   });
 
   test("are each reconciled or reported as not supported, never both", () => {

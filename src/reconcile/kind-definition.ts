@@ -98,7 +98,7 @@ export interface StatusTraits<T extends ManagedObject, Own extends string = neve
  */
 export interface KindDefinition<T extends ManagedObject = ManagedObject, Own extends string = string> {
   readonly kind: Kind<T>;
-  /** Description for docs/kinds.md. */
+  /** Description for docs/reference/reasons.md. */
   readonly about: string;
   /** All its condition reasons; for a kind that belongs to a CephCluster, without `commonReasons`. */
   readonly reasons: Meanings;

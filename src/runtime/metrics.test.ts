@@ -11,7 +11,7 @@ interface Described {
 }
 
 async function fromDocs(): Promise<Described[]> {
-  const text = await readFile(new URL("../../docs/metrics.md", import.meta.url), "utf8");
+  const text = await readFile(new URL("../../docs/reference/metrics.md", import.meta.url), "utf8");
   return [...text.matchAll(/^\| `(\w+)` \| (\w+) \| ([^|]*) \|/gm)].map(([, name = "", type = "", labels = ""]) => ({
     name,
     type,
@@ -30,7 +30,7 @@ async function valueOf(registry: Registry, line: string): Promise<number | undef
 }
 
 describe("metrics", () => {
-  test("match docs/metrics.md in names, types and labels", async () => {
+  test("match docs/reference/metrics.md in names, types and labels", async () => {
     const registry = new Registry();
     createRuntimeMetrics(registry);
     registerProcessMetrics(registry);

@@ -6,7 +6,7 @@ import { createReadinessGauge, type Readiness } from "./readiness.ts";
 import type { WorkQueueObserver, WorkQueueState } from "./work-queue.ts";
 import { createWorkQueueMetrics } from "./work-queue-metrics.ts";
 
-/** All metrics of the runtime. docs/metrics.md lists their names; a test compares the two. */
+/** All metrics of the runtime. `make manifests` lists them in docs/reference/metrics.md. */
 export interface RuntimeMetrics {
   /** Metrics of one controller. Times are in milliseconds. */
   controller(name: string, maxConcurrentReconciles: number): ControllerMetrics;

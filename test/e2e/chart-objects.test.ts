@@ -298,8 +298,8 @@ describe("the manifests", () => {
     expect(byName(objectsIn(text))).toEqual(byName(manifests));
   });
 
-  test("get the user's image from the kustomization in docs/charts.md", async () => {
-    const [, overlay = ""] = /```yaml\n(resources:[^`]+)```/.exec(readFileSync(join(top, "docs/charts.md"), "utf8")) ?? [];
+  test("get the user's image from the kustomization in docs/install.md", async () => {
+    const [, overlay = ""] = /```yaml\n(resources:[^`]+)```/.exec(readFileSync(join(top, "docs/install.md"), "utf8")) ?? [];
     const folder = mkdtempSync(join(tmpdir(), "jackdaw-overlay-"));
     symlinkSync(top, join(folder, "jackdaw"));
     mkdirSync(join(folder, "mine"));

@@ -141,7 +141,7 @@ describe("kubectl rook-ceph", () => {
     expect((await operator.pod()).metadata.name).toBe(before);
 
     const reader = await Reader.create();
-    await reader.follow("docs/reference.md", "Settings in a ConfigMap", { DEBUG: "INFO" });
+    await reader.follow("docs/reference/settings.md", "Settings in a ConfigMap", { DEBUG: "INFO" });
     await reader.leave();
     expect((await getObject<ConfigMap>(namespace, "configmap", "rook-ceph-operator-config")).data?.["ROOK_LOG_LEVEL"]).toBe("INFO");
   });

@@ -6,9 +6,9 @@ import { loadCrds } from "../../src/kinds/index.ts";
 import { fieldTable } from "../support/spec-fields.ts";
 import { covers, fieldAt, leavesOf, specWith, valuesFor } from "../support/spec-leaves.ts";
 
-const page = readFileSync(new URL("../../docs/fields.md", import.meta.url), "utf8");
+const page = readFileSync(new URL("../../docs/reference/fields.md", import.meta.url), "utf8");
 
-/** The defaults that docs/fields.md lists for a kind: its field and its value as JSON. */
+/** The defaults that docs/reference/fields.md lists for a kind: its field and its value as JSON. */
 function defaultsOnPage(kind: string): [path: string, value: unknown][] {
   const section = page.split(`\n## ${kind}\n`)[1]?.split("\n## ")[0] ?? "";
   const table = section.split("\n| Not reported | ")[1]?.split("\n\n")[0] ?? "";
@@ -39,7 +39,7 @@ describe.each(await loadCrds())("$kind", (crd) => {
     expect(fieldTable(kind).acting.filter((path) => fieldAt(schema, path) === undefined)).toEqual([]);
   });
 
-  test("only the defaults in docs/fields.md are not reported", () => {
+  test("only the defaults in docs/reference/fields.md are not reported", () => {
     const table = fieldTable(kind);
     expect(defaults).toEqual([...(table.usual ?? [])]);
     for (const [path, value] of defaults) {

@@ -72,7 +72,7 @@ describe.each(sets)("the alerts of $name", ({ name, cases }) => {
         alert,
         { summary: expect.stringMatching(/[^.]$/), description: expect.stringMatching(/\w.*\.$/) },
       ]);
-      // docs/monitoring.md contains it
+      // docs/reference/alerts.md contains it
       expect(annotations["description"]).not.toContain("{{");
     }
   });

@@ -12,7 +12,7 @@ export interface DemoOptions {
   readonly timeoutMs: number;
 }
 
-/** The demo's flags, as docs/reference.md lists them. */
+/** The demo's flags, as docs/reference/settings.md lists them. */
 export const demoFlags = ["nodes", "osds-per-node", "upgrade", "once", "timeout"] as const;
 
 type Given = Partial<Record<(typeof demoFlags)[number], string>>;

@@ -8,7 +8,7 @@ export interface IdleKey {
   readonly instead: string;
 }
 
-/** The keys of `rook-ceph-operator-config` that Rook reads and that have no effect here; docs/reference.md lists them. */
+/** The keys of `rook-ceph-operator-config` that Rook reads and that have no effect here; docs/reference/settings.md lists them. */
 export const idleKeys: Readonly<Record<string, IdleKey>> = {
   CSI_CEPHFS_KERNEL_MOUNT_OPTIONS: { usual: [""], instead: "set csi.cephfs.kernelMountOptions in each CephCluster" },
   ROOK_CEPH_ALLOW_LOOP_DEVICES: { usual: ["false", "true"], instead: "the operator uses loop devices that the spec names" },

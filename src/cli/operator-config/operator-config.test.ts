@@ -155,8 +155,8 @@ describe("the operator's ConfigMap", () => {
     ]);
   });
 
-  test("has all its keys in docs/reference.md", () => {
-    const page = readFileSync(new URL("../../../docs/reference.md", import.meta.url), "utf8");
+  test("has all its keys in docs/reference/settings.md", () => {
+    const page = readFileSync(new URL("../../../docs/reference/settings.md", import.meta.url), "utf8");
     const rows = [...page.matchAll(/^\| `((?:CSI|ROOK)_\w+)` \| (.+) \|$/gm)].map(([, name, instead]) => [name, instead]);
 
     expect(rows).toEqual(Object.entries(idleKeys).map(([name, { instead }]) => [name, instead]));

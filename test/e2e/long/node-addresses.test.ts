@@ -58,7 +58,7 @@ describe("a cluster on the host network whose nodes get other addresses", () => 
       { seconds: 120 },
     );
 
-    const [add = "", restartAll = "", remove = "", restartMon = ""] = commandsOf("docs/failure-modes.md", "All nodes have new addresses")
+    const [add = "", restartAll = "", remove = "", restartMon = ""] = commandsOf("docs/troubleshooting.md", "All nodes have new addresses")
       .flatMap((block) => block.trimEnd().split("\n"))
       .map((line) => line.replace(/ +#.*$/, ""));
     const onNodeOf = (mon: string, command: string) =>

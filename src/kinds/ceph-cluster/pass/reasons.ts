@@ -44,7 +44,7 @@ export const clusterReasons = {
   NodeDrained: {
     meaning: "a node is cordoned, and daemons that cannot run elsewhere are down",
     helps:
-      "finish the maintenance and `kubectl uncordon` the node; the message says which daemons are down, since when, and until when Ceph leaves their data in place ([failure modes](failure-modes.md#drained-nodes))",
+      "finish the maintenance and `kubectl uncordon` the node; the message says which daemons are down, since when, and until when Ceph leaves their data in place ([troubleshooting](../troubleshooting.md#drained-nodes))",
   },
   StartingMons: {
     meaning: "not every mon is in quorum, or a new mon is joining",
@@ -56,7 +56,7 @@ export const clusterReasons = {
   },
   ReplacingMon: {
     meaning:
-      "a mon is lost, or uses another network or node than the spec now requests ([mons](design/0003-mons.md)); a new mon is joining to replace it",
+      "a mon is lost, or uses another network or node than the spec now requests ([mons](../design/mons.md)); a new mon is joining to replace it",
     helps: "nothing, unless the message names a problem of the new mon",
   },
   RemovingMon: {
@@ -66,7 +66,7 @@ export const clusterReasons = {
   MonFailoverBlocked: {
     meaning: "a mon is lost, but no node can take a new one, or the mons have no majority",
     helps:
-      "the message names the reason for each node; without a majority, bring mons back or restore the quorum ([failure modes](failure-modes.md))",
+      "the message names the reason for each node; without a majority, bring mons back or restore the quorum ([troubleshooting](../troubleshooting.md#mons))",
   },
   NetworkChangeBlocked: {
     meaning:

@@ -3,12 +3,9 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { describe, expect, test } from "@jest/globals";
 import { parse } from "yaml";
-import { loadCrds } from "../src/kinds/index.ts";
 import { version } from "../src/version.ts";
 import { commandBlocks } from "./support/command-blocks.ts";
-import { withAlertTables } from "./support/render-alert-tables.ts";
-import { fieldsPage } from "./support/render-fields-page.ts";
-import { withKindsTable } from "./support/render-kinds-table.ts";
+import { referencePages } from "./support/reference-pages.ts";
 import { testedCommands } from "./support/tested-commands.ts";
 
 const top = new URL("..", import.meta.url).pathname;
@@ -29,7 +26,9 @@ describe("what a visitor and a tool read of the repository", () => {
       [...textOf(page).matchAll(/(?:jackdaw:|image\.tag=|newTag: )(\d+\.\d+\.\d+)/g)].map(([, tag = ""]) => ({ page, tag })),
     );
 
-    expect(new Set(named.map(({ page }) => page))).toEqual(new Set(["README.md", "docs/charts.md", "docs/moving-from-rook.md"]));
+    expect(new Set(named.map(({ page }) => page))).toEqual(
+      new Set(["README.md", "docs/charts.md", "docs/install.md", "docs/moving-from-rook.md"]),
+    );
     expect(named.filter(({ tag }) => tag !== version)).toEqual([]);
   });
 
@@ -163,7 +162,7 @@ describe("the pages", () => {
       const [, replaced = "no image"] = /sed 's\|([^|]+)\|REGISTRY/.exec(textOf(page)) ?? [];
       expect(textOf("manifests/operator.yaml")).toContain(`image: ${replaced}\n`);
     }
-    const [, renamed = "no image"] = /\{ name: (\S+), newName:/.exec(textOf("docs/charts.md")) ?? [];
+    const [, renamed = "no image"] = /\{ name: (\S+), newName:/.exec(textOf("docs/install.md")) ?? [];
     expect(textOf("manifests/operator.yaml")).toContain(`image: ${renamed}:`);
   });
 
@@ -173,20 +172,34 @@ describe("the pages", () => {
     expect(silent).toEqual([]);
   });
 
-  test("README.md links to every page in docs, and the list of decisions to every decision", () => {
-    const isLinked = (name: string) =>
-      name.startsWith("design/0")
-        ? textOf("docs/design/README.md").includes(`](${name.slice(7)})`)
-        : textOf("README.md").includes(`](docs/${name})`);
-
-    expect(docs.filter((name) => !isLinked(name))).toEqual([]);
+  test("are linked from README.md", () => {
+    expect(docs.filter((name) => !textOf("README.md").includes(`](docs/${name})`))).toEqual([]);
   });
 
-  test("that are generated from the code are up to date; `make manifests` writes them", async () => {
-    const crds = await loadCrds();
+  test("that the code, the manifests and the charts name exist", () => {
+    const files = ["src", "manifests", "charts"].flatMap((folder) =>
+      readdirSync(join(top, folder), { recursive: true, encoding: "utf8" }).map((name) => join(folder, name)),
+    );
+    const named = files
+      .filter((file) => /\.(?:ts|py|sh|yaml|tpl|txt)$/.test(file))
+      .flatMap((file) => [...textOf(file).matchAll(/\bdocs\/[\w/-]+\.md/g)].map(([page]) => ({ file, page })));
 
-    expect(textOf("docs/fields.md")).toBe(fieldsPage(crds));
-    expect(textOf("docs/monitoring.md")).toBe(withAlertTables(textOf("docs/monitoring.md")));
-    expect(textOf("README.md")).toBe(withKindsTable(textOf("README.md"), crds));
+    expect(named).toContainEqual({ file: "src/main.ts", page: "docs/reference/settings.md" });
+    expect(named.filter(({ page }) => !isThere(page))).toEqual([]);
+  });
+
+  test("repeat in README.md only figures that docs/performance.md has", () => {
+    const [, section = ""] = /^## Compared with Rook\n([^#]+)/m.exec(textOf("README.md")) ?? [];
+    const figures = [...section.matchAll(/\| (\d[^|]*?) (?=\|)/g)].map(([, figure = ""]) => figure);
+
+    expect(figures).toHaveLength(8);
+    expect(figures.filter((figure) => !textOf("docs/performance.md").includes(`| ${figure}`))).toEqual([]);
+  });
+
+  test("of the reference are up to date; `make manifests` writes them", async () => {
+    const generated = await referencePages();
+
+    expect(Object.keys(generated).sort()).toEqual(pages.filter((page) => page.startsWith("docs/reference")).sort());
+    for (const [page, text] of Object.entries(generated)) expect(textOf(page)).toBe(text);
   });
 });

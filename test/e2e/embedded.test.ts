@@ -102,7 +102,7 @@ describe("the embedded cluster, with kubectl", () => {
   });
 
   test("commands in sentences and tables of the pages are valid", async () => {
-    const pages = ["docs/failure-modes.md", "docs/moving-from-rook.md", "docs/design/0013-scope-and-rights.md"];
+    const pages = ["docs/install.md", "docs/troubleshooting.md", "docs/moving-from-rook.md", "CHANGELOG.md"];
     const commands = pages.flatMap((page) => inlineCommands(page, "kubectl")).filter((command) => / (?:delete|patch) /.test(command));
     expect(commands.length).toBeGreaterThan(4);
     const reader = await Reader.create();

@@ -17,7 +17,7 @@ const rows = whyNotRows();
 
 /** A trouble that one real node can have. */
 interface Trouble {
-  /** The first cell of its row in docs/why-not.md. */
+  /** The first cell of its row in docs/reference/messages.md. */
   readonly cause: string;
   /** Who tells it, as kubectl names it. */
   readonly teller?: string;
@@ -75,7 +75,7 @@ type Told = KubeObject & { status?: { conditions?: readonly Condition[] } };
 /** The row's message, as `kubectl get` and `kubectl describe` show it; undefined where they do not, or not yet. */
 async function tellingOf({ cause, teller = cluster, tellersNamespace = namespace, condition = "Ready", ofOneNode, values }: Trouble) {
   const row = rows.find((each) => each.cause === cause);
-  if (row === undefined) throw new Error(`docs/why-not.md has no row: ${cause}`);
+  if (row === undefined) throw new Error(`docs/reference/messages.md has no row: ${cause}`);
   const [kind = "", name = ""] = teller.split("/");
   const { status } = await getObject<Told>(tellersNamespace, kind, name);
   const told = status?.conditions?.find(({ type }) => type === condition);

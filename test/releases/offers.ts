@@ -16,9 +16,11 @@ export async function offersOf(tree: string): Promise<string[]> {
     ...matches(read("Makefile"), /^([-a-z0-9]+):.*## /gm).map((target) => `make ${target}`),
     ...["rook-ceph", "rook-ceph-cluster"].flatMap((chart) => chartValues(read, chart)),
     ...crdPaths(read),
-    ...["docs/kinds.md", "docs/reference.md"].flatMap((page) => reasons(read(page))),
-    // tests compare these pages with the code
-    ...matches(read("docs/metrics.md"), /^\| `(\w+)` \| (?:counter|gauge|histogram) /gm).map((name) => `metric ${name}`),
+    // tests compare these pages with the code; the tree of a release may have them directly in docs
+    ...["docs/reference/reasons.md", "docs/kinds.md", "docs/reference.md"].flatMap((page) => reasons(read(page))),
+    ...matches(read("docs/reference/metrics.md") || read("docs/metrics.md"), /^\| `(\w+)` \| (?:counter|gauge|histogram) /gm).map(
+      (name) => `metric ${name}`,
+    ),
     ...["kube", "runtime", "simkube"].flatMap((kit) => exportsOf(read(`src/${kit}/index.ts`)).map((name) => `export ${kit} ${name}`)),
   ];
   return [...new Set(offers)].sort();

@@ -1,13 +1,14 @@
 import type { CrdDefinition } from "../../src/api/crd/crd.ts";
+import { kindsTable } from "./render-kinds-table.ts";
 import { type Effect, fieldTable, type SpecField, specFields } from "./spec-fields.ts";
 
-/** The text of docs/fields.md: which fields of each kind act. */
+/** The text of docs/reference/fields.md: which fields of each kind act. */
 export function fieldsPage(crds: readonly CrdDefinition[]): string {
   return `# Fields of every kind
 
-For administrators who write or migrate a spec: which fields the operator uses. \`make manifests\` generates this page from the code; do not
-edit it.
+For administrators who write or migrate a spec: which fields the operator uses.
 
+${kindsTable(crds)}
 If a spec sets a field that has no effect yet, the status and an event name the field, unless its value is one of the defaults listed below.
 The status, but no event, names obsolete fields: Rook ignores them as well, or this operator does not need them.
 

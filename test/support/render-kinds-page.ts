@@ -2,15 +2,15 @@ import { commonEvents, commonReasons } from "../../src/reconcile/common-reasons.
 import type { KindDefinition } from "../../src/reconcile/kind-definition.ts";
 import type { EventMeanings, Meanings } from "../../src/reconcile/meanings.ts";
 
-/** The text of docs/kinds.md: what each kind is, and every reason that it may give. */
+/** The text of docs/reference/reasons.md: what each kind is, and every reason that it may give. */
 export function kindsPage(kinds: readonly KindDefinition[]): string {
   return `# Every kind and every reason
 
-For administrators: what each kind is, and the reasons of its conditions and events. \`make manifests\` generates this page from the code; do
-not edit it.
+For administrators: what each kind is, and the reasons of its conditions and events.
 
 Each object always has the conditions \`Ready\` and \`Progressing\`. \`Ready\` means that everything matches the spec; for a CephCluster, that
-all daemons run the wanted version and serve. While an object is being deleted, it also has the condition \`DeletionIsBlocked\`. The field
+all daemons run the wanted version and serve. While an object is being deleted, it has up to two more conditions:
+\`DeletionIsBlocked\`, and \`Deleting\`, \`PoolDeletionIsBlocked\` or \`RadosNamespaceDeletionIsBlocked\`. The field
 \`phase\` is the same as in Rook: Ready, Progressing, Failure or Deleting.
 ${kinds
   .filter(({ events }) => events !== undefined)

@@ -19,7 +19,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Helm charts": "test/e2e/charts.test.ts",
     Uninstall: "test/e2e/charts.test.ts",
   },
-  "docs/failure-modes.md": {
+  "docs/troubleshooting.md": {
     "All nodes have new addresses": "test/e2e/long/node-addresses.test.ts",
   },
   "docs/moving-from-rook.md": {
@@ -31,8 +31,10 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/monitoring.md": {
     Install: "test/e2e/embedded.test.ts",
   },
-  "docs/reference.md": {
+  "docs/reference/settings.md": {
     "Settings in a ConfigMap": "test/e2e/plugin.test.ts",
+  },
+  "docs/reference/rights.md": {
     "Rights of the operator": "test/e2e/long/documented-commands.test.ts",
   },
   "test/cluster/README.md": {

@@ -3,15 +3,12 @@ import { describe, expect, test } from "@jest/globals";
 import { whyNotCases } from "./cases/index.ts";
 import { whyNotRows } from "./table.ts";
 
-describe("docs/why-not.md", () => {
-  test("has a row for each case, and a case for each row", () => {
+describe("docs/reference/messages.md", () => {
+  test("reads back as the cases, each under a cause of its own", () => {
     const cases = Object.values(whyNotCases).flat();
 
-    expect(
-      whyNotRows()
-        .map(({ cause }) => cause)
-        .sort(),
-    ).toEqual(cases.map(({ cause }) => cause).sort());
+    expect(whyNotRows()).toHaveLength(new Set(cases.map(({ cause }) => cause)).size);
+    expect(whyNotRows()).toEqual(expect.arrayContaining(cases.map(({ cause, reason, message }) => ({ cause, reason, message }))));
   });
 
   test.each(Object.keys(whyNotCases))("a file tests the cases of the group %s", (group) => {

@@ -1,17 +1,9 @@
 import { readFileSync } from "node:fs";
+import type { Row } from "./why-not-case.ts";
 
-/** A row of docs/why-not.md. */
-export interface Row {
-  readonly cause: string;
-  /** The reason of the condition, or the event. */
-  readonly reason: string;
-  /** With placeholders such as `<time>`. */
-  readonly message: string;
-}
-
-/** Every row of every table of docs/why-not.md. */
+/** Every row of docs/reference/messages.md, as a user reads it. */
 export function whyNotRows(): Row[] {
-  const page = readFileSync(new URL("../../docs/why-not.md", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../../docs/reference/messages.md", import.meta.url), "utf8");
   return page
     .split("\n")
     .filter((line) => line.startsWith("| ") && !/^\| (---|cause )/.test(line))

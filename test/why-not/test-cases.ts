@@ -4,10 +4,8 @@ import type { KubeObject } from "../../src/kube/object.ts";
 import type { Condition } from "../../src/runtime/conditions.ts";
 import { type CrashWorld, type CrashWorldState, clusterKey, clusterOf, createCrashWorld } from "../crash/crash-world.ts";
 import { whyNotCases } from "./cases/index.ts";
-import { find, type Row, whyNotRows } from "./table.ts";
+import { find } from "./table.ts";
 import type { WhyNotCase } from "./why-not-case.ts";
-
-const rows = whyNotRows();
 
 /** Within so many seconds a cause is named, and after its end no longer. */
 const limitS = 60;
@@ -21,19 +19,18 @@ const conditionOf = (object: Told, type: string) => object.status?.conditions?.f
 /** Tests each case of a group: the status names the problem within a minute, and no longer a minute after its end. */
 export function testCases(group: keyof typeof whyNotCases): void {
   describe("within a minute the status names", () => {
-    test.each(whyNotCases[group].map((each) => [each.cause, each] as const))("%s", async (cause, given) => {
-      const row = rows.find((each) => each.cause === cause);
+    test.each(whyNotCases[group].map((each) => [each.cause, each] as const))("%s", async (_cause, given) => {
       const { world, takeAway } = await begin(given);
       const planted = world.clock.now();
-      const told = await waitFor(world, given, (object) => row !== undefined && isTold(row, given, object));
-      if (told === undefined || row === undefined) throw new Error(`not told: ${sayWhatIs(world, given)}`);
+      const told = await waitFor(world, given, (object) => isTold(given, object));
+      if (told === undefined) throw new Error(`not told: ${sayWhatIs(world, given)}`);
 
-      const values = find(row, messageOf(told, given)) ?? {};
+      const values = find(given, messageOf(told, given)) ?? {};
       expect(values).toMatchObject(underscored(given.values ?? {}));
       if (values["time"] !== undefined) expectRecent(values["time"], planted, world.clock.now());
       expect(tellingOf(told, given)).toMatchObject({
         status: given.status ?? "False",
-        reason: row.reason,
+        reason: given.reason,
         observedGeneration: told.metadata.generation,
       });
 
@@ -43,7 +40,7 @@ export function testCases(group: keyof typeof whyNotCases): void {
         const cured = await waitFor(
           world,
           given,
-          (object) => conditionOf(object, "Ready")?.status === "True" && find(row, messageOf(object, given)) === undefined,
+          (object) => conditionOf(object, "Ready")?.status === "True" && find(given, messageOf(object, given)) === undefined,
         );
         if (cured === undefined) throw new Error(`still told: ${sayWhatIs(world, given)}`);
       }
@@ -114,8 +111,8 @@ function teller(world: CrashWorld, given: Pick<WhyNotCase, "told">): Told | unde
   return given.told?.(world) ?? world.user.get(CephCluster, clusterKey);
 }
 
-function isTold(row: Row, given: WhyNotCase, object: Told): boolean {
-  return tellingOf(object, given)?.reason === row.reason && find(row, messageOf(object, given)) !== undefined;
+function isTold(given: WhyNotCase, object: Told): boolean {
+  return tellingOf(object, given)?.reason === given.reason && find(given, messageOf(object, given)) !== undefined;
 }
 
 const tellingOf = (object: Told, { condition = "Ready" }: WhyNotCase) => conditionOf(object, condition);

@@ -2,10 +2,17 @@ import type { CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts
 import type { KubeObject } from "../../src/kube/object.ts";
 import type { CrashWorld } from "../crash/crash-world.ts";
 
-/** A problem: how to cause it, what the status must report, and how to fix it. */
-export interface WhyNotCase {
-  /** The first cell of its row in docs/why-not.md. */
+/** A row of docs/reference/messages.md. */
+export interface Row {
   readonly cause: string;
+  /** The reason of the condition. */
+  readonly reason: string;
+  /** With placeholders such as `<time>`. */
+  readonly message: string;
+}
+
+/** A problem: how to cause it, what the status must report, and how to fix it. `make manifests` writes its row. */
+export interface WhyNotCase extends Row {
   readonly nodes?: number;
   readonly disks?: (node: number) => string;
   /** Added to the spec of the CephCluster. */

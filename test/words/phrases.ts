@@ -4,7 +4,7 @@ export interface Phrase {
   readonly instead: string;
 }
 
-/** What no message, comment or page of this repository says; the rules behind it are in CONTRIBUTING.md. */
+/** What no page says, and no message or comment outside test/; the rules behind it are in CONTRIBUTING.md. */
 export const phrases: readonly Phrase[] = [
   { pattern: /\bnobody\b/i, instead: "name the actor: no operator, no user, no client" },
   { pattern: /\bsomebody\b/i, instead: "name the actor: a user, another client, another controller" },

@@ -82,7 +82,9 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
 
     expect(printed).toMatch(/successfully rolled out/);
     expect(printed).toMatch(/rolebinding\S* created/);
-    expect(await reader.follow("docs/reference.md", "Rights of the operator", { NAMESPACE: "other" })).toMatch(/rolebinding\S* unchanged/);
+    expect(await reader.follow("docs/reference/rights.md", "Rights of the operator", { NAMESPACE: "other" })).toMatch(
+      /rolebinding\S* unchanged/,
+    );
   });
 
   test("operating: back up, and restore", async () => {

@@ -51,7 +51,7 @@ describe("the commands in sentences and tables of the pages, on three nodes", ()
   });
 
   test("kubectl: those that show the cluster", async () => {
-    const commands = ["docs/operating.md", "docs/monitoring.md", "docs/kinds.md"]
+    const commands = ["docs/operating.md", "docs/reference/alerts.md", "docs/reference/reasons.md"]
       .flatMap((page) => inlineCommands(page, "kubectl"))
       .filter((command) => / (?:get|describe|wait|exec) /.test(command));
     expect(commands.length).toBeGreaterThan(6);
@@ -72,17 +72,15 @@ describe("the commands in sentences and tables of the pages, on three nodes", ()
     expect((await left()).map(({ metadata }) => metadata.name)).toEqual(["default"]);
   });
 
-  test("oc, with kubectl in its place: keeps and replaces the constraints of Rook's chart", async () => {
+  test("oc, with kubectl in its place: replaces the constraints of Rook's chart", async () => {
     await applyText(constraints.kind);
     await kubectl(["wait", "--for=condition=Established", "crd/securitycontextconstraints.security.openshift.io"]);
     await applyText(constraints.objects);
 
-    for (const command of ["docs/moving-from-rook.md", "docs/failure-modes.md"].flatMap((page) => inlineCommands(page, "oc")))
-      await reader.do(command.replace("oc", "kubectl"));
+    for (const command of inlineCommands("docs/install.md", "oc")) await reader.do(command.replace("oc", "kubectl"));
 
-    const metadata = { annotations: { "helm.sh/resource-policy": "keep" } };
-    expect(await getObject(namespace, "scc", "rook-ceph")).toMatchObject({ metadata, allowHostPID: true });
-    expect(await getObject(namespace, "scc", "rook-ceph-csi")).toMatchObject({ metadata, allowHostPID: false });
+    expect(await getObject(namespace, "scc", "rook-ceph")).toMatchObject({ allowHostPID: true });
+    expect(await getObject(namespace, "scc", "rook-ceph-csi")).toMatchObject({ allowHostPID: true });
   });
 
   test.each(["osd.0", "mon.a", "mds.myfs-a"])(`${daemonRemedy}, for %s`, async (name) => {

@@ -5,7 +5,7 @@ import { ConfigMap, Deployment, Namespace } from "../../../src/kube/kinds.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
 import { giveHomeRights, takeHomeRights } from "../../support/give-rights.ts";
 import { setNodeAddresses } from "../../support/set-node-addresses.ts";
-import type { WhyNotCase } from "../why-not-case.ts";
+import type { Row, WhyNotCase } from "../why-not-case.ts";
 import { changeObject, changeSpec, failAs, namespace, removeObject } from "./plant.ts";
 
 const reef = "quay.io/ceph/ceph:v18.2.7";
@@ -24,8 +24,8 @@ function asRook(world: CrashWorld, version: string, edit: (deployment: Deploymen
 }
 
 /** An image that is asked for and not taken. */
-const image = (cause: string, from: string, to: string, values: Record<string, string>): WhyNotCase => ({
-  cause,
+const image = (row: Row, from: string, to: string, values: Record<string, string>): WhyNotCase => ({
+  ...row,
   spec: { cephVersion: { image: from } },
   plant: (world) => {
     want(world, to);
@@ -38,6 +38,9 @@ const image = (cause: string, from: string, to: string, values: Record<string, s
 export const clusterCases: readonly WhyNotCase[] = [
   {
     cause: "a namespace in which the operator has no rights",
+    reason: "MissingRights",
+    message:
+      'The operator is not allowed to <verb> <resource> in namespace <namespace>: run "kubectl -n rook-ceph exec deploy/rook-ceph-operator -- rook rights rook-ceph | kubectl apply -f -"',
     isThereBefore: true,
     plant: (world) => {
       takeHomeRights(world.user, namespace);
@@ -45,12 +48,61 @@ export const clusterCases: readonly WhyNotCase[] = [
     },
     values: { verb: "list", resource: "deployments.apps", namespace },
   },
-  image("a Ceph older than the running one", tentacle, reef, { version: "18.2.7" }),
-  image("a Ceph that is too old", tentacle, "quay.io/ceph/ceph:v17.2.7", { version: "17.2.7" }),
-  image("a Ceph that is known to damage data", "quay.io/ceph/ceph:v18.2.4", "quay.io/ceph/ceph:v18.2.6", { version: "18.2.6" }),
-  image("an update that is known to fail", "quay.io/ceph/ceph:v19.2.6", "quay.io/ceph/ceph:v20.2.3", { version: "20.2.3" }),
+  image(
+    {
+      cause: "a Ceph older than the running one",
+      reason: "DowngradeRefused",
+      message:
+        "cephVersion.image <image> contains Ceph <version>, older than the running 20.2.4; Ceph cannot downgrade to an older release: revert the image",
+    },
+    tentacle,
+    reef,
+    { version: "18.2.7" },
+  ),
+  image(
+    {
+      cause: "a Ceph that is too old",
+      reason: "UnsupportedVersion",
+      message: "cephVersion.image <image> contains Ceph <version>; the oldest supported version is 18.2",
+    },
+    tentacle,
+    "quay.io/ceph/ceph:v17.2.7",
+    { version: "17.2.7" },
+  ),
+  image(
+    {
+      cause: "a Ceph that is known to damage data",
+      reason: "UnsupportedVersion",
+      message:
+        "cephVersion.image <image> contains Ceph <version>, whose BlueStore has a critical regression (<source>); use 18.2.7 or later, or set cephVersion.allowUnsupported to use it anyway",
+    },
+    "quay.io/ceph/ceph:v18.2.4",
+    "quay.io/ceph/ceph:v18.2.6",
+    { version: "18.2.6" },
+  ),
+  image(
+    {
+      cause: "an update that is known to fail",
+      reason: "UpgradeRefused",
+      message:
+        "cephVersion.image <image> contains Ceph <version>, which lacks the cephx key type aes256k (<source>), but daemons run 19.2.6; use 20.2.4 or later",
+    },
+    "quay.io/ceph/ceph:v19.2.6",
+    "quay.io/ceph/ceph:v20.2.3",
+    { version: "20.2.3" },
+  ),
   {
-    ...image("an update while Ceph is in HEALTH_ERR", reef, tentacle, {}),
+    ...image(
+      {
+        cause: "an update while Ceph is in HEALTH_ERR",
+        reason: "UpgradeRefused",
+        message:
+          "The update to Ceph 20.2.4 cannot start while Ceph's health is HEALTH_ERR (<checks>: 1 full osd(s)); fix these errors, or set skipUpgradeChecks",
+      },
+      reef,
+      tentacle,
+      {},
+    ),
     plant: (world) => {
       world.sim.ceph.setHealth("OSD_FULL", { severity: "HEALTH_ERR", message: "1 full osd(s)" });
       want(world, tentacle);
@@ -63,6 +115,9 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   {
     cause: "an update that a pool does not allow (ok-to-stop)",
+    reason: "UpdatingOSDs",
+    message:
+      "Updating OSDs: 0 of 3 at <version>; <osd> waits: Ceph says it is not ok to stop: 1 PG of pool <pool> (size 3, min_size 3) would become inactive; raise its size or lower min_size",
     spec: { cephVersion: { image: reef } },
     plant: (world) => {
       const ceph = world.sim.ceph.admin();
@@ -74,6 +129,9 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a majority of the mons is down",
+    reason: "StartingMons",
+    message:
+      "Starting mons: 0 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1; see kubectl logs -n rook-ceph <pod> --previous; mon <other> on node3 is crash-looping (since <time>): exit code 1; see kubectl logs -n rook-ceph <other pod> --previous",
     values: { mon: "b", other: "c" },
     plant: (world) => {
       const ends = ["b", "c"].map((id) => failAs(world, { app: "mon", id }, end));
@@ -82,11 +140,17 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   {
     cause: "no mgr",
+    reason: "StartingMgrs",
+    message:
+      "Starting mgrs: 0 of 2 running, none active; mgr <mgr> is crash-looping (since <time>): exit code 1; see kubectl logs -n rook-ceph <pod> --previous",
     values: { mgr: "a" },
     plant: (world) => failAs(world, { app: "mgr" }, end),
   },
   {
     cause: "the mons run and do not answer",
+    reason: "StartingMons",
+    message:
+      "Starting mons: 0 of 3 in quorum; their Pods have been running since <start>, but Ceph does not answer; check that mons and operator can reach the mons on ports 3300 and 6789: kubectl logs -n rook-ceph -l app=rook-ceph-mon",
     plant: (world) =>
       world.sim.ceph.intercept((command) => {
         throw new CephError("timedOut", command.prefix, "no answer within 15 s");
@@ -94,6 +158,9 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   {
     cause: "an IP family that Kubernetes does not assign to Services",
+    reason: "StartingMons",
+    message:
+      "mon <mon> gets no address: Kubernetes assigns no <family> addresses to Services here; set spec.network.ipFamily to a family that it assigns",
     plant: (world) => {
       changeSpec(world, { network: { ipFamily: "IPv6" } });
       return () => changeSpec(world, { network: {} });
@@ -102,6 +169,9 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   {
     cause: "an IP family without addresses on the nodes",
+    reason: "NetworkChangeBlocked",
+    message:
+      "Replacing mon <mon> on <node>: it listens on <address>, but spec.network.ipFamily is <family>; no node can take the new mon: node1 has no IPv6 address, node2 has no IPv6 address, node3 has no IPv6 address; give the nodes IPv6 addresses (or name one in annotation network.rook.io/mon-ip), or revert spec.network",
     spec: { network: { provider: "host" } },
     plant: (world) => {
       changeSpec(world, { network: { provider: "host", ipFamily: "IPv6" } });
@@ -111,6 +181,9 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a node without an address, on the host network",
+    reason: "NotEnoughNodes",
+    message:
+      "mon.count is 3, but only 2 of 3 nodes can take a mon; give <node> an IPv4 address (or name one in annotation network.rook.io/mon-ip), add nodes, lower mon.count, or set mon.allowMultiplePerNode (not for production)",
     spec: { network: { provider: "host" } },
     isThereBefore: true,
     plant: (world) => {
@@ -121,6 +194,9 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   {
     cause: "new addresses of all nodes, on the host network",
+    reason: "MonFailoverBlocked",
+    message:
+      "Starting mons: 0 of 3 in quorum; mon a on node1 cannot serve: the monmap lists it at 192.0.2.1, but node1 now has 192.0.2.101; mon b on node2 cannot serve: the monmap lists it at 192.0.2.2, but node2 now has 192.0.2.102; mon c on node3 cannot serve: the monmap lists it at 192.0.2.3, but node3 now has 192.0.2.103; no mon can be replaced without a majority: add the former addresses next to the new ones (ip address add: 192.0.2.1 on node1, 192.0.2.2 on node2, 192.0.2.3 on node3) and restart Ceph's Pods; once Ready is True, remove the former address and restart the mon, one node at a time: the operator then replaces it",
     spec: { network: { provider: "host" } },
     plant: (world) => {
       for (const n of [1, 2, 3]) setNodeAddresses(world.user, `node${n}`, `192.0.2.10${n}`);
@@ -131,6 +207,9 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a second CephCluster in the namespace",
+    reason: "NamespaceTaken",
+    message:
+      "Namespace <namespace> already contains CephCluster <name>; only one CephCluster per namespace is supported: create this one in another namespace",
     told: (world) => world.user.get(CephCluster, { namespace, name: "another" }),
     plant: (world) => void world.user.create(CephCluster, { ...clusterOf(), metadata: { namespace, name: "another" } }),
     incurable: "a namespace has room for one",
@@ -138,6 +217,9 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a second CephCluster with the same dataDirHostPath",
+    reason: "DataDirTaken",
+    message:
+      "spec.dataDirHostPath is <path>, which CephCluster <name> already uses: on a shared node, their mons would use the same folders; choose another folder, such as <path>-<namespace>",
     told: (world) => world.user.get(CephCluster, { namespace: "elsewhere", name: "another" }),
     plant: (world) => {
       world.user.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name: "elsewhere" } });
@@ -149,6 +231,9 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   {
     cause: "daemons of Rook that the operator cannot run",
+    reason: "DaemonsNotSupported",
+    message:
+      "Rook created daemons that this operator cannot run yet: <osd> (encrypted); it changes nothing in this cluster; install Rook's operator again",
     plant: (world) => {
       const setEncrypted = (encrypted: string) => {
         const { store } = world.sim;
@@ -164,6 +249,9 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   {
     cause: "Rook runs the daemons on the host network, against the spec",
+    reason: "DaemonsNotSupported",
+    message:
+      "Rook runs the daemons on the host network, but the spec asks for the Pod network, and ROOK_ENFORCE_HOST_NETWORK has no effect; the operator changes nothing in this cluster, because clients would lose the mons; set spec.network.provider to host",
     spec: { mon: { count: 1 } },
     plant: (world) =>
       asRook(world, "v1.20.6", ({ metadata, spec }) => {
@@ -174,6 +262,9 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a Rook older than 1.20 runs the CSI drivers",
+    reason: "DaemonsNotSupported",
+    message:
+      "Rook <version> runs the CSI drivers without ceph-csi-operator, and they would not learn the addresses of new mons; the operator changes nothing in this cluster; install Rook's operator again, and update it to 1.20 first",
     plant: (world) => {
       asRook(world, "v1.17.9");
       const metadata = { namespace, name: "rook-ceph-csi-config" };
@@ -185,6 +276,8 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a CephCluster with the label do-not-reconcile",
+    reason: "NotReconciled",
+    message: "The label ceph.rook.io/do-not-reconcile is set: the operator does not reconcile this object until the label is removed",
     status: "Unknown",
     plant: (world) => {
       const set = (labels: Record<string, string>) => () =>
@@ -195,6 +288,8 @@ export const clusterCases: readonly WhyNotCase[] = [
   },
   {
     cause: "dependents of a CephCluster that is being deleted",
+    reason: "ObjectHasDependents",
+    message: 'CephCluster "rook-ceph/rook-ceph" will not be deleted until all dependents are removed: <kind>: [<names>] (<count>)',
     condition: "DeletionIsBlocked",
     status: "True",
     plant: (world) => {

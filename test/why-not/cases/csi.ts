@@ -13,6 +13,9 @@ const copies = { replicated: { size: 3 } };
 export const csiCases: readonly WhyNotCase[] = [
   {
     cause: "a subvolume group with the clusterID of another object",
+    reason: "ClusterIdTaken",
+    message:
+      "ClientProfile <profile> belongs to <owner> in namespace <namespace>, which has the same clusterID; create one of the two with another clusterID",
     isThereBefore: true,
     spec: { mon: { count: 1 } },
     told: (world) => world.user.get(CephFilesystemSubVolumeGroup, { namespace, name: "team" }),
@@ -32,6 +35,9 @@ export const csiCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a deleted cluster whose ClientProfile ceph-csi-operator does not release",
+    reason: "Deleting",
+    message:
+      'Waiting for ceph-csi-operator to release ClientProfile <profile>; if it is no longer installed, run "kubectl -n <namespace> patch clientprofile <profile> --type merge -p \'{"metadata":{"finalizers":null}}\'"',
     plant: (world) => {
       installCsiOperator(world);
       world.clock.after(40_000, () => {

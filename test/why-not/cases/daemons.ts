@@ -12,6 +12,9 @@ const denied = "/var/lib/ceph/mon/ceph-b";
 export const daemonCases: readonly WhyNotCase[] = [
   {
     cause: "too few nodes for the mons",
+    reason: "NotEnoughNodes",
+    message:
+      "mon.count is <wanted>, but only <usable> of <nodes> nodes can take a mon; add nodes, lower mon.count, or set mon.allowMultiplePerNode (not for production)",
     isThereBefore: true,
     nodes: 2,
     plant: () => {},
@@ -20,6 +23,9 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a mon's node is cordoned, and its Pod gone",
+    reason: "NodeDrained",
+    message:
+      "node2 is cordoned: mon.<mon> is out of quorum; Starting mons: 2 of 3 in quorum; mon <mon> on node2 cannot be scheduled (since <time>): 0/3 nodes are available: 1 node(s) were unschedulable; kubectl uncordon node2; it will be replaced at <time> unless it comes back",
     plant: (world) => {
       const [pod] = podsOf(world, monB);
       const end = cordon(world, pod?.spec?.nodeName ?? "");
@@ -30,11 +36,17 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a node that is lost",
+    reason: "StartingMons",
+    message:
+      "Starting mons: 2 of 3 in quorum; mon <mon> on <node> waits for <node>, which is not ready (since <time>): Kubelet stopped posting node status; bring the node back up; if it is permanently lost, delete its Node object; it will be replaced at <time> unless it comes back",
     plant: (world) => powerOff(world, "node2"),
     values: { mon: "b", node: "node2" },
   },
   {
     cause: "a mon's folder belongs to another cluster",
+    reason: "StartingMons",
+    message:
+      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1: the mon store in dataDirHostPath on node node2 belongs to another cluster; remove its folder mon-<mon> if that cluster no longer exists; or use another dataDirHostPath for this CephCluster; it will be replaced at <time> unless it comes back",
     plant: (world) =>
       failAs(world, monB, {
         type: "crash",
@@ -45,6 +57,9 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a syntax error in the user's ceph.conf",
+    reason: "StartingMons",
+    message:
+      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1: global_init: error reading config file. parse error: expected '\"]\"' in line <line> at position <position>; correct ConfigMap rook-config-override; it will be replaced at <time> unless it comes back",
     plant: (world) => {
       const write = (config: string) => changeObject(world, ConfigMap, "rook-config-override", (map) => ({ ...map, data: { config } }));
       write("[global\nmon_lease = 10");
@@ -55,18 +70,27 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a daemon without access to its folder (SELinux)",
+    reason: "StartingMons",
+    message:
+      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1: install: cannot create directory '<folder>': Permission denied; its node denies access to that directory, probably because of SELinux: set ROOK_HOSTPATH_REQUIRES_PRIVILEGED to true in the operator's Deployment; it will be replaced at <time> unless it comes back",
     plant: (world) =>
       failAs(world, monB, { type: "crash", exitCode: 1, message: `install: cannot create directory '${denied}': Permission denied` }),
     values: { mon: "b", folder: denied },
   },
   {
     cause: "a mon that runs out of memory",
+    reason: "StartingMons",
+    message:
+      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 was OOMKilled (since <time>): its limit is <limit>; raise resources.mon.limits.memory; it will be replaced at <time> unless it comes back",
     spec: { resources: { mon: { limits: { memory: "512Mi" } } } },
     plant: (world) => failAs(world, monB, { type: "crash", exitCode: 137, message: "", reason: "OOMKilled" }),
     values: { mon: "b", limit: "512Mi" },
   },
   {
     cause: "dataDirHostPath cannot be written to",
+    reason: "StartingMons",
+    message:
+      'Starting mons: 2 of 3 in quorum; mon <mon> on node2 cannot start (since <time>): MountVolume.SetUp failed for volume "ceph-daemon-data" : mkdir <path>: read-only file system; make it writable; the kernel remounts a failing disk read-only and logs the reason; it will be replaced at <time> unless it comes back',
     plant: (world) =>
       failAs(world, monB, {
         type: "stuck",
@@ -79,6 +103,9 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a failing probe",
+    reason: "StartingMons",
+    message:
+      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 fails its probe (since <time>): <words>; see kubectl logs -n rook-ceph <pod>; if the node is only slow, lengthen healthCheck.startupProbe; it will be replaced at <time> unless it comes back",
     plant: (world) =>
       failAs(world, monB, {
         type: "unready",
@@ -88,6 +115,9 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a daemon's Pod that is refused",
+    reason: "StartingMons",
+    message:
+      'Starting mons: 2 of 3 in quorum; mon <mon> on node2 has no Pod (since <time>): error looking up service account rook-ceph/<account>: serviceaccount "<account>" not found; create the service account: manifests/common.yaml contains those of namespace rook-ceph; every other namespace requires its own; it will be replaced at <time> unless it comes back',
     plant: (world) => {
       const end = refusePods(
         world,
@@ -100,6 +130,9 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "an mgr that is crash-looping",
+    reason: "StartingMgrs",
+    message:
+      "Starting mgrs: 1 of 2 running; mgr <mgr> is crash-looping (since <time>): exit code 1: <words>; see kubectl logs -n rook-ceph <pod> --previous",
     plant: (world) =>
       failAs(world, mgrA, {
         type: "crash",
@@ -110,17 +143,26 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a missing disk of an OSD",
+    reason: "StartingOSDs",
+    message:
+      "Starting OSDs: 2 of 3 up; <osd> on <node> is crash-looping (since <time>): exit code 1: no device on node <node> contains OSD <id> (uuid <uuid>); it was <device>; reattach the disk; if its data is permanently lost, purge the OSD (ceph osd purge ID --yes-i-really-mean-it) and delete its Deployment",
     plant: (world) => setDisks(world, "node2", ""),
     values: { osd: "osd.1", node: "node2" },
   },
   {
     cause: "an OSD that cannot read its label",
+    reason: "StartingOSDs",
+    message:
+      "Starting OSDs: 2 of 3 up; <osd> on <node> is crash-looping (since <time>): exit code 1: <device> on node <node> may contain OSD <id>, but its label could not be read: <error>; keep the disk as it is; check the node's kernel log",
     plant: (world) =>
       failAs(world, osdOf, { type: "crash", exitCode: 1, message: "labelUnreadable node=node2 osd=1 device=/dev/sdb words=bad crc" }),
     values: { osd: "osd.1", node: "node2", device: "/dev/sdb", id: "1", error: "bad crc" },
   },
   {
     cause: "a purged OSD whose Pod restarts",
+    reason: "StartingOSDs",
+    message:
+      "Starting OSDs: 2 of 3 up; <osd> on <node> is crash-looping (since <time>): <osd> was purged: the OSD on this disk is no longer Ceph's <osd>; delete its Deployment, and wipe its device (wipefs --all) to create a new OSD on it",
     plant: (world) => {
       const ceph = world.sim.ceph.state();
       ceph?.osds.delete(1);
@@ -132,11 +174,17 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "an OSD that runs out of memory",
+    reason: "StartingOSDs",
+    message:
+      "Starting OSDs: 2 of 3 up; <osd> on node2 was OOMKilled (since <time>): its node has no memory left; raise resources.osd.limits.memory",
     plant: (world) => failAs(world, osdOf, { type: "crash", exitCode: 137, message: "", reason: "OOMKilled" }),
     values: { osd: "osd.1" },
   },
   {
     cause: "no room for an OSD on its node",
+    reason: "UpdatingOSDs",
+    message:
+      "Updating OSDs: 0 of 3; Deployment <deployment> is not updated, because no node could run its new Pod: node1 has too little <resource> for resources.osd; lower resources.osd; <others>",
     plant: (world) => {
       changeSpec(world, { resources: { osd: { requests: { memory: "64Gi" } } } });
       return () => changeSpec(world, { resources: {} });
@@ -145,6 +193,9 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a placement of mons that no node matches",
+    reason: "NotEnoughNodes",
+    message:
+      "mon <mon> on node1 keeps running there, although its node does not match placement.mon.nodeAffinity; no node can take a new mon: <others>; change placement.mon.nodeAffinity, or provide a node that it allows",
     plant: (world) => {
       const nodeSelectorTerms = [{ matchExpressions: [{ key: "example.com/fast", operator: "Exists" }] }];
       changeSpec(world, {
@@ -156,6 +207,9 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "OSDs with a limit below their request",
+    reason: "UpdatingOSDs",
+    message:
+      "Updating OSDs: 0 of 3; Deployment rook-ceph-osd-0 (also <others>) is refused by the API server: <words>; correct resources.osd",
     plant: (world) => {
       changeSpec(world, { resources: { osd: { requests: { memory: "2Gi" }, limits: { memory: "1Gi" } } } });
       return () => changeSpec(world, { resources: {} });
@@ -163,6 +217,9 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "an OSD whose asynchronous I/O is refused (aio-max-nr)",
+    reason: "StartingOSDs",
+    message:
+      "Starting OSDs: 2 of 3 up; <osd> on node2 is crash-looping (since <time>): exit code 1: bdev(/var/lib/ceph/osd/ceph-1/block) _aio_start io_setup(2) failed with EAGAIN; try increasing /proc/sys/fs/aio-max-nr; raise fs.aio-max-nr on the node, for example: sysctl -w fs.aio-max-nr=1048576",
     plant: (world) =>
       failAs(world, osdOf, {
         type: "crash",
@@ -173,6 +230,8 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "an OSD that is out",
+    reason: "StartingOSDs",
+    message: "Starting OSDs: 2 of 3 up; <osd> on node2 is up but out; to use it, run ceph osd in <id>",
     plant: (world) => {
       void world.sim.ceph.admin().command({ prefix: "osd out", ids: ["1"] });
       return () => void world.sim.ceph.admin().command({ prefix: "osd in", ids: ["1"] });
@@ -181,6 +240,9 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "an OSD that the flag noup keeps down",
+    reason: "StartingOSDs",
+    message:
+      "Starting OSDs: 0 of 3 up; osd.0 on node1 (also <osd> on <node> and <others>) runs but is not up (since <start>); the flag noup keeps it down: ceph osd unset noup",
     plant: (world) => {
       void world.sim.ceph.admin().command({ prefix: "osd set", key: "noup" });
       for (const pod of podsOf(world, osdOf)) world.user.remove(Pod, pod);
@@ -190,6 +252,9 @@ export const daemonCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a Pod that was evicted by its node",
+    reason: "StartingOSDs",
+    message:
+      "Starting OSDs: 2 of 3 up; <osd> on node2 cannot start (since <time>): Failed to create pod sandbox: rpc error: code = Unknown desc = no space left on device; free up disk space on the node",
     plant: (world) => {
       const end = startAs(world, osdOf, {
         type: "stuck",

@@ -1,4 +1,4 @@
-import type { WhyNotCase } from "../why-not-case.ts";
+import type { Row, WhyNotCase } from "../why-not-case.ts";
 import { fewDaemons, lookAgain, setDisks } from "./plant.ts";
 
 const sdcToo = {
@@ -7,8 +7,8 @@ const sdcToo = {
 };
 
 /** A disk that is named in the spec and cannot be used. */
-const disk = (cause: string, content: string, values: Record<string, string> = {}): WhyNotCase => ({
-  cause,
+const disk = (row: Row, content: string, values: Record<string, string> = {}): WhyNotCase => ({
+  ...row,
   isThereBefore: true,
   spec: sdcToo,
   disks: (node) => (node === 3 ? `sdb ${content}` : "sdb"),
@@ -21,8 +21,8 @@ const disk = (cause: string, content: string, values: Record<string, string> = {
 });
 
 /** The same for a device that should have two OSDs. */
-const diskForTwo = (cause: string, content: string, values: Record<string, string> = {}): WhyNotCase => ({
-  ...disk(cause, content, { count: "2", ...values }),
+const diskForTwo = (row: Row, content: string, values: Record<string, string> = {}): WhyNotCase => ({
+  ...disk(row, content, { count: "2", ...values }),
   spec: {
     ...fewDaemons,
     storage: { nodes: [{ name: "node3", devices: [{ name: "sdb" }, { name: "sdc", config: { osdsPerDevice: "2" } }] }] },
@@ -35,41 +35,286 @@ const diskForTwo = (cause: string, content: string, values: Record<string, strin
 
 /** Causes that lie in a disk. */
 export const diskCases: readonly WhyNotCase[] = [
-  disk("a file system on the disk", "sdc=ext4", { "file system": "an ext4 file system" }),
-  disk("a partition table", "sdc=!table", { table: "gpt" }),
-  disk("partitions", "sdc sdc1 sdc2", { partitions: "sdc1, sdc2" }),
-  disk("an LVM physical volume", "sdc=!pv", { type: "LVM2_member" }),
-  disk("a signature that only the node knows", "sdc=!udev", { type: "vdo" }),
-  disk("a device of an unsupported type", "sdc=!crypt", { type: "crypt" }),
-  disk("a device that a storage service backs, such as a mapped RBD image", "sdc=!rbd", { type: "rbd" }),
-  disk("a device that device mapper or md uses", "sdc=!held", { holder: "dm-0" }),
-  disk("a path of a multipath device", "sdc=!path", { "multipath device": "/dev/mapper/mpathb" }),
-  disk("a partition whose disk has no partition table, such as one in use as a whole", "sdc=!stray", {
-    disk: "sdb",
-    signature: "ceph_bluestore",
-  }),
-  disk("a mounted device", "sdc=!mounted", { path: "/data" }),
-  disk("a device that a process uses", "sdc=!busy"),
-  disk("a read-only device", "sdc=!read-only"),
-  disk("a device that is too small", "sdc:3", { size: "3.0" }),
-  diskForTwo("a disk that is too small for `osdsPerDevice`", "sdc:8", { size: "8.0" }),
-  diskForTwo("`osdsPerDevice` for a partition or a volume", "sdc=!lvm"),
-  disk("a device that does not exist", "sdd", { device: "sdc" }),
-  disk("an OSD of another cluster", "sdc=!osd-of-6f6f6f6f-0000-4000-8000-000000000000", { fsid: "6f6f6f6f-0000-4000-8000-000000000000" }),
-  disk("an unfinished OSD", "sdc=!unfinished"),
-  disk("an OSD that Ceph knows, on a disk whose start was wiped", "sdc=!half-wiped", { id: "7" }),
-  disk("remains of an OSD that has another disk", "sdc=!other-disk", { id: "7" }),
-  disk("the DB device of another OSD", "sdc=!db", { uuid: "0d9c3a52-5d8e-4f6c-9f0b-6a3f1e2d4c5b" }),
-  disk("an OSD whose label cannot be read", "sdc=!no-label", {
-    error: "bdev(/dev/sdc) _aio_start io_setup(2) failed with EAGAIN; try increasing /proc/sys/fs/aio-max-nr",
-  }),
-  disk("a failing disk", "sdc=!broken", { error: "Input/output error" }),
-  disk("a hanging disk", "sdc=!silent", { seconds: "30" }),
-  disk("other disks of the node that hang for most of the Job's time", "sdc=!late"),
-  disk("too few asynchronous I/O requests (aio-max-nr)", "sdc=!aio"),
-  disk("the creation of an OSD takes too long", "sdc=!slow", { seconds: "600" }),
-  disk("Ceph refuses a new OSD", "sdc=!refused", { words: "osds may not be made now", code: "EPERM" }),
-  disk("another error during the creation of an OSD", "sdc=!full", {
-    error: "[Errno 28] No space left on device: '/var/lib/ceph/osd/ceph-3'",
-  }),
+  disk(
+    {
+      cause: "a file system on the disk",
+      reason: "DevicesRefused",
+      message: "<node> <device> has <file system>; wipe it (wipefs --all) if nothing on it is needed",
+    },
+    "sdc=ext4",
+    { "file system": "an ext4 file system" },
+  ),
+  disk(
+    {
+      cause: "a partition table",
+      reason: "DevicesRefused",
+      message: "<node> <device> has a partition table (<table>); wipe it (wipefs --all) if nothing on it is needed",
+    },
+    "sdc=!table",
+    { table: "gpt" },
+  ),
+  disk(
+    {
+      cause: "partitions",
+      reason: "DevicesRefused",
+      message: "<node> <device> has partitions (<partitions>); wipe it (wipefs --all) if nothing on it is needed",
+    },
+    "sdc sdc1 sdc2",
+    { partitions: "sdc1, sdc2" },
+  ),
+  disk(
+    {
+      cause: "an LVM physical volume",
+      reason: "DevicesRefused",
+      message: "<node> <device> has a signature of <type>; wipe it (wipefs --all) if nothing on it is needed",
+    },
+    "sdc=!pv",
+    { type: "LVM2_member" },
+  ),
+  disk(
+    {
+      cause: "a signature that only the node knows",
+      reason: "DevicesRefused",
+      message:
+        "<node> <device> has a signature of <type>, according to the node's udev; wipe it (wipefs --all) if nothing on it is needed; if it is already wiped, run udevadm trigger on the node",
+    },
+    "sdc=!udev",
+    { type: "vdo" },
+  ),
+  disk(
+    {
+      cause: "a device of an unsupported type",
+      reason: "DevicesRefused",
+      message: "<node> <device> is a device of type <type>; use a whole disk or a partition instead",
+    },
+    "sdc=!crypt",
+    { type: "crypt" },
+  ),
+  disk(
+    {
+      cause: "a device that a storage service backs, such as a mapped RBD image",
+      reason: "DevicesRefused",
+      message: "<node> <device> is a device of type <type>; use a whole disk or a partition instead",
+    },
+    "sdc=!rbd",
+    { type: "rbd" },
+  ),
+  disk(
+    {
+      cause: "a device that device mapper or md uses",
+      reason: "DevicesRefused",
+      message:
+        "<node> <device> is held by <holder>; if nothing on it is needed, remove that first (vgremove, dmsetup remove, mdadm --stop), then wipe it",
+    },
+    "sdc=!held",
+    { holder: "dm-0" },
+  ),
+  disk(
+    {
+      cause: "a path of a multipath device",
+      reason: "DevicesRefused",
+      message: "<node> <device> is a path of the multipath device <multipath device>; use that device instead",
+    },
+    "sdc=!path",
+    { "multipath device": "/dev/mapper/mpathb" },
+  ),
+  disk(
+    {
+      cause: "a partition whose disk has no partition table, such as one in use as a whole",
+      reason: "DevicesRefused",
+      message:
+        "<node> <device> is a partition of <disk>, which has no partition table (blkid finds <signature>); use the whole disk, or create a GPT on it if nothing on it is needed",
+    },
+    "sdc=!stray",
+    {
+      disk: "sdb",
+      signature: "ceph_bluestore",
+    },
+  ),
+  disk(
+    {
+      cause: "a mounted device",
+      reason: "DevicesRefused",
+      message: "<node> <device> is mounted at <path>; unmount it permanently, and wipe it if nothing on it is needed",
+    },
+    "sdc=!mounted",
+    { path: "/data" },
+  ),
+  disk(
+    {
+      cause: "a device that a process uses",
+      reason: "DevicesRefused",
+      message: "<node> <device> is in use by another process of the node; stop what uses it",
+    },
+    "sdc=!busy",
+  ),
+  disk(
+    {
+      cause: "a read-only device",
+      reason: "DevicesRefused",
+      message: "<node> <device> is read-only; make it writable (blockdev --setrw), or replace it",
+    },
+    "sdc=!read-only",
+  ),
+  disk(
+    {
+      cause: "a device that is too small",
+      reason: "DevicesRefused",
+      message: "<node> <device> is too small: <size> GiB, the minimum is 5 GiB; use a larger one",
+    },
+    "sdc:3",
+    { size: "3.0" },
+  ),
+  diskForTwo(
+    {
+      cause: "a disk that is too small for `osdsPerDevice`",
+      reason: "DevicesRefused",
+      message: "<node> <device> is too small for <count> OSDs: <size> GiB, each needs more than 5 GiB; reduce osdsPerDevice",
+    },
+    "sdc:8",
+    { size: "8.0" },
+  ),
+  diskForTwo(
+    {
+      cause: "`osdsPerDevice` for a partition or a volume",
+      reason: "DevicesRefused",
+      message: '<node> <device> is not a whole disk, so it cannot have <count> OSDs; set osdsPerDevice: "1" for this device',
+    },
+    "sdc=!lvm",
+  ),
+  disk(
+    {
+      cause: "a device that does not exist",
+      reason: "DevicesRefused",
+      message: "<node> <device> does not exist on this node; attach it, or correct its name",
+    },
+    "sdd",
+    { device: "sdc" },
+  ),
+  disk(
+    {
+      cause: "an OSD of another cluster",
+      reason: "DevicesRefused",
+      message: "<node> <device> contains an OSD of another cluster (fsid <fsid>); wipe the device if that cluster no longer exists",
+    },
+    "sdc=!osd-of-6f6f6f6f-0000-4000-8000-000000000000",
+    { fsid: "6f6f6f6f-0000-4000-8000-000000000000" },
+  ),
+  disk(
+    {
+      cause: "an unfinished OSD",
+      reason: "DevicesRefused",
+      message:
+        "<node> <device> has a BlueStore label without a cluster fsid, left by an OSD whose creation was interrupted; wipe it (wipefs --all) if nothing on it is needed",
+    },
+    "sdc=!unfinished",
+  ),
+  disk(
+    {
+      cause: "an OSD that Ceph knows, on a disk whose start was wiped",
+      reason: "DevicesRefused",
+      message:
+        "<node> <device> contains OSD <id>, which Ceph knows, although the start of the device was wiped; if its data is not needed, purge the OSD (ceph osd purge <id> --yes-i-really-mean-it) and delete its Deployment",
+    },
+    "sdc=!half-wiped",
+    { id: "7" },
+  ),
+  disk(
+    {
+      cause: "remains of an OSD that has another disk",
+      reason: "DevicesRefused",
+      message:
+        "<node> <device> contains remains of OSD <id>, which has another disk; if that OSD is up and no other node uses this device, erase it with ceph-bluestore-tool zap-device",
+    },
+    "sdc=!other-disk",
+    { id: "7" },
+  ),
+  disk(
+    {
+      cause: "the DB device of another OSD",
+      reason: "DevicesRefused",
+      message:
+        "<node> <device> is the DB device of the OSD with uuid <uuid>, which loses its data without it; keep it; wipe it only if that OSD no longer exists",
+    },
+    "sdc=!db",
+    { uuid: "0d9c3a52-5d8e-4f6c-9f0b-6a3f1e2d4c5b" },
+  ),
+  disk(
+    {
+      cause: "an OSD whose label cannot be read",
+      reason: "DevicesRefused",
+      message:
+        "<node> <device> may contain an OSD, but its label could not be read: <error>; keep the disk as it is; raise fs.aio-max-nr on the node",
+    },
+    "sdc=!no-label",
+    {
+      error: "bdev(/dev/sdc) _aio_start io_setup(2) failed with EAGAIN; try increasing /proc/sys/fs/aio-max-nr",
+    },
+  ),
+  disk(
+    {
+      cause: "a failing disk",
+      reason: "DevicesRefused",
+      message: "<node> <device> could not be inspected: <error>; check the node's kernel log: the disk may be failing",
+    },
+    "sdc=!broken",
+    { error: "Input/output error" },
+  ),
+  disk(
+    {
+      cause: "a hanging disk",
+      reason: "DevicesRefused",
+      message: "<node> <device> did not answer within <seconds> s; check the node's kernel log: the disk may be failing",
+    },
+    "sdc=!silent",
+    { seconds: "30" },
+  ),
+  disk(
+    {
+      cause: "other disks of the node that hang for most of the Job's time",
+      reason: "DevicesRefused",
+      message:
+        "<node> <device> could not be set up in time, because other devices took too long; the operator tries again within 10 minutes; check the node's kernel log for disks that hang",
+    },
+    "sdc=!late",
+  ),
+  disk(
+    {
+      cause: "too few asynchronous I/O requests (aio-max-nr)",
+      reason: "DevicesRefused",
+      message:
+        "<node> <device> could not be set up as an OSD: ceph-osd --mkfs exited with 1: bdev(<device>) _aio_start io_setup(2) failed with EAGAIN; try increasing /proc/sys/fs/aio-max-nr",
+    },
+    "sdc=!aio",
+  ),
+  disk(
+    {
+      cause: "the creation of an OSD takes too long",
+      reason: "DevicesRefused",
+      message:
+        "<node> <device> could not be set up as an OSD: ceph-osd --mkfs did not finish within <seconds> s; check the node's kernel log, and that the node reaches the mons; Ceph 21 first discards the whole device, unless bluestore_discard_on_mkfs is false in cephConfig.osd",
+    },
+    "sdc=!slow",
+    { seconds: "600" },
+  ),
+  disk(
+    {
+      cause: "Ceph refuses a new OSD",
+      reason: "DevicesRefused",
+      message: "<node> <device> could not be set up as an OSD: Ceph refuses osd new: <words> (<code>); fix what Ceph reports",
+    },
+    "sdc=!refused",
+    { words: "osds may not be made now", code: "EPERM" },
+  ),
+  disk(
+    {
+      cause: "another error during the creation of an OSD",
+      reason: "DevicesRefused",
+      message: "<node> <device> could not be set up as an OSD: <error>; free up disk space on the node",
+    },
+    "sdc=!full",
+    {
+      error: "[Errno 28] No space left on device: '/var/lib/ceph/osd/ceph-3'",
+    },
+  ),
 ];

@@ -9,6 +9,9 @@ const usual = { storage: { useAllNodes: true, useAllDevices: true } };
 export const selectionCases: readonly WhyNotCase[] = [
   {
     cause: "a filter that no device matches",
+    reason: "NoUsableDevices",
+    message:
+      "Starting OSDs: no device can be used; no device of <node> matches <field> <value>; correct it, or add a disk and delete Job rook-ceph-osd-prepare-<node>",
     isThereBefore: true,
     spec: { ...fewDaemons, storage: { useAllNodes: true, deviceFilter: "^nvme" } },
     plant: () => {},
@@ -17,6 +20,9 @@ export const selectionCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a loop device that devices does not name",
+    reason: "NoUsableDevices",
+    message:
+      "Starting OSDs: no device can be used; <node> <device> (also <others>) is a loop device that devices does not name; name it in devices, for tests only",
     isThereBefore: true,
     disks: () => "loop0",
     spec: { ...fewDaemons, storage: { useAllNodes: true, deviceFilter: "^loop" } },
@@ -29,6 +35,9 @@ export const selectionCases: readonly WhyNotCase[] = [
   },
   {
     cause: "useAllNodes without a usable node",
+    reason: "NoUsableDevices",
+    message:
+      "Starting OSDs: no device can be used; storage.useAllNodes is true, but none of <count> nodes takes OSDs; <node> (also <others>) has an untolerated taint: <taint>; tolerate it in placement.osd.tolerations, or remove it",
     isThereBefore: true,
     spec: { ...fewDaemons, ...usual, placement: { mon: { tolerations: mayGoAnywhere }, mgr: { tolerations: mayGoAnywhere } } },
     plant: (world) => {
@@ -39,6 +48,9 @@ export const selectionCases: readonly WhyNotCase[] = [
   },
   {
     cause: "useAllDevices without nodes",
+    reason: "NoUsableDevices",
+    message:
+      "Starting OSDs: no device can be used; storage.<field> is <value>, but storage selects no nodes; set storage.useAllNodes to true, or name nodes in storage.nodes",
     isThereBefore: true,
     spec: { ...fewDaemons, storage: { useAllDevices: true } },
     plant: () => {},
@@ -47,6 +59,9 @@ export const selectionCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a selection that is too large for a Job",
+    reason: "DevicesRefused",
+    message:
+      "the operator cannot inspect <node>: devices needs <bytes> bytes in a variable of the Job, and Linux allows 131,064; list fewer devices, or use devicePathFilter",
     isThereBefore: true,
     spec: { ...fewDaemons, storage: { nodes: [{ name: "node1", devices: longNames }] } },
     plant: () => {},
@@ -55,6 +70,9 @@ export const selectionCases: readonly WhyNotCase[] = [
   },
   {
     cause: "an unknown name in storage.nodes",
+    reason: "DevicesRefused",
+    message:
+      "Starting OSDs: 2 of at least 3 up; storage.nodes names <name>, but no node has this name, or this value in its label kubernetes.io/hostname; correct the name, or add the node",
     isThereBefore: true,
     spec: { ...fewDaemons, storage: { nodes: ["node1", "node2", "nodeX"].map((name) => ({ name, devices: [{ name: "sdb" }] })) } },
     plant: () => {},

@@ -5,7 +5,7 @@ import { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem
 import type { Kind, KubeObject } from "../../../src/kube/object.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
 import { exampleFilesystem } from "../../support/example-filesystem.ts";
-import type { WhyNotCase } from "../why-not-case.ts";
+import type { Row, WhyNotCase } from "../why-not-case.ts";
 import { changeObject, failAs, namespace, removeObject } from "./plant.ts";
 
 type PoolSpec = CephBlockPool["spec"];
@@ -43,8 +43,8 @@ function addRuleWithTwoRoots(world: CrashWorld): void {
 }
 
 /** A pool with a spec that cannot be fulfilled, until the spec asks for three copies. */
-const pool = (cause: string, spec: PoolSpec, values: Record<string, string> = {}): WhyNotCase => ({
-  cause,
+const pool = (row: Row, spec: PoolSpec, values: Record<string, string> = {}): WhyNotCase => ({
+  ...row,
   told: tell(CephBlockPool),
   plant: (world) => createPool(world, spec),
   cure: (world) => changePool(world, three),
@@ -53,15 +53,58 @@ const pool = (cause: string, spec: PoolSpec, values: Record<string, string> = {}
 
 /** Causes in pools, file systems and clients. */
 export const storageCases: readonly WhyNotCase[] = [
-  pool("a pool with a device class that no OSD has", { replicated: { size: 3 }, deviceClass: "nvme" }, { class: "nvme" }),
+  pool(
+    {
+      cause: "a pool with a device class that no OSD has",
+      reason: "DeviceClassMissing",
+      message: "Pool <pool>: no OSD under root default has device class <class> (available: hdd); correct deviceClass, or add such devices",
+    },
+    { replicated: { size: 3 }, deviceClass: "nvme" },
+    { class: "nvme" },
+  ),
   {
-    ...pool("a pool with a failure domain that does not exist", { replicated: { size: 3 }, failureDomain: "rack" }, { domain: "rack" }),
+    ...pool(
+      {
+        cause: "a pool with a failure domain that does not exist",
+        reason: "NotEnoughDomains",
+        message:
+          "Pool <pool> needs 3 failure domains of type <domain> with OSDs under root default, but there are 0: clients cannot write; add some, reduce the number of copies or chunks, or choose a smaller failureDomain",
+      },
+      { replicated: { size: 3 }, failureDomain: "rack" },
+      { domain: "rack" },
+    ),
     cure: (world) => changePool(world, { ...three, failureDomain: "host", enableCrushUpdates: true }),
   },
-  pool("a pool under a CRUSH root that does not exist", { replicated: { size: 3 }, crushRoot: "elsewhere" }, { root: "elsewhere" }),
-  pool("more copies than failure domains", { replicated: { size: 4 } }, { copies: "4", domains: "3" }),
+  pool(
+    {
+      cause: "a pool under a CRUSH root that does not exist",
+      reason: "CrushRootMissing",
+      message: "Pool <pool>: CRUSH has no root <root>; correct crushRoot, or add OSDs with that root",
+    },
+    { replicated: { size: 3 }, crushRoot: "elsewhere" },
+    { root: "elsewhere" },
+  ),
+  pool(
+    {
+      cause: "more copies than failure domains",
+      reason: "NotEnoughDomains",
+      message:
+        "Pool <pool> needs <copies> failure domains of type host with OSDs under root default, but there are <domains>: less redundancy than requested; add some, reduce the number of copies or chunks, or choose a smaller failureDomain",
+    },
+    { replicated: { size: 4 } },
+    { copies: "4", domains: "3" },
+  ),
   {
-    ...pool("a pool whose custom CRUSH rule finds too few OSDs", three, { rule: "two-roots" }),
+    ...pool(
+      {
+        cause: "a pool whose custom CRUSH rule finds too few OSDs",
+        reason: "NotEnoughDomains",
+        message:
+          "Pool <pool>: CRUSH rule <rule> finds too few OSDs for 1 of 1 placement groups, such as <pg> (<state>); add OSDs that match the rule, or change the rule",
+      },
+      three,
+      { rule: "two-roots" },
+    ),
     plant: (world) => {
       addRuleWithTwoRoots(world);
       createPool(world, { ...three, parameters: { crush_rule: "two-roots" } });
@@ -69,12 +112,34 @@ export const storageCases: readonly WhyNotCase[] = [
     cure: (world) => changePool(world, { ...three, parameters: { crush_rule: "replicated_rule" } }),
   },
   {
-    ...pool("more chunks than failure domains", { erasureCoded: { dataChunks: 4, codingChunks: 2 } }, { chunks: "6", domains: "3" }),
+    ...pool(
+      {
+        cause: "more chunks than failure domains",
+        reason: "NotEnoughDomains",
+        message:
+          "Pool <pool> needs <chunks> failure domains of type host with OSDs under root default, but there are <domains>: clients cannot write; add some, reduce the number of copies or chunks, or choose a smaller failureDomain",
+      },
+      { erasureCoded: { dataChunks: 4, codingChunks: 2 } },
+      { chunks: "6", domains: "3" },
+    ),
     incurable: "a pool cannot change its chunks, and adding enough hosts takes longer than a minute",
   },
-  { ...pool("a pool without a type", {}), values: {} },
+  {
+    ...pool(
+      {
+        cause: "a pool without a type",
+        reason: "InvalidSpec",
+        message: "spec.replicated.size is not set: replicated.size or erasureCoded.dataChunks and codingChunks must be set",
+      },
+      {},
+    ),
+    values: {},
+  },
   {
     cause: "a pool whose OSDs are down",
+    reason: "CreatingPool",
+    message:
+      "Creating pool <pool>: not all placement groups (1) exist yet (since <time>); if this persists, check ceph osd tree for down OSDs",
     told: tell(CephBlockPool),
     values: { pool: name },
     plant: (world) => {
@@ -84,6 +149,8 @@ export const storageCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a pool without a CephCluster",
+    reason: "ClusterMissing",
+    message: "There is no CephCluster in namespace <namespace>",
     isThereBefore: true,
     isWithoutCluster: true,
     told: tell(CephBlockPool),
@@ -93,6 +160,8 @@ export const storageCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a pool before Ceph responds",
+    reason: "CephUnreachable",
+    message: "no mon of the cluster in namespace <namespace> is running",
     isThereBefore: true,
     told: tell(CephBlockPool),
     spec: { ...oneMon, cephVersion: { image: "quay.io/ceph/ceph:nosuch" } },
@@ -103,6 +172,8 @@ export const storageCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a deleted pool that is not empty",
+    reason: "ObjectHasDependents",
+    message: 'CephBlockPool "rook-ceph/<pool>" will not be deleted until all dependents are removed: <pool>: [<images>] (<count>)',
     told: tell(CephBlockPool),
     status: "True",
     condition: "DeletionIsBlocked",
@@ -118,6 +189,9 @@ export const storageCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a file system whose MDSs do not start",
+    reason: "StartingMDSs",
+    message:
+      "Starting MDSs of <filesystem>: 0 of 2 running; mds <mds> on node3 is crash-looping (since <time>): exit code 1; see kubectl logs -n rook-ceph <pod> --previous",
     told: tell(CephFilesystem, "myfs"),
     plant: (world) => {
       const end = failAs(world, { app: "mds" }, { type: "crash", exitCode: 1, message: "" });
@@ -128,6 +202,8 @@ export const storageCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a client's Secret that belongs to another object",
+    reason: "SecretTaken",
+    message: "Secret <secret> exists and does not belong to this CephClient; set spec.secretName to another name, or delete that Secret",
     told: tell(CephClient),
     plant: (world) => createClient(world, { secretName: "rook-ceph-mon" }),
     cure: (world) =>
@@ -136,6 +212,8 @@ export const storageCases: readonly WhyNotCase[] = [
   },
   {
     cause: "two CephClients with the same user",
+    reason: "UserTaken",
+    message: "CephClient <client> (created <time>) already manages user client.<user>; delete one of the two",
     told: tell(CephClient, "copy"),
     plant: (world) => {
       createClient(world, {});
@@ -146,6 +224,9 @@ export const storageCases: readonly WhyNotCase[] = [
   },
   {
     cause: "a client with a type of key that Ceph does not accept",
+    reason: "KeyTypeRefused",
+    message:
+      "spec.security.cephx.keyType is <type>: Ceph accepts only keys of type <accepted>; set another type, or allow this one: ceph mon set auth_allowed_ciphers <ciphers>",
     told: tell(CephClient),
     plant: (world) => createClient(world, { security: { cephx: { keyType: "aes" } } }),
     cure: (world) => changeObject(world, CephClient, name, (client) => ({ ...client, spec: { caps: { mon: "profile rbd" } } })),

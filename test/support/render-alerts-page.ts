@@ -1,17 +1,19 @@
 import { type AlertRule, alertsOf } from "../monitoring/manifests.ts";
 
-const tables = { ceph: "prometheus-ceph-rules", operator: "rook-ceph-operator-rules" };
+/** The text of docs/reference/alerts.md: the alerts of manifests/monitoring. */
+export function alertsPage(): string {
+  return `# Alerts
 
-/** The text of docs/monitoring.md with its tables of alerts as the manifests have them. */
-export function withAlertTables(page: string): string {
-  return Object.entries(tables).reduce((text, [name, rules]) => {
-    const start = `<!-- ${name} alerts: \`make manifests\` writes this table -->\n`;
-    const end = `<!-- end of ${name} alerts -->`;
-    const [before, rest] = text.split(start);
-    const after = rest?.split(end)[1];
-    if (before === undefined || after === undefined) throw new Error(`docs/monitoring.md lacks ${start.trim()} or ${end}`);
-    return `${before}${start}${alertTable(alertsOf(rules))}${end}${after}`;
-  }, page);
+For administrators: every alert, and what to do about it. [Monitoring](../monitoring.md) says how to install them.
+
+## Alerts about Ceph
+
+Run the \`ceph\` commands in the toolbox (\`manifests/toolbox.yaml\`): \`kubectl -n rook-ceph exec deploy/rook-ceph-tools -- ceph health detail\`.
+
+${alertTable(alertsOf("prometheus-ceph-rules"))}
+## Alerts about the operator
+
+${alertTable(alertsOf("rook-ceph-operator-rules"))}`;
 }
 
 function alertTable(rules: readonly AlertRule[]): string {

@@ -1,0 +1,136 @@
+import { readFileSync } from "node:fs";
+import { Registry } from "prom-client";
+import { parseAllDocuments } from "yaml";
+import { loadCrds, operatorKinds } from "../../src/kinds/index.ts";
+import { finalizerOf } from "../../src/reconcile/finalizer.ts";
+import { createRuntimeMetrics, registerProcessMetrics } from "../../src/runtime/index.ts";
+import { code, markdownTable } from "./markdown-table.ts";
+import { alertsPage } from "./render-alerts-page.ts";
+import { fieldsPage } from "./render-fields-page.ts";
+import { kindsPage } from "./render-kinds-page.ts";
+import { messagesPage } from "./render-messages-page.ts";
+import { settingsPage } from "./render-settings-page.ts";
+
+/** The text of every generated page, by its path. Reads manifests/ in the working directory. */
+export async function referencePages(): Promise<Record<string, string>> {
+  const pages = {
+    fields: fieldsPage(await loadCrds()),
+    reasons: kindsPage(operatorKinds),
+    messages: messagesPage(),
+    alerts: alertsPage(),
+    metrics: metricsPage(),
+    settings: settingsPage(),
+    rights: rightsPage(),
+    labels: labelsPage(),
+  };
+  const note = "\n<!-- `make manifests` writes this page; see test/support/reference-pages.ts -->\n";
+  const titleOf = (text: string) => text.slice(2, text.indexOf("\n"));
+  const links = Object.entries(pages).map(([name, text]) => `- [${titleOf(text)}](reference/${name}.md)\n`);
+  return {
+    // installed alerts and manifests send their readers here, for "Rights of the operator" and "Settings of the operator"
+    "docs/reference.md": `# Reference\n\nFor administrators: the pages that are generated from the code.\n\n${links.join("")}${note}`,
+    ...Object.fromEntries(Object.entries(pages).map(([name, text]) => [`docs/reference/${name}.md`, text + note])),
+  };
+}
+
+/** What prom-client keeps of a metric, but does not type. */
+interface Metric {
+  readonly name: string;
+  readonly type: unknown;
+  readonly help: string;
+  readonly labelNames?: readonly string[];
+}
+
+function metricsPage(): string {
+  const registry = new Registry();
+  createRuntimeMetrics(registry);
+  registerProcessMetrics(registry);
+  const metrics: readonly Metric[] = registry.getMetricsAsArray();
+  const rows = metrics.map(({ name, type, labelNames = [], help }) => [code(name), String(type), labelNames.join(", ") || "–", help]);
+  return `# Metrics
+
+For administrators who monitor the operator. It serves these metrics at \`/metrics\` of its health port (\`--health-port\`, 8080 in the
+manifests). [Monitoring](../monitoring.md) covers the installation, and the metrics of Ceph itself.
+
+Metrics named \`controller_runtime_…\`, \`workqueue_…\` and \`leader_election_…\` have the names and labels of controller-runtime's, so existing
+dashboards work. Their histograms have fewer buckets.
+
+${markdownTable(["name", "type", "labels", "meaning"], rows)}
+| label | values |
+| --- | --- |
+| result | \`success\`, \`requeue_after\` (the pass asked for another one), \`error\` |
+| verb | get, list, watch, create, update, apply, patch, delete |
+| code | the HTTP status, \`unreachable\`, \`aborted\` |
+| outcome | \`created\`, \`counted\` (an existing event occurred again), \`dropped\` |
+| namespace | empty for a cache of all namespaces |
+`;
+}
+
+interface Role {
+  readonly kind: string;
+  readonly metadata: { readonly name: string };
+  readonly rules?: readonly (Readonly<Record<"apiGroups" | "resources" | "verbs", readonly string[]>> & {
+    readonly resourceNames?: readonly string[];
+  })[];
+}
+
+/** Where each role of manifests/common.yaml applies. */
+const scopes: Readonly<Record<string, string>> = {
+  "rook-ceph-global": "In the whole Kubernetes cluster. The Secret `rook-ceph-mon` contains Ceph's admin key.",
+  "rook-ceph-operator": "In each namespace with a CephCluster. The operator creates Pods only in dry runs.",
+  "rook-ceph-purge-osd": "In each namespace with a CephCluster, for the Job that removes OSDs.",
+  "rook-ceph-system": "In the operator's namespace.",
+};
+
+function rightsPage(): string {
+  const objects = parseAllDocuments(readFileSync("manifests/common.yaml", "utf8")).map((document) => document.toJS() as Role);
+  const sections = objects.flatMap(({ kind, metadata: { name }, rules }) => {
+    if (rules === undefined) return [];
+    const scope = scopes[name];
+    if (scope === undefined) throw new Error(`${kind} ${name} is new: add where it applies to test/support/reference-pages.ts`);
+    const rows = rules.map(({ apiGroups, resources, resourceNames = ["all"], verbs }) =>
+      [apiGroups.map((group) => group || "core"), resources, resourceNames, verbs].map((list) => list.join(", ")),
+    );
+    return `\n## ${kind} ${name}\n\n${scope}\n\n${markdownTable(["group", "resources", "names", "verbs"], rows)}`;
+  });
+  return `# Rights of the operator
+
+For administrators: what the operator may do. [Ownership](../design/ownership.md#cache-and-rights) has the reasons.
+
+\`manifests/common.yaml\` grants all of it for the namespace \`rook-ceph\`. Before you create a CephCluster in another namespace, create the
+Roles, their bindings and the service accounts of Ceph's Pods there. \`manifests/second-cluster.yaml\` is an example, and the operator prints
+them for any namespace:
+
+\`\`\`sh
+kubectl -n rook-ceph exec deploy/rook-ceph-operator -- rook rights NAMESPACE | kubectl apply -f -
+\`\`\`
+
+If they are missing, the CephCluster reports \`MissingRights\` with this command.
+${sections.join("")}`;
+}
+
+function labelsPage(): string {
+  const finalizers = operatorKinds.map(({ kind }) => [code(finalizerOf(kind)), kind.kind]);
+  return `# Labels, annotations and finalizers
+
+For administrators: the marks that the operator sets and reads.
+
+| name | on | meaning |
+| --- | --- | --- |
+| \`ceph.rook.io/do-not-reconcile\` | every object that Jackdaw reconciles, and Deployments of daemons | the operator does not reconcile the object |
+| \`app\`, \`rook_cluster\` | all objects of a cluster | the component, and the namespace of its CephCluster |
+| \`ceph_daemon_type\`, \`ceph_daemon_id\`, \`mon\`, \`mgr\`, \`osd\`, \`ceph-osd-id\` | daemons | type and id of the daemon |
+| \`mgr_role\` | mgr Pods | \`active\` or \`standby\`; the Services of metrics and dashboard select the active mgr by it |
+| \`ceph-version\` | daemon Deployments | the Ceph version in the Deployment's image |
+| \`meta.helm.sh/release-name\`, \`meta.helm.sh/release-namespace\`, \`app.kubernetes.io/managed-by\` | ConfigMap \`rook-config-override\` | the Helm release that installed the CephCluster: its chart may contain this ConfigMap later (\`configOverride\`) |
+| \`ceph.rook.io/node\` | device Jobs | the node whose devices the Job inspects |
+| \`ceph.rook.io/boot-id\` | device Jobs | the node's boot id at the inspection; after a reboot the operator inspects the node again |
+
+## Finalizers
+
+The operator removes an object's finalizer when the object is being deleted, no other object needs it, and its clean-up is complete. Just
+before a CephCluster's, it removes \`ceph.rook.io/disaster-protection\` from the Secret \`rook-ceph-mon\` and the ConfigMap
+\`rook-ceph-mon-endpoints\`.
+
+${markdownTable(["name", "on"], finalizers)}`;
+}

@@ -1,0 +1,103 @@
+import { demoFlags } from "../../src/cli/demo/demo-options.ts";
+import { idleKeys } from "../../src/cli/operator-config/keys.ts";
+import { settings } from "../../src/cli/settings.ts";
+import { code, markdownTable } from "./markdown-table.ts";
+
+/** A flag without a description does not compile. */
+type Descriptions<Flag extends string> = Readonly<Record<Flag, readonly [byDefault: string, meaning: string]>>;
+
+const ofOperator: Descriptions<(typeof settings)[number]["flag"]> = {
+  kubeconfig: [
+    "in the cluster: its service account; outside: `~/.kube/config`",
+    "kubeconfig of the Kubernetes cluster; the variable may list several files, separated by `:`",
+  ],
+  context: ["the current context", "context in the kubeconfig"],
+  namespace: ["`rook-ceph`", "the operator's own namespace: its Lease is there, and labels and names of CSI drivers contain it"],
+  "watch-namespace": [
+    "all namespaces",
+    "reconcile objects in this namespace only. Before it creates a cluster, the operator still reads the CephClusters of other namespaces, to refuse a `dataDirHostPath` that is in use",
+  ],
+  "current-namespace-only": ["`false`", "`true`: without `--watch-namespace`, reconcile objects in the operator's own namespace only"],
+  "leader-election": ["`true`", "`true`: of several replicas, only the leader reconciles"],
+  "health-port": ["`8080` in the cluster, `0` (off) outside", "port of `/healthz`, `/readyz` and `/metrics`"],
+  "log-level": ["`info`", "error, warn, info, debug; Rook's `CRITICAL`, `WARNING`, `NOTICE` and `TRACE` select the nearest of these"],
+  "log-format": ["`json` in the cluster, `text` outside", "json, text"],
+  "ceph-transport": ["`librados` in the cluster, `exec` outside", "how the operator reaches Ceph: librados, or `exec` in a mon's Pod"],
+  "discover-devices-interval": [
+    "`60m`",
+    "how often the operator inspects a node's devices again, if a filter or `useAllDevices` selects them; `0`: only after the node has rebooted or the Job was deleted",
+  ],
+  "hostpath-requires-privileged": [
+    "`false`",
+    "`true`: run every daemon privileged; needed if SELinux denies host paths to unprivileged Pods, as on OpenShift",
+  ],
+  "selinux-options": [
+    "–",
+    "SELinux options of every daemon, such as `type=spc_t,level=s0`, to give daemons access to host paths without running privileged",
+  ],
+};
+
+const ofDemo: Descriptions<(typeof demoFlags)[number]> = {
+  nodes: ["`3`", "number of nodes"],
+  "osds-per-node": ["`2`", "empty disks on each node"],
+  upgrade: ["`yes` up to 30 OSDs, else `no`", "show an upgrade from Ceph 18.2.7 to 20.2.4, and delete a Pod during it"],
+  once: ["–", "exit at the end of the demo: with status 0, or with status 1 and the reason if the cluster is not Ready in time"],
+  timeout: ["`60`, more for many OSDs", "seconds that `--once` allows for the bring-up, and again for the upgrade"],
+};
+
+/** The text of docs/reference/settings.md. */
+export function settingsPage(): string {
+  const flags = settings.map((each) => [code(`--${each.flag}`), "env" in each ? code(each.env) : "–", ...ofOperator[each.flag]]);
+  const idle = Object.entries(idleKeys).map(([key, { instead }]) => [code(key), instead]);
+  const demo = demoFlags.map((flag) => [code(`--${flag}`), ...ofDemo[flag]]);
+  return `# Settings of the operator
+
+For administrators: flags and variables of the operator and of the demo.
+
+${markdownTable(["flag", "environment", "default", "meaning"], flags)}
+## Settings in a ConfigMap
+
+The ConfigMap \`rook-ceph-operator-config\` in the operator's namespace sets the same variables, as in Rook. The operator uses the first
+value that it finds: in a flag, in the ConfigMap, in the environment. It reads the ConfigMap every 10 s. \`ROOK_LOG_LEVEL\`, \`ROOK_DISCOVER_DEVICES_INTERVAL\`,
+\`ROOK_HOSTPATH_REQUIRES_PRIVILEGED\` and \`JACKDAW_SELINUX_OPTIONS\` take effect at once, the others when the operator restarts:
+
+\`\`\`sh
+kubectl -n rook-ceph patch configmap rook-ceph-operator-config --type merge -p '{"data":{"ROOK_LOG_LEVEL":"DEBUG"}}'
+\`\`\`
+
+If a value is invalid, only this setting stays as it was, and the operator's log says why. After a restart of the operator, the setting has the
+value of the environment, or its default. In the cluster, the operator starts only after it has read the ConfigMap, or Kubernetes has answered
+that it does not exist; until then, \`/readyz\` and the log say why it waits. The log also names the following keys of Rook if they have
+another value than in Rook's charts, there or in the environment, because they have no effect:
+
+${markdownTable(["key", "what happens instead"], idle)}
+## Kubeconfig and proxies
+
+The operator and \`plan\` read a kubeconfig as kubectl does, and use the same credentials and proxy for \`exec\`.
+
+| topic | behavior |
+| --- | --- |
+| several files | the first file that has a name, or a \`current-context\`, takes precedence. Missing files are skipped. Relative paths start at the folder of their file |
+| credentials | client certificates, \`token\`, \`tokenFile\`, \`username\` and \`password\`, \`exec\`, \`auth-provider\`. Files are read again every 60 s. None are sent to an \`http://\` server |
+| impersonation | \`as\`, \`as-uid\`, \`as-groups\`, \`as-user-extra\` |
+| \`exec\` plugins | get \`KUBERNETES_EXEC_INFO\`, and can prompt on the terminal. A plugin runs again when its credential expires or the API server rejects it |
+| proxy | the cluster's \`proxy-url\`; else \`HTTPS_PROXY\`, or \`HTTP_PROXY\` for an \`http://\` server. The schemes are \`http\`, \`https\` and \`socks5\` |
+| no proxy | the variables do not apply to loopback, nor to the domains, addresses and networks in \`NO_PROXY\` |
+
+The variables also apply in the operator's Pod. If it has \`HTTPS_PROXY\`, add the address of the Service \`kubernetes\`, or the network of all
+Services, to \`NO_PROXY\`: for example \`10.96.0.0/12\`.
+
+## Settings of the demo
+
+Pass these flags with \`make demo ARGS="…"\`.
+
+${markdownTable(["flag", "default", "meaning"], demo)}
+In the demo, annotate a Node to change its hardware:
+
+| annotation | example | meaning |
+| --- | --- | --- |
+| \`sim.jackdaw.dev/disks\` | \`sdb sdc:20 sdd=ext4\` | its disks, optionally with size in GiB and content |
+| \`sim.jackdaw.dev/power\` | \`off\` | the node has no power |
+| \`sim.jackdaw.dev/broken-mons\` | \`b d\` | mons whose store on this node is damaged |
+`;
+}

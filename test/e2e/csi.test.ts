@@ -2,10 +2,12 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { CephFilesystemSubVolumeGroup } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import type { CephConnection } from "../../src/csi/ceph-connection.ts";
 import type { ClientProfile } from "../../src/csi/client-profile.ts";
+import { doNotReconcileLabel } from "../../src/daemons/labels.ts";
 import type { Secret } from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
 import { csiDefinitions } from "../support/csi-definitions.ts";
-import { ceph, clusterName, createCephCluster, deployToolbox, waitForReady } from "./support/ceph-cluster.ts";
+import { cephfsDriver, driverDefinitions } from "../support/csi-drivers.ts";
+import { ceph, clusterName, createCephCluster, deployToolbox, readCephCluster, waitForReady } from "./support/ceph-cluster.ts";
 import { csiClientOn } from "./support/csi-client.ts";
 import { eventually } from "./support/eventually.ts";
 import { applyObjects, getObject, kubectl, listObjects } from "./support/kubectl.ts";
@@ -43,7 +45,7 @@ describe("what CSI drivers need", () => {
 
   test("is created once ceph-csi-operator's kinds are installed, without a restart of the operator", async () => {
     expect(await capsInCeph()).toEqual({});
-    await applyObjects(...csiDefinitions);
+    await applyObjects(...driverDefinitions, ...csiDefinitions);
     await eventually("there is a ClientProfile", () => profile(namespace), { seconds: 90 });
 
     const { spec } = await connection();
@@ -67,6 +69,12 @@ describe("what CSI drivers need", () => {
     await waitForReady();
     [one, other] = [csiClientOn("node1", spec.monitors), csiClientOn("node2", spec.monitors)];
     await Promise.all([one.start(), other.start()]);
+  });
+
+  test("is incomplete without a Driver, and the cluster says so", async () => {
+    const message = async () => (await readCephCluster()).status?.conditions?.find(({ type }) => type === "Ready")?.message;
+
+    await eventually("the cluster has its remark", async () => expect(await message()).toContain("contains no Driver"));
   });
 
   test("lets the RBD provisioner manage images and fence clients, and the node read them", async () => {
@@ -143,6 +151,23 @@ describe("what CSI drivers need", () => {
       for (const name of [namespace, "team"])
         expect((await profile(name)).spec.cephFs?.kernelMountOptions).toEqual({ ms_mode: "prefer-crc" });
     });
+  });
+
+  test("keeps the mount options of the Driver when the cluster requires msgr2", async () => {
+    const kernelMountOptions = { recover_session: "clean" };
+    const defaults = inCluster("OperatorConfig", "ceph-csi-operator-config", { driverSpecDefaults: { kernelMountOptions } });
+    await applyObjects(cephfsDriver(namespace), { ...defaults, apiVersion: "csi.ceph.io/v1" });
+    // only the group follows the spec then, so the mon keeps its ports
+    const label = (change: string) => kubectl(["label", "-n", namespace, "cephcluster", clusterName, `${doNotReconcileLabel}${change}`]);
+    await label("=true");
+    await changeCluster({ csi: { cephfs: null }, network: { connections: { requireMsgr2: true } } });
+
+    await eventually("the group's ClientProfile has both", async () =>
+      expect((await profile("team")).spec.cephFs?.kernelMountOptions).toEqual({ ...kernelMountOptions, ms_mode: "prefer-crc" }),
+    );
+
+    await changeCluster({ network: null });
+    await label("-");
   });
 
   test("goes with the group and the cluster", async () => {

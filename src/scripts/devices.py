@@ -1,7 +1,7 @@
-# Functions for all programs that inspect a node's block devices. This file precedes them in one program, and follows never-opened.sh.
+# Functions for all programs that inspect a node's block devices.
 #
 # Environment: WANTED (JSON) with at least fsid and node.
-import errno, fcntl, glob, json, os, re, stat, subprocess, sys, uuid
+import errno, fcntl, glob, json, os, re, stat, subprocess, uuid
 from concurrent.futures import ThreadPoolExecutor
 
 WANTED = json.loads(os.environ["WANTED"])
@@ -9,6 +9,10 @@ LABEL = b"bluestore block device"
 ANSWER = "/tmp/termination-log"
 # the node's own folders; tests use others
 DEV, SYS, UDEV = "/dev", "/sys", "/run/udev"
+# Kernel names of block devices that are never opened: those for which the kernel is the client of a storage service, because a reader
+# blocks until that service answers, and those that are never disks. osd.sh has the same list. (A LUN that the kernel presents as a disk
+# counts as a disk.)
+NEVER_OPENED = "rbd nbd rnbd drbd ublkb zram ram sr fd"
 # seconds for reading a device: a failing disk may take long, and one that hangs never answers
 PATIENCE = 30
 MiB = 1024 ** 2

@@ -1,8 +1,12 @@
-# Divides a disk for several OSDs (osdsPerDevice), and removes such a division. Runs after devices.py in the same program.
+# Divides a disk for several OSDs (osdsPerDevice), and removes such a division.
 #
 # A divided disk has a GPT whose partitions have the names <fsid without dashes>-<number>. So the disk itself says which cluster divided it,
 # and any later Job can continue the work of an interrupted one.
-import time
+import errno, glob, os, re, stat, time, uuid
+
+from .devices import (
+    COPIES, DEV, Device, GiB, LABEL, MiB, PATIENCE, UDEV, Unreadable, WANTED, erase, hold, label, missed_signature, read, run,
+)
 
 MINIMUM = 5 * GiB  # of an OSD: ceph-volume's own lower limit
 

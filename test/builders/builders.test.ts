@@ -59,9 +59,7 @@ describe("an object that a builder makes", () => {
   });
 
   test("have all their scripts in the list by which the ends of crash plans name them", () => {
-    // these are sent to a Pod that runs, and are in no object
-    const inObjects = [...scripts].filter(([file]) => !["run-command.py", "client-commands.py", "two-step-rule.py"].includes(file));
-    expect(podScripts).toEqual(Object.fromEntries(inObjects));
+    expect(podScripts).toEqual(Object.fromEntries(scripts));
   });
 
   test("names scripts in golden files instead of holding them", () => {
@@ -69,17 +67,14 @@ describe("an object that a builder makes", () => {
     expect([...scripts.keys()].filter((file) => texts.some((text) => text.includes(`<${file}>`))).sort()).toEqual([
       "admin-socket.py",
       "bind-msgr2.sh",
-      "clean-host.py",
-      "compare-key.py",
-      "devices.py",
+      "clean_host.py",
+      "compare_key.py",
       "mds.sh",
       "mgr.sh",
       "mon.sh",
-      "never-opened.sh",
       "osd.sh",
       "own-address.sh",
-      "partitions.py",
-      "prepare-osds.py",
+      "prepare_osds.py",
       "rest-after-flapping.sh",
       "rotate-logs.sh",
       "version.sh",

@@ -1,36 +1,31 @@
 import adminSocket from "../../src/daemons/pod/admin-socket.py";
 import ownAddress from "../../src/daemons/pod/own-address.sh";
 import rotateLogs from "../../src/kinds/ceph-cluster/agents/rotate-logs.sh";
-import cleanHost from "../../src/kinds/ceph-cluster/deletion/clean-host.py";
 import mgr from "../../src/kinds/ceph-cluster/mgr/mgr.sh";
 import bindMsgr2 from "../../src/kinds/ceph-cluster/mon/bind-msgr2.sh";
 import mon from "../../src/kinds/ceph-cluster/mon/mon.sh";
-import compareKey from "../../src/kinds/ceph-cluster/osd/compare-key.py";
 import osd from "../../src/kinds/ceph-cluster/osd/osd.sh";
-import prepareOsds from "../../src/kinds/ceph-cluster/osd/prepare-osds.py";
 import restAfterFlapping from "../../src/kinds/ceph-cluster/osd/rest-after-flapping.sh";
 import version from "../../src/kinds/ceph-cluster/version/version.sh";
 import mds from "../../src/kinds/ceph-filesystem/mds.sh";
-import devices from "../../src/scripts/devices.py";
-import neverOpened from "../../src/scripts/never-opened.sh";
-import partitions from "../../src/scripts/partitions.py";
+import { pythonProgram } from "../../src/scripts/python-program.ts";
+
+/** The programs of the Python package that are in objects, each with all its modules, by the file of the main one. */
+export const podPrograms: Readonly<Record<string, string>> = Object.fromEntries(
+  (["clean_host", "compare_key", "prepare_osds"] as const).map((main) => [`${main}.py`, pythonProgram(main)]),
+);
 
 /** The scripts that Pods run, by the names of their files. */
 export const podScripts: Readonly<Record<string, string>> = {
+  ...podPrograms,
   "admin-socket.py": adminSocket,
-  "clean-host.py": cleanHost,
-  "compare-key.py": compareKey,
-  "devices.py": devices,
-  "partitions.py": partitions,
   "bind-msgr2.sh": bindMsgr2,
   "rotate-logs.sh": rotateLogs,
   "mds.sh": mds,
   "mgr.sh": mgr,
   "mon.sh": mon,
-  "never-opened.sh": neverOpened,
   "osd.sh": osd,
   "own-address.sh": ownAddress,
-  "prepare-osds.py": prepareOsds,
   "rest-after-flapping.sh": restAfterFlapping,
   "version.sh": version,
 };

@@ -2,11 +2,8 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "@jest/globals";
-import cleanScript from "../../src/kinds/ceph-cluster/deletion/clean-host.py";
-import prepareScript from "../../src/kinds/ceph-cluster/osd/prepare-osds.py";
-import devicesScript from "../../src/scripts/devices.py";
-import neverOpened from "../../src/scripts/never-opened.sh";
-import partitionsScript from "../../src/scripts/partitions.py";
+import type { PythonModule } from "../../src/scripts/python-program.ts";
+import { pythonScene } from "../support/python-scene.ts";
 import { run } from "./support/run.ts";
 
 const [ours, theirs] = ["11111111-2222-4333-8444-555555555555", "99999999-2222-4333-8444-555555555555"];
@@ -36,21 +33,21 @@ def make(device, entry, cluster, taken):
 `;
 
 /** Runs a script on the disk, after the Python code `first`; returns its answer with `disk` for the disk's path. */
-async function answerOf(script: string, wanted: object, first: string): Promise<string> {
-  const program = [neverOpened, devicesScript, partitionsScript, script.split(/^(?:try:\n +)?main\(\)/m)[0], withoutCeph, first, "main()"];
+async function answerOf(module: PythonModule, wanted: object, first: string): Promise<string> {
+  const program = pythonScene(module, { standIns: withoutCeph + first });
   const WANTED = JSON.stringify({ fsid: ours, node: "node1", folder, disk, ...wanted });
-  await run("python3", ["-c", program.join("\n")], { env: { WANTED } });
+  await run("python3", ["-c", program], { env: { WANTED } });
   return (await readFile(join(folder, "answer"), "utf8")).replaceAll(disk, "disk");
 }
 
 async function prepare(wanted: object = {}, first = "") {
-  const answer = await answerOf(prepareScript, { devices: [{ name: disk }], osdsPerDevice: "2", ...wanted }, first);
+  const answer = await answerOf("prepare_osds", { devices: [{ name: disk }], osdsPerDevice: "2", ...wanted }, first);
   const { osds, refused } = JSON.parse(answer) as { osds: string[][]; refused: string[][] };
   return { osds: osds.map(([, , device]) => device), refused };
 }
 
 async function clean(first = ""): Promise<unknown> {
-  return JSON.parse(await answerOf(cleanScript, { namespace: "rook-ceph", dataDir: "/var/lib/rook", method: "quick" }, first));
+  return JSON.parse(await answerOf("clean_host", { namespace: "rook-ceph", dataDir: "/var/lib/rook", method: "quick" }, first));
 }
 
 /** Python code that kills the script when a function returns for the first time. */
@@ -104,7 +101,7 @@ describe("the script that prepares OSDs, with osdsPerDevice", () => {
   });
 
   test("does not try the second partition of a disk that hangs", async () => {
-    const hangs = 'original = make\ndef make(*_):\n    globals()["make"] = original\n    raise Refused("silent", "600")';
+    const hangs = 'original = make\ndef make(*_):\n    install({"make": original})\n    raise Refused("silent", "600")';
     expect(await prepare({}, hangs)).toEqual({ osds: [], refused: both.osds.map((device) => [device, "silent", "600"]) });
   });
 

@@ -1,13 +1,14 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import type { CrushMap } from "../../src/ceph/commands/crush.ts";
-import twoStepRule from "../../src/ceph/exec/two-step-rule.py";
+import { pythonProgram } from "../../src/scripts/python-program.ts";
 import { run } from "./support/run.ts";
 import { top } from "./support/test-cluster.ts";
 
 /** Adds three rules to a map with every bucket algorithm, and with gaps between the IDs of buckets and of rules. */
 const scene = `
-import rados, subprocess
+import json, rados, subprocess
+from .two_step_rule import create_two_step_rule
 def shell(command, text=""):
     return subprocess.run(command, shell=True, check=True, input=text, text=True, stdout=subprocess.PIPE).stdout
 def dump():
@@ -52,7 +53,9 @@ describe.each(["sid", "trixie"])("a two-step CRUSH rule in the Ceph of Debian %s
   let seen: Record<"before" | "after" | "raced", CrushMap> & { placements: number[][] };
 
   beforeAll(async () => {
-    const output = await run(join(top, "test/cluster/ceph-alone"), [suite, "python3", "-c", twoStepRule + scene], { seconds: 240 });
+    const output = await run(join(top, "test/cluster/ceph-alone"), [suite, "python3", "-c", pythonProgram("scene", { scene })], {
+      seconds: 240,
+    });
     seen = JSON.parse(output) as typeof seen;
   });
 

@@ -24,8 +24,8 @@ const ceph = "kinds/ceph-cluster";
 test.each<[AnswerCodes, string[]]>([
   [addressCodes, ["daemons/pod/own-address.sh"]],
   [monCodes, [`${ceph}/mon/mon.sh`]],
-  [osdCodes, [`${ceph}/osd/osd.sh`, `${ceph}/osd/compare-key.py`, `${ceph}/osd/prepare-osds.py`]],
-  [failureCodes, [`${ceph}/deletion/clean-host.py`]],
+  [osdCodes, [`${ceph}/osd/osd.sh`, "scripts/compare_key.py", "scripts/prepare_osds.py"]],
+  [failureCodes, ["scripts/clean_host.py"]],
 ])("the codes %j are those with which the scripts give up", (codes, scripts) => {
   const text = scripts.map(textOf).join("\n");
 

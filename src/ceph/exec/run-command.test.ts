@@ -3,9 +3,10 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { describe, expect, test } from "@jest/globals";
 import { hasPython } from "../../../test/support/has-python.ts";
+import { pythonScene } from "../../../test/support/python-scene.ts";
 import type { CephCommandOptions, CephIdentity } from "../ceph.ts";
 import { runProgram } from "./run-program.ts";
-import { readScriptAnswer, scriptCall, scriptProgram, scriptRequest } from "./script-call.ts";
+import { readScriptAnswer, scriptCall, scriptRequest } from "./script-call.ts";
 
 const identity: CephIdentity = { namespace: "rook-ceph", fsid: "f", monHost: "[v2:10.0.0.1:3300]", user: "client.admin", key: "SECRET" };
 
@@ -28,7 +29,7 @@ class LibCephFS:
     def getxattr(self, path, name): return b"nan" if name.endswith("random") else b"1"
 sys.modules["rados"], sys.modules["cephfs"] = types.SimpleNamespace(Rados=Rados), types.SimpleNamespace(LibCephFS=LibCephFS)
 `;
-const parameters = ["-c", `${modules}\n${scriptProgram.at(-1) ?? ""}`];
+const parameters = ["-c", pythonScene("client_commands", { standIns: modules, main: "run_command" })];
 
 async function runOnce(command: { readonly prefix: string }, options: CephCommandOptions): Promise<unknown> {
   const program = { command: ["python3", ...parameters], stdin: scriptCall(identity, command, options).stdin };

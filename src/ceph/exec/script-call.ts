@@ -1,18 +1,16 @@
 import type { ExecResult } from "../../kube/client/pod-exec.ts";
+import { pythonProgram } from "../../scripts/python-program.ts";
 import { type CephAnswer, connectError, decodeAnswer, encodeCommand } from "../answer.ts";
 import type { CephCommand, CephCommandOptions, CephIdentity } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
 import { defaultTimeoutMs } from "../limits.ts";
 import { parseTarget } from "../target.ts";
-import clientCommands from "./client-commands.py";
-import script from "./run-command.py";
-import twoStepRule from "./two-step-rule.py";
 
 /** A line of the script's output. */
 export type ScriptAnswer = CephAnswer & { readonly connected: boolean };
 
 /** The program that sends commands to Ceph, or runs them as a client, wherever Ceph's Python modules are. */
-export const scriptProgram: readonly string[] = ["python3", "-c", [twoStepRule, clientCommands, script].join("\n")];
+export const scriptProgram: readonly string[] = ["python3", "-c", pythonProgram("run_command")];
 
 /** A command as the script reads it. It contains the key, so it belongs on standard input, where process lists do not show it. */
 export function scriptRequest(identity: CephIdentity, command: CephCommand, options: CephCommandOptions): object {

@@ -2,7 +2,7 @@ import type { OpenPodSession } from "../../kube/client/pod-session.ts";
 import { CephError } from "../ceph-error.ts";
 import { type ScriptAnswer, scriptProgram } from "./script-call.ts";
 
-/** One process of `run-command.py` in a mon's Pod. */
+/** One process of `run_command.py` in a mon's Pod. */
 export interface ScriptSession {
   /**
    * Sends a request, and waits for the answer with its id. If `givenUp` aborts first, the session is retired, because only the end of the

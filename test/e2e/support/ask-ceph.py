@@ -1,10 +1,12 @@
 # Gives rows of commands to Ceph as librados sends them, all rows at once, each in order, and prints what it says: [[[errno or 0, words], …], …].
 # Standard input is JSON: [[{"command": {…}, "input": "…", "target": "mon" | "mgr" | "client"} | "wait", …], …]. "wait": until every pool has been made.
-# Fails where Ceph does not answer a command. run_in_client is the operator's own, and comes first.
+# Fails where Ceph does not answer a command.
 import json, sys, time
 from concurrent.futures import ThreadPoolExecutor
 
 import rados
+
+from .client_commands import run_in_client
 
 cluster = rados.Rados(conffile="/etc/ceph/ceph.conf", name="client.admin", conf={"rados_mon_op_timeout": "60", "rados_osd_op_timeout": "60"})
 cluster.connect(timeout=30)

@@ -1,13 +1,12 @@
 import { errnoName } from "../../../src/ceph/ceph-error.ts";
-import clientCommands from "../../../src/ceph/exec/client-commands.py";
-import twoStepRule from "../../../src/ceph/exec/two-step-rule.py";
+import { pythonProgram } from "../../../src/scripts/python-program.ts";
 import type { Answer, CallRow } from "../../contract/ask-all.ts";
 import script from "./ask-ceph.py";
 import { toolbox } from "./ceph-cluster.ts";
 
 /** Gives rows of commands to the cluster's Ceph, as librados sends them, all rows at once. Rejects where one is not answered. */
 export async function askCeph(rows: readonly CallRow[]): Promise<readonly (readonly Answer[])[]> {
-  const printed = await toolbox(["python3", "-c", [twoStepRule, clientCommands, script].join("\n")], {
+  const printed = await toolbox(["python3", "-c", pythonProgram("ask_ceph", { ask_ceph: script })], {
     input: JSON.stringify(rows),
     seconds: 280,
   });

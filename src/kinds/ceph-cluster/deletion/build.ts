@@ -5,12 +5,11 @@ import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import { hostFolder, imageEnv, imageOf, lastMessage } from "../../../daemons/pod/pod-parts.ts";
 import type { Job } from "../../../kube/kinds.ts";
 import { escapeReferences } from "../../../kube/objects/variable-references.ts";
-import devicesScript from "../../../scripts/devices.py";
-import neverOpened from "../../../scripts/never-opened.sh";
-import partitionsScript from "../../../scripts/partitions.py";
+import { pythonProgram } from "../../../scripts/python-program.ts";
 import { apps, names, serviceAccounts } from "../pass/names.ts";
 import { podTemplate, settingsOf } from "../pods/component-settings.ts";
-import cleanScript from "./clean-host.py";
+
+const program = pythonProgram("clean_host");
 
 /**
  * The Job that removes a deleted cluster's data from a node. The operator creates it suspended, before it stops the first daemon. The Job
@@ -50,7 +49,7 @@ export function cleanupJob(context: BuildContext, input: { hostname: string; fsi
             {
               name: "host-cleanup",
               ...imageOf(context, input.image),
-              command: ["python3", "-c", `${neverOpened}${devicesScript}\n${partitionsScript}\n${cleanScript}`],
+              command: ["python3", "-c", program],
               env: [imageEnv(input.image), { name: "WANTED", value: escapeReferences(JSON.stringify(wanted)) }],
               ...lastMessage,
               securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false },

@@ -4,11 +4,8 @@ import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
 import { type DeviceTree, deviceTree, type RecordedDevice } from "../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../test/support/has-python.ts";
+import { pythonScene } from "../../../../test/support/python-scene.ts";
 import { readAnswerLine } from "../../../daemons/diagnosis/script-answer.ts";
-import devicesScript from "../../../scripts/devices.py";
-import neverOpened from "../../../scripts/never-opened.sh";
-import partitionsScript from "../../../scripts/partitions.py";
-import cleanScript from "./clean-host.py";
 import { type CleanupFindings, failureCodes, keptWords, sayCleaned } from "./explain.ts";
 
 const fsid = "11111111-2222-4333-8444-555555555555";
@@ -54,6 +51,8 @@ def run(*command):
     if command[0] == "grep":
         return really_run(*command)
     return subprocess.CompletedProcess(command, 1, "", "device-mapper: remove failed:  Device or resource busy")
+`;
+const run = `
 try:
     main()
 finally:
@@ -74,7 +73,7 @@ function clean({ devices = [], fails = {}, key = "its-key" }: Scene, fill: (tree
     fill(tree);
     const wanted = { fsid, node: "node1", namespace: "rook-ceph", dataDir, method: "quick", dataSource: "zero", iteration: 1 };
     const env = { ...process.env, ROOT: tree.root, WANTED: JSON.stringify(wanted), FAILS: JSON.stringify(fails), KEY: key };
-    const program = `${neverOpened}${devicesScript}\n${partitionsScript}\n${cleanScript.slice(0, cleanScript.lastIndexOf("\nmain()"))}\n${onTree}`;
+    const program = pythonScene("clean_host", { standIns: onTree, run });
     const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program], { env, encoding: "utf8" });
     expect(stderr).toBe("");
     const [opened, wiped] = JSON.parse(/DID (.*)/.exec(stdout)?.[1] ?? "") as [string[], string[]];

@@ -6,7 +6,6 @@ import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { bindFlags, connectionFlags, daemonSecurity, hostFolder, loggingFlags, rangeFlags } from "../../../daemons/pod/pod-parts.ts";
 import type { ConfigMap, Container, Deployment, EnvVar, ResourceRequirements, Volume } from "../../../kube/kinds.ts";
 import { escapeReferences } from "../../../kube/objects/variable-references.ts";
-import neverOpened from "../../../scripts/never-opened.sh";
 import { apps, names, serviceAccounts } from "../pass/names.ts";
 import { settingsOf } from "../pods/component-settings.ts";
 import { osdType } from "../pods/daemon-types.ts";
@@ -56,7 +55,7 @@ export function osdDeployment(context: DaemonContext, osd: PlacedOsd, image: Bui
     },
     // an OSD that chooses its address by its route to a mon finds none if the mon uses the other IP family
     addressFlag: "--public-addr",
-    script: `${restHours > 0 ? restScript : ""}${neverOpened}${osdScript}`,
+    script: `${restHours > 0 ? restScript : ""}${osdScript}`,
     ...(restHours > 0 ? { restFile: "/tmp/osd-rests" } : {}),
     container: {
       args: osdArguments(context, osd),

@@ -4,16 +4,14 @@ import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
 import { deviceTree, type RecordedDevice } from "../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../test/support/has-python.ts";
-import devicesScript from "../../../scripts/devices.py";
-import neverOpened from "../../../scripts/never-opened.sh";
-import compareScript from "./compare-key.py";
+import { pythonScene } from "../../../../test/support/python-scene.ts";
 
 const fsid = "11111111-2222-4333-8444-555555555555";
 const uuid = "aaaaaaaa-0000-4000-8000-000000000003";
 
 /** Ceph's part, and the labels on the devices. A command of Ceph or on a device that changes something is a line of the output. */
 const surroundings = `
-import types
+import sys, types
 DEV, SYS, UDEV, ANSWER = [os.environ["ROOT"] + path for path in ("/dev", "/sys", "/udev", "/answer")]
 SCENE = json.loads(os.environ["SCENE"])
 def number_of(path):
@@ -68,7 +66,7 @@ function compare(scene: Scene): { readonly answer: string; readonly printed: str
       SCENE: JSON.stringify({ osds: [{ osd: 3, uuid }], ...scene }),
       WANTED: JSON.stringify({ fsid, node: "node1", osd: 3, uuid, device: scene.device }),
     };
-    const program = [neverOpened, devicesScript, surroundings, compareScript].join("\n");
+    const program = pythonScene("devices", { standIns: surroundings, main: "compare_key" });
     // without site packages (-S), which the script does not use, Python starts in half the time
     const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program], { env, encoding: "utf8" });
     expect(stderr).toBe("");

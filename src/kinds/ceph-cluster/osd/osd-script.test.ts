@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
 import { readAnswerLine } from "../../../daemons/diagnosis/script-answer.ts";
-import neverOpened from "../../../scripts/never-opened.sh";
 import { osdCodes } from "./explain-exit.ts";
 import osdScript from "./osd.sh";
 
@@ -78,9 +77,7 @@ function start(scene: Scene, ends = 0): { readonly calls: string[]; readonly rea
   write("proc/self/cgroup", "0::/\n");
   write("proc/meminfo", `MemTotal:       ${memory / 1024} kB\nMemFree:        1 kB\n`);
   write("sys/fs/cgroup/memory.max", `${limit}\n`);
-  const script = `${neverOpened}${osdScript}`
-    .replaceAll(/(?<=[\s="'<])\/(?=(?:dev|var|run|proc|sys|tmp)\/)/g, `${root}/`)
-    .replaceAll("[ -b ", "[ -e ");
+  const script = osdScript.replaceAll(/(?<=[\s="'<])\/(?=(?:dev|var|run|proc|sys|tmp)\/)/g, `${root}/`).replaceAll("[ -b ", "[ -e ");
   const { status, stderr } = spawnSync("bash", ["--norc", "-c", programs + script, "osd"], {
     encoding: "utf8",
     env: {

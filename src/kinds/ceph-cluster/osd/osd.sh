@@ -1,9 +1,10 @@
-# Finds the OSD's device by its label, creates the OSD's folder from that, then runs the OSD. Runs after never-opened.sh. Environment:
+# Finds the OSD's device by its label, creates the OSD's folder from that, then runs the OSD. Environment:
 # ROOK_OSD_ID, ROOK_OSD_UUID, ROOK_BLOCK_PATH, OSDS_ON_NODE. Arguments: those of ceph-osd. Answer (termination message) if it gives up: a
 # code and its facts, see explain-exit.ts.
 set -eu
 data=/var/lib/ceph/osd/ceph-$ROOK_OSD_ID
 fail() { echo "$*" | tee /tmp/termination-log >&2; exit 1; }
+NEVER_OPENED="rbd nbd rnbd drbd ublkb zram ram sr fd"
 # Whether a device, given by its folder in sysfs, must never be opened: because of its name or of a device below it. devices.py has the same
 # rule; starting Python for each device would take too long here. One table tests both.
 is_served() {
@@ -40,7 +41,7 @@ is_mine() {
   is_free "$1" || return 1
   label=$(timeout --kill-after 5 30 ceph-bluestore-tool show-label --dev "$1" 2>"$errors") || { note_unreadable "$1" $?; return 1; }
   # In earlier releases, a new disk could get the uuid of a removed one. If that one had the same id too, its key differs: the OSD does not
-  # start, and compare-key.py names both disks.
+  # start, and compare_key.py names both disks.
   [[ $label == *"\"osd_uuid\": \"$ROOK_OSD_UUID\""* && $label == *"\"whoami\": \"$ROOK_OSD_ID\""* ]]
 }
 

@@ -6,12 +6,9 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { deviceTree, type RecordedDevice } from "../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../test/support/has-python.ts";
 import onTree from "../../../../test/support/prepare-on-tree.py";
+import { pythonScene } from "../../../../test/support/python-scene.ts";
 import { regexAutomaton } from "../../../api/shared/regex-automaton.ts";
-import devicesScript from "../../../scripts/devices.py";
-import neverOpened from "../../../scripts/never-opened.sh";
-import partitionsScript from "../../../scripts/partitions.py";
 import { parseFindings } from "./devices/findings.ts";
-import prepareScript from "./prepare-osds.py";
 
 const fsid = "11111111-2222-4333-8444-555555555555";
 const everything = {
@@ -25,9 +22,8 @@ const everything = {
   deviceClass: "",
 };
 
-/** The program without its last lines, which run it. */
-const program = `${neverOpened}${devicesScript}\n${partitionsScript}\n${prepareScript.slice(0, prepareScript.lastIndexOf("\ntry:\n    main()"))}\n`;
-const ends = `\nmain()\nprint("OPENED " + json.dumps(sorted(set(opened))))\n`;
+const programOnTree = (changes: string) =>
+  pythonScene("prepare_osds", { standIns: onTree + changes, run: 'main()\nprint("OPENED " + json.dumps(sorted(set(opened))))' });
 
 type On = Readonly<Record<string, unknown>>;
 
@@ -39,7 +35,7 @@ function look(devices: readonly RecordedDevice[], asked: On, on: On = {}, change
   try {
     const env = { ...process.env, ROOT: tree.root, ON: JSON.stringify(on), WANTED: JSON.stringify({ ...everything, ...wanted }) };
     // without site packages (-S), which the script does not use, Python starts in half the time
-    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program + onTree + changes + ends], { env, encoding: "utf8" });
+    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", programOnTree(changes)], { env, encoding: "utf8" });
     expect(stderr).toBe("");
     const answer = readFileSync(join(tree.root, "answer"), "utf8");
     return {
@@ -142,7 +138,7 @@ def make(*arguments):
 `;
     const tree = deviceTree([{ name: "sdb" }, { name: "sdc" }]);
     const env = { ...process.env, ROOT: tree.root, ON: "{}", WANTED: JSON.stringify({ ...everything, useAllDevices: true }) };
-    spawnSync("python3", ["-S", "-c", program + onTree + same + ends], { env });
+    spawnSync("python3", ["-S", "-c", programOnTree(same)], { env });
     expect(parseFindings(readFileSync(join(tree.root, "answer"), "utf8"))).toMatchObject({ osds: [{ id: 0 }], refused: [] });
     tree.remove();
   });
@@ -381,10 +377,12 @@ def label_uuids(device):
 def make(device, entry, cluster, taken):
     label_uuids(device)
     return [0, own_uuids(device)[0], device.shown, ""]
-main()
 `;
     const env = { ...process.env, WANTED: JSON.stringify({ ...everything, devices: [...parts, { name: disk }] }) };
-    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program + changed], { env, encoding: "utf8" });
+    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", pythonScene("prepare_osds", { standIns: changed })], {
+      env,
+      encoding: "utf8",
+    });
     expect(stderr).toBe("");
     expect(stdout.match(/^COPIES.*$/gm)).toEqual([`COPIES ${uuid}`, "COPIES"]);
     const findings = parseFindings(readFileSync(answer, "utf8"));

@@ -4,21 +4,22 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { hasPython } from "../../../../../test/support/has-python.ts";
-import devicesScript from "../../../../scripts/devices.py";
-import neverOpened from "../../../../scripts/never-opened.sh";
-import partitionsScript from "../../../../scripts/partitions.py";
-import prepareScript from "../prepare-osds.py";
+import { pythonScene } from "../../../../../test/support/python-scene.ts";
 
-const program = `${neverOpened}${devicesScript}\n${partitionsScript}\n${prepareScript.slice(0, prepareScript.lastIndexOf("\ntry:\n    main()"))}
+const standIns = `
 UDEV, DISK = os.environ["ROOT"], os.environ["ROOT"] + "/disk"
 def number_of(path):
     return "8:16"
+`;
+const run = `
+import sys
 try:
     result = eval(sys.argv[1])
 except Refused as why:
     result = why.answer
 print(json.dumps(result))
 `;
+const program = pythonScene("prepare_osds", { standIns, run });
 
 interface Scene {
   /** Bytes on the disk, and their offset. */

@@ -2,11 +2,9 @@ import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "@jest/globals";
 import fc from "fast-check";
 import { hasPython } from "../../../../../test/support/has-python.ts";
+import { pythonScene } from "../../../../../test/support/python-scene.ts";
 import { goRegex } from "../../../../api/shared/go-regex.ts";
 import { regexAutomaton } from "../../../../api/shared/regex-automaton.ts";
-import devicesScript from "../../../../scripts/devices.py";
-import neverOpened from "../../../../scripts/never-opened.sh";
-import prepareScript from "../prepare-osds.py";
 
 const texts = [
   "",
@@ -101,13 +99,15 @@ const { expression } = fc.letrec<{ expression: string }>((tie) => ({
   ),
 }));
 
-const program = `${neverOpened}${devicesScript}\n${prepareScript.slice(0, prepareScript.lastIndexOf("\ntry:\n    main()"))}
+const run = `
+import sys
 given = json.load(sys.stdin)
 def matching(automaton):
     WANTED["automaton"] = automaton
     return list(filter(matches, given["texts"]))
 json.dump([matching(automaton) for automaton in given["automata"]], sys.stdout)
 `;
+const program = pythonScene("prepare_osds", { run });
 
 /** The texts that each filter matches in the script. */
 function inScript(filters: readonly string[]): Record<string, string[] | undefined> {

@@ -3,7 +3,7 @@ import { describe, expect, test } from "@jest/globals";
 import { readAnswer } from "../../../../daemons/diagnosis/script-answer.ts";
 import { explainRefusal, refusalCodes } from "./device-refusal.ts";
 
-const scripts = ["../../../../scripts/devices.py", "../prepare-osds.py"]
+const scripts = ["../../../../scripts/devices.py", "../../../../scripts/prepare_osds.py"]
   .map((path) => readFileSync(new URL(path, import.meta.url), "utf8"))
   .join("\n");
 

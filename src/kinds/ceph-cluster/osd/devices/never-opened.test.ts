@@ -2,8 +2,8 @@ import { spawnSync } from "node:child_process";
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
 import { type DeviceTree, deviceTree, type RecordedDevice } from "../../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../../test/support/has-python.ts";
-import devicesScript from "../../../../scripts/devices.py";
-import neverOpened from "../../../../scripts/never-opened.sh";
+import { pythonScene } from "../../../../../test/support/python-scene.ts";
+import devicesModule from "../../../../scripts/devices.py";
 import osdScript from "../osd.sh";
 
 const volume = "/var/lib/kubelet/plugins/kubernetes.io/csi/volumeDevices/publish/pvc-1/2";
@@ -41,9 +41,16 @@ beforeAll(() => {
 });
 afterAll(() => tree.remove());
 
+test("bash and Python list the same kernel names", () => {
+  const [inBash, inPython] = [osdScript, devicesModule].map((script) => /^NEVER_OPENED ?= ?"(.+)"$/m.exec(script)?.[1]);
+
+  expect(inPython).toContain("rbd");
+  expect(inBash).toBe(inPython);
+});
+
 test("the script that starts an OSD reads only these devices", () => {
-  const rules = /is_served\(\) \{[\s\S]*?(?=is_mine\(\))/.exec(osdScript)?.[0] ?? "";
-  const script = `set -eu\n${neverOpened}${rules.replaceAll("/sys/", `${tree.root}/sys/`)}
+  const rules = /NEVER_OPENED=[\s\S]*?(?=is_mine\(\))/.exec(osdScript)?.[0] ?? "";
+  const script = `set -eu\n${rules.replaceAll("/sys/", `${tree.root}/sys/`)}
 for name; do if is_free "${tree.root}/dev/$name"; then echo "$name"; fi; done`;
   const { stdout, stderr } = spawnSync("bash", ["-c", script, "osd", ...names], { encoding: "utf8" });
 
@@ -54,17 +61,20 @@ for name; do if is_free "${tree.root}/dev/$name"; then echo "$name"; fi; done`;
 const withPython = hasPython ? test : test.skip; // without python3 the script cannot run
 
 withPython("the scripts in Python read only these devices", () => {
-  const program = `${neverOpened}${devicesScript}
+  const standIns = `
 SYS = os.environ["ROOT"] + "/sys"
 def number_of(path):
     return read(path) or None
+`;
+  const run = `
+import sys
 for name in sys.argv[1:]:
     device = Device("%s/dev/%s" % (os.environ["ROOT"], name))
     if not device.is_served() and not device.holders():
         print(name)
 `;
   const env = { ...process.env, ROOT: tree.root, WANTED: "{}" };
-  const { stdout, stderr } = spawnSync("python3", ["-c", program, ...names], { env, encoding: "utf8" });
+  const { stdout, stderr } = spawnSync("python3", ["-c", pythonScene("devices", { standIns, run }), ...names], { env, encoding: "utf8" });
 
   expect(stderr).toBe("");
   expect(stdout.trim().split("\n")).toEqual(readable);

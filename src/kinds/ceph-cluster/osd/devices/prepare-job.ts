@@ -4,17 +4,13 @@ import { appLabels, nodeLabel } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../../daemons/pod/node-object-name.ts";
-import { configVolume, hostFolder, imageEnv, imageOf, keyringVolume, lastMessage, monEnv } from "../../../../daemons/pod/pod-parts.ts";
 import type { Job } from "../../../../kube/kinds.ts";
-import { escapeReferences, expandReferences } from "../../../../kube/objects/variable-references.ts";
-import devicesScript from "../../../../scripts/devices.py";
-import neverOpened from "../../../../scripts/never-opened.sh";
-import partitionsScript from "../../../../scripts/partitions.py";
-import { apps, names, serviceAccounts } from "../../pass/names.ts";
-import { podTemplate, settingsOf } from "../../pods/component-settings.ts";
+import { expandReferences } from "../../../../kube/objects/variable-references.ts";
+import { pythonProgram } from "../../../../scripts/python-program.ts";
+import { apps } from "../../pass/names.ts";
 import { placementOf } from "../../pods/placement.ts";
 import type { DeviceSelection } from "../../storage/storage-nodes.ts";
-import prepareScript from "../prepare-osds.py";
+import { devicePodTemplate } from "../device-pod.ts";
 import { askedOf } from "./findings.ts";
 
 /** Annotation of a device Job with the boot ID of the node that it inspected. */
@@ -26,7 +22,7 @@ export const bootIdAnnotation = "ceph.rook.io/boot-id";
  */
 const deadlineSeconds = 1800;
 
-const program = `${neverOpened}${devicesScript}\n${partitionsScript}\n${prepareScript}`;
+const program = pythonProgram("prepare_osds");
 
 /** The request to a Job. */
 export interface PrepareInput {
@@ -49,8 +45,6 @@ export interface PrepareInput {
 
 /** The Job that inspects a node's devices and creates OSDs on the empty ones that the spec selects. */
 export function prepareJob(context: DaemonContext, input: PrepareInput): Job {
-  const settings = settingsOf(context, "prepareosd");
-  const keyring = keyringVolume(names.adminKeyring, "/etc/ceph/admin-keyring-store/");
   const labels = { ...appLabels(apps.prepare, context.namespace), [nodeLabel]: input.hostname.slice(0, 63) };
   const osdPriority = context.spec.priorityClassNames["osd"] ?? context.spec.priorityClassNames["all"];
   const placement = placementOf(context, "prepareosd");
@@ -64,43 +58,18 @@ export function prepareJob(context: DaemonContext, input: PrepareInput): Job {
     spec: {
       // one attempt for each Job: the CephCluster reports the error, and the operator decides when to retry
       backoffLimit: 0,
-      template: podTemplate(context, "prepareosd", {
+      template: devicePodTemplate(context, {
+        hostname: input.hostname,
+        image: input.image,
         labels,
+        containerName: "provision",
+        program,
+        wanted: wantedOf(context, input),
         spec: {
           ...placement,
           tolerations: [...(placement.tolerations ?? []), ...(placementOf(context, "osd").tolerations ?? [])],
-          nodeSelector: { "kubernetes.io/hostname": input.hostname },
-          serviceAccountName: serviceAccounts.osd,
-          automountServiceAccountToken: false,
-          enableServiceLinks: false,
-          restartPolicy: "Never",
           activeDeadlineSeconds: deadlineSeconds,
           ...(osdPriority ? { priorityClassName: osdPriority } : {}),
-          containers: [
-            {
-              name: "provision",
-              ...imageOf(context, input.image),
-              command: ["python3", "-c", program],
-              env: [
-                imageEnv(input.image),
-                { name: "WANTED", value: escapeReferences(JSON.stringify(wantedOf(context, input))) },
-                ...monEnv,
-                { name: "CEPH_ARGS", value: "--mon-host $(ROOK_CEPH_MON_HOST)" },
-              ],
-              ...lastMessage,
-              securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false },
-              volumeMounts: [
-                { name: "rook-config-override", mountPath: "/etc/ceph", readOnly: true },
-                keyring.mount,
-                { name: "devices", mountPath: "/dev" },
-                { name: "udev", mountPath: "/run/udev", readOnly: true },
-              ],
-              ...(settings.resources ? { resources: settings.resources } : {}),
-            },
-          ],
-          // the Job needs the node's processes to see which devices are mounted there, and must end although a disk hangs
-          hostPID: true,
-          volumes: [configVolume, keyring.volume, hostFolder("devices", "/dev"), hostFolder("udev", "/run/udev")],
         },
       }),
     },

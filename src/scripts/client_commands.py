@@ -1,4 +1,9 @@
 # Commands that no daemon has: clients run them by themselves. They are in ceph/commands: rbd.ts, crush.ts and subvolume-groups.ts.
+import json
+
+from .two_step_rule import create_two_step_rule
+
+
 # Returns the answer as text. Raises an error with an errno.
 def run_in_client(cluster, command):
     if command["prefix"] == "fs pin get":

@@ -1,6 +1,6 @@
 # Inspects this node's block devices, creates OSDs on each selected device that is empty, and reports its findings.
 #
-# Runs after devices.py and partitions.py in one program. Environment: WANTED (JSON, see prepare-job.ts), CEPH_ARGS and /etc/ceph.
+# Environment: WANTED (JSON, see prepare-job.ts), CEPH_ARGS and /etc/ceph.
 # Answer (termination message, compact JSON): {"osds": [[id, uuid, device, class]], "refused": [[device, code, arguments…]], "more": N} with
 # one entry for every OSD of this cluster on this node, new or old. The uuid is shortened to its beginning, which is enough to distinguish
 # the OSD from another one that had its id. If space is short, the answer omits device and class, and only counts refused devices. If Ceph
@@ -9,7 +9,15 @@
 # The script writes to a device only if it is empty: without a signature, partition table, partition, holder or mount. It holds the device
 # exclusively (O_EXCL) while it inspects it and creates the OSD, so that no other process can start to use it in between. The only exception
 # is another cluster's OSD if the spec allows to wipe it.
-import base64, shutil, struct, time
+import base64, errno, glob, json, os, re, shutil, struct, time
+
+from .devices import (
+    ANSWER, COPIES, DEV, Device, GiB, LABEL, PATIENCE, Refused, WANTED, at_once, ceph_json, coded, device_at, devices, entries, erase, hold,
+    label, labels, last_error, log, missed_signature, own_uuids, read, run, wipe,
+)
+from .partitions import (
+    MINIMUM, divider_of, is_part_of, is_whole_disk, partitions_of, possible_labels, remove_table, share_of, wait_for_udev, write_table,
+)
 
 SECONDS = 1500  # after 1,800 s, which include pulling the image, Kubernetes ends the Job (see prepare-job.ts), and its findings are lost
 LEAST_SECONDS = 60  # with less time left, the script starts nothing on another device
@@ -589,12 +597,13 @@ def main():
     answer(fitted(findings.osds, findings.unused()))
 
 
-try:
-    main()
-except Unreachable as silence:
-    answer(str(silence))
-    raise
-except Exception as e:
-    # the operator reports it and retries
-    answer("%s: %s" % (type(e).__name__, e))
-    raise
+if __name__ == "__main__":
+    try:
+        main()
+    except Unreachable as silence:
+        answer(str(silence))
+        raise
+    except Exception as e:
+        # the operator reports it and retries
+        answer("%s: %s" % (type(e).__name__, e))
+        raise

@@ -1,8 +1,13 @@
 # Sends commands to Ceph with librados. Each line of standard input is a request as JSON: {"id", "user", "monHost", "key", "command", "input",
 # "target", "timeoutSeconds"}. The key is passed only this way. Each answer is one line of JSON: {"id", "ret", "out", "outs", "connected"}.
 # A request without "id" is the only one. Requests with "id" run side by side on one connection, until standard input ends.
-# run_in_client is in client-commands.py, which comes first.
 import json, os, signal, sys, threading
+from typing import TYPE_CHECKING
+
+from .client_commands import run_in_client
+
+if TYPE_CHECKING:
+    import rados
 
 ETIMEDOUT = 110
 # ends the process if its client is gone without closing standard input

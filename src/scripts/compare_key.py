@@ -1,10 +1,14 @@
 # Compares the key on an OSD's disk with Ceph's and repairs any difference.
 #
-# Runs after never-opened.sh and devices.py in the same program. Environment: WANTED (JSON, see key-job.ts), CEPH_ARGS and /etc/ceph for the
+# Environment: WANTED (JSON, see key-job.ts), CEPH_ARGS and /etc/ceph for the
 # connection. Answer (termination message), one word: same, missing (Ceph had no key and now has the disk's), other (the disk had
 # another key and now has Ceph's), purged (in Ceph, this id does not belong to this disk: nothing is changed), absent (no disk on this node
 # contains the OSD); or, if it fails, a code and its facts (see explain-exit.ts). The script never answers or logs a key.
+import errno, json, sys
+
 import rados
+
+from .devices import ANSWER, WANTED, ceph_json, coded, device_at, devices, labels, log, run
 
 OSD = "osd.%d" % WANTED["osd"]
 CAPS = ["mgr", "allow profile osd", "mon", "allow profile osd", "osd", "allow *"]
@@ -73,9 +77,10 @@ def main():
         f.write(answer)
 
 
-try:
-    main()
-except Exception as error:
-    with open(ANSWER, "w") as f:
-        f.write(str(error))
-    sys.exit(1)
+if __name__ == "__main__":
+    try:
+        main()
+    except Exception as error:
+        with open(ANSWER, "w") as f:
+            f.write(str(error))
+        sys.exit(1)

@@ -1,12 +1,16 @@
 # Removes a deleted cluster's data from this node: its OSDs' devices and its folders. Data of others is not touched.
 #
-# Runs after devices.py and partitions.py in one program. Environment: WANTED (JSON, see build.ts). The cluster's mon key is in
+# Environment: WANTED (JSON, see deletion/build.ts). The cluster's mon key is in
 # /etc/ceph-identity/mon-secret, and the node's dataDirHostPath is mounted at /data-dir. Answer (termination message, compact JSON):
 # {"wiped": [device], "removed": [folder], "kept": [[device or folder, code]]}; or, if something cannot be cleaned, a line for each failure
 # with a code and its facts. deletion/explain.ts has the words.
 #
 # The script can be interrupted at any point and run again: what identifies a device is erased last, and so is the key in a mon's folder.
-import shutil
+import glob, json, os, re, shutil, sys
+from concurrent.futures import ThreadPoolExecutor
+
+from .devices import ANSWER, MiB, Refused, Unreadable, WANTED, at_once, coded, devices, hold, label, log, own_uuids, read, run, wipe
+from .partitions import divider_of, partitions_of, remove_table
 
 DATA = "/data-dir"
 mon_key = read("/etc/ceph-identity/mon-secret")
@@ -224,4 +228,5 @@ def main():
         f.write(text if len(text) <= 4000 else json.dumps({"wiped": [], "removed": [], "kept": []}))
 
 
-main()
+if __name__ == "__main__":
+    main()

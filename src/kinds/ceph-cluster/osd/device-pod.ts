@@ -1,0 +1,61 @@
+import type { DaemonContext } from "../../../daemons/pod/context.ts";
+import { configVolume, hostFolder, imageEnv, imageOf, keyringVolume, lastMessage, monEnv } from "../../../daemons/pod/pod-parts.ts";
+import type { PodSpec, PodTemplateSpec } from "../../../kube/kinds.ts";
+import { escapeReferences } from "../../../kube/objects/variable-references.ts";
+import { names, serviceAccounts } from "../pass/names.ts";
+import { podTemplate, settingsOf } from "../pods/component-settings.ts";
+
+interface DevicePod {
+  readonly hostname: string;
+  readonly image: string;
+  readonly labels: Record<string, string>;
+  readonly containerName: string;
+  /** A result of `pythonProgram`. */
+  readonly program: string;
+  /** The program's input, which it gets as JSON in the variable WANTED. */
+  readonly wanted: object;
+  /** Further fields of the Pod, such as its placement. */
+  readonly spec: Partial<PodSpec>;
+}
+
+/** The Pod of a Job that runs a program once, with a node's devices and as Ceph's admin. It has the spec's settings for `prepareosd`. */
+export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTemplateSpec {
+  const keyring = keyringVolume(names.adminKeyring, "/etc/ceph/admin-keyring-store/");
+  const { resources } = settingsOf(context, "prepareosd");
+  return podTemplate(context, "prepareosd", {
+    labels: pod.labels,
+    spec: {
+      ...pod.spec,
+      nodeSelector: { "kubernetes.io/hostname": pod.hostname },
+      serviceAccountName: serviceAccounts.osd,
+      automountServiceAccountToken: false,
+      enableServiceLinks: false,
+      restartPolicy: "Never",
+      // the program needs the node's processes to see which devices are mounted there, and must end although a disk hangs
+      hostPID: true,
+      containers: [
+        {
+          name: pod.containerName,
+          ...imageOf(context, pod.image),
+          command: ["python3", "-c", pod.program],
+          env: [
+            imageEnv(pod.image),
+            { name: "WANTED", value: escapeReferences(JSON.stringify(pod.wanted)) },
+            ...monEnv,
+            { name: "CEPH_ARGS", value: "--mon-host $(ROOK_CEPH_MON_HOST)" },
+          ],
+          ...lastMessage,
+          securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false },
+          volumeMounts: [
+            { name: "rook-config-override", mountPath: "/etc/ceph", readOnly: true },
+            keyring.mount,
+            { name: "devices", mountPath: "/dev" },
+            { name: "udev", mountPath: "/run/udev", readOnly: true },
+          ],
+          ...(resources ? { resources } : {}),
+        },
+      ],
+      volumes: [configVolume, keyring.volume, hostFolder("devices", "/dev"), hostFolder("udev", "/run/udev")],
+    },
+  });
+}

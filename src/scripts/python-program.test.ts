@@ -1,0 +1,64 @@
+import { spawnSync } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
+import { describe, expect, test } from "@jest/globals";
+import { hasPython } from "../../test/support/has-python.ts";
+import { type PythonModule, pythonProgram } from "./python-program.ts";
+
+const folder = new URL("./", import.meta.url);
+const files = readdirSync(folder).filter((file) => file.endsWith(".py") && file !== "__init__.py" && file !== "loader.py");
+const modules = files.map((file) => file.slice(0, -".py".length) as PythonModule);
+const python = (program: string, env = {}) =>
+  spawnSync("python3", ["-S", "-c", program], { env: { ...process.env, ...env }, encoding: "utf8" });
+
+describe("a Python program", () => {
+  test.each<[PythonModule, string[]]>([
+    ["prepare_osds", ["prepare_osds", "devices", "partitions"]],
+    ["clean_host", ["clean_host", "devices", "partitions"]],
+    ["compare_key", ["compare_key", "devices"]],
+    ["run_command", ["run_command", "client_commands", "two_step_rule"]],
+  ])("%s contains only the modules that it imports", (main, contained) => {
+    expect(pythonProgram(main).match(/(?<=^")\w+(?=": ''')/gm)).toEqual(contained);
+  });
+
+  test.each(modules)("%s takes at most half of the 128 KiB that Linux allows for an argument", (main) => {
+    expect(Buffer.byteLength(pythonProgram(main))).toBeLessThan(64 * 1024);
+  });
+
+  test.each(modules)("%s has no character that a kubelet or a locale changes", (main) => {
+    expect(pythonProgram(main).match(/\$|[^\n -~]/g)).toBeNull();
+  });
+
+  test.each(files)("%s imports from the package only in the form that is followed", (file) => {
+    expect(readFileSync(new URL(file, folder), "utf8")).not.toMatch(/^ *(?:from \.(?!\w+ import )|(?:from|import) scripts\b)/m);
+  });
+
+  test("is not built without a module that it imports", () => {
+    expect(() => pythonProgram("first", { first: "from .second import it" })).toThrow("first needs the module second");
+  });
+});
+
+const withPython = hasPython ? describe : describe.skip; // without python3 the program cannot run
+
+withPython("a running Python program", () => {
+  test("gets each character of its modules", () => {
+    const text = "$(HOME) $$ \\n \\\\ ''' '''' \t … 🐦 $";
+    const { stdout } = python(pythonProgram("main", { main: `import json\nprint(json.dumps(r"""${text}""")) # '` }), { LC_ALL: "C" });
+
+    expect(JSON.parse(stdout)).toBe(text);
+  });
+
+  test("names module and line in a traceback", () => {
+    const main = "from .first import fail\nfail()";
+    const { status, stderr } = python(pythonProgram("main", { main, first: "\n\ndef fail():\n    raise OSError('no')" }));
+
+    expect(stderr).toMatch(/"scripts\/main.py", line 2, in <module>\n.*"scripts\/first.py", line 4, in fail\n.*OSError: no\n$/s);
+    expect(status).toBe(1);
+  });
+
+  test("runs only its main module as the main one, and each module once", () => {
+    const first = "print(__name__)\nit = 1";
+    const main = "from .first import it\nfrom .second import it\nprint(__name__)";
+
+    expect(python(pythonProgram("main", { main, first, second: "from .first import it" })).stdout).toBe("scripts.first\n__main__\n");
+  });
+});

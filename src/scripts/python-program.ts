@@ -1,0 +1,55 @@
+import cleanHost from "./clean_host.py";
+import clientCommands from "./client_commands.py";
+import compareKey from "./compare_key.py";
+import devices from "./devices.py";
+import loader from "./loader.py";
+import partitions from "./partitions.py";
+import prepareOsds from "./prepare_osds.py";
+import runCommand from "./run_command.py";
+import twoStepRule from "./two_step_rule.py";
+
+const modules = {
+  clean_host: cleanHost,
+  client_commands: clientCommands,
+  compare_key: compareKey,
+  devices,
+  partitions,
+  prepare_osds: prepareOsds,
+  run_command: runCommand,
+  two_step_rule: twoStepRule,
+} as const;
+
+/** The name of a module of the Python package in this folder. */
+export type PythonModule = keyof typeof modules;
+
+/**
+ * The argument of `python3 -c` that runs a module as the main one. It contains the modules that this one imports, and no others, so a change
+ * of another module changes no Pod. It is ASCII without `$`: neither a locale nor a kubelet changes it.
+ *
+ * @param more the texts of further modules, by name
+ * @throws Error if a module imports one that does not exist
+ */
+export function pythonProgram<More extends string = never>(
+  main: PythonModule | NoInfer<More>,
+  more?: Readonly<Record<More, string>>,
+): string {
+  const sources = new Map<string, string>(Object.entries({ ...modules, ...more }));
+  const needed = new Set<string>([main]);
+  const entries: string[] = [];
+  // the loop also visits the names that it adds
+  for (const name of needed) {
+    const source = sources.get(name);
+    if (source === undefined) throw new Error(`the Python program ${main} needs the module ${name}, which python-program.ts does not list`);
+    for (const [imported] of source.matchAll(/(?<=^ *from \.)\w+(?= import )/gm)) needed.add(imported);
+    entries.push(`"${name}": ${pythonString(source)},\n`);
+  }
+  return `${loader}\n\nrun_module("${main}", {\n${entries.join("")}})\n`;
+}
+
+/** A literal that keeps its lines, so that the program is readable in a Pod's YAML. */
+function pythonString(text: string): string {
+  const escaped = text.replaceAll(/\\|'(?='|$)/g, "\\$&").replaceAll(/\$|[^\n -~]/gu, (character) => {
+    return `\\U${(character.codePointAt(0) ?? 0).toString(16).padStart(8, "0")}`;
+  });
+  return `'''${escaped}'''`;
+}

@@ -11,7 +11,7 @@ import { scriptFiles } from "./script-files.ts";
 const src = new URL("../../src/", import.meta.url);
 const golden = new URL("golden/", import.meta.url);
 const scripts = scriptFiles(src);
-const modules = ["kinds", "daemons", "pools", "resource", "csi"].flatMap((folder) =>
+const modules = ["kinds", "daemons", "pools", "reconcile", "csi"].flatMap((folder) =>
   readdirSync(new URL(`${folder}/`, src), { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(".ts") && !file.endsWith(".test.ts"))
     .map((file) => `${folder}/${file}`),

@@ -23,5 +23,9 @@ jobs:
         with:
           go-version: stable
           cache: false
+      # Debian 12 has no ruff; .ci/run installs the other checkers
+      - uses: astral-sh/ruff-action@v3
+        with:
+          args: --version
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run

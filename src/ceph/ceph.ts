@@ -14,7 +14,7 @@ export interface CephCommandOptions {
   readonly secretArguments?: readonly string[];
   /**
    * The recipient: the mons (the default), the active mgr, or one daemon (`tell`), such as `osd.3`. `client`: no daemon has such
-   * a command; a client runs it by itself, in a process of its own. `exec/client-commands.py` contains all of these.
+   * a command; a client runs it by itself, in a process of its own. `scripts/client_commands.py` contains all of these.
    */
   readonly target?: "mon" | "mgr" | "client" | `osd.${number}` | `mon.${string}`;
 }

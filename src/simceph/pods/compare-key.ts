@@ -4,7 +4,7 @@ import type { SimDisks } from "./sim-disks.ts";
 
 const caps = { mgr: "allow profile osd", mon: "allow profile osd", osd: "allow *" } as const;
 
-/** Simulates compare-key.py for simulated disks and returns its answer. `ceph` is the OSD's cluster. */
+/** Simulates compare_key.py for simulated disks and returns its answer. `ceph` is the OSD's cluster. */
 export function compareKey(text: string, node: Node, disks: SimDisks, ceph: SimState | undefined): string {
   const { osd, uuid } = JSON.parse(text) as { readonly osd: number; readonly uuid: string };
   if (ceph?.osds.get(osd)?.uuid !== uuid) return "purged";

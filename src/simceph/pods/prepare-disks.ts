@@ -38,7 +38,7 @@ const room = 4000;
 export type KeyOfOsd = (fsid: string, id: number) => string | undefined;
 
 /**
- * Simulates prepare-osds.py for simulated disks, with the same rules and codes: reports OSDs of this cluster, creates OSDs on selected
+ * Simulates prepare_osds.py for simulated disks, with the same rules and codes: reports OSDs of this cluster, creates OSDs on selected
  * empty disks, and rejects everything else.
  */
 export function prepareDisks(

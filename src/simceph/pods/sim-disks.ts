@@ -13,7 +13,7 @@ export type DiskContent =
   /** Any other obstacle to an OSD: a code of the prepare script with its arguments. */
   | { readonly type: "obstacle"; readonly why: readonly string[] };
 
-/** The values after `=!`: codes of prepare-osds.py with their arguments. */
+/** The values after `=!`: codes of prepare_osds.py with their arguments. */
 const obstacles: Readonly<Record<string, readonly string[]>> = {
   table: ["partitionTable", "gpt"],
   lvm: ["lvm"],

@@ -39,10 +39,7 @@ spec:
           command:
             - python3
             - -c
-            - |-
-              <never-opened.sh><devices.py>
-              <partitions.py>
-              <clean-host.py>
+            - <clean_host.py>
           env:
             - name: CONTAINER_IMAGE
               value: quay.io/ceph/ceph:v20.2.4

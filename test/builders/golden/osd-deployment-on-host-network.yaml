@@ -77,7 +77,7 @@ spec:
           command:
             - /bin/bash
             - -c
-            - <never-opened.sh><osd.sh>
+            - <osd.sh>
             - osd
           args:
             - --foreground

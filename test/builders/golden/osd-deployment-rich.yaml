@@ -91,7 +91,7 @@ spec:
           command:
             - /bin/bash
             - -c
-            - <own-address.sh><rest-after-flapping.sh><never-opened.sh><osd.sh>
+            - <own-address.sh><rest-after-flapping.sh><osd.sh>
             - osd
           args:
             - --foreground

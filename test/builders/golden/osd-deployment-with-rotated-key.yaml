@@ -115,9 +115,7 @@ spec:
             - compare
             - python3
             - -c
-            - |-
-              <never-opened.sh><devices.py>
-              <compare-key.py>
+            - <compare_key.py>
       enableServiceLinks: false
       containers:
         - name: osd
@@ -126,7 +124,7 @@ spec:
           command:
             - /bin/bash
             - -c
-            - <own-address.sh><never-opened.sh><osd.sh>
+            - <own-address.sh><osd.sh>
             - osd
           args:
             - --foreground

@@ -75,7 +75,7 @@ spec:
           command:
             - /bin/bash
             - -c
-            - <own-address.sh><never-opened.sh><osd.sh>
+            - <own-address.sh><osd.sh>
             - osd
           args:
             - --foreground

@@ -47,9 +47,7 @@ spec:
           command:
             - python3
             - -c
-            - |-
-              <never-opened.sh><devices.py>
-              <compare-key.py>
+            - <compare_key.py>
           env:
             - name: CONTAINER_IMAGE
               value: quay.io/ceph/ceph:v20.2.4

@@ -45,14 +45,15 @@ spec:
           operator: Exists
         - key: osd
           operator: Exists
+      activeDeadlineSeconds: 1800
+      priorityClassName: ceph
       nodeSelector:
         kubernetes.io/hostname: node1
       serviceAccountName: rook-ceph-osd
       automountServiceAccountToken: false
       enableServiceLinks: false
       restartPolicy: Never
-      activeDeadlineSeconds: 1800
-      priorityClassName: ceph
+      hostPID: true
       containers:
         - name: provision
           image: quay.io/ceph/ceph:v20.2.4
@@ -60,10 +61,7 @@ spec:
           command:
             - python3
             - -c
-            - |-
-              <never-opened.sh><devices.py>
-              <partitions.py>
-              <prepare-osds.py>
+            - <prepare_osds.py>
           env:
             - name: CONTAINER_IMAGE
               value: quay.io/ceph/ceph:v20.2.4
@@ -105,7 +103,6 @@ spec:
               memory: 400Mi
             limits:
               memory: 400Mi
-      hostPID: true
       volumes:
         - name: rook-config-override
           projected:

@@ -24,13 +24,14 @@ spec:
         ceph.rook.io/node: node1
     spec:
       tolerations: []
+      activeDeadlineSeconds: 1800
       nodeSelector:
         kubernetes.io/hostname: node1
       serviceAccountName: rook-ceph-osd
       automountServiceAccountToken: false
       enableServiceLinks: false
       restartPolicy: Never
-      activeDeadlineSeconds: 1800
+      hostPID: true
       containers:
         - name: provision
           image: quay.io/ceph/ceph:v20.2.4
@@ -38,10 +39,7 @@ spec:
           command:
             - python3
             - -c
-            - |-
-              <never-opened.sh><devices.py>
-              <partitions.py>
-              <prepare-osds.py>
+            - <prepare_osds.py>
           env:
             - name: CONTAINER_IMAGE
               value: quay.io/ceph/ceph:v20.2.4
@@ -77,7 +75,6 @@ spec:
             - name: udev
               mountPath: /run/udev
               readOnly: true
-      hostPID: true
       volumes:
         - name: rook-config-override
           projected:

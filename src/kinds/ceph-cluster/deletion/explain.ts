@@ -85,7 +85,7 @@ export function sayWait(wait: NodeWait, now: number): string {
   }
 }
 
-/** The failures that clean-host.py answers. */
+/** The failures that clean_host.py answers. */
 export const failureCodes = {
   keyUnknown: [],
   inUse: ["device"],
@@ -131,7 +131,7 @@ export interface CleanupFindings {
   readonly kept: readonly (readonly [path: string, why: string])[];
 }
 
-/** Why clean-host.py leaves something as it is, by its codes. */
+/** Why clean_host.py leaves something as it is, by its codes. */
 export const keptWords: ReadonlyMap<string, string> = new Map([
   ["silent", "does not answer"],
   ["unreadable", "could not be read, so it may still contain an OSD of this cluster"],

@@ -4,7 +4,7 @@ import { type AnswerCodes, readAnswerLine, type ScriptAnswer } from "../../../da
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { helpWithLabel } from "./devices/device-refusal.ts";
 
-/** The answers of osd.sh, compare-key.py and prepare-osds.py when they give up. */
+/** The answers of osd.sh, compare_key.py and prepare_osds.py when they give up. */
 export const osdCodes = {
   /** `device` is its last name, if known. */
   diskMissing: ["node", "osd", "uuid", "device"],

@@ -2,7 +2,7 @@ import { remedyFor } from "../../../../daemons/diagnosis/last-words.ts";
 import type { AnswerCodes, ScriptAnswer } from "../../../../daemons/diagnosis/script-answer.ts";
 import { sayTrouble, type Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 
-/** The codes of prepare-osds.py and their arguments, except for `removed` and `untold`, which the operator adds. */
+/** The codes of prepare_osds.py and their arguments, except for `removed` and `untold`, which the operator adds. */
 export const refusalCodes = {
   absent: [],
   foreign: ["fsid"],

@@ -105,7 +105,7 @@ async function remove(world: World, act: Act, { metadata: { name = "", uid } }: 
 
 const answers = ["same", "missing", "other", "purged", "absent"] as const;
 
-/** The result of compare-key.py, which has already repaired `missing` and `other`. */
+/** The result of compare_key.py, which has already repaired `missing` and `other`. */
 export type KeyAnswer = (typeof answers)[number];
 
 /** The answer from the Job's Pod and its time in milliseconds since 1970; undefined if the Job has not answered or the answer is lost. */

@@ -1,19 +1,10 @@
-import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
-import { fieldsWithoutEffect, obsoleteFields, unsupportedFields } from "../../src/api/ceph-cluster/unsupported.ts";
+import { obsoleteFields, unsupportedFields } from "../../src/api/ceph-cluster/unsupported.ts";
 import { structuralSchema } from "../../src/api/crd/structural-schema.ts";
+import { fieldsWithoutEffect, fieldTable } from "../../src/api/shared/field-table.ts";
 import { loadCrds } from "../../src/kinds/index.ts";
-import { fieldTable } from "../support/spec-fields.ts";
+import { specFields } from "../support/spec-fields.ts";
 import { covers, fieldAt, leavesOf, specWith, valuesFor } from "../support/spec-leaves.ts";
-
-const page = readFileSync(new URL("../../docs/reference/fields.md", import.meta.url), "utf8");
-
-/** The defaults that docs/reference/fields.md lists for a kind: its field and its value as JSON. */
-function defaultsOnPage(kind: string): [path: string, value: unknown][] {
-  const section = page.split(`\n## ${kind}\n`)[1]?.split("\n## ")[0] ?? "";
-  const table = section.split("\n| Not reported | ")[1]?.split("\n\n")[0] ?? "";
-  return [...table.matchAll(/^\| `([^`]+)` \| `([^`]+)` \|$/gm)].map(([, path = "", value = ""]) => [path, JSON.parse(value)]);
-}
 
 /** The fields that the operator names to the user of such an object. */
 function reported(kind: string, spec: object): string[] {
@@ -23,7 +14,7 @@ function reported(kind: string, spec: object): string[] {
 describe.each(await loadCrds())("$kind", (crd) => {
   const { kind } = crd;
   const schema = structuralSchema(crd.spec);
-  const defaults = defaultsOnPage(kind);
+  const defaults = [...fieldTable(kind).usual];
 
   test.each(leavesOf(schema))("%s acts, or the operator reports it once", (path, node) => {
     for (const value of valuesFor(node)) {
@@ -39,12 +30,27 @@ describe.each(await loadCrds())("$kind", (crd) => {
     expect(fieldTable(kind).acting.filter((path) => fieldAt(schema, path) === undefined)).toEqual([]);
   });
 
-  test("only the defaults in docs/reference/fields.md are not reported", () => {
-    const table = fieldTable(kind);
-    expect(defaults).toEqual([...(table.usual ?? [])]);
+  test("says of each field that acts what its removal does", () => {
+    expect(specFields(crd).filter(({ effect, onRemoval }) => effect === "acts" && onRemoval === undefined)).toEqual([]);
+  });
+
+  test("a usual value is not reported, but another one is", () => {
     for (const [path, value] of defaults) {
       expect(reported(kind, specWith(path, value))).toEqual([]);
       expect(reported(kind, specWith(path, typeof value === "object" ? { limits: { memory: "7Gi" } } : "other"))).toEqual([path]);
     }
+  });
+});
+
+describe("the settings of mirroring", () => {
+  const settings = (enabled: boolean) => ({ mirroring: { enabled, mode: "image" }, statusCheck: { mirror: { interval: "1m" } } });
+
+  test("are reported only where it is enabled", () => {
+    expect(reported("CephBlockPool", settings(false))).toEqual([]);
+    expect(reported("CephBlockPool", settings(true))).toEqual(["mirroring", "statusCheck"]);
+    expect(reported("CephFilesystem", { ...settings(false), metadataPool: null, dataPools: [settings(false), settings(true)] })).toEqual([
+      "dataPools[].mirroring",
+      "dataPools[].statusCheck",
+    ]);
   });
 });

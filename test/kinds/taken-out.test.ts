@@ -1,42 +1,19 @@
-import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
-import { z } from "zod";
-import { clientSpec } from "../../src/api/ceph-client/schema.ts";
+import type { z } from "zod";
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
-import { filesystemSpec } from "../../src/api/ceph-filesystem/schema.ts";
+import { clusterSpec } from "../../src/api/ceph-cluster/schema/spec.ts";
 import { poolSpec } from "../../src/api/shared/pool-schema.ts";
 import type { PoolSpec } from "../../src/api/shared/pool-spec.ts";
 import { clusterStatus } from "../../src/ceph/commands/cluster.ts";
 import { configDump } from "../../src/ceph/commands/config.ts";
 import { ensurePool } from "../../src/pools/ensure-pool.ts";
 import { createRunningCeph } from "../support/running-ceph.ts";
+import { flatten, markedFields } from "../support/spec-marks.ts";
 import { createTestWorld } from "../support/test-world.ts";
 
-const page = readFileSync(new URL("../../docs/taken-out.md", import.meta.url), "utf8");
-
-/** The rows of the table under a heading: field and rule. */
-function rowsOf(heading: string): ReadonlyMap<string, string> {
-  const [, section = ""] = page.split(`\n## ${heading}\n`);
-  const [table = ""] = section.split("\n## ");
-  return new Map([...table.matchAll(/^\| `([^`]+)` \| ([^|]+) \|$/gm)].map(([, field = "", rule = ""]) => [field, rule]));
-}
-
-interface JsonSchema {
-  readonly properties?: Readonly<Record<string, JsonSchema>>;
-  readonly anyOf?: readonly JsonSchema[];
-}
-
-/** Paths of all fields that have no fields of their own. */
-function leavesOf(schema: JsonSchema, prefix = ""): string[] {
-  const properties = schema.properties ?? schema.anyOf?.find((each) => each.properties !== undefined)?.properties;
-  if (properties === undefined) return [prefix];
-  return Object.entries(properties).flatMap(([name, field]) => leavesOf(field, prefix === "" ? name : `${prefix}.${name}`));
-}
-
-const leaves = (schema: z.ZodType) => leavesOf(z.toJSONSchema(schema, { unrepresentable: "any", io: "input" }) as JsonSchema);
-
-/** Fields without effect yet: the status reports them. */
-const inert = /^(mirroring|statusCheck|security\.cephx\.(keyRotationPolicy|keyGeneration))(\.|$)/;
+/** The fields that are marked as reported after their removal. */
+const reportedOf = (spec: z.ZodType) =>
+  flatten(markedFields(spec)).flatMap(({ path, onRemoval }) => (onRemoval === "reported" ? [path] : []));
 
 /** Fields of a CephCluster whose values Ceph stores, each with one that differs from the default. */
 const stored = {
@@ -60,22 +37,8 @@ function without(fields: object): object {
 }
 
 describe("what is taken out of a spec", () => {
-  test.each([
-    ["Pools", ["name", ...leaves(poolSpec)]],
-    ["File systems", leaves(filesystemSpec)],
-    ["Clients", leaves(clientSpec)],
-  ])("%s: each setting has one rule, and each rule a setting", (heading, fields) => {
-    const rows = [...rowsOf(heading).keys()];
-    const covers = (row: string, field: string) => field === row || field.startsWith(`${row}.`);
-
-    expect(fields.filter((field) => !inert.test(field) && rows.filter((row) => covers(row, field)).length !== 1)).toEqual([]);
-    expect(rows.filter((row) => !fields.some((field) => covers(row, field)))).toEqual([]);
-    expect([...rowsOf(heading).values()].filter((rule) => !["reset", "reported", "fixed"].includes(rule))).toEqual([]);
-  });
-
   test("CephCluster: what is reset is gone from Ceph, and what is reported is named with what clears it", async () => {
-    const rules = [...rowsOf("Clusters")];
-    const reported = rules.flatMap(([field, rule]) => (rule === "reported" ? [field.replace("[]", "[balancer]")] : []));
+    const reported = reportedOf(clusterSpec).map((field) => field.replace("[]", "[balancer]"));
     const spec = { mon: { count: 1 }, mgr: { count: 1 }, dashboard: { enabled: true, ssl: false } };
     const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec });
     const options = async () => (await configDump(world.ceph.admin())).map(({ section, name, value }) => `${section} ${name}=${value}`);
@@ -141,10 +104,9 @@ describe("what is taken out of a spec", () => {
   const testedElsewhere = ["replicated.replicasPerFailureDomain", "replicated.subFailureDomain", "replicated.hybridStorage"];
 
   test("each setting of a pool that is reported has a sample", () => {
-    const reported = [...rowsOf("Pools")].flatMap(([field, rule]) =>
-      rule === "reported" && !testedElsewhere.includes(field) ? [field] : [],
-    );
-    expect(Object.keys(samples).sort()).toEqual(reported.sort());
+    const reported = reportedOf(poolSpec).filter((field) => !testedElsewhere.includes(field));
+    const sampled = new Set(Object.keys(samples).map((field) => field.replace(/^quotas\..*/, "quotas")));
+    expect([...sampled].sort()).toEqual(reported.sort());
   });
 
   test.each(Object.entries(samples))("%s of a pool is reported, with what clears it", async (_field, [spec, remark]) => {

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
-import { text } from "../shared/fields.ts";
+import { acts, text } from "../shared/fields.ts";
 import { fixed, neverRemoved } from "../shared/fixed.ts";
 import { keptStatusFields } from "../shared/kept-status-schema.ts";
 import { schedule } from "../shared/pool-schema.ts";
@@ -13,20 +13,23 @@ const mirroring = z
     snapshotSchedules: z.array(schedule).describe("Schedules for mirroring snapshots.").optional(),
   })
   .describe("Mirroring to another Ceph cluster.")
-  .optional();
+  .optional()
+  .meta({ reportedAsOne: true });
 
 /** The spec of a CephBlockPoolRadosNamespace, with Rook's field names. */
 export const namespaceSpec = z
   .object({
-    blockPoolName: fixed("blockPoolName").describe("Name of the CephBlockPool that contains the RADOS namespace."),
+    blockPoolName: fixed("blockPoolName").describe("Name of the CephBlockPool that contains the RADOS namespace.").meta(acts("fixed")),
     name: fixed("name")
       .describe(
         "Name of the RADOS namespace in the pool. Defaults to the name of the CephBlockPoolRadosNamespace. `<implicit>` is the default namespace, which every pool has.",
       )
-      .optional(),
+      .optional()
+      .meta(acts("fixed")),
     clusterID: fixed("clusterID", { minLength: 1, maxLength: 36, pattern: "^[a-zA-Z0-9_-]+$" })
       .describe("ID of the RADOS namespace for the clusterID of StorageClasses. Defaults to an ID derived from its names.")
-      .optional(),
+      .optional()
+      .meta(acts("fixed")),
     mirroring,
   })
   .meta(neverRemoved("name", "clusterID"))

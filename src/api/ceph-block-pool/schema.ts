@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
+import { acts } from "../shared/fields.ts";
 import { neverChanged, neverRemoved } from "../shared/fixed.ts";
 import { keptStatusFields } from "../shared/kept-status-schema.ts";
 import { poolFields } from "../shared/pool-schema.ts";
@@ -12,8 +13,10 @@ export const blockPoolSpec = z
       .enum([".rgw.root", ".nfs", ".mgr", ".nvmeof"])
       .meta(neverChanged("name"))
       .describe("Name of a built-in Ceph pool. Defaults to the name of the CephBlockPool.")
-      .optional(),
+      .optional()
+      .meta(acts("fixed")),
     ...poolFields,
+    enableRBDStats: poolFields.enableRBDStats.meta(acts("reset")),
   })
   .meta(neverRemoved("name"))
   .describe("Desired state of the pool.");

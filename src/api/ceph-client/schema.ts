@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
-import { flag, oneOf, rules, text } from "../shared/fields.ts";
+import { acts, flag, oneOf, rules, text } from "../shared/fields.ts";
 import { keptStatusFields } from "../shared/kept-status-schema.ts";
 
 /** A renamed user would stay in Ceph under its old name, with a valid key. The rule also covers setting and removing the field. */
@@ -13,19 +13,20 @@ const oneName = {
 /** The spec of a CephClient, with Rook's field names. */
 export const clientSpec = z
   .object({
-    caps: z.record(z.string(), z.string()).describe("Capabilities of the user by daemon type, such as `mon: allow r`."),
-    name: text("Name of the Ceph user without `client.`. Defaults to the name of the CephClient."),
+    caps: z.record(z.string(), z.string()).describe("Capabilities of the user by daemon type, such as `mon: allow r`.").meta(acts("reset")),
+    name: text("Name of the Ceph user without `client.`. Defaults to the name of the CephClient.").meta(acts("fixed")),
     secretName: z
       .string()
       .meta(rules({ rule: "self == oldSelf", message: "secretName cannot be changed in one step; remove it first, then set the new name" }))
       .describe("Secret in which the key is stored. Defaults to `rook-ceph-client-` and the name of the CephClient.")
-      .optional(),
-    removeSecret: flag("Do not create a Secret: the key is then available only from Ceph."),
+      .optional()
+      .meta(acts("reported")),
+    removeSecret: flag("Do not create a Secret: the key is then available only from Ceph.").meta(acts("reset")),
     security: z
       .object({
         cephx: z
           .object({
-            keyRotationPolicy: oneOf(["", "Disabled", "KeyGeneration"], "When the key is rotated."),
+            keyRotationPolicy: oneOf(["", "Disabled", "KeyGeneration"], "When the key is rotated.").meta({ usual: "Disabled" }),
             keyGeneration: z
               .int()
               .min(0)
@@ -36,7 +37,7 @@ export const clientSpec = z
             keyType: oneOf(
               ["", "aes", "aes256k"],
               "Key type of a new user. Kernels before 7.0 require aes. An existing key keeps its type.",
-            ),
+            ).meta(acts("fixed")),
           })
           .meta(rules({ rule: "!has(oldSelf.keyGeneration) || has(self.keyGeneration)", message: "keyGeneration cannot be removed" }))
           .describe("Settings of the user's cephx key.")

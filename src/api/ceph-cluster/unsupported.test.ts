@@ -1,16 +1,16 @@
 import { describe, expect, test } from "@jest/globals";
 import { fieldAt, specWith, valuesFor } from "../../../test/support/spec-leaves.ts";
 import { structuralSchema } from "../crd/structural-schema.ts";
-import { actingFields, deadFields, wholeSettings } from "./acting-fields.ts";
+import { fieldsWithoutEffect, fieldTable } from "../shared/field-table.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
 import { withDefaults } from "./defaults.ts";
 import { clusterSpec } from "./schema/spec.ts";
-import { fieldsWithoutEffect, obsoleteFields, unsupportedFields } from "./unsupported.ts";
+import { obsoleteFields, unsupportedFields } from "./unsupported.ts";
 
 const schema = structuralSchema(clusterSpec);
 
 describe("fields without effect", () => {
-  test.each(actingFields)("%s is in the API and reaches the reconciler", (path) => {
+  test.each(fieldTable("CephCluster").acting)("%s is in the API and reaches the reconciler", (path) => {
     const node = fieldAt(schema, path);
     expect(node).toBeDefined();
     const values = valuesFor(node ?? {});
@@ -18,11 +18,6 @@ describe("fields without effect", () => {
     expect(values.flatMap((value) => unsupportedFields(specWith(path, value)))).toEqual([]);
     const without = JSON.stringify(withDefaults(specWith(path)));
     expect(values.some((value) => JSON.stringify(withDefaults(specWith(path, value))) !== without)).toBe(true);
-  });
-
-  test("obsolete fields, and those reported as a whole, are in the API", () => {
-    const paths = [...deadFields, ...wholeSettings.map((path) => path.replace("*", "other"))];
-    expect(paths.filter((path) => fieldAt(schema, path) === undefined)).toEqual([]);
   });
 
   test("missing, disabled or empty fields are not reported", () => {

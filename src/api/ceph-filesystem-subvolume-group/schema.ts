@@ -2,7 +2,7 @@ import { z } from "zod";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
 import { quantity } from "../shared/common.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
-import { rules, text } from "../shared/fields.ts";
+import { acts, rules, text } from "../shared/fields.ts";
 import { fixed, neverRemoved } from "../shared/fixed.ts";
 
 const onePin = {
@@ -34,23 +34,29 @@ const pinning = z
   })
   .meta(rules(onePin))
   .describe("How the group is distributed over the active MDSs.")
-  .optional();
+  .optional()
+  .meta(acts("reset"));
 
 /** The spec of a CephFilesystemSubVolumeGroup, with Rook's field names. */
 export const groupSpec = z
   .object({
-    filesystemName: fixed("filesystemName").describe("Name of the CephFilesystem that contains the group."),
+    filesystemName: fixed("filesystemName").describe("Name of the CephFilesystem that contains the group.").meta(acts("fixed")),
     name: fixed("name")
       .describe("Name of the group in the file system. Defaults to the name of the CephFilesystemSubVolumeGroup.")
-      .optional(),
+      .optional()
+      .meta(acts("fixed")),
     clusterID: fixed("clusterID", { minLength: 1, maxLength: 36, pattern: "^[a-zA-Z0-9_-]+$" })
       .describe("ID of the group for the clusterID of StorageClasses. Defaults to an ID derived from its names.")
-      .optional(),
+      .optional()
+      .meta(acts("fixed")),
     csiMetadataRadosNamespace: fixed("csiMetadataRadosNamespace", { minLength: 1, maxLength: 1024 })
       .describe("RADOS namespace in which the CSI driver stores the metadata of its volumes.")
-      .optional(),
-    quota: quantity.describe("Maximum size of the group, such as `10Gi`. Defaults to no limit.").optional(),
-    dataPoolName: text("Ceph name of the data pool for the group's files. Defaults to the first data pool of the file system."),
+      .optional()
+      .meta(acts("fixed")),
+    quota: quantity.describe("Maximum size of the group, such as `10Gi`. Defaults to no limit.").optional().meta(acts("reset")),
+    dataPoolName: text("Ceph name of the data pool for the group's files. Defaults to the first data pool of the file system.").meta(
+      acts("fixed"),
+    ),
     pinning,
   })
   .meta(neverRemoved("name", "clusterID", "csiMetadataRadosNamespace"))

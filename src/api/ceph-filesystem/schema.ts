@@ -2,35 +2,41 @@ import { z } from "zod";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
 import { placement, probeSettings, resources } from "../shared/common.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
-import { flag, text, textMap, texts } from "../shared/fields.ts";
+import { acts, flag, text, textMap, texts } from "../shared/fields.ts";
 import { keptStatusFields } from "../shared/kept-status-schema.ts";
-import { poolFields } from "../shared/pool-schema.ts";
+import { ofMirroring, poolFields } from "../shared/pool-schema.ts";
 
 /** A pool with a name. */
 const namedPool = z.object({
-  name: text("Name of the pool. The operator prefixes it with the file system's name unless preservePoolNames is set."),
+  name: text("Name of the pool. The operator prefixes it with the file system's name unless preservePoolNames is set.").meta(acts("fixed")),
   ...poolFields,
+  application: poolFields.application.meta({ support: "none", usual: "cephfs" }),
 });
 
 const factor = (description: string) => z.number().min(0).max(1).describe(description).nullable().optional();
 
 const metadataServer = z
   .object({
-    activeCount: z.int().meta({ minimum: 1, maximum: 50, format: "int32" }).describe("Number of active MDSs, each with its own rank."),
+    activeCount: z
+      .int()
+      .meta({ minimum: 1, maximum: 50, format: "int32" })
+      .describe("Number of active MDSs, each with its own rank.")
+      .meta({ onRemoval: "fixed" }),
     activeStandby: flag("Run a standby-replay MDS for each rank, for faster failover."),
     cacheMemoryLimitFactor: factor("Ratio of the memory limit that the MDS cache may use. Defaults to 0.5."),
     cacheMemoryRequestFactor: factor(
       "Ratio of the memory request that the MDS cache may use if there is no memory limit. Defaults to 0.8.",
     ),
     placement: placement.describe("Scheduling constraints of the MDSs.").nullable().optional(),
-    resources: resources.describe("Requests and limits of each MDS.").nullable().optional(),
+    resources: resources.describe("Requests and limits of each MDS.").nullable().optional().meta({ onRemoval: "reported" }),
     annotations: textMap("Annotations of the MDS Pods."),
     labels: textMap("Labels of the MDS Pods."),
     priorityClassName: text("Priority class of the MDS Pods."),
     livenessProbe: probeSettings.describe("Liveness probe of the MDSs.").nullable().optional(),
     startupProbe: probeSettings.describe("Startup probe of the MDSs.").nullable().optional(),
   })
-  .describe("The MDSs (Ceph metadata servers).");
+  .describe("The MDSs (Ceph metadata servers).")
+  .meta(acts("reset"));
 
 const schedule = z.object({
   path: text("Path of the directory."),
@@ -54,22 +60,31 @@ const mirroring = z
   })
   .describe("Mirroring to another Ceph cluster.")
   .nullable()
-  .optional();
+  .optional()
+  .meta(ofMirroring);
 
 /** The spec of a CephFilesystem, with Rook's field names. */
 export const filesystemSpec = z
   .object({
-    metadataPool: namedPool.describe("The metadata pool. It must be replicated, and should be on the fastest devices.").nullable(),
+    metadataPool: namedPool
+      .describe("The metadata pool. It must be replicated, and should be on the fastest devices.")
+      .nullable()
+      .meta({ onRemoval: "fixed" }),
     dataPools: z
       .array(namedPool)
       .describe(
         "The data pools. Files go to the first one unless their directory's layout names another. Pools can be added, but not removed.",
       )
-      .nullable(),
+      .nullable()
+      .meta({ onRemoval: "reported" }),
     metadataServer,
-    preservePoolNames: flag("Use the pool names as given, without the file system's name as a prefix."),
-    preserveFilesystemOnDelete: flag("Deleting the CephFilesystem removes only its MDSs; the file system stays in Ceph."),
-    preservePoolsOnDelete: flag("Deleting the CephFilesystem keeps its pools. Ceph refuses them for a new file system."),
+    preservePoolNames: flag("Use the pool names as given, without the file system's name as a prefix.").meta(acts("fixed")),
+    preserveFilesystemOnDelete: flag("Deleting the CephFilesystem removes only its MDSs; the file system stays in Ceph.").meta(
+      acts("reset"),
+    ),
+    preservePoolsOnDelete: flag("Deleting the CephFilesystem keeps its pools. Ceph refuses them for a new file system.").meta(
+      acts("reset"),
+    ),
     mirroring,
     statusCheck: z
       .object({
@@ -84,7 +99,8 @@ export const filesystemSpec = z
           .optional(),
       })
       .describe("Periodic checks.")
-      .optional(),
+      .optional()
+      .meta(ofMirroring),
   })
   .describe("Desired state of the file system.");
 

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { FieldMarks } from "../shared/fields.ts";
 
 /** A node of an OpenAPI v3 schema in a CustomResourceDefinition. */
 export interface Structural {
@@ -26,6 +27,16 @@ export function structuralSchema(type: z.ZodType): Structural {
 /** The bounds that `z.int()` adds; they are redundant with the format. */
 const safe = [Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER] as const;
 
+/** The API server knows none of these. */
+const marks: Readonly<Record<keyof FieldMarks, true>> = {
+  support: true,
+  onRemoval: true,
+  usual: true,
+  reportedAsOne: true,
+  enabledBy: true,
+  knownKeys: true,
+};
+
 function tidy(schema: Structural): Structural {
   const {
     type,
@@ -44,7 +55,7 @@ function tidy(schema: Structural): Structural {
     ...(type === undefined ? {} : { type }),
     ...(description === undefined ? {} : { description }),
     ...(nullable === undefined ? {} : { nullable }),
-    ...rest,
+    ...Object.fromEntries(Object.entries(rest).filter(([keyword]) => !(keyword in marks))),
     // only JavaScript requires an escaped slash
     ...(typeof pattern === "string" ? { pattern: pattern.replaceAll("\\/", "/") } : {}),
     ...(minimum === undefined || minimum === safe[0] ? {} : { minimum }),

@@ -1,5 +1,48 @@
 import { z } from "zod";
 
+/**
+ * What happens to a setting when a user removes its field from a spec.
+ *
+ * - `reset`: the next pass treats it as if the spec had never named it.
+ * - `reported`: it stays in Ceph, and the message of Ready names it and what clears it.
+ * - `kept`: it stays in Ceph without a report.
+ * - `fixed`: it is set at creation, or Kubernetes refuses to remove the field.
+ */
+export type Removal = "reset" | "reported" | "kept" | "fixed";
+
+/**
+ * What the operator does with a field and everything below it, given with `.meta()`. Marks are not part of the CRD: `make manifests`
+ * writes them to field-tables.ts and to the reference. The operator reports a field without a mark as without effect.
+ */
+export interface FieldMarks {
+  /** `obsolete`: Rook ignores it too, or this operator does not need it. `none` takes back the mark of a shared field. */
+  readonly support?: "acts" | "obsolete" | "none";
+  readonly onRemoval?: Removal;
+  /** A value that is not reported although the field has no effect: a default of the API server, of Rook or of its charts. */
+  readonly usual?: unknown;
+  /** It works as a whole or not at all: it is reported by one name, and marks below it do not count. */
+  readonly reportedAsOne?: true;
+  /** The path, from the field's parent, of a switch. While that is off, the field asks for nothing and is not reported. */
+  readonly enabledBy?: string;
+  /** For a map: the marks of its keys. `*` stands for every other key, `osd-*` for every key that begins with `osd-`. */
+  readonly knownKeys?: Readonly<Record<string, FieldMarks>>;
+}
+
+declare module "zod" {
+  interface GlobalMeta extends FieldMarks {}
+}
+
+/** Marks a field that the operator supports. */
+export const acts = (onRemoval: Removal) => ({ support: "acts", onRemoval }) as const;
+
+/** Marks a field that needs no effect. Only the status names it, without an event. */
+export const obsolete = { support: "obsolete" } as const;
+
+/** Marks a map of settings by component, of which these act. Each other key is reported by its name. */
+export const actsFor = (components: readonly string[], others: FieldMarks["knownKeys"] = {}) => ({
+  knownKeys: { ...Object.fromEntries(components.map((name) => [name, acts("reset")])), ...others, "*": { reportedAsOne: true } as const },
+});
+
 // Each function creates an optional field with its description, so that a schema reads as a list of fields.
 
 export const flag = (description: string) => z.boolean().describe(description).optional();

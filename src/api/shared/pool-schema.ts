@@ -1,24 +1,30 @@
 import { z } from "zod";
-import { flag, oneOf, rules, text, textLike, texts, whole } from "./fields.ts";
+import { acts, flag, oneOf, rules, text, textLike, texts, whole } from "./fields.ts";
 
 const classOf = (which: string) => z.string().min(1).describe(`Device class of the ${which} copies.`);
 
 const replicated = z
   .object({
-    size: z.int().meta({ minimum: 0 }).describe("Number of copies of each object. With 1, the loss of one device loses data."),
-    requireSafeReplicaSize: flag("Reject a size of 1."),
+    size: z
+      .int()
+      .meta({ minimum: 0 })
+      .describe("Number of copies of each object. With 1, the loss of one device loses data.")
+      .meta(acts("fixed")),
+    requireSafeReplicaSize: flag("Reject a size of 1.").meta(acts("reset")),
     targetSizeRatio: z
       .number()
       .min(0)
       .describe("Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.")
-      .optional(),
-    replicasPerFailureDomain: whole("Number of copies in each failure domain.", { minimum: 1 }),
-    subFailureDomain: text("Failure domain for the copies within one failure domain. Defaults to host."),
+      .optional()
+      .meta(acts("reported")),
+    replicasPerFailureDomain: whole("Number of copies in each failure domain.", { minimum: 1 }).meta(acts("reported")),
+    subFailureDomain: text("Failure domain for the copies within one failure domain. Defaults to host.").meta(acts("reported")),
     hybridStorage: z
       .object({ primaryDeviceClass: classOf("first"), secondaryDeviceClass: classOf("other") })
       .describe("Store the first copy on a different device class than the others.")
       .nullable()
-      .optional(),
+      .optional()
+      .meta({ reportedAsOne: true, onRemoval: "reported" }),
   })
   .describe("Replication: store full copies of each object.")
   .optional();
@@ -39,7 +45,8 @@ const erasureCoded = z
     }),
   )
   .describe("Erasure coding: store data and coding chunks, which needs less space than replication.")
-  .optional();
+  .optional()
+  .meta(acts("fixed"));
 
 /** A schedule of mirroring snapshots. */
 export const schedule = z.object({
@@ -47,6 +54,9 @@ export const schedule = z.object({
   interval: text("Interval between snapshots, such as `24h`."),
   startTime: text("Start time of the schedule (ISO 8601)."),
 });
+
+/** Marks the settings of mirroring, which has no effect yet. */
+export const ofMirroring = { reportedAsOne: true, enabledBy: "mirroring.enabled" } as const;
 
 const mirroring = z
   .object({
@@ -60,7 +70,8 @@ const mirroring = z
     snapshotSchedules: z.array(schedule).describe("Schedules for mirroring snapshots.").optional(),
   })
   .describe("Mirroring to another Ceph cluster.")
-  .optional();
+  .optional()
+  .meta(ofMirroring);
 
 const statusCheck = z
   .object({
@@ -76,7 +87,8 @@ const statusCheck = z
   })
   .describe("Periodic checks.")
   .nullable()
-  .optional();
+  .optional()
+  .meta(ofMirroring);
 
 const quotas = z
   .object({
@@ -86,34 +98,45 @@ const quotas = z
   })
   .describe("Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.")
   .nullable()
-  .optional();
+  .optional()
+  .meta(acts("reported"));
 
 /** The fields of a pool, with Rook's names, in CephBlockPool, CephFilesystem and CephObjectStore. */
 export const poolFields = {
-  failureDomain: text("CRUSH bucket type over which copies or chunks are spread: osd, host, rack, zone … Defaults to host."),
-  crushRoot: z.string().describe("CRUSH root of the pool. Defaults to the CephCluster's.").nullable().optional(),
-  deviceClass: z.string().describe("Device class of the pool: hdd, ssd or nvme. Defaults to any.").nullable().optional(),
+  failureDomain: text("CRUSH bucket type over which copies or chunks are spread: osd, host, rack, zone … Defaults to host.").meta(
+    acts("reported"),
+  ),
+  crushRoot: z.string().describe("CRUSH root of the pool. Defaults to the CephCluster's.").nullable().optional().meta(acts("reported")),
+  deviceClass: z
+    .string()
+    .describe("Device class of the pool: hdd, ssd or nvme. Defaults to any.")
+    .nullable()
+    .optional()
+    .meta(acts("reported")),
   enableCrushUpdates: z
     .boolean()
     .describe("Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.")
     .nullable()
-    .optional(),
+    .optional()
+    .meta(acts("reset")),
   replicated,
   erasureCoded,
   compressionMode: z
     .enum(["none", "passive", "aggressive", "force", ""])
     .describe("Deprecated; use the parameter compression_mode instead.")
     .nullable()
-    .optional(),
+    .optional()
+    .meta(acts("reported")),
   parameters: z
     .record(z.string(), z.string())
     .describe(
       "Pool settings by name, as for `ceph osd pool set`. Removing one here leaves it set in Ceph; the status reports how to clear it.",
     )
     .nullable()
-    .optional(),
+    .optional()
+    .meta(acts("reported")),
   quotas,
-  application: text("Application that uses the pool: rbd, cephfs, rgw …"),
+  application: text("Application that uses the pool: rbd, cephfs, rgw …").meta(acts("reported")),
   enableRBDStats: flag("Export per-image metrics of this pool to Prometheus."),
   mirroring,
   statusCheck,

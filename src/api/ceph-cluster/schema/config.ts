@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { secretKey } from "../../shared/common.ts";
-import { flag, keepsUnknown, oneOf, rules, text, texts, whole } from "../../shared/fields.ts";
+import { acts, flag, keepsUnknown, obsolete, oneOf, rules, text, texts, whole } from "../../shared/fields.ts";
 
 const unchanging = rules({ rule: "self == oldSelf", message: "dataDirHostPath cannot be changed: it contains the mons' data" });
 
@@ -10,35 +10,38 @@ export const configFields = {
     .record(z.string(), z.record(z.string(), z.string()))
     .describe("Ceph configuration options by section (global, mon, osd.3 …) and name. An option removed here stays set in Ceph.")
     .nullable()
-    .optional(),
+    .optional()
+    .meta(acts("kept")),
   cephConfigFromSecret: z
     .record(z.string(), z.record(z.string(), secretKey))
     .describe("Like cephConfig, with values from Secrets in this namespace.")
     .nullable()
-    .optional(),
+    .optional()
+    .meta(acts("kept")),
   dataDirHostPath: z
     .string()
     .regex(/^\/(\S+)/)
     .meta(unchanging)
     .describe("Host directory for mon data, logs and crash reports. It must not contain the data of another cluster.")
-    .optional(),
+    .optional()
+    .meta(acts("fixed")),
   csi: z
     .object({
       cephfs: z
         .object({
-          fuseMountOptions: text("Mount options for ceph-fuse."),
-          kernelMountOptions: text("Mount options for the kernel client."),
+          fuseMountOptions: text("Mount options for ceph-fuse.").meta(acts("reset")),
+          kernelMountOptions: text("Mount options for the kernel client.").meta(acts("reset")),
         })
         .describe("Settings for CephFS volumes.")
         .optional(),
       readAffinity: z
         .object({
-          crushLocationLabels: texts("Node labels that give a client's location in the CRUSH map."),
-          enabled: flag("Let clients read from the nearest OSD."),
+          crushLocationLabels: texts("Node labels that give a client's location in the CRUSH map.").meta(acts("reset")),
+          enabled: flag("Let clients read from the nearest OSD.").meta(acts("reset")),
         })
         .describe("Which OSDs clients read from.")
         .optional(),
-      skipUserCreation: flag("Do not create Ceph users for the CSI drivers."),
+      skipUserCreation: flag("Do not create Ceph users for the CSI drivers.").meta(acts("reset")),
     })
     .describe("Settings for the CSI drivers of this cluster.")
     .optional(),
@@ -47,46 +50,48 @@ export const configFields = {
     .meta(keepsUnknown)
     .describe("A Ceph cluster outside this Kubernetes cluster.")
     .nullable()
-    .optional(),
+    .optional()
+    .meta({ reportedAsOne: true }),
   cleanupPolicy: z
     .object({
-      allowUninstallWithVolumes: flag("Delete the CephCluster even while PersistentVolumes still use it."),
+      allowUninstallWithVolumes: flag("Delete the CephCluster even while PersistentVolumes still use it.").meta(acts("reset")),
       confirmation: z
         .string()
         .regex(/^$|^yes-really-destroy-data$/)
         .describe("Set to yes-really-destroy-data to destroy the cluster's data on all nodes and disks when this CephCluster is deleted.")
         .nullable()
-        .optional(),
+        .optional()
+        .meta(acts("reset")),
       sanitizeDisks: z
         .object({
-          dataSource: oneOf(["zero", "random"], "Data that method complete writes to the disks."),
-          iteration: whole("Number of times the disks are overwritten. Defaults to 1.", { format: "int32" }),
+          dataSource: oneOf(["zero", "random"], "Data that method complete writes to the disks.").meta(acts("reset")),
+          iteration: whole("Number of times the disks are overwritten. Defaults to 1.", { format: "int32" }).meta(acts("reset")),
           method: oneOf(
             ["complete", "quick"],
             "quick removes Ceph's metadata from the disk; complete overwrites the whole disk. Defaults to quick.",
-          ),
+          ).meta(acts("reset")),
         })
         .describe("How disks are wiped.")
         .nullable()
         .optional(),
-      wipeDevicesFromOtherClusters: flag("Wipe and use selected devices that contain OSDs of another cluster."),
+      wipeDevicesFromOtherClusters: flag("Wipe and use selected devices that contain OSDs of another cluster.").meta(acts("reset")),
     })
     .describe("What to do with the data when this CephCluster is deleted.")
     .nullable()
     .optional(),
   disruptionManagement: z
     .object({
-      machineDisruptionBudgetNamespace: text("No effect; accepted for compatibility with Rook."),
-      manageMachineDisruptionBudgets: flag("No effect; accepted for compatibility with Rook."),
-      managePodBudgets: flag("Create PodDisruptionBudgets that limit how many daemons a node drain evicts at once."),
+      machineDisruptionBudgetNamespace: text("No effect; accepted for compatibility with Rook.").meta(obsolete),
+      manageMachineDisruptionBudgets: flag("No effect; accepted for compatibility with Rook.").meta(obsolete),
+      managePodBudgets: flag("Create PodDisruptionBudgets that limit how many daemons a node drain evicts at once.").meta(acts("reset")),
       osdMaintenanceTimeout: whole("Minutes before Ceph may mark the OSDs of a drained node out. Defaults to 30.", {
         format: "int64",
-      }),
-      pgHealthCheckTimeout: whole("No effect; accepted for compatibility with Rook.", { format: "int64" }),
-      pgHealthyRegex: text("Regular expression for the states in which a placement group (PG) is healthy."),
+      }).meta(acts("reset")),
+      pgHealthCheckTimeout: whole("No effect; accepted for compatibility with Rook.", { format: "int64" }).meta(obsolete),
+      pgHealthyRegex: text("Regular expression for the states in which a placement group (PG) is healthy.").meta(acts("reset")),
     })
     .describe("Protection of the daemons during node drains.")
     .nullable()
     .optional(),
-  removeOSDsIfOutAndSafeToRemove: flag("Remove OSDs that are down and out once Ceph no longer needs their data."),
+  removeOSDsIfOutAndSafeToRemove: flag("Remove OSDs that are down and out once Ceph no longer needs their data.").meta(acts("reset")),
 } as const;

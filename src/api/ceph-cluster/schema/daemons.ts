@@ -1,11 +1,11 @@
 import { z } from "zod";
 import { claimTemplate, quantity } from "../../shared/common.ts";
-import { flag, oneOf, port, rules, text, textLike, texts, whole } from "../../shared/fields.ts";
+import { acts, flag, oneOf, port, rules, text, textLike, texts, whole } from "../../shared/fields.ts";
 
 const zone = z.object({
   arbiter: flag("Whether this is the arbiter zone: it has a tie-breaker mon and no OSDs."),
-  name: text("Name of the zone, as in the node label failureDomainLabel."),
-  volumeClaimTemplate: claimTemplate.describe("Volume claim template for the mons in this zone.").optional(),
+  name: text("Name of the zone, as in the node label failureDomainLabel.").meta(acts("reset")),
+  volumeClaimTemplate: claimTemplate.describe("Volume claim template for the mons in this zone.").optional().meta(acts("reset")),
 });
 
 // 9 is the maximum of mon.count; the bound keeps the CEL cost of the rules within the API server's budget
@@ -26,16 +26,20 @@ const monRules = rules(
 export const daemonsFields = {
   mon: z
     .object({
-      allowMultiplePerNode: flag("Allow several mons on one node. Not for production: losing that node can cost the quorum."),
+      allowMultiplePerNode: flag("Allow several mons on one node. Not for production: losing that node can cost the quorum.").meta(
+        acts("reset"),
+      ),
       count: whole(
         "Number of mons. Defaults to 3; use 5 to tolerate two failures. Use an odd number: an even one tolerates no more failures.",
         {
           minimum: 0,
           maximum: 9,
         },
-      ),
+      ).meta(acts("reset")),
       externalMonIDs: texts("IDs of mons in this quorum that are managed elsewhere."),
-      failureDomainLabel: text("Node label that contains the zone, for mon.zones. Defaults to topology.kubernetes.io/zone."),
+      failureDomainLabel: text("Node label that contains the zone, for mon.zones. Defaults to topology.kubernetes.io/zone.").meta(
+        acts("reset"),
+      ),
       floatingMon: z
         .object({
           configmapName: z.string().min(1).max(253).describe("ConfigMap with the settings of the mon's volume."),
@@ -47,7 +51,8 @@ export const daemonsFields = {
             .describe("ID of the mon: one letter."),
         })
         .describe("A mon that moves between two nodes together with its replicated volume.")
-        .optional(),
+        .optional()
+        .meta({ reportedAsOne: true }),
       stretchCluster: z
         .object({
           failureDomainLabel: text("Node label that contains the zone. Defaults to topology.kubernetes.io/zone."),
@@ -55,8 +60,12 @@ export const daemonsFields = {
           zones: zones.describe("Exactly three zones, one of them the arbiter.").nullable().optional(),
         })
         .describe("A cluster stretched over two sites, with a tie-breaker mon at a third.")
-        .optional(),
-      volumeClaimTemplate: claimTemplate.describe("Volume claim template for the mons' data, instead of dataDirHostPath.").optional(),
+        .optional()
+        .meta({ reportedAsOne: true }),
+      volumeClaimTemplate: claimTemplate
+        .describe("Volume claim template for the mons' data, instead of dataDirHostPath.")
+        .optional()
+        .meta(acts("reset")),
       zones: zones.describe("Zones for the mons: each new mon runs in the zone that has the fewest.").optional(),
     })
     .meta(monRules)
@@ -65,17 +74,21 @@ export const daemonsFields = {
     .optional(),
   mgr: z
     .object({
-      allowMultiplePerNode: flag("Allow several mgrs on one node."),
-      count: whole("Number of mgrs. Defaults to 1; with 2, one is a standby.", { minimum: 0, maximum: 5 }),
+      allowMultiplePerNode: flag("Allow several mgrs on one node.").meta(acts("reset")),
+      count: whole("Number of mgrs. Defaults to 1; with 2, one is a standby.", { minimum: 0, maximum: 5 }).meta(acts("reset")),
       hostNetwork: flag("Run the mgrs on the host network, regardless of spec.network."),
       modules: z
         .array(
           z.object({
-            enabled: flag("Whether the module is enabled."),
-            name: text("Name of the module. For dashboard and prometheus, use dashboard.enabled and monitoring.metricsDisabled instead."),
+            enabled: flag("Whether the module is enabled.").meta(acts("kept")),
+            name: text(
+              "Name of the module. For dashboard and prometheus, use dashboard.enabled and monitoring.metricsDisabled instead.",
+            ).meta(acts("kept")),
             settings: z
               .object({
-                balancerMode: oneOf(["", "crush-compat", "upmap", "read", "upmap-read"], "Mode of the balancer module."),
+                balancerMode: oneOf(["", "crush-compat", "upmap", "read", "upmap-read"], "Mode of the balancer module.").meta(
+                  acts("reported"),
+                ),
               })
               .describe("Settings of the module.")
               .optional(),
@@ -90,17 +103,17 @@ export const daemonsFields = {
     .optional(),
   crashCollector: z
     .object({
-      daysToRetain: whole("Days after which crash reports are deleted. By default they are kept."),
-      disable: flag("Do not run crash collectors, which post crash reports to Ceph."),
+      daysToRetain: whole("Days after which crash reports are deleted. By default they are kept.").meta(acts("reported")),
+      disable: flag("Do not run crash collectors, which post crash reports to Ceph.").meta(acts("reset")),
     })
     .describe("Collection of the daemons' crash reports.")
     .nullable()
     .optional(),
   logCollector: z
     .object({
-      enabled: flag("Also write the daemons' logs to files in dataDirHostPath, and rotate them."),
-      maxLogSize: quantity.describe("Size at which a log file is rotated. Defaults to 500M.").optional(),
-      periodicity: textLike("^$|^(hourly|daily|weekly|monthly|1h|24h|1d)$", "How often log files are rotated."),
+      enabled: flag("Also write the daemons' logs to files in dataDirHostPath, and rotate them.").meta(acts("reset")),
+      maxLogSize: quantity.describe("Size at which a log file is rotated. Defaults to 500M.").optional().meta(acts("reset")),
+      periodicity: textLike("^$|^(hourly|daily|weekly|monthly|1h|24h|1d)$", "How often log files are rotated.").meta(acts("reset")),
     })
     .describe("Log files of the daemons.")
     .nullable()
@@ -109,12 +122,12 @@ export const daemonsFields = {
     .object({
       enabled: flag(
         "Enable the dashboard. The operator creates a Service, and the Secret rook-ceph-dashboard-password for the user admin.",
-      ),
-      port: port("Port of the dashboard. Defaults to 8443 with ssl and to 7000 without."),
-      prometheusEndpoint: text("URL of the Prometheus from which the dashboard reads its graphs."),
-      prometheusEndpointSSLVerify: flag("Verify the TLS certificate of that Prometheus."),
-      ssl: flag("Serve the dashboard over TLS. Ceph creates a self-signed certificate unless you provide one."),
-      urlPrefix: text("URL path prefix of the dashboard."),
+      ).meta(acts("reset")),
+      port: port("Port of the dashboard. Defaults to 8443 with ssl and to 7000 without.").meta(acts("reset")),
+      prometheusEndpoint: text("URL of the Prometheus from which the dashboard reads its graphs.").meta(acts("reset")),
+      prometheusEndpointSSLVerify: flag("Verify the TLS certificate of that Prometheus.").meta(acts("reset")),
+      ssl: flag("Serve the dashboard over TLS. Ceph creates a self-signed certificate unless you provide one.").meta(acts("reset")),
+      urlPrefix: text("URL path prefix of the dashboard.").meta(acts("reset")),
     })
     .describe("Ceph's dashboard.")
     .nullable()

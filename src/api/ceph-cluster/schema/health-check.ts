@@ -1,19 +1,17 @@
 import { z } from "zod";
 import { probeSettings } from "../../shared/common.ts";
-import { flag, rules, text } from "../../shared/fields.ts";
+import { acts, actsFor, obsolete, rules, text } from "../../shared/fields.ts";
 
-const check = (what: string, interval: string, timeout: string) =>
+const check = <T extends z.ZodRawShape>(what: string, fields: T) => z.object(fields).describe(what).nullable().optional();
+const disabled = z.boolean().describe("Disable this check.").optional();
+const timeout = z.string().describe("No effect; accepted for compatibility with Rook.").optional().meta(obsolete);
+
+const probes = (description: string) =>
   z
-    .object({
-      disabled: flag("Disable this check."),
-      interval: text(interval),
-      timeout: text(timeout),
-    })
-    .describe(what)
-    .nullable()
-    .optional();
-
-const probes = (description: string) => z.record(z.string(), probeSettings).describe(description).optional();
+    .record(z.string(), probeSettings)
+    .describe(description)
+    .optional()
+    .meta(actsFor(["mon", "mgr", "osd"]));
 
 /** Health checks and their intervals. */
 export const healthCheckFields = {
@@ -21,21 +19,25 @@ export const healthCheckFields = {
     .object({
       daemonHealth: z
         .object({
-          mon: check(
-            "Check of the mons.",
-            "Extra time that a mon may be out of quorum while its node is cordoned. Defaults to 45s.",
-            "Time that a mon may be out of quorum before the operator replaces it. Defaults to 10m; 0 disables replacement.",
-          ),
-          osd: check(
-            "Check for dead OSDs, with removeOSDsIfOutAndSafeToRemove.",
-            "Longest interval between checks for dead OSDs. Defaults to 60s.",
-            "No effect; accepted for compatibility with Rook.",
-          ),
-          status: check(
-            "Check of Ceph's status.",
-            "Interval between checks of Ceph's status. Defaults to 60s; at most 10 s until the cluster is Ready.",
-            "No effect; accepted for compatibility with Rook.",
-          ),
+          mon: check("Check of the mons.", {
+            disabled: disabled.meta(acts("reset")),
+            interval: text("Extra time that a mon may be out of quorum while its node is cordoned. Defaults to 45s.").meta(acts("reset")),
+            timeout: text(
+              "Time that a mon may be out of quorum before the operator replaces it. Defaults to 10m; 0 disables replacement.",
+            ).meta(acts("reset")),
+          }),
+          osd: check("Check for dead OSDs, with removeOSDsIfOutAndSafeToRemove.", {
+            disabled: disabled.meta(acts("reset")),
+            interval: text("Longest interval between checks for dead OSDs. Defaults to 60s.").meta(acts("reset")),
+            timeout,
+          }),
+          status: check("Check of Ceph's status.", {
+            disabled,
+            interval: text("Interval between checks of Ceph's status. Defaults to 60s; at most 10 s until the cluster is Ready.").meta(
+              acts("reset"),
+            ),
+            timeout,
+          }),
         })
         .describe("Checks that the operator runs periodically.")
         .nullable()
@@ -56,7 +58,8 @@ export const healthCheckFields = {
           maxProperties: 256,
         })
         .describe("Ceph health warnings to mute, by code.")
-        .optional(),
+        .optional()
+        .meta(acts("kept")),
       startupProbe: probes("Startup probes by daemon type: mon, mgr, osd."),
     })
     .describe("Health checks of the cluster and its daemons.")

@@ -1,18 +1,35 @@
 import { z } from "zod";
 import { objectReference } from "../../shared/common.ts";
-import { flag, port, text } from "../../shared/fields.ts";
+import { acts, flag, port, text } from "../../shared/fields.ts";
 
 /** Metrics for Prometheus. */
 export const monitoringFields = {
   monitoring: z
     .object({
-      enabled: flag("Create ServiceMonitors for the Prometheus Operator."),
+      enabled: flag("Create ServiceMonitors for the Prometheus Operator.").meta(acts("reset")),
       exporter: z
         .object({
-          hostNetwork: z.boolean().describe("Run the exporters on the host network.").nullable().optional(),
-          perfCountersPrioLimit: z.int().meta({ format: "int64" }).describe("Lowest priority of the counters to export.").default(5),
-          port: z.int().min(1).max(65_535).meta({ format: "int32" }).describe("Port of the exporters. Defaults to 9926.").optional(),
-          statsPeriodSeconds: z.int().meta({ format: "int64" }).describe("Seconds between two readings of the counters.").default(5),
+          hostNetwork: z.boolean().describe("Run the exporters on the host network.").nullable().optional().meta(acts("reset")),
+          perfCountersPrioLimit: z
+            .int()
+            .meta({ format: "int64" })
+            .describe("Lowest priority of the counters to export.")
+            .default(5)
+            .meta(acts("reset")),
+          port: z
+            .int()
+            .min(1)
+            .max(65_535)
+            .meta({ format: "int32" })
+            .describe("Port of the exporters. Defaults to 9926.")
+            .optional()
+            .meta(acts("reset")),
+          statsPeriodSeconds: z
+            .int()
+            .meta({ format: "int64" })
+            .describe("Seconds between two readings of the counters.")
+            .default(5)
+            .meta(acts("reset")),
         })
         .describe(
           "The ceph-exporters, one per node. They export the daemons' performance counters. If the image contains no ceph-exporter, the mgrs do.",
@@ -29,11 +46,12 @@ export const monitoringFields = {
         )
         .describe("Addresses of mgrs outside this Kubernetes cluster.")
         .nullable()
-        .optional(),
-      externalMgrPrometheusPort: port("Metrics port of those mgrs. Defaults to 9283."),
-      interval: text("Interval between metric collections, such as 10s."),
-      metricsDisabled: flag("Disable the metrics of mgrs and exporters."),
-      port: port("Metrics port of the mgrs. Defaults to 9283."),
+        .optional()
+        .meta({ reportedAsOne: true }),
+      externalMgrPrometheusPort: port("Metrics port of those mgrs. Defaults to 9283.").meta({ usual: 9283 }),
+      interval: text("Interval between metric collections, such as 10s.").meta(acts("reported")),
+      metricsDisabled: flag("Disable the metrics of mgrs and exporters.").meta(acts("reset")),
+      port: port("Metrics port of the mgrs. Defaults to 9283.").meta(acts("reset")),
     })
     .describe("Metrics for Prometheus.")
     .nullable()

@@ -1,9 +1,9 @@
 import { z } from "zod";
-import { flag, keepsUnknown, rules, text, texts } from "../../shared/fields.ts";
+import { acts, flag, keepsUnknown, rules, text, texts } from "../../shared/fields.ts";
 
 const enabled = (what: string) =>
   z
-    .object({ enabled: flag(`Enable ${what}.`) })
+    .object({ enabled: flag(`Enable ${what}.`).meta(acts("reset")) })
     .describe(`Settings for ${what}.`)
     .nullable()
     .optional();
@@ -14,8 +14,8 @@ export const networkFields = {
     .object({
       addressRanges: z
         .object({
-          cluster: texts("CIDRs for replication traffic between OSDs."),
-          public: texts("CIDRs for client traffic."),
+          cluster: texts("CIDRs for replication traffic between OSDs.").meta(acts("reset")),
+          public: texts("CIDRs for client traffic.").meta(acts("reset")),
         })
         .describe("Address ranges from which the daemons take their addresses.")
         .nullable()
@@ -24,25 +24,31 @@ export const networkFields = {
         .object({
           compression: enabled("compression of Ceph's network traffic"),
           encryption: enabled("encryption of Ceph's network traffic"),
-          requireMsgr2: flag("Require the msgr2 protocol: mons listen only on port 3300, not on port 6789 of the older protocol."),
+          requireMsgr2: flag("Require the msgr2 protocol: mons listen only on port 3300, not on port 6789 of the older protocol.").meta(
+            acts("reset"),
+          ),
         })
         .describe("Settings of connections between daemons and clients.")
         .nullable()
         .optional(),
-      dualStack: flag("The Kubernetes cluster uses IPv4 and IPv6. Daemons still listen only on the addresses of ipFamily."),
-      hostNetwork: flag("Deprecated; use provider: host instead."),
+      dualStack: flag("The Kubernetes cluster uses IPv4 and IPv6. Daemons still listen only on the addresses of ipFamily.").meta(
+        acts("reset"),
+      ),
+      hostNetwork: flag("Deprecated; use provider: host instead.").meta(acts("reset")),
       ipFamily: z
         .enum(["IPv4", "IPv6"])
         .describe("IP family of the addresses on which daemons listen. Defaults to IPv4.")
         .nullable()
-        .optional(),
+        .optional()
+        .meta(acts("reset")),
       multiClusterService: z
         .object({
           clusterID: text("ID of this Kubernetes cluster within the multi-cluster setup."),
           enabled: flag("Export the mons and OSDs to the other clusters."),
         })
         .describe("Services shared between Kubernetes clusters (multi-cluster Services).")
-        .optional(),
+        .optional()
+        .meta({ reportedAsOne: true }),
       provider: z
         .enum(["", "host", "multus"])
         .meta(
@@ -53,12 +59,14 @@ export const networkFields = {
         )
         .describe("Network of the daemons: empty for the Pod network, host for the host network. multus is not supported yet.")
         .nullable()
-        .optional(),
+        .optional()
+        .meta(acts("reset")),
       selectors: z
         .record(z.string(), z.string())
         .describe("For multus: the NetworkAttachmentDefinitions for the public and cluster networks.")
         .nullable()
-        .optional(),
+        .optional()
+        .meta({ reportedAsOne: true }),
     })
     .meta(keepsUnknown)
     .meta(

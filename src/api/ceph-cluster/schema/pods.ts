@@ -1,6 +1,34 @@
 import { z } from "zod";
 import { placement, resources } from "../../shared/common.ts";
-import { textMap } from "../../shared/fields.ts";
+import { actsFor, obsolete, textMap } from "../../shared/fields.ts";
+
+const components: readonly string[] = [
+  "all",
+  "mon",
+  "mgr",
+  "osd",
+  "prepareosd",
+  "crashcollector",
+  "exporter",
+  "logcollector",
+  "cmdreporter",
+  "cleanup",
+];
+const containers: readonly string[] = [
+  "osd-*",
+  "mon",
+  "mgr",
+  "osd",
+  "prepareosd",
+  "crashcollector",
+  "exporter",
+  "logcollector",
+  "cmd-reporter",
+  "cleanup",
+];
+
+/** Rook's charts always set it. */
+const mgrSidecar = { usual: { limits: { memory: "100Mi" }, requests: { cpu: "100m", memory: "40Mi" } } } as const;
 
 const byComponent = (what: string) =>
   z
@@ -11,19 +39,22 @@ const byComponent = (what: string) =>
 
 /** Settings of Pods, by component: `all`, `mon`, `mgr`, `osd`, `prepareosd` and so on. */
 export const podsFields = {
-  annotations: byComponent("Annotations"),
-  labels: byComponent("Labels"),
+  annotations: byComponent("Annotations").meta(actsFor([...components, "dashboard", "monitoring", "clusterMetadata"])),
+  labels: byComponent("Labels").meta(actsFor([...components, "dashboard", "monitoring"])),
   placement: z
     .record(z.string(), placement)
     .describe(
       "Scheduling constraints by component: all, mon, mgr, osd, prepareosd … A component's settings override all; tolerations add up.",
     )
     .nullable()
-    .optional(),
-  priorityClassNames: textMap("Priority classes of Pods by component: all, mon, mgr, osd, crashcollector …"),
+    .optional()
+    // a clean-up Job always runs on its own node and tolerates every taint; Rook reads only the tolerations
+    .meta(actsFor(["all", "mon", "mgr", "osd", "prepareosd"], { cleanup: obsolete })),
+  priorityClassNames: textMap("Priority classes of Pods by component: all, mon, mgr, osd, crashcollector …").meta(actsFor(components)),
   resources: z
     .record(z.string(), resources)
     .describe("Requests and limits by component: mon, mgr, osd, prepareosd, crashcollector, cmd-reporter … Not set by default.")
     .nullable()
-    .optional(),
+    .optional()
+    .meta(actsFor(containers, { "mgr-sidecar": mgrSidecar })),
 } as const;

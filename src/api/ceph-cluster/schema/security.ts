@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { oneOf, rules, text, textMap } from "../../shared/fields.ts";
+import { acts, oneOf, rules, text, textMap } from "../../shared/fields.ts";
 
 const keyTypes = ["aes", "aes256k"] as const;
 
@@ -11,7 +11,9 @@ const keyFields = {
     .meta({ ...rules({ rule: "self >= oldSelf", message: "keyGeneration can only increase" }), format: "int64" })
     .describe("With keyRotationPolicy KeyGeneration: increase this number to rotate the keys.")
     .optional(),
-  keyRotationPolicy: oneOf(["", "Disabled", "KeyGeneration"], "When keys are rotated. By default they are never rotated."),
+  keyRotationPolicy: oneOf(["", "Disabled", "KeyGeneration"], "When keys are rotated. By default they are never rotated.").meta({
+    usual: "Disabled",
+  }),
   keyType: oneOf(keyTypes, "Type of new keys. aes256k requires Ceph 20.2.4 and clients that support it."),
 } as const;
 
@@ -30,12 +32,18 @@ export const securityFields = {
           csi: z
             .object({
               ...keyFields,
+              // Rook's charts always set it
+              keyType: keyFields.keyType.meta({ usual: "aes" }),
               keepPriorKeyCountMax: z.int().min(0).max(10).describe("Number of older key generations that stay valid.").optional(),
             })
             .meta(stays)
             .describe("Keys of the CSI drivers.")
             .optional(),
-          daemon: z.object(keyFields).meta(stays).describe("Keys of the Ceph daemons and of client.admin.").optional(),
+          daemon: z
+            .object({ ...keyFields, keyType: keyFields.keyType.meta(acts("reset")) })
+            .meta(stays)
+            .describe("Keys of the Ceph daemons and of client.admin.")
+            .optional(),
           rbdMirrorPeer: z.object(keyFields).meta(stays).describe("Key for RBD mirroring.").optional(),
         })
         .describe("cephx keys, with which daemons and clients authenticate.")
@@ -47,7 +55,8 @@ export const securityFields = {
         })
         .describe("Rotation of the keys of encrypted OSDs.")
         .nullable()
-        .optional(),
+        .optional()
+        .meta({ reportedAsOne: true }),
       kms: z
         .object({
           connectionDetails: textMap("Connection settings of the key management service: KMS_PROVIDER, VAULT_ADDR …"),
@@ -55,7 +64,8 @@ export const securityFields = {
         })
         .describe("The key management service (KMS) that stores the keys of encrypted OSDs.")
         .nullable()
-        .optional(),
+        .optional()
+        .meta({ reportedAsOne: true }),
     })
     .describe("Keys and encryption.")
     .nullable()

@@ -1,36 +1,53 @@
 import { z } from "zod";
 import { claimTemplate, placement, resources } from "../../shared/common.ts";
-import { flag, oneOf, ratio, text, textLike, textMap, whole } from "../../shared/fields.ts";
+import { acts, flag, obsolete, oneOf, ratio, text, textLike, whole } from "../../shared/fields.ts";
 
-const osdConfig = "OSD settings: deviceClass, crushRoot, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …";
+const osdSettings = {
+  deviceClass: acts("reset"),
+  crushRoot: {},
+  metadataDevice: {},
+  databaseSizeMB: {},
+  walSizeMB: {},
+  osdsPerDevice: acts("fixed"),
+  encryptedDevice: { usual: "false" },
+} as const;
+
+const config = z
+  .record(z.string(), z.string())
+  .describe(`OSD settings: ${Object.keys(osdSettings).join(", ")} …`)
+  .nullable()
+  .optional()
+  .meta({ knownKeys: osdSettings });
 
 const selection = {
-  config: textMap(osdConfig),
-  deviceFilter: text("Use empty devices whose kernel name (sdb) matches this regular expression."),
-  devicePathFilter: text("Use empty devices with a path (/dev/disk/by-id/…) that matches this regular expression."),
+  config,
+  deviceFilter: text("Use empty devices whose kernel name (sdb) matches this regular expression.").meta(acts("reset")),
+  devicePathFilter: text("Use empty devices with a path (/dev/disk/by-id/…) that matches this regular expression.").meta(acts("reset")),
   devices: z
     .array(
       z.object({
-        config: textMap(osdConfig),
-        fullpath: text("Path of the device, such as /dev/disk/by-id/…"),
-        name: text("Name of the device, such as sdb or /dev/sdb. The operator uses a loop device only if it is named here."),
+        config,
+        fullpath: text("Path of the device, such as /dev/disk/by-id/…").meta(acts("reset")),
+        name: text("Name of the device, such as sdb or /dev/sdb. The operator uses a loop device only if it is named here.").meta(
+          acts("reset"),
+        ),
       }),
     )
     .describe("Use only these devices, if they are empty.")
     .nullable()
     .optional(),
-  useAllDevices: flag("Use every empty device. The operator never touches devices that contain data."),
-  volumeClaimTemplates: z.array(claimTemplate).describe("No effect; accepted for compatibility with Rook.").optional(),
+  useAllDevices: flag("Use every empty device. The operator never touches devices that contain data.").meta(acts("reset")),
+  volumeClaimTemplates: z.array(claimTemplate).describe("No effect; accepted for compatibility with Rook.").optional().meta(obsolete),
 } as const;
 
 const node = z.object({
   ...selection,
-  name: text("Name of the node, or the value of its label kubernetes.io/hostname."),
-  resources: resources.describe("Requests and limits of this node's OSDs.").nullable().optional(),
+  name: text("Name of the node, or the value of its label kubernetes.io/hostname.").meta(acts("reset")),
+  resources: resources.describe("Requests and limits of this node's OSDs.").nullable().optional().meta(acts("reset")),
 });
 
 const deviceSet = z.object({
-  config: textMap(osdConfig),
+  config,
   count: z.int().min(1).describe("Number of OSDs. Decreasing it removes no OSDs."),
   encrypted: flag("Encrypt the volumes."),
   name: z.string().describe("Name of the set, and prefix of its volume claims' names."),
@@ -52,13 +69,14 @@ export const storageFields = {
   storage: z
     .object({
       ...selection,
-      allowDeviceClassUpdate: flag("Also apply a changed device class to existing OSDs."),
-      allowOsdCrushWeightUpdate: flag("Increase the CRUSH weight of an OSD when its device grows."),
-      backfillFullRatio: ratio("Usage ratio above which an OSD accepts no backfill."),
+      config: config.meta({ knownKeys: { ...osdSettings, crushRoot: acts("reset"), storeType: obsolete } }),
+      allowDeviceClassUpdate: flag("Also apply a changed device class to existing OSDs.").meta(acts("reset")),
+      allowOsdCrushWeightUpdate: flag("Increase the CRUSH weight of an OSD when its device grows.").meta(acts("reset")),
+      backfillFullRatio: ratio("Usage ratio above which an OSD accepts no backfill.").meta(acts("reported")),
       flappingRestartIntervalHours: whole(
         "Hours until an OSD restarts that ended itself because other OSDs often reported it as down. Defaults to 0.",
-      ),
-      fullRatio: ratio("Usage ratio of an OSD above which clients can no longer write."),
+      ).meta(acts("reset")),
+      fullRatio: ratio("Usage ratio of an OSD above which clients can no longer write.").meta(acts("reported")),
       migration: z
         .object({
           confirmation: textLike(
@@ -68,7 +86,7 @@ export const storageFields = {
         })
         .describe("Migration of existing OSDs to changed settings.")
         .optional(),
-      nearFullRatio: ratio("Usage ratio of an OSD above which Ceph warns."),
+      nearFullRatio: ratio("Usage ratio of an OSD above which Ceph warns.").meta(acts("reported")),
       nodes: z
         .array(node)
         .describe(
@@ -76,13 +94,13 @@ export const storageFields = {
         )
         .nullable()
         .optional(),
-      onlyApplyOSDPlacement: flag("Apply only placement.osd to OSDs, not placement.all."),
-      osdMaxUpdatesInParallel: whole("Maximum number of OSDs to update at once.", { minimum: 1, format: "int32" }),
-      scheduleAlways: flag("Use the listed nodes even if they are unschedulable."),
-      storageClassDeviceSets: z.array(deviceSet).describe("OSDs on volume claims.").nullable().optional(),
+      onlyApplyOSDPlacement: flag("Apply only placement.osd to OSDs, not placement.all.").meta(acts("reset")),
+      osdMaxUpdatesInParallel: whole("Maximum number of OSDs to update at once.", { minimum: 1, format: "int32" }).meta(acts("reset")),
+      scheduleAlways: flag("Use the listed nodes even if they are unschedulable.").meta(acts("reset")),
+      storageClassDeviceSets: z.array(deviceSet).describe("OSDs on volume claims.").nullable().optional().meta({ reportedAsOne: true }),
       store: z
         .object({
-          type: oneOf(["bluestore", "bluestore-rdr"], "Store type of the OSDs. Defaults to bluestore."),
+          type: oneOf(["bluestore", "bluestore-rdr"], "Store type of the OSDs. Defaults to bluestore.").meta({ usual: "bluestore" }),
           updateStore: textLike(
             "^$|^yes-really-update-store$",
             "Set to yes-really-update-store to re-create existing OSDs with this type.",
@@ -90,7 +108,7 @@ export const storageFields = {
         })
         .describe("Store of the OSDs.")
         .optional(),
-      useAllNodes: flag("Use every node that can run OSD Pods, and ignore storage.nodes."),
+      useAllNodes: flag("Use every node that can run OSD Pods, and ignore storage.nodes.").meta(acts("reset")),
     })
     .describe("Nodes and devices to use for OSDs.")
     .nullable()

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
-import { fieldsWithoutEffect } from "../api/ceph-cluster/unsupported.ts";
+import { fieldsWithoutEffect, fieldTable } from "../api/shared/field-table.ts";
 import type { ChildObject } from "../reconcile/child-kind.ts";
 import { childKinds } from "./index.ts";
 
@@ -26,7 +26,7 @@ describe.each(readdirSync(folder))("manifests/examples/%s", (file) => {
       const spec = (await kind?.crd())?.spec.parse(object.spec);
 
       expect(spec).toEqual(object.spec);
-      expect([kind?.problems(object), kind && fieldsWithoutEffect(object.spec, kind.fields(object))]).toEqual([[], []]);
+      expect([kind?.problems(object), kind && fieldsWithoutEffect(object.spec, fieldTable(kind.kind.kind, object.spec))]).toEqual([[], []]);
     },
   );
 });

@@ -1,5 +1,5 @@
 import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
-import { type FieldTable, fieldsWithoutEffect } from "../api/ceph-cluster/unsupported.ts";
+import { fieldsWithoutEffect, fieldTable } from "../api/shared/field-table.ts";
 import { ConfigMap, Deployment, Pod, Secret, Service } from "../kube/kinds.ts";
 import { triggerOwner, triggerSelf, triggerViewed } from "../runtime/triggers.ts";
 import { type ChildSteps, workOnChild } from "./child-work.ts";
@@ -30,8 +30,6 @@ export interface ChildParts<T extends ChildObject>
     Omit<KindDefinition<T>, "events" | "triggers" | "intervalFor" | "traits" | "withoutEffect" | "work" | "gone"> {
   /** Rook's equivalent of `DeletionIsBlocked` for this kind, with its two reasons. */
   readonly deletionCondition?: DeletionCondition;
-  /** The fields of this spec that have an effect; the operator reports all others. */
-  fields(object: T): FieldTable;
 }
 
 /** Kinds that the operator reads to find the Ceph cluster of a namespace. */
@@ -62,7 +60,7 @@ export function defineChildKind<T extends ChildObject>(child: ChildParts<T>): Re
     ],
     intervalFor: ({ status }) => (status?.phase === "Ready" ? 30_000 : 10_000),
     traits: childTraits(child),
-    withoutEffect: (object) => fieldsWithoutEffect(object.spec, child.fields(object)),
+    withoutEffect: ({ spec }) => fieldsWithoutEffect(spec, fieldTable(child.kind.kind, spec)),
     work: (holding) => workOnChild(child, holding),
   };
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
-import { actingFields } from "../../src/api/ceph-cluster/acting-fields.ts";
 import { withDefaults } from "../../src/api/ceph-cluster/defaults.ts";
+import { fieldTable } from "../../src/api/shared/field-table.ts";
 import type { DaemonContext } from "../../src/daemons/pod/context.ts";
 import { crashCollector } from "../../src/kinds/ceph-cluster/agents/crash-collectors.ts";
 import { exporter } from "../../src/kinds/ceph-cluster/agents/exporter.ts";
@@ -46,7 +46,7 @@ describe.each([
 ])("%s", (field, value, effect) => {
   // these keys name Services, ServiceMonitors, Secrets or device classes
   const others = ["dashboard", "monitoring", "clusterMetadata", "osd-*"];
-  const keys = actingFields.flatMap((path) => (path.startsWith(`${field}.`) ? [path.slice(field.length + 1)] : []));
+  const keys = fieldTable("CephCluster").acting.flatMap((path) => (path.startsWith(`${field}.`) ? [path.slice(field.length + 1)] : []));
 
   test.each(keys.filter((key) => !others.includes(key)))("of %s change the Pods, and their removal reverts that", (key) => {
     for (const component of key === "all" ? Object.keys(builders) : [key.replace("-", "")]) {

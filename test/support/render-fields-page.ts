@@ -31,7 +31,7 @@ function sectionOf(crd: CrdDefinition): string {
 
 /** Values that the operator does not report although the field has no effect. */
 function defaultsOf({ kind }: CrdDefinition): string {
-  const rows = [...(fieldTable(kind).usual ?? [])].map(([path, value]) => `| \`${path}\` | \`${JSON.stringify(value)}\` |\n`);
+  const rows = [...fieldTable(kind).usual].map(([path, value]) => `| \`${path}\` | \`${JSON.stringify(value)}\` |\n`);
   return rows.length === 0 ? "" : `\n| Not reported | if it has this default of Rook or its charts |\n| --- | --- |\n${rows.join("")}`;
 }
 

@@ -18,7 +18,6 @@ export const radosNamespaceKind = defineChildKind<CephBlockPoolRadosNamespace>({
   isDependent: true,
   reads: [],
   problems: namespaceProblems,
-  fields: () => ({ acting: ["blockPoolName", "name", "clusterID"], whole: ["mirroring"] }),
   reconcile: reconcileNamespace,
   dependents: namespaceDependents,
   remove: removeNamespace,

@@ -1,6 +1,5 @@
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { blockPoolProblems } from "../../api/ceph-block-pool/problems.ts";
-import { poolFieldTable } from "../../api/shared/pool-fields.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { blockPoolReasons } from "./reasons.ts";
 import { reconcileBlockPool } from "./reconcile.ts";
@@ -19,10 +18,6 @@ export const blockPoolKind = defineChildKind<CephBlockPool>({
   isDependent: true,
   reads: [],
   problems: blockPoolProblems,
-  fields: ({ spec }) => {
-    const table = poolFieldTable(spec);
-    return { ...table, acting: [...table.acting, "name", "enableRBDStats"] };
-  },
   reconcile: reconcileBlockPool,
   dependents: blockPoolDependents,
   remove: removeBlockPool,

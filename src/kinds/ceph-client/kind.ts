@@ -16,10 +16,6 @@ export const clientKind = defineChildKind<CephClient>({
   isDependent: true,
   reads: [{ kind: Secret, where: "homes" }],
   problems: clientProblems,
-  fields: () => ({
-    acting: ["caps", "name", "secretName", "removeSecret", "security.cephx.keyType"],
-    usual: new Map([["security.cephx.keyRotationPolicy", "Disabled"]]),
-  }),
   reconcile: reconcileClient,
   dependents: () => Promise.resolve([]),
   remove: removeClient,

@@ -15,7 +15,6 @@ export const subvolumeGroupKind = defineChildKind<CephFilesystemSubVolumeGroup>(
   isDependent: true,
   reads: [],
   problems: groupProblems,
-  fields: () => ({ acting: ["filesystemName", "name", "clusterID", "csiMetadataRadosNamespace", "quota", "dataPoolName", "pinning"] }),
   reconcile: reconcileGroup,
   dependents: groupDependents,
   remove: removeGroup,

@@ -5,6 +5,8 @@ import { releases } from "./releases.ts";
 
 /** What a release listed and today's tree does not, and why no user misses it. */
 const gone: Readonly<Record<string, string>> = {
+  "reason CephError": "no reason, but a class of errors in a table of the same page",
+  "reason KubeError": "no reason, but a class of errors in a table of the same page; it is still exported",
   "reason CrushRuleMissing": "it refused pools with replicasPerFailureDomain, which now work",
   "reason ReconcileSkipped": "a condition has one reason, and the next release has NotReconciled; the event of this name stays",
 };

@@ -38,7 +38,7 @@ export const acts = (onRemoval: Removal) => ({ support: "acts", onRemoval }) as 
 /** Marks a field that needs no effect. Only the status names it, without an event. */
 export const obsolete = { support: "obsolete" } as const;
 
-/** Marks a map of settings by component, of which these act. Each other key is reported by its name. */
+/** Marks a map of settings by component: these act. Each other key is reported by its name. */
 export const actsFor = (components: readonly string[], others: FieldMarks["knownKeys"] = {}) => ({
   knownKeys: { ...Object.fromEntries(components.map((name) => [name, acts("reset")])), ...others, "*": { reportedAsOne: true } as const },
 });

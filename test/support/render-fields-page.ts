@@ -1,8 +1,9 @@
 import type { CrdDefinition } from "../../src/api/crd/crd.ts";
+import { code, markdownTable } from "./markdown-table.ts";
 import { kindsTable } from "./render-kinds-table.ts";
 import { type Effect, fieldTable, type SpecField, specFields } from "./spec-fields.ts";
 
-/** The text of docs/reference/fields.md: which fields of each kind act. */
+/** The text of docs/reference/fields.md: which fields of each kind act, and what their removal does. */
 export function fieldsPage(crds: readonly CrdDefinition[]): string {
   return `# Fields of every kind
 
@@ -18,7 +19,8 @@ Some properties cannot be added to an OSD or a cluster later. If a spec asks for
   \`storage.storageClassDeviceSets\`.
 - It starts no new cluster (reason \`SpecNotSupported\`) for a stretch cluster with volume claims of mons.
 
-In the tables, \`[]\` stands for every element of a list, and \`{a, b}\` for these keys of a map. A field includes all fields below it.
+In the tables, \`[]\` stands for every element of a list, and \`{a, b}\` for these keys of a map. A field includes all fields below it
+that have no row of their own. [Removing a setting](../operating.md#remove-a-setting) explains the column "after removal".
 ${crds.map(sectionOf).join("")}`;
 }
 
@@ -36,6 +38,8 @@ function defaultsOf({ kind }: CrdDefinition): string {
 }
 
 function table(heading: string, fields: readonly SpecField[], effect: Effect): string {
-  const rows = fields.filter((field) => field.effect === effect).map(({ path, description }) => `| \`${path}\` | ${description} |\n`);
-  return rows.length === 0 ? "" : `\n| ${heading} | meaning |\n| --- | --- |\n${rows.join("")}`;
+  const own = fields.filter((field) => field.effect === effect);
+  const hasRules = own.some(({ onRemoval }) => onRemoval !== undefined);
+  const rows = own.map(({ path, description, onRemoval = "–" }) => [code(path), description, ...(hasRules ? [onRemoval] : [])]);
+  return rows.length === 0 ? "" : `\n${markdownTable([heading, "meaning", ...(hasRules ? ["after removal"] : [])], rows)}`;
 }

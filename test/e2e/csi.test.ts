@@ -7,7 +7,15 @@ import type { Secret } from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
 import { csiDefinitions } from "../support/csi-definitions.ts";
 import { cephfsDriver, driverDefinitions } from "../support/csi-drivers.ts";
-import { ceph, clusterName, createCephCluster, deployToolbox, readCephCluster, toolbox, waitForReady } from "./support/ceph-cluster.ts";
+import {
+  ceph,
+  clusterName,
+  createCephCluster,
+  deployToolbox,
+  promptScrubs,
+  readCephCluster,
+  waitForReady,
+} from "./support/ceph-cluster.ts";
 import { csiClientOn } from "./support/csi-client.ts";
 import { eventually } from "./support/eventually.ts";
 import { applyObjects, getObject, kubectl, listObjects } from "./support/kubectl.ts";
@@ -36,7 +44,7 @@ describe("what CSI drivers need", () => {
     await testCluster.up(2);
     const devices = { node1: [await testCluster.addDisk(1)] };
     await operator.deploy();
-    await createCephCluster({ mons: 1, mgrs: 1, devices });
+    await createCephCluster({ mons: 1, mgrs: 1, devices, config: promptScrubs });
     await waitForReady();
     await deployToolbox();
   });
@@ -171,20 +179,9 @@ describe("what CSI drivers need", () => {
   });
 
   test("goes with the group and the cluster", async () => {
-    await deletedFilesAreGone();
     const all = ["cephfilesystemsubvolumegroup/team", "cephfilesystem/myfs", "cephblockpool/images", `cephcluster/${clusterName}`];
     await kubectl(["delete", "-n", namespace, "--timeout=180s", ...all], { seconds: 190 });
     const left = await listObjects<CephFilesystemSubVolumeGroup>(namespace, "cephconnections,clientprofiles");
     expect(left.map(({ metadata }) => metadata.name)).toEqual([]);
   });
 });
-
-/** Ceph keeps the objects of a deleted file while a client holds it, as the mgr's own can for minutes; they would block the deletion. */
-async function deletedFilesAreGone(): Promise<void> {
-  const check = async () => expect(await toolbox(["rados", "-p", "myfs-replicated", "ls"])).toBe("");
-  await eventually("Ceph has deleted the files", check, { seconds: 25, everyMs: 2000 }).catch(async () => {
-    console.info("the objects of deleted files stay; restarting the mgr");
-    await toolbox(["ceph", "mgr", "fail"]);
-    await eventually("Ceph has deleted the files without the former mgr", check, { seconds: 120, everyMs: 2000 });
-  });
-}

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import type { Deployment, Pod } from "../../src/kube/kinds.ts";
-import { ceph, createCephCluster, deployToolbox, toolbox, waitForReady } from "./support/ceph-cluster.ts";
+import { ceph, createCephCluster, deployToolbox, promptScrubs, toolbox, waitForReady } from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { expectHealthyCeph } from "./support/expectations.ts";
 import { fuseClient } from "./support/fuse-client.ts";
@@ -55,7 +55,7 @@ describe("a CephFilesystem on three nodes", () => {
     await testCluster.up(3);
     const devices = { node1: [await testCluster.addDisk(1)], node2: [await testCluster.addDisk(2)], node3: [await testCluster.addDisk(3)] };
     await operator.deploy();
-    await createCephCluster({ mons: 3, mgrs: 2, devices });
+    await createCephCluster({ mons: 3, mgrs: 2, devices, config: promptScrubs });
     await waitForReady();
     await deployToolbox();
   });

@@ -27,6 +27,12 @@ export interface CephClusterShape {
   readonly config?: Readonly<Record<string, string>>;
 }
 
+/**
+ * For tests that wait until a pool is empty. After its PGs have split, Ceph only estimates their objects until it has scrubbed them, which
+ * it puts off on a busy machine.
+ */
+export const promptScrubs = { osd_scrub_load_threshold: "1000" };
+
 export const clusterName = "rook-ceph";
 
 /** What `ceph status` says, as far as it is looked at. */

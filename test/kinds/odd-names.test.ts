@@ -1,18 +1,14 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
-import { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
-import { CephBlockPoolRadosNamespace } from "../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
-import { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
 import { CephCluster, type CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
-import { CephFilesystemSubVolumeGroup } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { isMutation } from "../../src/ceph/is-mutation.ts";
 import { Node } from "../../src/kube/kinds.ts";
 import { isKubeError } from "../../src/kube/kube-error.ts";
-import type { Kind, KubeObject } from "../../src/kube/object.ts";
+import type { KubeObject } from "../../src/kube/object.ts";
 import type { Condition } from "../../src/runtime/conditions.ts";
 import { misfit } from "../support/misfit.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../support/test-world.ts";
-import { oneNodeSpec } from "./kind-fixtures.ts";
+import { fixtureOf, kindFixtures, oneNodeSpec } from "./kind-fixtures.ts";
 
 /** Names as users choose them, and some that they should not. */
 const oddNames: readonly string[] = [
@@ -21,47 +17,29 @@ const oddNames: readonly string[] = [
 ];
 
 const apiVersion = "ceph.rook.io/v1";
-const replicated = { size: 1 };
-const filesystemSpec = { metadataPool: { replicated }, dataPools: [{ replicated }], metadataServer: { activeCount: 1 } };
-
-/** Each place in a spec whose name goes into a name of Kubernetes or Ceph. */
-const places: readonly (readonly [place: string, kind: Kind, make: (name: string) => { readonly name?: string; readonly spec: object }])[] =
-  [
-    ["metadata.name", CephClient, (name) => ({ name, spec: { caps: { mon: "allow r" } } })],
-    ["spec.name", CephClient, (name) => ({ spec: { name, caps: { mon: "allow r" } } })],
-    ["spec.secretName", CephClient, (secretName) => ({ spec: { secretName, caps: { mon: "allow r" } } })],
-    ["metadata.name", CephBlockPool, (name) => ({ name, spec: { replicated } })],
-    ["spec.deviceClass", CephBlockPool, (deviceClass) => ({ spec: { replicated, deviceClass } })],
-    ["spec.crushRoot", CephBlockPool, (crushRoot) => ({ spec: { replicated, crushRoot } })],
-    ["spec.name", CephBlockPoolRadosNamespace, (name) => ({ spec: { name, blockPoolName: "images" } })],
-    ["spec.blockPoolName", CephBlockPoolRadosNamespace, (blockPoolName) => ({ spec: { blockPoolName } })],
-    ["metadata.name", CephFilesystem, (name) => ({ name, spec: filesystemSpec })],
-    ["spec.dataPools[0].name", CephFilesystem, (name) => ({ spec: { ...filesystemSpec, dataPools: [{ name, replicated }] } })],
-    ["spec.metadataPool.name", CephFilesystem, (name) => ({ spec: { ...filesystemSpec, metadataPool: { name, replicated } } })],
-    ["metadata.name", CephFilesystemSubVolumeGroup, (name) => ({ name, spec: { filesystemName: "it" } })],
-    ["spec.name", CephFilesystemSubVolumeGroup, (name) => ({ spec: { name, filesystemName: "it" } })],
-    ["spec.filesystemName", CephFilesystemSubVolumeGroup, (filesystemName) => ({ spec: { filesystemName } })],
-  ];
 
 /** What an odd name may come to: it is taken, or the object says what is wrong with it. */
 const answers: readonly string[] = [
   ...["ReconcileSucceeded", "ClusterCreated", "InvalidSpec"],
-  ...["DeviceClassMissing", "CrushRootMissing", "FilesystemMissing", "PoolMissing", "DevicesRefused"],
+  "DevicesRefused",
+  ...kindFixtures.flatMap(({ oddNameReasons = [] }) => oddNameReasons),
 ];
 
 let from: TestWorldState;
 beforeAll(async () => {
   const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec: oneNodeSpec });
   await world.settle();
-  const metadata = { namespace: "rook-ceph", name: "it" };
-  await world.kube.create(CephFilesystem, { apiVersion, kind: CephFilesystem.kind, metadata, spec: filesystemSpec });
+  const { kind, good } = fixtureOf(CephFilesystem);
+  if (good !== undefined) await world.kube.create(kind, good);
   await world.settle();
   from = world.save();
 });
 
 const cases = oddNames.map((name) => [JSON.stringify(name), name] as const);
 
-const ofKinds = places.map(([place, kind, make]) => [`${place} of a ${kind.kind}`, kind, make] as const);
+const ofKinds = kindFixtures.flatMap(({ kind, oddNames: places }) =>
+  Object.entries(places).map(([place, make]) => [`${place} of a ${kind.kind}`, kind, make] as const),
+);
 
 describe.each(ofKinds)("an odd %s", (_place, kind, make) => {
   test.each(cases)("%s is taken, or refused with its reason", async (_shown, odd) => {

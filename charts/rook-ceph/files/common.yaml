@@ -1,5 +1,6 @@
 # Namespace, service accounts and the operator's permissions. Cluster-wide, the operator reads nodes, volumes, namespaces and the kinds of
 # ceph.rook.io, and writes the finalizers and status of the latter. All other permissions come from a Role in each namespace with a CephCluster.
+# `make manifests` writes the lists of kinds in the rules for ceph.rook.io.
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -1,7 +1,11 @@
 import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import type { CephCommand } from "../../../src/ceph/ceph.ts";
 import { Pod } from "../../../src/kube/kinds.ts";
-import { clientChild, filesystemChild, groupChild, keyInSecret, onePool, poolChild, poolOf } from "../children.ts";
+import { child as poolChild } from "../../kinds/ceph-block-pool/child.ts";
+import { child as clientChild } from "../../kinds/ceph-client/child.ts";
+import { child as filesystemChild } from "../../kinds/ceph-filesystem/child.ts";
+import { child as groupChild } from "../../kinds/ceph-filesystem-subvolume-group/child.ts";
+import { keyInSecret, onePool, poolOf } from "../children.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";
 import { keyringKey } from "../keyring-key.ts";
 import { smallCluster } from "../small-cluster.ts";

@@ -2,8 +2,11 @@ import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.
 import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, Node, Pod } from "../../../src/kube/kinds.ts";
 import { disksAnnotation, powerAnnotation } from "../../../src/simkube/controllers/nodes.ts";
+import { child as filesystemChild } from "../../kinds/ceph-filesystem/child.ts";
+import { child as groupChild } from "../../kinds/ceph-filesystem-subvolume-group/child.ts";
+import { all as children } from "../../kinds/generated/child.ts";
 import { type Child } from "../child.ts";
-import { children, filesystemChild, groupChild, poolOf } from "../children.ts";
+import { poolOf } from "../children.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";
 import { breakMon } from "../silent-mons.ts";
 import { smallCluster } from "../small-cluster.ts";

@@ -1,6 +1,8 @@
 import { Deployment, Pod, Secret, Service } from "../../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../../src/kube/object.ts";
-import { clientChild, filesystemChild, keyInSecret } from "../children.ts";
+import { child as clientChild } from "../../kinds/ceph-client/child.ts";
+import { child as filesystemChild } from "../../kinds/ceph-filesystem/child.ts";
+import { keyInSecret } from "../children.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";
 import { keyringKey } from "../keyring-key.ts";
 import { hearMons, silenceMons } from "../silent-mons.ts";

@@ -1,7 +1,8 @@
 import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { isMutation } from "../../../src/ceph/is-mutation.ts";
+import { child as clientChild } from "../../kinds/ceph-client/child.ts";
+import { all as children } from "../../kinds/generated/child.ts";
 import type { Child } from "../child.ts";
-import { children, clientChild } from "../children.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";
 import { justBefore } from "../just-before.ts";
 import { smallCluster } from "../small-cluster.ts";

@@ -2,8 +2,8 @@ import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster
 import { Deployment, Node } from "../../../src/kube/kinds.ts";
 import type { Condition } from "../../../src/runtime/conditions.ts";
 import { makeCephNamespace } from "../../../src/simceph/sim-cluster.ts";
+import { child as clientChild } from "../../kinds/ceph-client/child.ts";
 import { giveHomeRights } from "../../support/give-rights.ts";
-import { clientChild } from "../children.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";
 import { setClusterSpec } from "../user-acts.ts";

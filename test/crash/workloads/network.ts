@@ -2,8 +2,8 @@ import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster
 import type { MonPort } from "../../../src/ceph/mon-host.ts";
 import { ConfigMap, Node, Service } from "../../../src/kube/kinds.ts";
 import { powerAnnotation } from "../../../src/simkube/controllers/nodes.ts";
+import { child as filesystemChild } from "../../kinds/ceph-filesystem/child.ts";
 import { setNodeAddresses } from "../../support/set-node-addresses.ts";
-import { filesystemChild } from "../children.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";
 import { setClusterSpec, withMetadata } from "../user-acts.ts";

@@ -1,7 +1,7 @@
 import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Deployment } from "../../../src/kube/kinds.ts";
+import { all as children } from "../../kinds/generated/child.ts";
 import type { Child } from "../child.ts";
-import { children } from "../children.ts";
 import { clusterKey } from "../crash-world.ts";
 import { inThePause } from "../in-the-pause.ts";
 import { smallCluster } from "../small-cluster.ts";

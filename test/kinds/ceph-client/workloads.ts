@@ -1,7 +1,7 @@
 import { CephClient } from "../../../src/api/ceph-client/ceph-client.ts";
 import { Secret } from "../../../src/kube/kinds.ts";
-import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";
-import { notReady, type Workload } from "../workload.ts";
+import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
+import { notReady, type Workload } from "../../crash/workload.ts";
 
 const { namespace } = clusterKey;
 const key = { namespace, name: "images" };
@@ -27,7 +27,7 @@ const isServed = (world: CrashWorld): string | undefined =>
   (keyIn(world) === undefined || keyIn(world)?.key !== keyInSecret(world) ? "the Secret has not Ceph's key" : undefined);
 
 /** A user of Ceph comes, changes, and goes. */
-export const clientWorkloads: readonly Workload[] = [
+export const workloads: readonly Workload[] = [
   { name: "create-client", from: clusterOf(), act: create, wants: isServed },
   {
     name: "change-client-caps",

@@ -1,7 +1,7 @@
 import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import type { SimPool } from "../../../src/simceph/state/sim-state.ts";
-import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";
-import { notReady, removeCluster, type Workload } from "../workload.ts";
+import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
+import { notReady, removeCluster, type Workload } from "../../crash/workload.ts";
 
 const { namespace } = clusterKey;
 type Spec = CephBlockPool["spec"];
@@ -65,7 +65,7 @@ const plain: Spec = { replicated: { size: 3 } };
 const pairs: Spec = { replicated: { size: 4, replicasPerFailureDomain: 2, subFailureDomain: "osd" } };
 
 /** Pools come, change, move and go. */
-export const poolWorkloads: readonly Workload[] = [
+export const workloads: readonly Workload[] = [
   {
     name: "create-pool",
     from: clusterOf(),

@@ -1,9 +1,9 @@
 import { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup, sayPins } from "../../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { forceDeletion } from "../../../src/reconcile/is-forced.ts";
+import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
+import { notReady, type Workload } from "../../crash/workload.ts";
 import { exampleFilesystem } from "../../support/example-filesystem.ts";
-import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";
-import { notReady, type Workload } from "../workload.ts";
 
 const { namespace } = clusterKey;
 const key = { namespace, name: "team" };
@@ -50,7 +50,7 @@ const isGone = (world: CrashWorld): string | undefined =>
     : "the CephFilesystemSubVolumeGroup or its group is still there";
 
 /** A group of subvolumes comes, changes, is lost, and goes. */
-export const subvolumeGroupWorkloads: readonly Workload[] = [
+export const workloads: readonly Workload[] = [
   { name: "create-subvolumegroup", from: clusterOf(), before: createFilesystem, act: create(), wants: isServed() },
   { name: "adopt-subvolumegroup-csi", from: clusterOf(), before: createFilesystem, act: create({ name: "csi" }), wants: isServed("csi") },
   {

@@ -1,10 +1,10 @@
 import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import { CephBlockPoolRadosNamespace } from "../../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { forceDeletion } from "../../../src/reconcile/is-forced.ts";
-import { poolOf, radosNamespaceOf } from "../children.ts";
-import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";
-import { editObject, removeObject } from "../user-acts.ts";
-import { notReady, type Workload } from "../workload.ts";
+import { poolOf, radosNamespaceOf } from "../../crash/children.ts";
+import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
+import { editObject, removeObject } from "../../crash/user-acts.ts";
+import { notReady, type Workload } from "../../crash/workload.ts";
 
 const { namespace } = clusterKey;
 
@@ -40,7 +40,7 @@ const isGone = (world: CrashWorld): string | undefined =>
     : "the CephBlockPoolRadosNamespace or its namespace is still there";
 
 /** A RADOS namespace comes, is lost, and goes. */
-export const radosNamespaceWorkloads: readonly Workload[] = [
+export const workloads: readonly Workload[] = [
   { name: "create-radosnamespace", from: clusterOf(), before: createPool, act: create, wants: isServed },
   { name: "create-radosnamespace-before-its-pool", from: clusterOf(), act: both, wants: isServed },
   {

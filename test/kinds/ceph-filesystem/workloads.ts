@@ -2,8 +2,8 @@ import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { Deployment, Pod, Secret } from "../../../src/kube/kinds.ts";
 import { forceDeletion } from "../../../src/reconcile/is-forced.ts";
-import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";
-import { memory, notReady, type Workload } from "../workload.ts";
+import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
+import { memory, notReady, type Workload } from "../../crash/workload.ts";
 
 const { namespace } = clusterKey;
 const key = { namespace, name: "myfs" };
@@ -100,7 +100,7 @@ const withTemplate: Partial<Server> = {
 };
 
 /** A file system comes, is served by more and fewer, changes, and goes. */
-export const filesystemWorkloads: readonly Workload[] = [
+export const workloads: readonly Workload[] = [
   { name: "create-filesystem", from: clusterOf(), act: create(), wants: isServed(1) },
   {
     name: "create-filesystem-without-standbys",

@@ -1,0 +1,18 @@
+import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPoolRadosNamespace } from "../../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { it, type KindFixture } from "../fixture.ts";
+
+/** For the tests that every kind must pass. */
+export const fixture: KindFixture = {
+  ...it(CephBlockPoolRadosNamespace, { blockPoolName: "it" }),
+  needs: [CephBlockPool],
+  // a field that is missing can be added once
+  change: { name: "other" },
+  bad: { spec: { name: "a/b" }, field: "name" },
+  withoutEffect: { spec: { mirroring: { mode: "image" } }, fields: "mirroring" },
+  oddNames: {
+    "spec.name": (name) => ({ spec: { name, blockPoolName: "images" } }),
+    "spec.blockPoolName": (blockPoolName) => ({ spec: { blockPoolName } }),
+  },
+  oddNameReasons: ["PoolMissing"],
+};

@@ -1,0 +1,23 @@
+import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { it, type KindFixture, replicated } from "../fixture.ts";
+
+/** For the tests that every kind must pass. */
+export const fixture: KindFixture = {
+  ...it(CephBlockPool, { replicated }),
+  needs: [],
+  change: { quotas: { maxSize: "1Gi" }, parameters: { compression_mode: "none" } },
+  bad: { spec: { replicated: { size: 0 } }, field: "replicated.size" },
+  withoutEffect: {
+    spec: {
+      replicated: { hybridStorage: { primaryDeviceClass: "ssd", secondaryDeviceClass: "hdd" } },
+      mirroring: { enabled: true, mode: "image" },
+    },
+    fields: "mirroring, replicated.hybridStorage",
+  },
+  oddNames: {
+    "metadata.name": (name) => ({ name, spec: { replicated } }),
+    "spec.deviceClass": (deviceClass) => ({ spec: { replicated, deviceClass } }),
+    "spec.crushRoot": (crushRoot) => ({ spec: { replicated, crushRoot } }),
+  },
+  oddNameReasons: ["DeviceClassMissing", "CrushRootMissing"],
+};

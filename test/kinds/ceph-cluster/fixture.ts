@@ -1,0 +1,14 @@
+import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
+import { type KindFixture, namespace } from "../fixture.ts";
+
+/** For the tests that every kind must pass. */
+export const fixture: KindFixture = {
+  kind: CephCluster,
+  key: { namespace, name: "rook-ceph" },
+  needs: [],
+  change: { resources: { mgr: { requests: { memory: "1Gi" } } } },
+  bad: { spec: { storage: { deviceFilter: "sd[" } }, field: "storage.deviceFilter" },
+  withoutEffect: { spec: { mgr: { hostNetwork: true } }, fields: "mgr.hostNetwork" },
+  // its names need a new cluster each: see odd-names.test.ts
+  oddNames: {},
+};

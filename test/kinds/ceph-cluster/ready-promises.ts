@@ -1,0 +1,49 @@
+import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
+import { doNotReconcileLabel } from "../../../src/daemons/labels.ts";
+import { Deployment } from "../../../src/kube/kinds.ts";
+import { typedStore } from "../../../src/simkube/controllers/sim-kinds.ts";
+import { type Broken, deploymentsOf, type Look, promisesOf } from "../../crash/kind-promises.ts";
+
+/** What Ready of a CephCluster guarantees. */
+export const promises = promisesOf(CephCluster, ofCluster);
+
+function ofCluster(cluster: CephCluster, look: Look): Broken {
+  const { state, live } = look;
+  if (state === undefined) return [["there is no Ceph", "kubernetes"]];
+  const mons = live.of("mon");
+  const osds = live.of("osd");
+  const mgrs = cluster.spec.mgr?.count || 1;
+  const wantedMons = cluster.spec.mon?.count || 3;
+  return [
+    ...(state.mons.length === wantedMons
+      ? []
+      : ([[`${state.mons.length} mons are in the monmap, not ${wantedMons}`, "kubernetes"]] as const)),
+    ...state.mons.flatMap(({ name }): Broken => (mons.has(name) ? [] : [[`mon ${name} does not run`, live.toldBy]])),
+    ...(live.of("mgr").size < mgrs ? ([[`${live.of("mgr").size} of ${mgrs} mgrs run`, live.toldBy]] as const) : []),
+    ...[...state.osds.values()].flatMap((osd): Broken => {
+      // comes of a later look at devices
+      if (osd.upFrom === 0) return [];
+      if (!osds.has(String(osd.id))) return [[`osd.${osd.id} does not run`, live.toldBy]];
+      return osd.up && osd.in ? [] : [[`osd.${osd.id} is not up and in`, "ceph"]];
+    }),
+    ...otherVersions(cluster, look),
+    ...deploymentsOf(look, cluster),
+  ];
+}
+
+/** Daemons of the cluster that run another version than its image; one that is to be left alone keeps its own. */
+function otherVersions({ spec }: CephCluster, { sim, namespace, live }: Look): Broken {
+  const wanted = versionOf(spec.cephVersion?.image);
+  return (["mon", "mgr", "osd"] as const).flatMap((type) =>
+    [...live.of(type)].flatMap(([id, pod]): Broken => {
+      const version = versionOf(pod.spec?.containers[0]?.image);
+      if (version === wanted) return [];
+      const deployment = typedStore(sim.store).get(Deployment, { namespace, name: `rook-ceph-${type}-${id}` });
+      if (deployment?.metadata.labels?.[doNotReconcileLabel] !== undefined) return [];
+      return [[`${type}.${id} runs ${version}, not ${wanted}`, live.toldBy]];
+    }),
+  );
+}
+
+/** `20.2.4` of `quay.io/ceph/ceph:v20.2.4`: in the simulation each image has its version for a tag. */
+const versionOf = (image = "no image"): string => /:v?(\d+\.\d+\.\d+)/.exec(image)?.[1] ?? image;

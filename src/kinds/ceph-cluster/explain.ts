@@ -13,16 +13,9 @@ const meanings: Readonly<Record<DemandType, string>> = {
   deviceSets: "OSDs on volume claims are not yet supported",
 };
 
-/** What a CephCluster as a whole waits for. */
-export type ClusterFact = "foregroundDeletion";
-
-/** Renders a fact as a sentence. */
-export function explainCluster(fact: ClusterFact): string {
-  switch (fact) {
-    case "foregroundDeletion":
-      return "Foreground deletion: Kubernetes deletes the cluster's objects first, so the operator cannot keep the cluster running";
-  }
-}
+/** The message while Kubernetes deletes the objects of a CephCluster before the operator may. */
+export const foregroundDeletion =
+  "Foreground deletion: Kubernetes deletes the cluster's objects first, so the operator cannot keep the cluster running";
 
 /** The remark about fields that need no effect; empty without such fields. */
 export function sayObsolete(fields: readonly string[]): string[] {

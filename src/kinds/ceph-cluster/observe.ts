@@ -6,17 +6,15 @@ import { clusterStatus, daemonVersions } from "../../ceph/commands/cluster.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
 import { warningsAbout } from "../../daemons/diagnosis/warnings.ts";
 import { appOf, doNotReconcileLabel } from "../../daemons/labels.ts";
-import { applier } from "../../daemons/names.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { runningSince } from "../../daemons/pod/pods.ts";
 import { usableSpec } from "../../daemons/usable-spec.ts";
-import { applyWhenDifferent } from "../../kube/apply/apply-when-different.ts";
 import { Deployment, Job, Node, Pod } from "../../kube/kinds.ts";
 import type { Kind, KubeObject } from "../../kube/object.ts";
 import { cephIdentity } from "../../reconcile/ceph-identity.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { guarded } from "../../reconcile/guarded.ts";
-import { restartsBefore } from "../../reconcile/restarts-before.ts";
+import { actOf } from "../../reconcile/pass.ts";
 import type { Act } from "./pass/act.ts";
 import { namedByLabel } from "./pass/named-by-label.ts";
 import { apps } from "./pass/names.ts";
@@ -51,7 +49,9 @@ export async function observe(
   const now = deps.clock.now();
   const seen: World = {
     now,
+    object: cluster,
     cluster,
+    operatorNamespace: deps.operatorNamespace,
     context: {
       namespace,
       clusterName: name,
@@ -70,33 +70,25 @@ export async function observe(
   };
   const connection = await connect(deps, seen, (ceph) => guard.ceph(whileDaemonsRun(ceph, deps, seen)));
   const ceph = connection && (await askCeph(deps, seen, connection, signal));
+  const act = actOf(deps, cluster, { kube: guard.kube, ceph: connection ?? unconnected, signal });
   let restarts: Promise<string | undefined> | undefined;
   return {
     world: ceph === undefined ? seen : { ...seen, ceph },
     act: {
-      signal,
-      kube: guard.kube,
-      live: deps.live,
-      hasCsi: deps.hasCsi,
-      ceph: connection ?? unconnected,
-      restarts: () => (restarts ??= restartsBefore(Number.POSITIVE_INFINITY, deps, cluster, signal)),
-      log: deps.log,
-      random: deps.random,
+      ...act,
+      restarts: () => (restarts ??= act.restartsBefore(Number.POSITIVE_INFINITY)),
       release,
       tell: (note) => deps.events.record(cluster, note),
-      apply: applyExcept(untouchable, { kube: guard.kube, log: deps.log }),
+      apply: applyExcept(untouchable, act.apply),
     },
   };
 }
 
 /** Applies objects, but not these Deployments. */
-function applyExcept(untouchable: readonly Deployment[], { kube, log }: Pick<Act, "kube" | "log">): Act["apply"] {
+function applyExcept(untouchable: readonly Deployment[], apply: Act["apply"]): Act["apply"] {
   return async <T extends KubeObject>(kind: Kind<T>, object: T) => {
     const asItIs = kind.kind === Deployment.kind ? untouchable.find((d) => d.metadata.name === object.metadata.name) : undefined;
-    if (asItIs !== undefined) return asItIs as KubeObject as T;
-    const { object: made, changed } = await applyWhenDifferent(kube, kind, object, applier);
-    if (changed) log.info("applied", { kind: kind.kind, name: object.metadata.name });
-    return made;
+    return asItIs === undefined ? apply(kind, object) : (asItIs as KubeObject as T);
   };
 }
 

@@ -1,5 +1,6 @@
 import { unmetOsdDemands } from "../../api/ceph-cluster/unmet-demands.ts";
 import type { ClusterIdentity } from "../../daemons/identity.ts";
+import { isDone, type StepResult, stepsOf } from "../../reconcile/steps.ts";
 import { ensureCrashCollectors } from "./agents/crash-collectors.ts";
 import { ensureExporters } from "./agents/exporters.ts";
 import { ensureLogCollectors } from "./agents/log-collectors.ts";
@@ -21,11 +22,10 @@ import { requireRelease } from "./osd/rollout/require-release.ts";
 import { checkSelection, ensureOsds } from "./osd/step.ts";
 import type { Deletion } from "./pass/deletion.ts";
 import { namedByLabel } from "./pass/named-by-label.ts";
-import type { StepResult } from "./pass/outcome.ts";
-import { blocked, done, notYet } from "./pass/outcome.ts";
+import { blocked, notYet } from "./pass/outcome.ts";
+import type { EventReason } from "./pass/reasons.ts";
 import { daemonInputsOf, type Versions } from "./pass/versions.ts";
 import type { World } from "./pass/world.ts";
-import { stepsOf } from "./run-steps.ts";
 import { detectVersion } from "./version/step.ts";
 
 /** The findings of a pass. */
@@ -33,15 +33,13 @@ export interface ClusterFindings {
   /** The last observed world. */
   readonly seen: World;
   /** Every step of the pass, in the order of reporting. */
-  readonly steps: readonly StepResult<unknown>[];
+  readonly steps: readonly StepResult<unknown, string, EventReason>[];
   readonly identity?: ClusterIdentity | undefined;
   readonly versions?: Versions | undefined;
   readonly osds?: { readonly wanted: number; readonly up: number } | undefined;
   /** The progress of the deletion, if the cluster is being deleted. */
   readonly deletion?: Deletion;
 }
-
-const isDone = ({ outcome }: StepResult<unknown>) => outcome.state === "done";
 
 /**
  * Runs every step of a pass from top to bottom. Each step is idempotent and runs in every pass. It never blocks: it does what is possible
@@ -52,48 +50,38 @@ export async function reconcileCluster(
   { world: begun, act }: Observed,
   options: { readonly patienceMs: number; readonly isDeleting: boolean },
 ): Promise<ClusterFindings> {
-  const { run, seen } = stepsOf(begun, act, options);
+  const { run, report, seen, results } = stepsOf<World, EventReason>(begun, act, options);
 
-  const monitoring = await run("monitoring", (world) => ensureMonitoring(world, act));
+  await run("monitoring", (world) => ensureMonitoring(world, act));
   const version = await run("version", (world) => detectVersion(world, act));
   const versions = version.found;
   const identity = await run("identity", (world) => ensureIdentity(world, act, { versions }));
-  const keyrings = await run("keyrings", (world) => ensureKeyrings(world, act, { identity: identity.found, versions }));
-  const protection = await run("protection", (world) => protectIdentity(world, act, options));
-  const drain = await run("osdBudgets", (world) => ensureOsdBudgets(world, act));
+  await run("keyrings", (world) => ensureKeyrings(world, act, { identity: identity.found, versions }));
+  await run("protection", (world) => protectIdentity(world, act, options));
+  await run("osdBudgets", (world) => ensureOsdBudgets(world, act));
 
   const daemons = daemonInputsOf(begun, identity.found, versions);
   const places = await run("mons", (world) => placeMons(world, act, { mayStart: daemons !== undefined }));
   const mons = isDone(places) ? await run("mons", (world) => ensureMons(world, act, { mons: places.found, daemons })) : places;
   const protocols = isDone(mons) ? await run("mons", (world) => ensureProtocols(world, act, places.found)) : { outcome: notYet };
   const placed = places.found?.placed;
-  const csi = await run("csi", (world) => ensureCsi(world, act, { mons: placed, versions }));
+  await run("csi", (world) => ensureCsi(world, act, { mons: placed, versions }));
   const config = await run("cephConfig", (world) => ensureConfig(world, act, { versions }));
   const mgrs = await run("mgrs", (world) => ensureMgrs(world, act, { daemons, mons: placed, monsAreDone: isDone(protocols) }));
   const mgrsAreDone = isDone(protocols) && isDone(mgrs);
   const demands = unmetOsdDemands(namedByLabel(begun.cluster.spec, begun.nodes));
+  if (demands.length > 0) report(blocked("StorageNotSupported", sayOsdDemands(demands)));
+  report(checkSelection(begun));
   const isConfigured = config.found?.isSetForOsds === true;
   const osds = await run("osds", (world) => ensureOsds(world, act, { daemons, mons: placed, mgrsAreDone, isConfigured, demands }));
-  const osdRelease = await run("osds", (world) => requireRelease(world, act, { osds: osds.found, versions }));
+  const osdRelease = await run("osds", (world) => requireRelease(world, act, { osds: osds.found, versions }), { before: osds });
   const osdsAreDone = isDone(osds) && isDone(osdRelease);
   // after the OSDs, which do not depend on it: setting up the dashboard takes seconds
-  const modules = await run("mgrModules", (world) => ensureModules(world, act, { mgrsAreDone }));
-  const collectors = await run("crashCollectors", (world) => ensureCrashCollectors(world, act, { daemons, osdsAreDone }));
-  const exporters = await run("exporters", (world) => ensureExporters(world, act, { daemons, osdsAreDone }));
-  const logs = await run("logCollectors", (world) => ensureLogCollectors(world, act, { daemons, osdsAreDone }));
-  const budgets = await run("disruptionBudgets", (world) => ensureBudgets(world, act, { mons: placed }));
+  await run("mgrModules", (world) => ensureModules(world, act, { mgrsAreDone }));
+  await run("crashCollectors", (world) => ensureCrashCollectors(world, act, { daemons, osdsAreDone }));
+  await run("exporters", (world) => ensureExporters(world, act, { daemons, osdsAreDone }));
+  await run("logCollectors", (world) => ensureLogCollectors(world, act, { daemons, osdsAreDone }));
+  await run("disruptionBudgets", (world) => ensureBudgets(world, act, { mons: placed }));
 
-  // if Ceph refuses to complete the update, report only that about the OSDs
-  const storage = isDone(osdRelease) ? osds : { ...osds, outcome: osdRelease.outcome };
-  const unmet = { outcome: demands.length === 0 ? done : blocked("StorageNotSupported", sayOsdDemands(demands)) };
-  return {
-    seen: seen(),
-    steps: [
-      ...[monitoring, version, identity, keyrings, protection, drain, mons, protocols, csi, config, mgrs],
-      ...[unmet, checkSelection(begun), storage, modules, collectors, exporters, logs, budgets],
-    ],
-    identity: identity.found,
-    versions,
-    osds: osds.found,
-  };
+  return { seen: seen(), steps: results(), identity: identity.found, versions, osds: osds.found };
 }

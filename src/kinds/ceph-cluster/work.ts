@@ -12,10 +12,11 @@ import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { ObjectGoneError } from "../../reconcile/guarded.ts";
 import { isNamespaceGoing } from "../../reconcile/is-namespace-going.ts";
 import type { Holding, Worked } from "../../reconcile/kind-definition.ts";
+import { combine, failed } from "../../reconcile/steps.ts";
 import { takeOverRefusal } from "../../reconcile/take-over-refusal.ts";
 import { removeCsi } from "./csi/remove.ts";
 import { deletion, deletionHeld } from "./deletion/step.ts";
-import { explainCluster, sayClusterDemands, sayObsolete, sayRefusal, sayUnmanaged } from "./explain.ts";
+import { foregroundDeletion, sayClusterDemands, sayObsolete, sayRefusal, sayUnmanaged } from "./explain.ts";
 import { inputRemarks } from "./input-remarks.ts";
 import { judgeSpec } from "./judge-spec.ts";
 import { type Observed, observe } from "./observe.ts";
@@ -26,7 +27,6 @@ import { blocked, done, type Outcome, waiting } from "./pass/outcome.ts";
 import type { EventReason } from "./pass/reasons.ts";
 import type { World } from "./pass/world.ts";
 import { type ClusterFindings, reconcileCluster } from "./reconcile.ts";
-import { failed } from "./run-steps.ts";
 import { statusFields } from "./status.ts";
 import { reportForeignObjects } from "./takeover/report-foreign-objects.ts";
 import { formerOf } from "./tenancy/former.ts";
@@ -57,21 +57,14 @@ export async function workOnCluster(holding: Holding<CephCluster>): Promise<Work
   if (findings === "released") return "released";
   const classes = await deviceClassesOf(findings, observed.act);
   const { steps, seen, deletion: how, invalid } = findings;
+  const { outcomes, notes, remarks, additions } = combine(steps);
   return {
     latest: cluster,
-    outcomes: steps.map(({ outcome }) => outcome),
+    outcomes,
     status: statusFields({ ...findings, deviceClasses: classes.found }),
-    notes: [
-      ...steps.flatMap(({ notes = [] }) => notes),
-      ...(invalid === undefined ? [] : [{ type: "Warning", reason: "InvalidSpec", message: invalid } as const]),
-    ],
-    remarks: [...steps.flatMap(({ remarks = [] }) => remarks), ...sayObsolete(obsoleteFields(cluster.spec))],
-    additions: [
-      ...(invalid === undefined ? [] : [invalid]),
-      ...steps.flatMap(({ additions = [] }) => additions),
-      ...sayUnmanaged(seen.unmanaged),
-      ...sayHarmfulFields(seen),
-    ],
+    notes: [...notes, ...(invalid === undefined ? [] : [{ type: "Warning", reason: "InvalidSpec", message: invalid } as const])],
+    remarks: [...remarks, ...sayObsolete(obsoleteFields(cluster.spec))],
+    additions: [...(invalid === undefined ? [] : [invalid]), ...additions, ...sayUnmanaged(seen.unmanaged), ...sayHarmfulFields(seen)],
     deletion: how?.state === "released" ? undefined : how,
     rechecks: [...unanswered(observed.world), ...classes.rechecks, ...(how?.state === "blocked" ? [blockersAgainMs] : [])],
   };
@@ -122,8 +115,7 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Fin
   if (deletion?.state === "unknown") return stop(deletion.outcome);
   // Kubernetes has deleted the daemons, and refuses new ones
   if (deletion !== undefined && (await isNamespaceGoing(deps.live, world.context.namespace))) return { seen: world, steps: [], deletion };
-  if (isDeleting && metadata.finalizers?.includes("foregroundDeletion") === true)
-    return stop(waiting("Deleting", explainCluster("foregroundDeletion")));
+  if (isDeleting && metadata.finalizers?.includes("foregroundDeletion") === true) return stop(waiting("Deleting", foregroundDeletion));
   const problems = validateCluster(spec);
   const {
     refusal,

@@ -13,9 +13,9 @@ export const mutants = [
         put: "decideFrom({ ...world, failures: (act.live as any).failures } as any, now, mayChange)",
       },
       {
-        file: "src/kinds/ceph-cluster/run-steps.ts",
-        find: "return { outcome: failed(name, seen, act, error) };",
-        put: 'if (name === "mons") (act.live as any).failures = 1;\n        return { outcome: failed(name, seen, act, error) };',
+        file: "src/reconcile/steps.ts",
+        find: "const outcome = failed(name, seen, act, error);",
+        put: 'if (name === "mons") (act.live as any).failures = 1;\n        const outcome = failed(name, seen, act, error);',
       },
     ],
     workload: "change-mon-count-3-to-5",

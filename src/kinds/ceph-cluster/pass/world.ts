@@ -1,18 +1,14 @@
 import type { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
-import type { CephStatus, CephVersions } from "../../../ceph/commands/cluster.ts";
 import type { Warnings } from "../../../daemons/diagnosis/warnings.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
-import type { Deployment, Job, Node, Pod } from "../../../kube/kinds.ts";
+import type { Job, Node, Pod } from "../../../kube/kinds.ts";
+import type { World as CommonWorld } from "../../../reconcile/pass.ts";
 
 /** The state of a CephCluster's objects and of Ceph at one moment, as one pass sees it. Steps do not change it. */
-export interface World {
-  /** Milliseconds since 1970, read once for each pass. */
-  readonly now: number;
-  readonly cluster: CephCluster;
+export interface World extends CommonWorld<CephCluster> {
   readonly context: BuildContext;
   /** The cluster's objects, by the label `rook_cluster`, and all nodes. */
   readonly pods: readonly Pod[];
-  readonly deployments: readonly Deployment[];
   readonly jobs: readonly Job[];
   readonly nodes: readonly Node[];
   /** Warning events about objects that make no progress and whose status does not say why. */
@@ -21,12 +17,4 @@ export interface World {
   readonly unmanaged: ReadonlySet<string>;
   /** A setting of the operator: milliseconds until it inspects a node's devices again; 0: no periodic inspection. */
   readonly deviceIntervalMs: number;
-  /** The output of `ceph status` and `ceph versions`; undefined while Ceph does not answer. `versions` may be missing. */
-  readonly ceph?: ObservedCeph;
-}
-
-/** Ceph's answers. */
-export interface ObservedCeph {
-  readonly status: CephStatus;
-  readonly versions?: CephVersions;
 }

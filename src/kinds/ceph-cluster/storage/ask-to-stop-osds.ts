@@ -1,8 +1,8 @@
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import type { OsdStopReport } from "../../../ceph/commands/osd.ts";
 import { osdOkToStop } from "../../../ceph/commands/osd.ts";
+import type { ObservedCeph } from "../../../reconcile/pass.ts";
 import type { Act } from "../pass/act.ts";
-import type { ObservedCeph } from "../pass/world.ts";
 
 /** How long Ceph gets to answer whether OSDs may stop. */
 const patienceMs = 5000;

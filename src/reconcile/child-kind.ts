@@ -6,9 +6,6 @@ import { type ChildSteps, workOnChild } from "./child-work.ts";
 import type { CommonReason } from "./common-reasons.ts";
 import type { KindDefinition, ManagedObject, ReadKind, StatusTraits } from "./kind-definition.ts";
 
-export type { ChildFindings } from "./child-work.ts";
-export type { Dependents } from "./dependents.ts";
-
 /** An object that belongs to the CephCluster of its namespace: a pool, a file system, a client. */
 export type ChildObject = ManagedObject;
 

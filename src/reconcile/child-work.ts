@@ -1,48 +1,38 @@
 import type { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import type { SpecProblem } from "../api/shared/spec-problem.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
-import { applier } from "../daemons/names.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
-import { applyWhenDifferent } from "../kube/apply/apply-when-different.ts";
 import { missingRight } from "../kube/client/missing-right.ts";
 import { Deployment } from "../kube/kinds.ts";
 import type { KubeReader } from "../kube/kube.ts";
 import { isKubeError } from "../kube/kube-error.ts";
-import type { Kind, KubeObject } from "../kube/object.ts";
-import type { ChildPass } from "./child-pass.ts";
-import type { OperatorDependencies } from "./dependencies.ts";
 import { type Dependents, sayDependents } from "./dependents.ts";
 import { guarded } from "./guarded.ts";
 import { isNamespaceGoing } from "./is-namespace-going.ts";
 import type { Holding, KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
 import { blocked, recheckDelay, type StepOutcome, waiting } from "./outcome.ts";
+import { type Act, actOf, type ChildWorld } from "./pass.ts";
 import type { DeletionState, PassResult } from "./pass-result.ts";
 import { reachCeph } from "./reach-ceph.ts";
 import { whoIs } from "./report.ts";
 import { sayProblems } from "./say-problems.ts";
+import { combine, failed, isDone, type Steps, stepsOf, unanswered } from "./steps.ts";
 import { takeOverRefusal } from "./take-over-refusal.ts";
 import { tenantOf } from "./tenant.ts";
 
-/** Result of a reconcile pass: the outcomes of its steps, and more for the status. */
-export interface ChildFindings<S> {
-  /** The outcomes of all steps, in order. */
-  readonly outcomes: readonly StepOutcome<string>[];
-  /** The status fields that are specific to the kind. Missing or undefined ones are removed from the status, except `keptFields`. */
-  readonly status: Omit<S, keyof ManagedStatus>;
-  /** Appended to the message when the object is Ready. */
-  readonly remarks?: readonly string[];
-}
+/** The status fields that are specific to a kind. Missing or undefined ones are removed from the status, except `keptFields`. */
+export type OwnStatus<T extends ManagedObject> = Omit<NonNullable<T["status"]>, keyof ManagedStatus>;
 
 /** What a kind that belongs to a CephCluster does in a pass. All functions are idempotent and write only differences. */
 export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition<T>, "kind"> {
   /** Problems that the schema cannot catch; empty for a valid spec. */
   problems(object: T): readonly SpecProblem[];
-  /** Makes Ceph and Kubernetes match the spec, as far as possible now. Throws the errors of Ceph and Kubernetes. */
-  reconcile(pass: ChildPass<T>): Promise<ChildFindings<NonNullable<T["status"]>>>;
+  /** Runs the steps that make Ceph and Kubernetes match the spec, as far as possible now. */
+  reconcile(world: ChildWorld<T>, act: Act, steps: Steps): Promise<OwnStatus<T>>;
   /** What still uses the object. It is removed only once this list is empty. */
-  dependents(pass: ChildPass<T>): Promise<readonly Dependents[]>;
+  dependents(world: ChildWorld<T>, act: Act): Promise<readonly Dependents[]>;
   /** Removes what was created in Ceph; done when nothing is left. Kubernetes deletes objects with an owner reference. */
-  remove(pass: ChildPass<T>): Promise<StepOutcome<string>>;
+  remove(world: ChildWorld<T>, act: Act): Promise<StepOutcome<string>>;
 }
 
 /** Milliseconds between two checks of dependents, at least: the object is reconciled completely each time, and Ceph may respond slowly. */
@@ -54,10 +44,9 @@ const dependentsAgainMs = 1000;
  */
 export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, holding: Holding<T>): Promise<PassResult | "released"> {
   const { deps, object, signal } = holding;
-  const { namespace = "", deletionTimestamp } = object.metadata;
+  const { namespace = "", name = "", deletionTimestamp } = object.metadata;
   const isDeleting = deletionTimestamp !== undefined;
-  let deletion: DeletionState | undefined = isDeleting ? { state: "going" } : undefined;
-  const stop = (outcome: StepOutcome<string>): PassResult => ({ outcomes: [outcome], ...(deletion === undefined ? {} : { deletion }) });
+  const stop = (outcome: StepOutcome<string>): PassResult => ({ outcomes: [outcome], deletion: isDeleting ? going : undefined });
 
   // no daemon can start there again, so Ceph cannot remove the object's data: it stays on the disks, as the cluster's does
   if (isDeleting && (await isNamespaceGoing(deps.live, namespace))) return letGo(holding);
@@ -79,34 +68,60 @@ export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, 
   const reached = await reachCeph(deps, namespace, signal);
   if (reached.state === "unreachable") return stop(waiting("CephUnreachable", reached.message, reached.recheckAfterMs));
   const guard = guarded(kind.kind, object, deps);
-  const pass: ChildPass<T> = {
-    ...passOver(object, cluster, { ...deps, kube: guard.kube }, signal),
+  const world: ChildWorld<T> = {
+    now: deps.clock.now(),
+    object,
+    namespace,
+    name,
+    owner: { ...ownerReference(object), controller: true, blockOwnerDeletion: true },
+    cluster,
     deployments,
-    ceph: guard.ceph(reached.connection),
-    status: reached.status,
-    notes: [],
+    ceph: { status: reached.status },
+    operatorNamespace: deps.operatorNamespace,
+    daemonTypes: deps.daemonTypes,
+    hostAccess: deps.hostAccess,
   };
+  return runSteps(kind, holding, world, actOf(deps, cluster, { kube: guard.kube, ceph: guard.ceph(reached.connection), signal }));
+}
+
+const going = { state: "going" } as const;
+
+/** Removes an object that is being deleted and that nothing uses; reconciles any other. */
+async function runSteps<T extends ManagedObject>(
+  kind: ChildSteps<T>,
+  holding: Holding<T>,
+  world: ChildWorld<T>,
+  act: Act,
+): Promise<PassResult | "released"> {
+  const { object, now } = world;
+  const { deletionTimestamp } = object.metadata;
+  const steps = stepsOf(world, act, { patienceMs: holding.deps.cephPatienceMs, needsCeph: true });
+  const reconcile = async (): Promise<PassResult> => {
+    const status = await kind.reconcile(world, act, steps);
+    // a failed step has found nothing, which does not mean that what the status names is gone
+    return { ...combine(steps.results()), status: steps.hasFailed() ? undefined : status };
+  };
+  let deletion: DeletionState | undefined = deletionTimestamp === undefined ? undefined : going;
   try {
-    if (!isDeleting) {
+    if (deletionTimestamp === undefined) {
       await holding.hold();
-      const findings = await kind.reconcile(pass);
-      return { ...findings, notes: pass.notes };
+      return await reconcile();
     }
-    const dependents = await kind.dependents(pass);
-    if (dependents.length > 0) {
-      deletion = heldUp(object, dependents);
-      const rechecks = [Math.max(dependentsAgainMs, recheckDelay(Date.parse(deletionTimestamp), pass.now))];
-      return { ...(await keepAlive(kind, pass)), deletion, rechecks, notes: pass.notes };
+    const dependents = await kind.dependents(world, act);
+    if (dependents.length === 0) {
+      const removal = await steps.run("deletion", () => kind.remove(world, act));
+      return isDone(removal) ? await letGo(holding) : { outcomes: [removal.outcome], deletion };
     }
-    const outcome = await kind.remove(pass);
-    return outcome.state === "done" ? await letGo(holding) : { ...stop(outcome), notes: pass.notes };
+    deletion = heldUp(object, dependents);
+    // its users still rely on it; only what is unfinished is reported
+    const { outcomes, status } = kind.problems(object).length > 0 ? { outcomes: [], status: undefined } : await reconcile();
+    const rechecks = [Math.max(dependentsAgainMs, recheckDelay(Date.parse(deletionTimestamp), now))];
+    return { outcomes: outcomes.filter(({ state }) => state !== "done"), status, deletion, rechecks };
   } catch (error) {
-    if (!signal.aborted && isKubeError(error, "invalid", "forbidden") && missingRight(error) === undefined)
-      return { ...stop(blocked("StepFailed", error.message, 10_000)), notes: pass.notes };
-    if (signal.aborted || !isCephError(error)) throw error;
-    deps.log.warn("step failed", { kind: kind.kind.kind, namespace, name: pass.name, error });
-    const failed = error.unanswered ? waiting("CephUnreachable", error.message, 5000) : blocked("StepFailed", error.message, 10_000);
-    return { ...stop(failed), notes: pass.notes };
+    // no step can run without what precedes it; as for a CephCluster, the queue retries what Kubernetes did not answer
+    if (!isCephError(error) && (!isKubeError(error, "invalid", "forbidden") || missingRight(error) !== undefined)) throw error;
+    const outcome = failed("observation", world, act, error);
+    return { outcomes: [unanswered(error) ?? outcome], deletion };
   }
 }
 
@@ -132,37 +147,11 @@ function heldUp(object: ManagedObject, dependents: readonly Dependents[]): Delet
   return { state: "blocked", reason: "ObjectHasDependents", message };
 }
 
-/** Reconciles an object whose deletion is blocked, because its users still rely on it. Reports only what is unfinished. */
-async function keepAlive<T extends ManagedObject>(kind: ChildSteps<T>, pass: ChildPass<T>): Promise<PassResult> {
-  if (kind.problems(pass.object).length > 0) return { outcomes: [] };
-  const { outcomes, status } = await kind.reconcile(pass);
-  return { outcomes: outcomes.filter(({ state }) => state !== "done"), status };
-}
-
-function passOver<T extends ManagedObject>(object: T, cluster: CephCluster, deps: OperatorDependencies, signal: AbortSignal) {
-  const { namespace = "", name = "" } = object.metadata;
-  return {
-    deps,
-    signal,
-    now: deps.clock.now(),
-    object,
-    namespace,
-    name,
-    owner: { ...ownerReference(object), controller: true, blockOwnerDeletion: true },
-    cluster,
-    apply: async <O extends KubeObject>(kind: Kind<O>, wanted: O) => {
-      const { object: now, changed } = await applyWhenDifferent(deps.kube, kind, wanted, applier);
-      if (changed) deps.log.info("applied", { kind: kind.kind, name: wanted.metadata.name });
-      return now;
-    },
-  };
-}
-
 /**
  * The CephCluster of a namespace; see `tenantOf` for several. `doomed` if it is being deleted with all its data: the data of its objects is
  * lost anyway, so nothing has to be removed from Ceph.
  */
-export async function findCluster(kube: KubeReader, namespace: string): Promise<CephCluster | "none" | "doomed"> {
+async function findCluster(kube: KubeReader, namespace: string): Promise<CephCluster | "none" | "doomed"> {
   const tenant = await tenantOf(kube, namespace);
   if (tenant === undefined) return "none";
   const isDoomed = tenant.metadata.deletionTimestamp !== undefined && tenant.spec.cleanupPolicy?.confirmation === "yes-really-destroy-data";

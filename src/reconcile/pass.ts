@@ -4,7 +4,7 @@ import type { CephStatus, CephVersions } from "../ceph/commands/cluster.ts";
 import { applier } from "../daemons/names.ts";
 import { applyWhenDifferent } from "../kube/apply/apply-when-different.ts";
 import type { Deployment } from "../kube/kinds.ts";
-import type { Kind, KubeObject } from "../kube/object.ts";
+import type { Kind, KubeObject, OwnerReference } from "../kube/object.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 import { restartsBefore } from "./restarts-before.ts";
 
@@ -20,6 +20,15 @@ export interface World<T extends KubeObject = KubeObject> {
   readonly operatorNamespace: string;
   /** Undefined while Ceph does not answer. */
   readonly ceph?: ObservedCeph;
+}
+
+/** The world of an object that belongs to a CephCluster. Its steps run only while Ceph answers. */
+export interface ChildWorld<T extends KubeObject = KubeObject> extends World<T>, Pick<OperatorDependencies, "daemonTypes" | "hostAccess"> {
+  readonly namespace: string;
+  readonly name: string;
+  /** Owner reference to the object, for objects that are deleted with it. */
+  readonly owner: OwnerReference;
+  readonly ceph: ObservedCeph;
 }
 
 /** The output of `ceph status`, and of `ceph versions` if the kind asks for it and Ceph answers. */

@@ -74,9 +74,10 @@ export function stepsOf<W extends World, Own extends string = never>(
       if (error instanceof ObjectGoneError) throw error;
       hasFailed = true;
       const outcome = failed(name, seen, act, error);
-      if (!isCephError(error) || !error.unanswered) return outcome;
+      const wait = unanswered(error);
+      if (wait === undefined) return outcome;
       seen = await askAgain(seen, act, patienceMs);
-      return needsCeph ? waiting("CephUnreachable", error.message, 5000) : outcome;
+      return needsCeph ? wait : outcome;
     }
   };
   return {
@@ -123,6 +124,11 @@ export function failed(name: string, world: World, { signal, log }: Act, error: 
     `${name}: ${error instanceof Error ? error.message : String(error)}`,
     Math.max(3000, requestedDelayMs(error)),
   );
+}
+
+/** The wait of a kind that needs Ceph, if the error is that Ceph did not answer. */
+export function unanswered(error: unknown): StepOutcome<"CephUnreachable"> | undefined {
+  return isCephError(error) && error.unanswered ? waiting("CephUnreachable", error.message, 5000) : undefined;
 }
 
 /** The world with a new status from Ceph after a question without an answer. */

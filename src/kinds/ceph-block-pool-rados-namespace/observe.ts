@@ -3,10 +3,10 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
 import { rbdNamespaceState } from "../../ceph/commands/rbd.ts";
 import { otherService } from "../../pools/plan-settings.ts";
-import type { ChildPass } from "../../reconcile/child-pass.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import type { NamespaceFact } from "./explain.ts";
 
-export type Pass = ChildPass<CephBlockPoolRadosNamespace>;
+export type World = ChildWorld<CephBlockPoolRadosNamespace>;
 
 /** The namespace as Ceph reports it. */
 export type View =
@@ -19,7 +19,7 @@ export type View =
   | { readonly state: "missing" | "incomplete" | "complete" };
 
 /** Queries Ceph for the pool and the namespace. The default namespace of a pool is always complete. */
-export async function look({ ceph, object }: Pass): Promise<View> {
+export async function look({ object }: World, { ceph }: Act): Promise<View> {
   const place = placeOf(object);
   const pool = (await poolDetails(ceph)).find(({ pool_name }) => pool_name === place.pool);
   if (pool === undefined) return { state: "poolMissing" };

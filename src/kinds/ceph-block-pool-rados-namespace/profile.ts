@@ -4,19 +4,20 @@ import type { ProfileSecrets } from "../../csi/client-profile.ts";
 import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/ensure-client-profile.ts";
 import { removeClientProfile } from "../../csi/remove-client-profile.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import type { Pass } from "./observe.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import type { World } from "./observe.ts";
 
 /**
  * Ensures the ClientProfile with which the CSI drivers create images in the namespace. Objects for the same namespace and with the same
  * clusterID share one, which names the oldest of them.
  */
-export async function ensureProfile({ deps, object, namespace }: Pass): Promise<EnsuredProfile> {
-  const owner = olderOf(object, await deps.kube.list(CephBlockPoolRadosNamespace, { namespace }), profileOf) ?? object;
-  return ensureClientProfile(deps, {
+export async function ensureProfile({ object, namespace, operatorNamespace }: World, act: Act): Promise<EnsuredProfile> {
+  const owner = olderOf(object, await act.kube.list(CephBlockPoolRadosNamespace, { namespace }), profileOf) ?? object;
+  return ensureClientProfile(act, {
     owner: { kind: CephBlockPoolRadosNamespace, namespace, name: owner.metadata.name ?? "" },
-    operatorNamespace: deps.operatorNamespace,
+    operatorNamespace,
     clusterId: clusterIdOf(object),
-    spec: profileSpec(object, await chosenSecret(deps.kube, namespace, "rbdProvisioner")),
+    spec: profileSpec(object, await chosenSecret(act.kube, namespace, "rbdProvisioner")),
   });
 }
 
@@ -27,8 +28,8 @@ export function profileSpec(object: CephBlockPoolRadosNamespace, cephCsiSecrets:
 }
 
 /** Deletes the object's ClientProfile, unless another object shares it. */
-export async function removeProfile({ deps, object, namespace, name }: Pass): Promise<void> {
-  const all = await deps.live.list(CephBlockPoolRadosNamespace, { namespace });
+export async function removeProfile({ object, namespace, name, operatorNamespace }: World, act: Act): Promise<void> {
+  const all = await act.live.list(CephBlockPoolRadosNamespace, { namespace });
   const isShared = all.some(
     (other) =>
       other.metadata.uid !== object.metadata.uid &&
@@ -37,7 +38,7 @@ export async function removeProfile({ deps, object, namespace, name }: Pass): Pr
   );
   if (isShared) return;
   const owner = { kind: CephBlockPoolRadosNamespace, namespace, name };
-  await removeClientProfile(deps, { owner, operatorNamespace: deps.operatorNamespace, clusterId: clusterIdOf(object) });
+  await removeClientProfile(act, { owner, operatorNamespace, clusterId: clusterIdOf(object) });
 }
 
 /** What objects with the same ClientProfile have in common. */

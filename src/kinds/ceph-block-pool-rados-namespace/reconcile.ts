@@ -1,10 +1,12 @@
 import { type CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { createRbdNamespace, removeRbdNamespace } from "../../ceph/commands/rbd.ts";
-import type { ChildFindings } from "../../reconcile/child-kind.ts";
+import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import { isDone, type Steps } from "../../reconcile/steps.ts";
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
-import { look, type Pass } from "./observe.ts";
+import { look, type World } from "./observe.ts";
 import { ensureProfile } from "./profile.ts";
 import type { NamespaceReason } from "./reasons.ts";
 
@@ -12,22 +14,19 @@ import type { NamespaceReason } from "./reasons.ts";
  * Runs all steps in order: the RADOS namespace, and its ClientProfile for the CSI drivers. Several objects may share a namespace: it has no
  * settings that could differ.
  */
-export async function reconcileNamespace(pass: Pass): Promise<ChildFindings<NonNullable<CephBlockPoolRadosNamespace["status"]>>> {
-  const outcome = await ensureNamespace(pass);
-  const profile = outcome.state === "done" ? await ensureProfile(pass) : undefined;
-  return {
-    outcomes: [outcome, ...(profile === undefined ? [] : [profile.outcome])],
-    status: { info: { clusterID: clusterIdOf(pass.object) } },
-    remarks: profile?.remarks ?? [],
-  };
+export async function reconcileNamespace(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephBlockPoolRadosNamespace>> {
+  const namespace = await run("radosNamespace", () => ensureNamespace(world, act));
+  if (isDone(namespace)) await run("clientProfile", () => ensureProfile(world, act));
+  return { info: { clusterID: clusterIdOf(world.object) } };
 }
 
-async function ensureNamespace(pass: Pass): Promise<StepOutcome<NamespaceReason>> {
-  const { ceph, object, now } = pass;
+async function ensureNamespace(world: World, act: Act): Promise<StepOutcome<NamespaceReason>> {
+  const { object, now } = world;
+  const { ceph } = act;
   const place = placeOf(object);
   const say = (fact: NamespaceFact) => explainNamespace(place, fact);
   const later = recheckDelay(Date.parse(object.metadata.creationTimestamp ?? ""), now);
-  const view = await look(pass);
+  const view = await look(world, act);
   switch (view.state) {
     case "poolMissing":
       return waiting("PoolMissing", say({ type: "poolMissing" }), later);

@@ -1,26 +1,26 @@
+import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephBlockPoolRadosNamespace, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { emptyRbdNamespace, rbdContents, removeRbdLeftovers, removeRbdNamespace } from "../../ceph/commands/rbd.ts";
-import { defineKind } from "../../kube/object.ts";
-import type { ChildReason, Dependents } from "../../reconcile/child-kind.ts";
+import type { ChildReason } from "../../reconcile/child-kind.ts";
+import type { Dependents } from "../../reconcile/dependents.ts";
 import { isForced } from "../../reconcile/is-forced.ts";
 import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
-import { look, type Pass } from "./observe.ts";
+import { look, type World } from "./observe.ts";
 import { removeProfile } from "./profile.ts";
 import type { NamespaceReason } from "./reasons.ts";
-
-/** Kinds do not import each other: this definition is only for checking whether the CephBlockPool is deleted with its contents. */
-const BlockPool = defineKind({ apiVersion: "ceph.rook.io/v1", kind: "CephBlockPool", plural: "cephblockpools", namespaced: true });
 
 /** Number of images to delete in one pass: the mgr deletes them one after the other. */
 const atOnce = 50;
 
 /** The images in the namespace; empty if the namespace stays, or if they may be deleted with it. */
-export async function namespaceDependents(pass: Pass): Promise<readonly Dependents[]> {
-  const { ceph, object } = pass;
-  if (isForced(object) || (await staysBehind(pass))) return [];
-  const { state } = await look(pass);
+export async function namespaceDependents(world: World, act: Act): Promise<readonly Dependents[]> {
+  const { object } = world;
+  const { ceph } = act;
+  if (isForced(object) || (await staysBehind(world, act))) return [];
+  const { state } = await look(world, act);
   if (state !== "complete" && state !== "incomplete") return [];
   const { images, trash, groups } = await rbdContents(ceph, placeOf(object));
   return [...named("images", images), ...named("images in the trash", trash), ...named("groups of images", groups)];
@@ -31,19 +31,20 @@ function named(what: string, names: readonly string[]): Dependents[] {
 }
 
 /** Removes the namespace from the pool, unless it stays there, then the ClientProfile. */
-export async function removeNamespace(pass: Pass): Promise<StepOutcome<ChildReason<NamespaceReason>>> {
-  const outcome = (await staysBehind(pass)) ? done : await removeFromCeph(pass);
-  if (outcome.state === "done") await removeProfile(pass);
+export async function removeNamespace(world: World, act: Act): Promise<StepOutcome<ChildReason<NamespaceReason>>> {
+  const outcome = (await staysBehind(world, act)) ? done : await removeFromCeph(world, act);
+  if (outcome.state === "done") await removeProfile(world, act);
   return outcome;
 }
 
 /** Removes the namespace from the pool. Ceph refuses that while it contains images; with forced deletion, they are deleted first. */
-async function removeFromCeph(pass: Pass): Promise<StepOutcome<ChildReason<NamespaceReason>>> {
-  const { ceph, object, now } = pass;
+async function removeFromCeph(world: World, act: Act): Promise<StepOutcome<ChildReason<NamespaceReason>>> {
+  const { object, now } = world;
+  const { ceph } = act;
   const place = placeOf(object);
   const say = (fact: NamespaceFact) => explainNamespace(place, fact);
   const later = recheckDelay(Date.parse(object.metadata.deletionTimestamp ?? ""), now);
-  const view = await look(pass);
+  const view = await look(world, act);
   if (view.state === "poolMissing" || view.state === "unsuitable") return done;
   if (view.state === "unserved") return waiting("PoolNotServed", say({ type: "contentsUnknown", words: view.words }), later);
   try {
@@ -67,13 +68,13 @@ async function removeFromCeph(pass: Pass): Promise<StepOutcome<ChildReason<Names
  * Whether the namespace stays in Ceph without its object: every pool has its default namespace, another object may use the same one, and a
  * pool that is deleted with all its contents takes its namespaces with it.
  */
-async function staysBehind({ deps, object, namespace }: Pass): Promise<boolean> {
+async function staysBehind({ object, namespace }: World, { live }: Act): Promise<boolean> {
   const place = placeOf(object);
   if (place.namespace === "") return true;
   const isSame = (other: CephBlockPoolRadosNamespace) => placeOf(other).pool === place.pool && placeOf(other).namespace === place.namespace;
-  const all = await deps.live.list(CephBlockPoolRadosNamespace, { namespace });
+  const all = await live.list(CephBlockPoolRadosNamespace, { namespace });
   if (all.some((other) => other.metadata.uid !== object.metadata.uid && other.metadata.deletionTimestamp === undefined && isSame(other)))
     return true;
-  const pool = await deps.live.get(BlockPool, { namespace, name: place.pool });
+  const pool = await live.get(CephBlockPool, { namespace, name: place.pool });
   return pool?.metadata.deletionTimestamp !== undefined && isForced(pool);
 }

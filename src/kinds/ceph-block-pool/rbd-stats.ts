@@ -1,7 +1,7 @@
 import { CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { configDump, configRemove, configSet } from "../../ceph/commands/config.ts";
-import type { ChildPass } from "../../reconcile/child-pass.ts";
 import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { explainBlockPool } from "./explain.ts";
 
 /** The mgr option with the pools whose images have metrics, separated by commas. */
@@ -11,22 +11,18 @@ const option = "mgr/prometheus/rbd_stats_pools";
  * Updates the option, which all pools share, to match the CephBlockPools of the namespace. Entries for pools without a CephBlockPool stay,
  * and so does an option that the CephCluster's cephConfig sets.
  */
-export async function rbdStats({
-  ceph,
-  cluster,
-  deps,
-  namespace,
-  status,
-}: ChildPass<CephBlockPool>): Promise<StepOutcome<"ConfiguringStats">> {
+export async function rbdStats(world: ChildWorld<CephBlockPool>, act: Act): Promise<StepOutcome<"ConfiguringStats">> {
+  const { cluster, namespace } = world;
+  const { ceph, kube, live } = act;
   if (cluster.spec.cephConfig?.["mgr"]?.[option] !== undefined) return done;
   const current = (await configDump(ceph)).find(({ section, name, mask }) => section === "mgr" && name === option && mask === "")?.value;
   const said = current?.split(",").map((name) => name.trim()) ?? [];
-  if (sameNames(said, wantedNames(said, await deps.kube.list(CephBlockPool, { namespace })))) return done;
+  if (sameNames(said, wantedNames(said, await kube.list(CephBlockPool, { namespace })))) return done;
   // it also depends on other CephBlockPools, which the cache may not contain yet
-  const wanted = wantedNames(said, await deps.live.list(CephBlockPool, { namespace }));
+  const wanted = wantedNames(said, await live.list(CephBlockPool, { namespace }));
   if (sameNames(said, wanted)) return done;
   if (wanted.length === 0) await configRemove(ceph, "mgr", option);
-  else if (status.mgrmap.available) await configSet(ceph, "mgr", option, wanted.join(","));
+  else if (world.ceph.status.mgrmap.available) await configSet(ceph, "mgr", option, wanted.join(","));
   // the mons know the options of mgr modules only from the active mgr
   else return waiting("ConfiguringStats", explainBlockPool({ type: "noMgrForStats" }), 5000);
   return done;

@@ -1,54 +1,38 @@
 import { applicationOf, CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { isErasureCoded, poolDefaultsOf, type WantedPool } from "../../api/shared/pool-spec.ts";
 import { ensurePool } from "../../pools/ensure-pool.ts";
-import { isForming } from "../../pools/is-forming.ts";
-import type { ChildFindings } from "../../reconcile/child-kind.ts";
-import type { ChildPass } from "../../reconcile/child-pass.ts";
+import { poolPassOf } from "../../pools/pool-pass.ts";
+import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
 import { blocked } from "../../reconcile/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import type { Steps } from "../../reconcile/steps.ts";
 import { explainBlockPool } from "./explain.ts";
 import { rbdStats } from "./rbd-stats.ts";
 
-type Pass = ChildPass<CephBlockPool>;
+type World = ChildWorld<CephBlockPool>;
 
 /** Runs all steps in order: the pool with its settings, then its per-image metrics. */
-export async function reconcileBlockPool(pass: Pass): Promise<ChildFindings<NonNullable<CephBlockPool["status"]>>> {
-  const { object, deps, namespace, cluster, now } = pass;
-  const older = olderOf(object, await deps.kube.list(CephBlockPool, { namespace }), poolNameOf);
-  if (older !== undefined)
-    return {
-      outcomes: [
-        blocked(
-          "PoolNameTaken",
-          explainBlockPool({
-            type: "nameTaken",
-            pool: poolNameOf(object),
-            other: older.metadata.name ?? "",
-            since: older.metadata.creationTimestamp,
-          }),
-          10_000,
-        ),
-      ],
-      status: {},
-    };
-  const { outcome, pool, failureDomain, remarks } = await ensurePool({ ...pass, isForming: isForming(cluster, now) }, wantedPool(pass));
-  return {
-    outcomes: [outcome, await rbdStats(pass)],
-    status: {
-      poolID: pool?.pool_id,
-      info:
-        pool === undefined
-          ? undefined
-          : {
-              type: isErasureCoded(object.spec) ? "Erasure Coded" : "Replicated",
-              ...(failureDomain === undefined ? {} : { failureDomain }),
-            },
-    },
-    remarks,
-  };
+export async function reconcileBlockPool(world: World, act: Act, { run, report }: Steps): Promise<OwnStatus<CephBlockPool>> {
+  const { object, namespace } = world;
+  const older = olderOf(object, await act.kube.list(CephBlockPool, { namespace }), poolNameOf);
+  if (older !== undefined) {
+    const { name: other = "", creationTimestamp: since } = older.metadata;
+    report(blocked("PoolNameTaken", explainBlockPool({ type: "nameTaken", pool: poolNameOf(object), other, since }), 10_000));
+    return {};
+  }
+  const { found } = await run("pool", async () => {
+    const { outcome, remarks, ...found } = await ensurePool(poolPassOf(world, act), wantedPool(world));
+    return { outcome, remarks, found };
+  });
+  await run("rbdStats", () => rbdStats(world, act));
+  if (found?.pool === undefined) return {};
+  const { pool, failureDomain } = found;
+  const type = isErasureCoded(object.spec) ? "Erasure Coded" : "Replicated";
+  return { poolID: pool.pool_id, info: { type, ...(failureDomain === undefined ? {} : { failureDomain }) } };
 }
 
-function wantedPool({ object, cluster }: Pass): WantedPool {
+function wantedPool({ object, cluster }: World): WantedPool {
   return {
     name: poolNameOf(object),
     application: applicationOf(object),

@@ -8,43 +8,48 @@ import { monDump } from "../../ceph/commands/mon.ts";
 import { createOnce } from "../../kube/apply/create-once.ts";
 import { Secret } from "../../kube/kinds.ts";
 import { isOwnedBy } from "../../kube/objects/is-owned-by.ts";
-import type { ChildFindings } from "../../reconcile/child-kind.ts";
-import type { ChildPass } from "../../reconcile/child-pass.ts";
+import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
 import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { isDone, type StepResult, type Steps } from "../../reconcile/steps.ts";
 import { clientSecret } from "./build.ts";
 import type { KeyTypeRefusal } from "./explain.ts";
 import { explainClient } from "./explain.ts";
 
-type Pass = ChildPass<CephClient>;
+type World = ChildWorld<CephClient>;
 
 const secretType = "kubernetes.io/rook";
 
 /** Runs all steps in order: the user in Ceph, then its Secret. */
-export async function reconcileClient(pass: Pass): Promise<ChildFindings<NonNullable<CephClient["status"]>>> {
-  const { object, deps, namespace } = pass;
-  const older = olderOf(object, await deps.kube.list(CephClient, { namespace }), userOf);
-  if (older !== undefined) return { outcomes: [userTaken(object, older)], status: {} };
-  const found = await user(pass);
-  if ("refused" in found) return { outcomes: [found.refused], status: {} };
-  const { key } = found;
-  const owned = await ownSecrets(pass);
-  if (object.spec.removeSecret === true)
-    return { outcomes: [await removeSecrets(pass, owned)], status: {}, remarks: otherKeyType(object, key) };
-  const secretName = secretNameOf(object);
-  const outcome = await secret(pass, secretName, key);
-  const remarks = [...otherKeyType(object, key), ...formerSecrets(owned, secretName)];
-  return { outcomes: [outcome], status: outcome.state === "done" ? { info: { secretName } } : {}, remarks };
+export async function reconcileClient(world: World, act: Act, { run, report }: Steps): Promise<OwnStatus<CephClient>> {
+  const { object, namespace } = world;
+  const older = olderOf(object, await act.kube.list(CephClient, { namespace }), userOf);
+  if (older !== undefined) {
+    report(userTaken(object, older));
+    return {};
+  }
+  const { found: key } = await run("user", () => ensureUser(world, act));
+  if (key === undefined) return {};
+  if (object.spec.removeSecret === true) {
+    await run("secret", () => removeSecrets(world, act));
+    return {};
+  }
+  const secret = await run("secret", () => ensureSecret(world, act, key));
+  return isDone(secret) ? { info: { secretName: secretNameOf(object) } } : {};
 }
 
 /** The Secrets that an operator created for the CephClient. Users may make it the owner of other Secrets, for garbage collection. */
-async function ownSecrets({ deps, namespace, owner }: Pass): Promise<Secret[]> {
-  return (await deps.kube.list(Secret, { namespace, ownerUid: owner.uid })).filter(({ type }) => type === secretType);
+async function ownSecrets({ namespace, owner }: World, { kube }: Act): Promise<Secret[]> {
+  return (await kube.list(Secret, { namespace, ownerUid: owner.uid })).filter(({ type }) => type === secretType);
 }
 
 /** Deletes the CephClient's Secrets, including those under former names. */
-async function removeSecrets({ deps, namespace }: Pass, owned: readonly Secret[]): Promise<StepOutcome<never>> {
-  for (const { name = "", uid = "" } of owned.map(({ metadata }) => metadata)) await deps.kube.delete(Secret, { namespace, name }, { uid });
+async function removeSecrets(world: World, act: Act): Promise<StepOutcome<never>> {
+  const { namespace } = world;
+  const { kube } = act;
+  const owned = await ownSecrets(world, act);
+  for (const { name = "", uid = "" } of owned.map(({ metadata }) => metadata)) await kube.delete(Secret, { namespace, name }, { uid });
   return done;
 }
 
@@ -69,8 +74,8 @@ function otherKeyType(object: CephClient, key: string): string[] {
   return [explainClient({ type: "otherKeyType", user: userOf(object), is })];
 }
 
-/** Creates or updates the user with its capabilities. Returns its key, or why Ceph cannot create one. */
-async function user({ ceph, object }: Pass): Promise<{ key: string } | { refused: StepOutcome<"KeyTypeRefused"> }> {
+/** Creates or updates the user with its capabilities. Finds its key, unless Ceph cannot create one. */
+async function ensureUser({ object }: World, { ceph }: Act): Promise<StepResult<string, "KeyTypeRefused">> {
   const entity = `client.${userOf(object)}`;
   const { caps } = object.spec;
   const found = await authGet(ceph, entity);
@@ -78,36 +83,38 @@ async function user({ ceph, object }: Pass): Promise<{ key: string } | { refused
     const asked = keyTypeOf(object);
     const decided = await newKeyType(ceph, asked);
     if ("refused" in decided)
-      return { refused: blocked("KeyTypeRefused", explainClient({ type: "keyTypeRefused", asked, refusal: decided.refused }), 30_000) };
+      return { outcome: blocked("KeyTypeRefused", explainClient({ type: "keyTypeRefused", asked, refusal: decided.refused }), 30_000) };
     const { key } = await authGetOrCreate(ceph, entity, caps, decided.type);
-    return { key };
+    return { outcome: done, found: key, remarks: otherKeyType(object, key) };
   }
   if (!isDeepStrictEqual({ ...found.caps }, { ...caps })) await authCaps(ceph, entity, caps);
-  return { key: found.key };
+  return { outcome: done, found: found.key, remarks: otherKeyType(object, found.key) };
 }
 
 /** Creates or updates the Secret. It never changes a Secret of another owner. */
-async function secret(pass: Pass, name: string, key: string): Promise<StepOutcome<"SecretTaken">> {
-  const { namespace, owner, object } = pass;
-  const found = await pass.deps.kube.get(Secret, { namespace, name });
+async function ensureSecret(world: World, act: Act, key: string): Promise<StepOutcome<"SecretTaken"> | StepResult> {
+  const { namespace, owner, object } = world;
+  const name = secretNameOf(object);
+  const owned = await ownSecrets(world, act);
+  const found = await act.kube.get(Secret, { namespace, name });
   const isOurs = isOwnedBy(found, owner.uid);
   // the cache may be behind: a Secret that it does not contain may exist, so the API server is asked
-  const actual = found ?? (await pass.deps.live.get(Secret, { namespace, name }));
-  if (actual !== undefined && !isOurs && !(await isAbandoned(pass, actual)))
+  const actual = found ?? (await act.live.get(Secret, { namespace, name }));
+  if (actual !== undefined && !isOurs && !(await isAbandoned(world, act, actual)))
     return blocked("SecretTaken", explainClient({ type: "secretTaken", secret: name }), 30_000);
   const wanted = clientSecret({ namespace, name, owner, user: userOf(object), key });
-  if (actual !== undefined) await pass.apply(Secret, wanted);
+  if (actual !== undefined) await act.apply(Secret, wanted);
   // a Secret created since then is not overwritten: the next pass checks its owner
-  else if (!(await createOnce(() => pass.deps.kube.create(Secret, wanted))))
+  else if (!(await createOnce(() => act.kube.create(Secret, wanted))))
     return waiting("SecretTaken", explainClient({ type: "secretMadeByOthers", secret: name }), 500);
-  return done;
+  return { outcome: done, remarks: formerSecrets(owned, name) };
 }
 
 /** After a CephClient was deleted and restored, its Secret has no owner, or an owner that no longer exists. */
-async function isAbandoned({ deps, namespace }: Pass, { type, metadata }: Secret): Promise<boolean> {
+async function isAbandoned({ namespace }: World, { live }: Act, { type, metadata }: Secret): Promise<boolean> {
   const { ownerReferences = [] } = metadata;
   if (type !== secretType || ownerReferences.some(({ kind }) => kind !== CephClient.kind)) return false;
-  const living = new Set((await deps.live.list(CephClient, { namespace })).map(({ metadata: { uid } }) => uid));
+  const living = new Set((await live.list(CephClient, { namespace })).map(({ metadata: { uid } }) => uid));
   return !ownerReferences.some(({ uid }) => living.has(uid));
 }
 

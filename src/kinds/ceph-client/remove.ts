@@ -1,14 +1,14 @@
 import { CephClient, userOf } from "../../api/ceph-client/ceph-client.ts";
 import { isReservedUser } from "../../api/ceph-client/is-reserved-user.ts";
 import { authGet, authRemove } from "../../ceph/commands/auth.ts";
-import type { ChildPass } from "../../reconcile/child-pass.ts";
 import { done, type StepOutcome } from "../../reconcile/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 
 /** Removes the user from Ceph, unless another CephClient manages it or the name is reserved: the operator never created such a user. */
-export async function removeClient({ ceph, deps, object, namespace }: ChildPass<CephClient>): Promise<StepOutcome<never>> {
+export async function removeClient({ object, namespace }: ChildWorld<CephClient>, { ceph, live }: Act): Promise<StepOutcome<never>> {
   const user = userOf(object);
   if (isReservedUser(user)) return done;
-  const others = (await deps.live.list(CephClient, { namespace })).filter(
+  const others = (await live.list(CephClient, { namespace })).filter(
     (other) => other.metadata.uid !== object.metadata.uid && other.metadata.deletionTimestamp === undefined && userOf(other) === user,
   );
   if (others.length === 0 && (await authGet(ceph, `client.${user}`)) !== undefined) await authRemove(ceph, `client.${user}`);

@@ -2,9 +2,9 @@ import { type CephFilesystemSubVolumeGroup, groupNameOf } from "../../api/ceph-f
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { filesystemIn, fsDump, isServed } from "../../ceph/commands/fs.ts";
 import { type SubvolumeGroup, subvolumeGroup } from "../../ceph/commands/subvolume-groups.ts";
-import type { ChildPass } from "../../reconcile/child-pass.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 
-export type Pass = ChildPass<CephFilesystemSubVolumeGroup>;
+export type World = ChildWorld<CephFilesystemSubVolumeGroup>;
 
 /** The group as Ceph reports it. */
 export type View =
@@ -16,11 +16,13 @@ export type View =
   | { readonly state: "served"; readonly group: SubvolumeGroup | undefined };
 
 /** Queries Ceph for the file system and the group. */
-export async function look({ ceph, status, object }: Pass): Promise<View> {
+export async function look(world: World, act: Act): Promise<View> {
+  const { object } = world;
+  const { ceph } = act;
   const filesystem = filesystemIn(await fsDump(ceph), object.spec.filesystemName);
   if (filesystem === undefined) return { state: "missing" };
   if (!isServed(filesystem.mdsmap)) return { state: "unserved", why: "no MDS serves it" };
-  if (!status.mgrmap.available) return { state: "unserved", why: "no mgr is active" };
+  if (!world.ceph.status.mgrmap.available) return { state: "unserved", why: "no mgr is active" };
   try {
     return { state: "served", group: await subvolumeGroup(ceph, object.spec.filesystemName, groupNameOf(object)) };
   } catch (error) {

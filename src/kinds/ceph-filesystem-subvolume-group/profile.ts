@@ -6,15 +6,16 @@ import type { ProfileSecrets } from "../../csi/client-profile.ts";
 import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/ensure-client-profile.ts";
 import { driverMountOptions, type MountOptions, mountOptionsOf } from "../../csi/mount-options.ts";
 import { removeClientProfile } from "../../csi/remove-client-profile.ts";
-import type { Pass } from "./observe.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import type { World } from "./observe.ts";
 
 /** Ensures the ClientProfile with which the CSI drivers create volumes in the group. */
-export async function ensureProfile(pass: Pass): Promise<EnsuredProfile> {
-  const { deps, object, namespace, cluster } = pass;
-  const ofDriver = await driverMountOptions(deps, withDefaults(cluster.spec), deps.operatorNamespace);
-  return ensureClientProfile(deps, {
-    ...placeOf(pass),
-    spec: profileSpec(object, cluster, await chosenSecret(deps.kube, namespace, "cephfsProvisioner"), ofDriver),
+export async function ensureProfile(world: World, act: Act): Promise<EnsuredProfile> {
+  const { object, namespace, cluster } = world;
+  const ofDriver = await driverMountOptions(act, withDefaults(cluster.spec), world.operatorNamespace);
+  return ensureClientProfile(act, {
+    ...placeOf(world),
+    spec: profileSpec(object, cluster, await chosenSecret(act.kube, namespace, "cephfsProvisioner"), ofDriver),
   });
 }
 
@@ -37,12 +38,12 @@ export function profileSpec(
 }
 
 /** Deletes the group's ClientProfile. */
-export function removeProfile(pass: Pass): Promise<void> {
-  return removeClientProfile(pass.deps, placeOf(pass));
+export function removeProfile(world: World, act: Act): Promise<void> {
+  return removeClientProfile(act, placeOf(world));
 }
 
-const placeOf = ({ deps, object, namespace, name }: Pass): Omit<WantedProfile, "spec"> => ({
+const placeOf = ({ object, namespace, name, operatorNamespace }: World): Omit<WantedProfile, "spec"> => ({
   owner: { kind: CephFilesystemSubVolumeGroup, namespace, name },
-  operatorNamespace: deps.operatorNamespace,
+  operatorNamespace,
   clusterId: clusterIdOf(object),
 });

@@ -14,35 +14,33 @@ import {
   type SubvolumeGroup,
   subvolumeGroupPins,
 } from "../../ceph/commands/subvolume-groups.ts";
-import type { ChildFindings } from "../../reconcile/child-kind.ts";
+import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
 import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import { isDone, type StepResult, type Steps } from "../../reconcile/steps.ts";
 import { explainGroup, type GroupFact } from "./explain.ts";
-import { look, type Pass } from "./observe.ts";
+import { look, type World } from "./observe.ts";
 import { ensureProfile } from "./profile.ts";
 import type { GroupReason } from "./reasons.ts";
 
 type Outcome = StepOutcome<GroupReason>;
-type Findings = ChildFindings<NonNullable<CephFilesystemSubVolumeGroup["status"]>>;
 
-/** The group as the status reports it. */
-interface Result {
-  readonly outcome: Outcome;
-  /** Its MDS pinning; undefined if unknown. */
-  readonly pinning: string | undefined;
-}
+/** Finds the group's MDS pinning, if it is known. */
+type Result = StepResult<string, GroupReason>;
 
 /** Runs all steps in order: the group, its quota, its MDS pinning, and its ClientProfile for the CSI drivers. */
-export async function reconcileGroup(pass: Pass): Promise<Findings> {
-  const { deps, object, namespace } = pass;
-  const older = olderOf(object, await deps.kube.list(CephFilesystemSubVolumeGroup, { namespace }), fullNameOf);
-  const { outcome, pinning } = older === undefined ? await ensureGroup(pass) : { outcome: groupTaken(object, older), pinning: undefined };
-  const profile = outcome.state === "done" ? await ensureProfile(pass) : undefined;
-  return {
-    outcomes: [outcome, ...(profile === undefined ? [] : [profile.outcome])],
-    status: { info: { clusterID: clusterIdOf(object), ...(pinning === undefined ? {} : { pinning }) } },
-    remarks: profile?.remarks ?? [],
-  };
+export async function reconcileGroup(world: World, act: Act, { run, report }: Steps): Promise<OwnStatus<CephFilesystemSubVolumeGroup>> {
+  const { object, namespace } = world;
+  const clusterID = clusterIdOf(object);
+  const older = olderOf(object, await act.kube.list(CephFilesystemSubVolumeGroup, { namespace }), fullNameOf);
+  if (older !== undefined) {
+    report(groupTaken(object, older));
+    return { info: { clusterID } };
+  }
+  const group = await run("subvolumeGroup", () => ensureGroup(world, act));
+  if (isDone(group)) await run("clientProfile", () => ensureProfile(world, act));
+  return { info: { clusterID, ...(group.found === undefined ? {} : { pinning: group.found }) } };
 }
 
 const fullNameOf = (object: CephFilesystemSubVolumeGroup) => `${object.spec.filesystemName}/${groupNameOf(object)}`;
@@ -59,34 +57,32 @@ function groupTaken(object: CephFilesystemSubVolumeGroup, { metadata }: CephFile
   );
 }
 
-async function ensureGroup(pass: Pass): Promise<Result> {
-  const { object, now } = pass;
+async function ensureGroup(world: World, act: Act): Promise<Outcome | Result> {
+  const { object, now } = world;
   const { filesystemName } = object.spec;
   const say = (fact: GroupFact) => explainGroup({ group: groupNameOf(object), filesystem: filesystemName }, fact);
-  const unpinned = (outcome: Outcome): Result => ({ outcome, pinning: undefined });
   const later = recheckDelay(Date.parse(object.metadata.creationTimestamp ?? ""), now);
-  const view = await look(pass);
+  const view = await look(world, act);
   switch (view.state) {
     case "missing":
-      return unpinned(waiting("FilesystemMissing", say({ type: "filesystemMissing" }), later));
+      return waiting("FilesystemMissing", say({ type: "filesystemMissing" }), later);
     case "unserved":
-      return unpinned(waiting("FilesystemNotServed", say({ type: "unserved", why: view.why }), later));
+      return waiting("FilesystemNotServed", say({ type: "unserved", why: view.why }), later);
     case "served":
       try {
-        const conflict = view.group === undefined ? await make(pass) : await adjust(pass, view.group);
-        return conflict === undefined ? { outcome: done, pinning: await ensurePins(pass) } : unpinned(conflict);
+        const conflict = view.group === undefined ? await make(world, act) : await adjust(world, act, view.group);
+        return conflict === undefined ? { outcome: done, found: await ensurePins(world, act) } : conflict;
       } catch (error) {
         // a mgr that does not know the file system yet reports that it does not exist
         if (isCephError(error, "ENOENT", "EAGAIN", "timedOut"))
-          return unpinned(waiting("MakingGroup", say({ type: "making", words: error.message }), 2000));
-        if (isCephError(error, "EINVAL", "ERANGE"))
-          return unpinned(blocked("GroupRefused", say({ type: "refused", words: error.message }), 30_000));
+          return waiting("MakingGroup", say({ type: "making", words: error.message }), 2000);
+        if (isCephError(error, "EINVAL", "ERANGE")) return blocked("GroupRefused", say({ type: "refused", words: error.message }), 30_000);
         throw error;
       }
   }
 }
 
-async function make({ ceph, object }: Pass): Promise<undefined> {
+async function make({ object }: World, { ceph }: Act): Promise<undefined> {
   const { filesystemName, dataPoolName } = object.spec;
   const quota = quotaOf(object);
   await createSubvolumeGroup(ceph, filesystemName, groupNameOf(object), {
@@ -99,7 +95,7 @@ async function make({ ceph, object }: Pass): Promise<undefined> {
  * Updates an existing group. Its files are never moved, and its quota is never set below its current size. Returns an outcome if the group is
  * in another pool than the spec asks for.
  */
-async function adjust({ ceph, object }: Pass, found: SubvolumeGroup): Promise<Outcome | undefined> {
+async function adjust({ object }: World, { ceph }: Act, found: SubvolumeGroup): Promise<Outcome | undefined> {
   const { filesystemName, dataPoolName } = object.spec;
   const name = groupNameOf(object);
   if (dataPoolName !== undefined && dataPoolName !== "" && found.data_pool !== dataPoolName) {
@@ -115,7 +111,7 @@ async function adjust({ ceph, object }: Pass, found: SubvolumeGroup): Promise<Ou
 }
 
 /** Sets each pin that differs: Ceph keeps a former one next to a new one of another type. */
-async function ensurePins({ ceph, object }: Pass): Promise<string> {
+async function ensurePins({ object }: World, { ceph }: Act): Promise<string> {
   const { filesystemName } = object.spec;
   const name = groupNameOf(object);
   const wanted = pinsOf(object);

@@ -1,3 +1,4 @@
+import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup, groupNameOf } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import {
@@ -9,36 +10,35 @@ import {
   subvolumeSnapshots,
   subvolumes,
 } from "../../ceph/commands/subvolume-groups.ts";
-import { defineKind } from "../../kube/object.ts";
-import type { ChildReason, Dependents } from "../../reconcile/child-kind.ts";
+import type { ChildReason } from "../../reconcile/child-kind.ts";
+import type { Dependents } from "../../reconcile/dependents.ts";
 import { isForced } from "../../reconcile/is-forced.ts";
 import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
 import { explainGroup, type GroupFact } from "./explain.ts";
-import { look, type Pass } from "./observe.ts";
+import { look, type World } from "./observe.ts";
 import { removeProfile } from "./profile.ts";
 import type { GroupReason } from "./reasons.ts";
-
-/** Kinds do not import each other: this definition is only for checking whether the CephFilesystem exists. */
-const Filesystem = defineKind({ apiVersion: "ceph.rook.io/v1", kind: "CephFilesystem", plural: "cephfilesystems", namespaced: true });
 
 /** Number of subvolumes to delete in one pass: each one takes the mgr a moment. */
 const atOnce = 50;
 
 /** The subvolumes in the group; empty if another object manages the same group, or if they may be deleted with it. */
-export async function groupDependents(pass: Pass): Promise<readonly Dependents[]> {
-  const { ceph, object } = pass;
-  const view = await look(pass);
-  if (isForced(object) || view.state !== "served" || view.group === undefined || (await isSharedBy(pass))) return [];
+export async function groupDependents(world: World, act: Act): Promise<readonly Dependents[]> {
+  const { object } = world;
+  const { ceph } = act;
+  const view = await look(world, act);
+  if (isForced(object) || view.state !== "served" || view.group === undefined || (await isSharedBy(world, act))) return [];
   const name = groupNameOf(object);
   const inside = await subvolumes(ceph, object.spec.filesystemName, name);
   return inside.length === 0 ? [] : [{ what: `subvolumes in group ${name}`, count: inside.length, names: inside }];
 }
 
 /** Removes the group from the file system, then its ClientProfile. Both stay if another object manages the group. */
-export async function removeGroup(pass: Pass): Promise<StepOutcome<ChildReason<GroupReason>>> {
-  if (await isSharedBy(pass)) return done;
-  const outcome = await removeFromCeph(pass);
-  if (outcome.state === "done") await removeProfile(pass);
+export async function removeGroup(world: World, act: Act): Promise<StepOutcome<ChildReason<GroupReason>>> {
+  if (await isSharedBy(world, act)) return done;
+  const outcome = await removeFromCeph(world, act);
+  if (outcome.state === "done") await removeProfile(world, act);
   return outcome;
 }
 
@@ -47,15 +47,16 @@ export async function removeGroup(pass: Pass): Promise<StepOutcome<ChildReason<G
  * first. The group csi belongs to the CephFilesystem and only loses its quota. If no MDS serves the file system, and its CephFilesystem is
  * being deleted or does not exist, the group stays: the deletion of the file system checks its contents.
  */
-async function removeFromCeph(pass: Pass): Promise<StepOutcome<ChildReason<GroupReason>>> {
-  const { ceph, deps, object, namespace, now } = pass;
+async function removeFromCeph(world: World, act: Act): Promise<StepOutcome<ChildReason<GroupReason>>> {
+  const { object, namespace, now } = world;
+  const { ceph, live } = act;
   const { filesystemName } = object.spec;
   const name = groupNameOf(object);
   const say = (fact: GroupFact) => explainGroup({ group: name, filesystem: filesystemName }, fact);
-  const view = await look(pass);
+  const view = await look(world, act);
   if (view.state === "missing") return done;
   if (view.state === "unserved") {
-    const filesystem = await deps.live.get(Filesystem, { namespace, name: filesystemName });
+    const filesystem = await live.get(CephFilesystem, { namespace, name: filesystemName });
     if (filesystem === undefined || filesystem.metadata.deletionTimestamp !== undefined) return done;
     const since = Date.parse(object.metadata.deletionTimestamp ?? "");
     return waiting("FilesystemNotServed", say({ type: "contentsUnknown", why: view.why }), recheckDelay(since, now));
@@ -63,7 +64,7 @@ async function removeFromCeph(pass: Pass): Promise<StepOutcome<ChildReason<Group
   if (view.group === undefined) return done;
   try {
     if (isForced(object)) {
-      const left = await empty(pass, name);
+      const left = await empty(world, act, name);
       if (left > 0) return waiting("Deleting", say({ type: "emptying", left }), 200);
     }
     if (name !== csiGroup) await removeSubvolumeGroup(ceph, filesystemName, name);
@@ -77,7 +78,7 @@ async function removeFromCeph(pass: Pass): Promise<StepOutcome<ChildReason<Group
 }
 
 /** Deletes subvolumes of the group with their snapshots. Returns how many are left. */
-async function empty({ ceph, object }: Pass, group: string): Promise<number> {
+async function empty({ object }: World, { ceph }: Act, group: string): Promise<number> {
   const { filesystemName } = object.spec;
   const inside = await subvolumes(ceph, filesystemName, group);
   for (const subvolume of inside.slice(0, atOnce)) {
@@ -89,8 +90,8 @@ async function empty({ ceph, object }: Pass, group: string): Promise<number> {
 }
 
 /** Whether another object manages the same group and is not being deleted. */
-async function isSharedBy({ deps, object, namespace }: Pass): Promise<boolean> {
-  const all = await deps.live.list(CephFilesystemSubVolumeGroup, { namespace });
+async function isSharedBy({ object, namespace }: World, { live }: Act): Promise<boolean> {
+  const all = await live.list(CephFilesystemSubVolumeGroup, { namespace });
   return all.some(
     (other) =>
       other.metadata.uid !== object.metadata.uid &&

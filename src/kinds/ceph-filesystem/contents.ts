@@ -8,14 +8,17 @@ import { subvolumeGroups, subvolumes } from "../../ceph/commands/subvolume-group
 import { sayUncounted } from "../../pools/say-uncounted.ts";
 import { whyUncounted } from "../../pools/why-uncounted.ts";
 import type { Dependents } from "../../reconcile/dependents.ts";
-import type { Pass } from "./observe.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import type { World } from "./observe.ts";
 
 /**
  * Lists what users have in a file system: its subvolumes, group by group, or else the objects of files outside of subvolumes. A file system
  * that was never served is empty. For one that a user has taken offline, for example for repairs, Ceph cannot list the contents.
  */
-export async function contentsOf(pass: Pass, filesystem: Filesystem): Promise<Contents> {
-  const { ceph, object, status } = pass;
+export async function contentsOf(world: World, act: Act, filesystem: Filesystem): Promise<Contents> {
+  const { object } = world;
+  const { ceph } = act;
+  const { status } = world.ceph;
   const { mdsmap } = filesystem;
   const name = nameOf(object);
   if (!wasServed(mdsmap)) return { state: "known", found: [] };
@@ -36,7 +39,7 @@ export async function contentsOf(pass: Pass, filesystem: Filesystem): Promise<Co
     if (!isCephError(error)) throw error;
     return { state: "unknown", why: `the mgr module volumes does not respond: ${error.message}` };
   }
-  return found.length > 0 ? { state: "known", found } : filesOf(pass, filesystem);
+  return found.length > 0 ? { state: "known", found } : filesOf({ ceph, status }, filesystem);
 }
 
 /** What is in a file system, or why Ceph cannot tell. */

@@ -1,29 +1,28 @@
 import { nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { createSubvolumeGroup, csiGroup, subvolumeGroups } from "../../ceph/commands/subvolume-groups.ts";
-import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import { done, waiting } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import type { StepResult } from "../../reconcile/steps.ts";
 import { explainFilesystem } from "./explain.ts";
-import type { Pass } from "./observe.ts";
+import type { World } from "./observe.ts";
 import type { FilesystemReason } from "./reasons.ts";
 
 /**
  * Creates the subvolume group for the volumes of the CSI driver. Without the mgr module volumes neither the group nor volumes can exist.
  * The file system works anyway, so that is only reported.
  */
-export async function ensureCsiGroup({
-  ceph,
-  object,
-  status,
-}: Pass): Promise<{ readonly outcome: StepOutcome<FilesystemReason>; readonly remarks: readonly string[] }> {
+export async function ensureCsiGroup(world: World, act: Act): Promise<StepResult<never, FilesystemReason>> {
+  const { object } = world;
+  const { ceph } = act;
   const name = nameOf(object);
   const later = (why: string) => ({
     outcome: waiting<FilesystemReason>("MakingCsiGroup", explainFilesystem(object, { type: "csiGroupLater", why }), 2000),
-    remarks: [],
   });
-  if (!status.mgrmap.available) return later("no mgr is active");
+  if (!world.ceph.status.mgrmap.available) return later("no mgr is active");
   try {
     if (!(await subvolumeGroups(ceph, name)).includes(csiGroup)) await createSubvolumeGroup(ceph, name, csiGroup);
-    return { outcome: done, remarks: [] };
+    return { outcome: done };
   } catch (error) {
     if (isCephError(error, "EINVAL"))
       return {

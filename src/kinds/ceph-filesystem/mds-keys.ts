@@ -8,38 +8,40 @@ import { keyTypeOf } from "../../daemons/key-type.ts";
 import { ownedBy } from "../../daemons/pod/metadata.ts";
 import { rejectionOf } from "../../kube/client/rejection-of.ts";
 import { parseQuantity } from "../../kube/objects/quantity.ts";
+import type { Act } from "../../reconcile/pass.ts";
 import { mdsType } from "./daemon-type.ts";
 import type { MdsImages } from "./mds-image.ts";
-import { contextFor, type Pass } from "./observe.ts";
+import { contextFor, type World } from "./observe.ts";
 
 /**
  * Creates the MDSs' keys in Ceph and their Secrets, and their settings in Ceph's configuration. Returns a sentence for each setting in Ceph
  * that is not in the spec, and the Secrets that the API server rejects.
  */
 export async function mdsKeys(
-  pass: Pass,
+  world: World,
+  act: Act,
   mdss: readonly string[],
   plan: MdsImages["plan"],
 ): Promise<{ readonly remarks: readonly string[]; readonly rejected: readonly Troubled[] }> {
-  const { deps, ceph, now } = pass;
+  const { now } = world;
+  const { ceph } = act;
   const current = await configDump(ceph);
-  const context = contextFor(pass);
+  const context = contextFor(world);
   const keyType = keyTypeOf({ context, versions: plan });
   const rejected: Troubled[] = [];
   await Promise.all(
     mdss.map(async (mds) => {
       const secret = ownedBy(context, names.keyring(mds));
-      const act = { ...deps, ceph, apply: pass.apply };
       const why = await rejectionOf(() => ensureDaemonKey(act, { type: mdsType, id: mds, secret, keyType, now }));
       if (why !== undefined) rejected.push({ object: `Secret ${secret.name ?? ""}`, trouble: rejectionTrouble(why) });
-      await settings(pass, mds, current);
+      await settings(world, act, mds, current);
     }),
   );
-  return { remarks: mdss.flatMap((mds) => leftSettings(pass, mds, current)), rejected };
+  return { remarks: mdss.flatMap((mds) => leftSettings(world, mds, current)), rejected };
 }
 
 /** Settings in Ceph that the spec does not contain; a user may have set them by hand. */
-function leftSettings({ cluster, object }: Pass, mds: string, current: readonly ConfigSetting[]): string[] {
+function leftSettings({ cluster, object }: World, mds: string, current: readonly ConfigSetting[]): string[] {
   const section = `mds.${mds}`;
   const asked = { ...cluster.spec.cephConfig?.[section], ...mdsSettings(object) };
   return current
@@ -51,7 +53,7 @@ function leftSettings({ cluster, object }: Pass, mds: string, current: readonly 
 }
 
 /** Sets the MDS's options in Ceph's configuration, except those that the CephCluster's cephConfig sets. */
-async function settings({ ceph, cluster, object }: Pass, mds: string, current: readonly ConfigSetting[]): Promise<void> {
+async function settings({ cluster, object }: World, { ceph }: Act, mds: string, current: readonly ConfigSetting[]): Promise<void> {
   const section = `mds.${mds}`;
   const said = cluster.spec.cephConfig?.[section] ?? {};
   for (const [name, value] of Object.entries(mdsSettings(object))) {

@@ -3,12 +3,12 @@ import { standbysOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { mdsOkToStop } from "../../ceph/commands/mds.ts";
 import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { type Rollout, rollOut } from "../../daemons/rollout/roll-out.ts";
-import { restartsBefore } from "../../reconcile/restarts-before.ts";
+import type { Act } from "../../reconcile/pass.ts";
 import { mdsDeployment } from "./build.ts";
 import { mdsType } from "./daemon-type.ts";
 import { hasSettled } from "./decide.ts";
 import type { MdsView } from "./mds-view.ts";
-import { contextFor, type Pass, type View } from "./observe.ts";
+import { contextFor, type View, type World } from "./observe.ts";
 
 /** Why an MDS must not be restarted for a change of its Pod. */
 export type MdsHold =
@@ -27,7 +27,8 @@ export type MdsHold =
  * `oldest` is the image for new MDSs until it is the MDSs' turn in an update. `asSeen` is called before each change.
  */
 export function rollOutMdss(
-  pass: Pass,
+  world: World,
+  act: Act,
   view: View,
   input: { readonly managed: readonly MdsView[]; readonly oldest: NonNullable<View["oldest"]>; readonly asSeen: () => Promise<boolean> },
 ): Promise<Rollout<MdsHold>> {
@@ -38,11 +39,11 @@ export function rollOutMdss(
   const views = new Map(managed.map((mds) => [daemonOf(mds), mds]));
   const roleOf = (daemon: string) => views.get(daemon)?.role ?? "none";
   return rollOut<MdsHold>(
-    { ...view, now: pass.now, context: pass, unmanaged: new Set() },
-    { ...pass.deps, apply: pass.apply },
+    { ...view, now: world.now, context: world, unmanaged: new Set() },
+    act,
     inChangeOrder(managed).map((mds) => ({
       daemon: daemonOf(mds),
-      build: (image) => mdsDeployment(contextFor(pass), pass.object, mds.name, image),
+      build: (image) => mdsDeployment(contextFor(world), world.object, mds.name, image),
     })),
     {
       type: mdsType,
@@ -58,7 +59,7 @@ export function rollOutMdss(
       asSeen,
       mayStop: async (daemon) => {
         const mds = views.get(daemon);
-        return mds && (holdOf(mds, { isReduced }) ?? (await othersFirst(pass)) ?? (await refusalOf(pass, mds.name)));
+        return mds && (holdOf(mds, { isReduced }) ?? (await othersFirst(act)) ?? (await refusalOf(world, act, mds.name)));
       },
     },
   );
@@ -90,8 +91,8 @@ export function mayMixReleases({ versions, filesystem }: Pick<View, "versions" |
 }
 
 /** Whether other daemons restart before any MDS. */
-async function othersFirst({ deps, cluster, signal }: Pass): Promise<MdsHold | undefined> {
-  const first = await restartsBefore(mdsType.updateTurn, deps, cluster, signal);
+async function othersFirst({ restartsBefore }: Act): Promise<MdsHold | undefined> {
+  const first = await restartsBefore(mdsType.updateTurn);
   return first === undefined ? undefined : { type: "othersFirst", first };
 }
 
@@ -99,7 +100,7 @@ async function othersFirst({ deps, cluster, signal }: Pass): Promise<MdsHold | u
  * Why Ceph refuses to stop an MDS now; undefined if it may be stopped. Without standbys in the spec Ceph's refusal is ignored: no MDS could
  * ever take over, so the file system pauses in any case.
  */
-async function refusalOf({ ceph, object, cluster }: Pass, mds: string): Promise<MdsHold | undefined> {
+async function refusalOf({ object, cluster }: World, { ceph }: Act, mds: string): Promise<MdsHold | undefined> {
   if (withDefaults(cluster.spec).upgrade.skipChecks) return undefined;
   const verdict = await mdsOkToStop(ceph, [mds]);
   return verdict.ok || standbysOf(object) === 0 ? undefined : { type: "refused", words: verdict.why };

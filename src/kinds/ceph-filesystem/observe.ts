@@ -14,13 +14,13 @@ import type { DaemonContext } from "../../daemons/pod/context.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { usableSpec } from "../../daemons/usable-spec.ts";
 import { Deployment, Pod } from "../../kube/kinds.ts";
-import type { ChildPass } from "../../reconcile/child-pass.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { mdsType } from "./daemon-type.ts";
 import type { MdsVersions } from "./decide.ts";
 import { type MdsImages, mdsImages } from "./mds-image.ts";
 import { type MdsView, viewMds } from "./mds-view.ts";
 
-export type Pass = ChildPass<CephFilesystem>;
+export type World = ChildWorld<CephFilesystem>;
 
 /** The state at the start of a pass. */
 export interface View extends MdsImages {
@@ -41,14 +41,14 @@ export interface View extends MdsImages {
 }
 
 /** Reads the state once for a pass. */
-export async function look({ deps, ceph, cluster, namespace, object }: Pass): Promise<View> {
+export async function look({ cluster, namespace, object, now, daemonTypes }: World, { kube, ceph }: Act): Promise<View> {
   const labels = { rook_cluster: namespace };
   const [map, versions, running, all, allPods] = await Promise.all([
     fsDump(ceph),
     daemonVersions(ceph),
     mdsVersions(ceph),
-    deps.kube.list(Deployment, { namespace, labels }),
-    deps.kube.list(Pod, { namespace, labels }),
+    kube.list(Deployment, { namespace, labels }),
+    kube.list(Pod, { namespace, labels }),
   ]);
   const pods = allPods.filter((each) => appOf(each) === mdsType.app);
   const ours = all.filter(
@@ -61,16 +61,15 @@ export async function look({ deps, ceph, cluster, namespace, object }: Pass): Pr
   const unmanaged = new Set(
     ours.flatMap(({ metadata }) => (metadata.labels?.[doNotReconcileLabel] === undefined ? [] : (metadata.labels["mds"] ?? []))),
   );
-  const types = typesBefore(deps);
-  const lasting = lastingTypes(types, { deployments: all, pods: allPods, now: deps.clock.now() });
+  const types = typesBefore({ daemonTypes });
+  const lasting = lastingTypes(types, { deployments: all, pods: allPods, now });
   const images = mdsImages(cluster.spec.cephVersion?.image ?? "", types, { deployments: all, versions, lasting });
   const minded = ours.filter(({ metadata }) => !unmanaged.has(metadata.labels?.["mds"] ?? ""));
   const run = minded.flatMap((deployment) => imageOfDeployment(deployment) ?? []);
   const podsOf = Map.groupBy(pods, ({ metadata }) => metadata.labels?.["mds"]);
   const isEnding = pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined && isMdsOf(object, metadata.labels?.["mds"] ?? ""));
   // a tag may mean different versions on different nodes permanently
-  const haveLasted =
-    !isEnding && minded.every((each) => hasLasted(each, podsOf.get(each.metadata.labels?.["mds"]) ?? [], deps.clock.now()));
+  const haveLasted = !isEnding && minded.every((each) => hasLasted(each, podsOf.get(each.metadata.labels?.["mds"]) ?? [], now));
   const filesystem = filesystemIn(map, nameOf(object));
   const members = new Set(Object.values(filesystem?.mdsmap.info ?? {}).map(({ name }) => name));
   const isCounted = (mds: string) => !unmanaged.has(mds) && (members.has(mds) || isMdsOf(object, mds));
@@ -107,30 +106,31 @@ export function howVersionsGo(
 }
 
 /** Daemon types that are updated before MDSs. */
-export function typesBefore({ daemonTypes }: Pass["deps"]): readonly DaemonType[] {
+export function typesBefore({ daemonTypes }: Pick<World, "daemonTypes">): readonly DaemonType[] {
   return daemonTypes.filter(({ updateTurn }) => updateTurn < mdsType.updateTurn);
 }
 
 /** The context for building an MDS's Deployment. */
 export function contextFor({
-  deps,
   cluster,
   namespace,
   object,
-  status,
   deployments,
-}: Pick<Pass, "deps" | "cluster" | "namespace" | "object" | "deployments"> & {
-  readonly status: Pick<Pass["status"], "fsid">;
+  operatorNamespace,
+  hostAccess,
+  ceph,
+}: Omit<World, "now" | "name" | "owner" | "daemonTypes" | "ceph"> & {
+  readonly ceph: { readonly status: { readonly fsid: string } };
 }): DaemonContext {
   const spec = withDefaults(usableSpec(cluster.spec, deployments));
   return {
     namespace,
     clusterName: cluster.metadata.name ?? "",
-    operatorNamespace: deps.operatorNamespace,
-    ...(deps.hostAccess ? { hostAccess: deps.hostAccess } : {}),
+    operatorNamespace,
+    ...(hostAccess ? { hostAccess } : {}),
     owner: ownerReference(object),
     spec,
-    fsid: status.fsid,
+    fsid: ceph.status.fsid,
     isMsgr2Only: isMsgr2Only(spec, deployments),
   };
 }

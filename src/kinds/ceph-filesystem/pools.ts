@@ -1,64 +1,59 @@
 import { type CephFilesystem, dataPoolsOf, metadataPoolOf, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { poolDefaultsOf, type WantedPool } from "../../api/shared/pool-spec.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
-import { addDataPool, allowSeveralFilesystems, type Filesystem, newFilesystem } from "../../ceph/commands/fs.ts";
+import { addDataPool, allowSeveralFilesystems, type Filesystem, filesystemIn, fsDump, newFilesystem } from "../../ceph/commands/fs.ts";
 import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
-import { ensurePool, type PoolFindings } from "../../pools/ensure-pool.ts";
-import { isForming } from "../../pools/is-forming.ts";
+import { ensurePool } from "../../pools/ensure-pool.ts";
+import { poolPassOf } from "../../pools/pool-pass.ts";
 import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import type { StepResult } from "../../reconcile/steps.ts";
 import { explainFilesystem, type FilesystemFact } from "./explain.ts";
-import type { Pass, View } from "./observe.ts";
+import type { View, World } from "./observe.ts";
 import { poolsOfOthers } from "./own-pools.ts";
 import type { FilesystemReason } from "./reasons.ts";
 
 type Outcome = StepOutcome<FilesystemReason>;
 
-/** Result of reconciling the pools and the file system on them. */
-export interface PoolsFindings {
-  readonly outcomes: readonly Outcome[];
-  readonly remarks: readonly string[];
-  /** Whether Ceph's map of file systems has changed since the start of the pass. */
-  readonly hasChanged: boolean;
-}
-
-/** Reconciles the pools and the file system on them. */
-export async function pools(pass: Pass, view: View): Promise<PoolsFindings> {
-  const { cluster, now, object } = pass;
+/** Reconciles the pools and the file system on them. Finds the file system as it is now, if this step has changed it. */
+export async function ensurePools(world: World, act: Act, view: View): Promise<Outcome | StepResult<Filesystem, FilesystemReason>> {
+  const { object } = world;
   // a spec without data pools adopts an existing file system, whose pools stay unmanaged
-  if (dataPoolsOf(object).length === 0) return { outcomes: [done], remarks: [], hasChanged: false };
-  const there = await poolDetails(pass.ceph);
+  if (dataPoolsOf(object).length === 0) return done;
+  const there = await poolDetails(act.ceph);
   const [taken] = poolsOfOthers(object, there);
   if (taken !== undefined) {
     const message = explainFilesystem(object, { type: "poolTaken", ...taken });
-    return { outcomes: [blocked("PoolTaken", message, 30_000)], remarks: [], hasChanged: false };
+    return blocked("PoolTaken", message, 30_000);
   }
   const { filesystem } = view;
   const used = filesystem && poolsOf(filesystem, there);
-  const [metadata, ...data] = wantedPools(pass);
+  const [metadata, ...data] = wantedPools(world);
   const hasOtherMetadata = used !== undefined && used.metadata !== metadata.name;
   // Rook creates a pool when an entry of the spec gets another name, and adds it if it is a data pool; the former one stays in use
   if (hasOtherMetadata && !data.some(({ name }) => used.data.includes(name))) {
     const message = explainFilesystem(object, { type: "otherPools", ...used });
-    return { outcomes: [blocked("FilesystemConflict", message, 30_000)], remarks: [], hasChanged: false };
+    return blocked("FilesystemConflict", message, 30_000);
   }
   const wanted = hasOtherMetadata ? data : [metadata, ...data];
-  const found = await Promise.all(wanted.map((pool) => ensurePool({ ...pass, isForming: isForming(cluster, now) }, pool)));
-  const outcomes: Outcome[] = found.map(({ outcome }) => outcome);
-  const remarks = found.flatMap((each: PoolFindings) => each.remarks);
-  if (found.some(({ pool }) => pool === undefined)) return { outcomes, remarks, hasChanged: false };
+  const found = await Promise.all(wanted.map((pool) => ensurePool(poolPassOf(world, act), pool)));
+  const outcomes = found.map(({ outcome }) => outcome);
+  const resultOf = (...parts: Outcome[]) => ({ outcome: parts.find(({ state }) => state !== "done") ?? done, parts });
+  if (found.some(({ pool }) => pool === undefined)) return resultOf(...outcomes);
   try {
-    if (used === undefined) await make(pass, view);
+    if (used === undefined) await make(world, act, view);
     const has = used?.data ?? dataPoolsOf(object).slice(0, 1);
     const more = dataPoolsOf(object).filter((pool) => !has.includes(pool));
-    for (const pool of more) await addDataPool(pass.ceph, nameOf(object), pool);
+    for (const pool of more) await addDataPool(act.ceph, nameOf(object), pool);
+    const beyond = used === undefined ? [] : beyondSpec(object, used).map((fact) => explainFilesystem(object, fact));
     return {
-      outcomes: [...outcomes, done],
-      remarks: [...remarks, ...(used === undefined ? [] : beyondSpec(object, used).map((fact) => explainFilesystem(object, fact)))],
-      hasChanged: used === undefined || more.length > 0,
+      ...resultOf(...outcomes),
+      remarks: [...found.flatMap(({ remarks }) => remarks), ...beyond],
+      found: used === undefined || more.length > 0 ? filesystemIn(await fsDump(act.ceph), nameOf(object)) : undefined,
     };
   } catch (error) {
     if (!isCephError(error, "EINVAL", "EPERM")) throw error;
-    return { outcomes: [...outcomes, blocked("FilesystemRefused", error.message, 30_000)], remarks, hasChanged: false };
+    return resultOf(...outcomes, blocked("FilesystemRefused", error.message, 30_000));
   }
 }
 
@@ -84,12 +79,12 @@ function beyondSpec(object: CephFilesystem, { metadata, data }: UsedPools): File
   ];
 }
 
-async function make({ ceph, object }: Pass, { map }: View): Promise<void> {
+async function make({ object }: World, { ceph }: Act, { map }: View): Promise<void> {
   if (!map.feature_flags.enable_multiple) await allowSeveralFilesystems(ceph);
   await newFilesystem(ceph, nameOf(object), { metadata: metadataPoolOf(object), data: dataPoolsOf(object)[0] ?? "" });
 }
 
-function wantedPools({ object, cluster }: Pass): [metadata: WantedPool, ...data: WantedPool[]] {
+function wantedPools({ object, cluster }: World): [metadata: WantedPool, ...data: WantedPool[]] {
   const { metadataPool, dataPools } = object.spec;
   const common = {
     application: "cephfs",

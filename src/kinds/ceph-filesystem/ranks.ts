@@ -2,9 +2,10 @@ import { nameOf, ranksOf, standbysOf } from "../../api/ceph-filesystem/ceph-file
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { type Filesystem, type MdsInfo, type MdsMap, setFilesystem, takenAway } from "../../ceph/commands/fs.ts";
 import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
 import { type FilesystemSettings, hasSettled, type MdsVersions, missingSettings, wantedSettings } from "./decide.ts";
 import { explainFilesystem, sayRanks } from "./explain.ts";
-import type { Pass } from "./observe.ts";
+import type { World } from "./observe.ts";
 import type { FilesystemReason } from "./reasons.ts";
 
 type Outcome = StepOutcome<FilesystemReason>;
@@ -15,12 +16,14 @@ const settingNames = ["allow_standby_replay", "max_mds", "standby_count_wanted"]
  * Reconciles the number of ranks and standbys; done once all wanted ranks are active and all standbys exist. `asSeen` is called before each
  * change.
  */
-export async function ranks(
-  pass: Pass,
+export async function ensureRanks(
+  world: World,
+  act: Act,
   filesystem: Filesystem,
   { versions, standbys, asSeen }: { readonly versions: MdsVersions; readonly standbys: number; readonly asSeen: () => Promise<boolean> },
 ): Promise<Outcome> {
-  const { ceph, object, now } = pass;
+  const { object, now } = world;
+  const { ceph } = act;
   const name = nameOf(object);
   const { mdsmap } = filesystem;
   // this check comes first, because setting max_mds would bring the file system back

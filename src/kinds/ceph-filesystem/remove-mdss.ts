@@ -3,19 +3,20 @@ import { authGet, authRemove } from "../../ceph/commands/auth.ts";
 import { type ConfigSetting, configRemove } from "../../ceph/commands/config.ts";
 import { Deployment, Pod, Secret } from "../../kube/kinds.ts";
 import { isOwnedBy } from "../../kube/objects/is-owned-by.ts";
+import type { Act } from "../../reconcile/pass.ts";
 import { mdsType } from "./daemon-type.ts";
 import { mdsSettingNames } from "./mds-keys.ts";
-import type { Pass } from "./observe.ts";
+import type { World } from "./observe.ts";
 
 /**
  * Names of all MDSs of this file system with a remaining Deployment, Secret or setting. It also finds what is deleted last, so that the
  * operator finishes an interrupted removal.
  */
-export async function mdssLeft({ deps, object, namespace, owner }: Pass, config: readonly ConfigSetting[]): Promise<string[]> {
+export async function mdssLeft({ object, namespace, owner }: World, { kube }: Act, config: readonly ConfigSetting[]): Promise<string[]> {
   const labels = { rook_cluster: namespace, app: mdsType.app };
   const [deployments, secrets] = await Promise.all([
-    deps.kube.list(Deployment, { namespace, labels }),
-    deps.kube.list(Secret, { namespace, ownerUid: owner.uid }),
+    kube.list(Deployment, { namespace, labels }),
+    kube.list(Secret, { namespace, ownerUid: owner.uid }),
   ]);
   const found = [
     ...deployments.flatMap(({ metadata }) => metadata.labels?.["mds"] ?? []),
@@ -26,25 +27,26 @@ export async function mdssLeft({ deps, object, namespace, owner }: Pass, config:
 }
 
 /** Removes an MDS: first its Deployment; once its Pod is gone, its key, settings and Secret. Returns true when nothing is left. */
-export async function removeMds(pass: Pass, mds: string, config: readonly ConfigSetting[]): Promise<boolean> {
-  const { ceph, deps, namespace, owner } = pass;
+export async function removeMds(world: World, act: Act, mds: string, config: readonly ConfigSetting[]): Promise<boolean> {
+  const { namespace, owner } = world;
+  const { ceph, live, kube } = act;
   const key = { namespace, name: names.mds(mds) };
-  const deployment = await deps.live.get(Deployment, key);
+  const deployment = await live.get(Deployment, key);
   if (deployment !== undefined) {
-    await deps.kube.delete(Deployment, key, deployment.metadata.uid === undefined ? {} : { uid: deployment.metadata.uid });
+    await kube.delete(Deployment, key, deployment.metadata.uid === undefined ? {} : { uid: deployment.metadata.uid });
     return false;
   }
-  const pods = await deps.live.list(Pod, { namespace, labels: { rook_cluster: namespace, app: mdsType.app, mds } });
+  const pods = await live.list(Pod, { namespace, labels: { rook_cluster: namespace, app: mdsType.app, mds } });
   if (pods.length > 0) return false;
   if ((await authGet(ceph, `mds.${mds}`)) !== undefined) await authRemove(ceph, `mds.${mds}`);
   const section = `mds.${mds}`;
   // settings in the CephCluster's cephConfig belong to the CephCluster
-  const said = pass.cluster.spec.cephConfig?.[section] ?? {};
+  const said = world.cluster.spec.cephConfig?.[section] ?? {};
   const ours = config.filter((each) => each.section === section && mdsSettingNames.includes(each.name) && said[each.name] === undefined);
   for (const { name } of ours) await configRemove(ceph, section, name);
   const secretKey = { namespace, name: names.keyring(mds) };
-  const secret = await deps.live.get(Secret, secretKey);
+  const secret = await live.get(Secret, secretKey);
   if (secret?.metadata.uid !== undefined && isOwnedBy(secret, owner.uid))
-    await deps.kube.delete(Secret, secretKey, { uid: secret.metadata.uid });
+    await kube.delete(Secret, secretKey, { uid: secret.metadata.uid });
   return true;
 }

@@ -1,19 +1,21 @@
 import { type CephFilesystem, dataPoolsOf, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { configDump } from "../../ceph/commands/config.ts";
 import { type Filesystem, failFilesystem, filesystemIn, fsDump, removeFilesystem } from "../../ceph/commands/fs.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
 import { isKubeError } from "../../kube/kube-error.ts";
-import { defineKind, type KubeObject } from "../../kube/object.ts";
 import { removePool } from "../../pools/remove-pool.ts";
-import type { ChildReason, Dependents } from "../../reconcile/child-kind.ts";
+import type { ChildReason } from "../../reconcile/child-kind.ts";
+import type { Dependents } from "../../reconcile/dependents.ts";
 import { isForced } from "../../reconcile/is-forced.ts";
 import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
 import { contentsOf } from "./contents.ts";
 import { explainFilesystem } from "./explain.ts";
 import { isAsSeen } from "./is-as-seen.ts";
-import { mdss } from "./mdss.ts";
-import { look, type Pass } from "./observe.ts";
+import { ensureMdss } from "./mdss.ts";
+import { look, type World } from "./observe.ts";
 import { poolsToRemove } from "./own-pools.ts";
 import type { FilesystemReason } from "./reasons.ts";
 import { isBeingRemoved, markRemoval } from "./removal-mark.ts";
@@ -21,35 +23,27 @@ import { mdssLeft, removeMds } from "./remove-mdss.ts";
 
 type Outcome = StepOutcome<ChildReason<FilesystemReason>>;
 
-/** Kinds do not import each other: this definition contains only the fields that are needed here. */
-const SubvolumeGroup = defineKind<KubeObject & { spec: { filesystemName: string } }>({
-  apiVersion: "ceph.rook.io/v1",
-  kind: "CephFilesystemSubVolumeGroup",
-  plural: "cephfilesystemsubvolumegroups",
-  namespaced: true,
-});
-
 /** What still uses the file system: CephFilesystemSubVolumeGroups, and subvolumes and files unless they may be deleted with it. */
-export async function filesystemDependents(pass: Pass): Promise<readonly Dependents[]> {
-  const groups = await groupObjects(pass);
-  const filesystem = filesystemIn(await fsDump(pass.ceph), nameOf(pass.object));
-  const isKept = outlives(pass.object);
-  const isAsked = filesystem !== undefined && !isKept && !(await mayGo(pass, filesystem));
-  const inside = isAsked ? await contentsOf(pass, filesystem) : undefined;
+export async function filesystemDependents(world: World, act: Act): Promise<readonly Dependents[]> {
+  const groups = await groupObjects(world, act);
+  const filesystem = filesystemIn(await fsDump(act.ceph), nameOf(world.object));
+  const isKept = outlives(world.object);
+  const isAsked = filesystem !== undefined && !isKept && !(await mayGo(world, act, filesystem));
+  const inside = isAsked ? await contentsOf(world, act, filesystem) : undefined;
   return [
-    ...(groups.length === 0 ? [] : [{ what: SubvolumeGroup.kind, count: groups.length, names: groups }]),
+    ...(groups.length === 0 ? [] : [{ what: CephFilesystemSubVolumeGroup.kind, count: groups.length, names: groups }]),
     ...(inside?.state === "known" ? inside.found : []),
   ];
 }
 
 /** Whether the contents need no check: the user forces the deletion, or an earlier pass has checked them. */
-async function mayGo(pass: Pass, filesystem: Filesystem): Promise<boolean> {
-  return isForced(pass.object) || (await isBeingRemoved(pass, filesystem));
+async function mayGo(world: World, act: Act, filesystem: Filesystem): Promise<boolean> {
+  return isForced(world.object) || (await isBeingRemoved(world, act, filesystem));
 }
 
-async function groupObjects({ deps, namespace, name }: Pass): Promise<string[]> {
+async function groupObjects({ namespace, name }: World, { live }: Act): Promise<string[]> {
   try {
-    const all = await deps.live.list(SubvolumeGroup, { namespace });
+    const all = await live.list(CephFilesystemSubVolumeGroup, { namespace });
     return all.filter(({ spec }) => spec.filesystemName === name).map(({ metadata }) => metadata.name ?? "");
   } catch (error) {
     // the CRD is not installed
@@ -62,18 +56,19 @@ async function groupObjects({ deps, namespace, name }: Pass): Promise<string[]> 
  * Removes the file system with its pools from Ceph, except what the spec preserves, and removes its MDSs. A preserved file system only
  * loses its MDSs: the next CephFilesystem with its name serves it again.
  */
-export async function removeFilesystemOf(pass: Pass): Promise<Outcome> {
-  const { ceph, object } = pass;
+export async function removeFilesystemOf(world: World, act: Act): Promise<Outcome> {
+  const { object } = world;
+  const { ceph } = act;
   const name = nameOf(object);
   const isKept = outlives(object);
   const filesystem = filesystemIn(await fsDump(ceph), name);
   if (filesystem !== undefined && !isKept) {
-    if (!(await mayGo(pass, filesystem))) {
-      const inside = await contentsOf(pass, filesystem);
-      if (inside.state === "unknown") return unknown(pass, inside.why);
+    if (!(await mayGo(world, act, filesystem))) {
+      const inside = await contentsOf(world, act, filesystem);
+      if (inside.state === "unknown") return unknown(world, act, inside.why);
       if (inside.found.length > 0) return waiting("ObjectHasDependents", explainFilesystem(object, { type: "subvolumesCame" }), 1000);
     }
-    await markRemoval(pass);
+    await markRemoval(world, act);
     if (filesystem.mdsmap.flags_state.joinable || Object.keys(filesystem.mdsmap.info).length > 0) await failFilesystem(ceph, name);
     try {
       await removeFilesystem(ceph, name);
@@ -88,18 +83,18 @@ export async function removeFilesystemOf(pass: Pass): Promise<Outcome> {
       if (outcome.state !== "done") return outcome;
     }
   const config = await configDump(ceph);
-  const left = await mdssLeft(pass, config);
-  const gone = await Promise.all(left.map((mds) => removeMds(pass, mds, config)));
+  const left = await mdssLeft(world, act, config);
+  const gone = await Promise.all(left.map((mds) => removeMds(world, act, mds, config)));
   const staying = left.filter((_, index) => gone[index] !== true);
   return staying.length === 0 ? done : waiting("Deleting", explainFilesystem(object, { type: "endingMdss", mdss: staying }), 1000);
 }
 
 /** Ceph cannot list the contents: the operator keeps the MDSs running, so that Ceph can list them later. */
-async function unknown(pass: Pass, why: string): Promise<Outcome> {
-  const view = await look(pass);
-  const { outcome } = await mdss(pass, view, () => isAsSeen(pass, view));
+async function unknown(world: World, act: Act, why: string): Promise<Outcome> {
+  const view = await look(world, act);
+  const { outcome } = await ensureMdss(world, act, view, () => isAsSeen(world, act, view));
   const more = "message" in outcome ? outcome.message : undefined;
-  return blocked("SubvolumesUnknown", explainFilesystem(pass.object, { type: "contentsUnknown", why, more }), 5000);
+  return blocked("SubvolumesUnknown", explainFilesystem(world.object, { type: "contentsUnknown", why, more }), 5000);
 }
 
 /**

@@ -2,9 +2,10 @@ import { CephFilesystem, mdsNamesOf, ranksOf } from "../../api/ceph-filesystem/c
 import { configDump } from "../../ceph/commands/config.ts";
 import { mdsOkToStop } from "../../ceph/commands/mds.ts";
 import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
 import { hasSettled } from "./decide.ts";
 import { explainSurplus, type SurplusFact } from "./explain.ts";
-import type { Pass, View } from "./observe.ts";
+import type { View, World } from "./observe.ts";
 import type { FilesystemReason } from "./reasons.ts";
 import { mdssLeft, removeMds } from "./remove-mdss.ts";
 
@@ -12,11 +13,12 @@ import { mdssLeft, removeMds } from "./remove-mdss.ts";
  * Removes surplus MDSs, once all wanted MDSs run and the surplus ranks have stopped. Standbys are removed at once; an MDS with a rank only
  * when Ceph confirms that another one can take over.
  */
-export async function surplus(pass: Pass, view: View): Promise<StepOutcome<FilesystemReason>> {
-  const { ceph, object, deps } = pass;
+export async function removeSurplus(world: World, act: Act, view: View): Promise<StepOutcome<FilesystemReason>> {
+  const { object } = world;
+  const { ceph, live } = act;
   const config = await configDump(ceph);
   const wanted = mdsNamesOf(object);
-  const left = (await mdssLeft(pass, config)).filter((mds) => !wanted.includes(mds) && !view.unmanaged.has(mds));
+  const left = (await mdssLeft(world, act, config)).filter((mds) => !wanted.includes(mds) && !view.unmanaged.has(mds));
   if (left.length === 0) return done;
   const wait = (fact: SurplusFact) => waiting<FilesystemReason>("ScalingMDSs", explainSurplus(object, left, fact), 2000);
   const away = view.mdss.find(({ isBack, name }) => !isBack && !view.unmanaged.has(name));
@@ -25,16 +27,16 @@ export async function surplus(pass: Pass, view: View): Promise<StepOutcome<Files
   if (mdsmap !== undefined && (mdsmap.max_mds > ranksOf(object) || !hasSettled(mdsmap, ranksOf(object))))
     return wait({ type: "ranksFirst" });
   // the cache may not contain yet that the spec wants them again
-  const now = await deps.live.get(CephFilesystem, { namespace: pass.namespace, name: pass.name });
+  const now = await live.get(CephFilesystem, { namespace: world.namespace, name: world.name });
   if (now?.metadata.generation !== object.metadata.generation) return wait({ type: "specChanged" });
 
   const ranked = new Set(Object.values(mdsmap?.info ?? {}).flatMap(({ name, state }) => (state === "up:active" ? [name] : [])));
-  for (const mds of left.filter((each) => !ranked.has(each))) await removeMds(pass, mds, config);
+  for (const mds of left.filter((each) => !ranked.has(each))) await removeMds(world, act, mds, config);
   const [first] = left.filter((each) => ranked.has(each));
   if (first !== undefined) {
     const verdict = await mdsOkToStop(ceph, [first]);
     if (!verdict.ok) return wait({ type: "hasRank", mds: first, words: verdict.why });
-    await removeMds(pass, first, config);
+    await removeMds(world, act, first, config);
   }
   return wait({ type: "ending" });
 }

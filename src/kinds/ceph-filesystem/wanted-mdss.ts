@@ -18,7 +18,7 @@ export async function wantedMdss(deps: OperatorDependencies, cluster: CephCluste
   return filesystems
     .filter(({ metadata }) => metadata.deletionTimestamp === undefined && metadata.labels?.[doNotReconcileLabel] === undefined)
     .flatMap((object) => {
-      const context = contextFor({ deps, cluster, namespace, object, deployments, status: { fsid } });
+      const context = contextFor({ ...deps, cluster, namespace, object, deployments, ceph: { status: { fsid } } });
       return mdsNamesOf(object).map((mds) => ({ daemon: `mds.${mds}`, build: (image) => mdsDeployment(context, object, mds, image) }));
     });
 }

@@ -1,0 +1,10 @@
+import type { Act, ChildWorld } from "../reconcile/pass.ts";
+import type { PoolPass } from "./ensure-pool.ts";
+
+/** Milliseconds for which a cluster is new: OSDs will then probably add what is missing in CRUSH. */
+const formingMs = 300_000;
+
+/** What `ensurePool` needs of a pass. */
+export function poolPassOf({ cluster, now, ceph: { status } }: ChildWorld, { ceph }: Act): PoolPass {
+  return { ceph, status, now, isForming: now - Date.parse(cluster.metadata.creationTimestamp ?? "") < formingMs };
+}

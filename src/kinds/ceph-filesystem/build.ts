@@ -1,4 +1,12 @@
-import { type CephFilesystem, filesystemLabel, nameOf, names, ranksOf, standbysOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import {
+  CephFilesystem,
+  filesystemLabel,
+  mdsNamesOf,
+  nameOf,
+  names,
+  ranksOf,
+  standbysOf,
+} from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import type { BuiltImage } from "../../daemons/image/daemon-images.ts";
 import { appLabels, daemonLabels } from "../../daemons/labels.ts";
 import { serviceAccounts } from "../../daemons/names.ts";
@@ -9,8 +17,22 @@ import { leaveLostNode } from "../../daemons/pod/leave-lost-node.ts";
 import { preferEmptierNodes, schedulingOf, spreadOverNodes } from "../../daemons/pod/placement.ts";
 import { daemonFlags, keyringVolume, rangeFlags } from "../../daemons/pod/pod-parts.ts";
 import type { Deployment, PodDisruptionBudget } from "../../kube/kinds.ts";
+import type { ChildDaemons } from "../../reconcile/child-daemons.ts";
 import { mdsType } from "./daemon-type.ts";
 import mdsScript from "./mds.sh";
+import type { FilesystemReason } from "./reasons.ts";
+
+/** The MDSs of each CephFilesystem. */
+export const mdsDaemons: Readonly<ChildDaemons<CephFilesystem, FilesystemReason>> = {
+  kind: CephFilesystem,
+  type: mdsType,
+  plural: "MDSs",
+  reasons: { noImage: "WaitingForDaemons", starting: "StartingMDSs", updating: "UpdatingMDSs" },
+  ids: mdsNamesOf,
+  labels: (filesystem) => ({ [filesystemLabel]: nameOf(filesystem) }),
+  keyring: names.keyring,
+  deployment: mdsDeployment,
+};
 
 /** The Deployment of an MDS. `mds` is its name: `myfs-a`. The context's owner is the CephFilesystem. */
 export function mdsDeployment(context: DaemonContext, filesystem: CephFilesystem, mds: string, image: BuiltImage): Deployment {

@@ -3,13 +3,12 @@ import { versionOf } from "../../../test/support/versions.ts";
 import type { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { filesystemProblems, newFilesystemProblems } from "../../api/ceph-filesystem/problems.ts";
 import type { MdsInfo, MdsMap } from "../../ceph/commands/fs.ts";
+import { laterImages } from "../../daemons/image/later-images.ts";
 import { type DaemonState, decideRollout, type RolloutDecision } from "../../daemons/rollout/decide.ts";
 import type { Deployment } from "../../kube/kinds.ts";
 import { updatedTypes } from "../ceph-cluster/pods/daemon-types.ts";
-import { hasSettled, missingSettings, wantedSettings } from "./decide.ts";
-import { mdsImages } from "./mds-image.ts";
-import { mdsSettings } from "./mds-keys.ts";
-import { holdOf, inChangeOrder, mayMixReleases } from "./mds-rollout.ts";
+import { hasSettled, holdOf, inChangeOrder, mayMixReleases, missingSettings, wantedSettings } from "./decide.ts";
+import { mdsSettings } from "./mds-settings.ts";
 import type { MdsRole } from "./mds-view.ts";
 import { howVersionsGo } from "./observe.ts";
 
@@ -140,7 +139,7 @@ describe("a file system's settings", () => {
   });
 });
 
-describe("mdsImages", () => {
+describe("laterImages", () => {
   const [old, wanted] = ["ceph:v18.2.7", "ceph:v20.2.4"];
   const deployment = (app: string, image: string): Deployment => ({
     apiVersion: "apps/v1",
@@ -163,7 +162,7 @@ describe("mdsImages", () => {
     ["Ceph sees an old mon", [deployment("mon", wanted), deployment("osd", wanted)], versions("18.2.7", "20.2.4"), undefined, wanted],
     ["all run what is no longer wanted", [deployment("mon", old), deployment("osd", old)], versions("18.2.7"), undefined, old],
   ])("%s", (_what, deployments, run, target, oldest) => {
-    const images = mdsImages(wanted, updatedTypes, { deployments, versions: run, lasting: new Set() });
+    const images = laterImages(wanted, updatedTypes, { deployments, versions: run, lasting: new Set() });
     expect(images.target?.image).toBe(target);
     expect(images.oldest?.image).toBe(oldest);
   });

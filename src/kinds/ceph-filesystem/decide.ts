@@ -1,4 +1,5 @@
-import { isServed, type MdsMap } from "../../ceph/commands/fs.ts";
+import { type Filesystem, isServed, type MdsMap } from "../../ceph/commands/fs.ts";
+import type { MdsView } from "./mds-view.ts";
 
 /** Settings of a file system that the operator manages. */
 export interface FilesystemSettings {
@@ -58,5 +59,43 @@ export function hasSettled(map: MdsMap, max: number): boolean {
     map.in.length <= max &&
     map.in.every((rank) => mdss.some((mds) => mds.rank === rank && mds.state === "up:active")) &&
     mdss.every(({ state }) => state === "up:active" || (state === "up:standby-replay" && map.flags_state.allow_standby_replay))
+  );
+}
+
+/** Why an MDS must not be restarted for a change of its Pod. */
+export type MdsHold =
+  /** It is changing its role: it takes over or hands over a rank. */
+  | { readonly type: "moving" }
+  /** An update requires a single rank without standby-replay MDSs, and there are more. */
+  | { readonly type: "ranks" }
+  /** `words` is Ceph's reason. */
+  | { readonly type: "refused"; readonly words: string };
+
+/**
+ * Why an MDS must not be stopped, regardless of Ceph's answer; undefined if Ceph decides. `isReduced`: the ranks are reduced for the
+ * change.
+ */
+export function holdOf({ role }: Pick<MdsView, "role">, { isReduced }: { readonly isReduced: boolean }): MdsHold | undefined {
+  if (role === "moving") return { type: "moving" };
+  return isReduced ? undefined : { type: "ranks" };
+}
+
+/** Sorts standbys first, so that an updated MDS takes over each rank. */
+export function inChangeOrder<T extends Pick<MdsView, "role">>(mdss: readonly T[]): readonly T[] {
+  return mdss.toSorted((a, b) => Number(a.role !== "standby") - Number(b.role !== "standby"));
+}
+
+/** Whether MDSs of two releases may run together: Ceph supports that only with a single rank and without standby-replay MDSs. */
+export function mayMixReleases({
+  versions,
+  filesystem,
+}: {
+  readonly versions: MdsVersions;
+  readonly filesystem: Filesystem | undefined;
+}): boolean {
+  return (
+    versions !== "updating" ||
+    filesystem === undefined ||
+    (!filesystem.mdsmap.flags_state.allow_standby_replay && hasSettled(filesystem.mdsmap, 1))
   );
 }

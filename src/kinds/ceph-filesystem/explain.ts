@@ -9,22 +9,11 @@ import {
 import type { MdsMap } from "../../ceph/commands/fs.ts";
 import { csiGroup } from "../../ceph/commands/subvolume-groups.ts";
 import { shellWord } from "../../ceph/quote.ts";
-import { deploymentTrouble } from "../../daemons/diagnosis/daemon-trouble.ts";
-import { sayTrouble } from "../../daemons/diagnosis/trouble.ts";
-import { readySince, timeOfDay } from "../../daemons/pod/pods.ts";
-import { sayHold } from "../../daemons/rollout/explain.ts";
-import type { Rollout } from "../../daemons/rollout/roll-out.ts";
 import { forceDeletion } from "../../reconcile/is-forced.ts";
-import { mdsType } from "./daemon-type.ts";
-import type { MdsVersions } from "./decide.ts";
-import type { MdsHold } from "./mds-rollout.ts";
-import type { MdsView } from "./mds-view.ts";
-import type { View } from "./observe.ts";
+import type { MdsHold, MdsVersions } from "./decide.ts";
 
 /** Facts to report about a file system. `words` is Ceph's error. */
 export type FilesystemFact =
-  /** The image of the mons is not known yet. */
-  | { readonly type: "noImage" }
   /** A pool in the spec belongs to another service or file system. */
   | { readonly type: "poolTaken"; readonly pool: string; readonly of: string }
   /** It exists, and uses none of the pools in the spec. */
@@ -50,8 +39,6 @@ export type FilesystemFact =
 export function explainFilesystem(filesystem: CephFilesystem, fact: FilesystemFact): string {
   const name = nameOf(filesystem);
   switch (fact.type) {
-    case "noImage":
-      return "Waiting for the mons of the CephCluster: the MDSs need to know their image";
     case "poolTaken":
       return `Pool ${fact.pool} already exists and belongs to ${fact.of}; choose another pool name in the spec`;
     case "otherPools":
@@ -113,28 +100,9 @@ function saySurplus(fact: SurplusFact): string {
   }
 }
 
-/** Progress of the MDSs, and the obstacle of each one that is not back; `now` in milliseconds since 1970. */
-export function sayMdss(
-  { object, now }: { readonly object: CephFilesystem; readonly now: number },
-  view: Pick<View, "mdss">,
-  open: readonly MdsView[],
-  { progress, held, rejected }: Rollout<MdsHold>,
-): string {
-  const all = view.mdss.length;
-  const what =
-    progress === undefined
-      ? `Starting MDSs of ${nameOf(object)}: ${view.mdss.filter(({ isBack }) => isBack).length} of ${all} running`
-      : `Updating MDSs of ${nameOf(object)}: ${all - open.length} of ${all} updated`;
-  // a Deployment that the API server rejects is not being created
-  const troubles = open.filter(({ found }) => found !== undefined || rejected === undefined).flatMap((mds) => troubleOf(mds, now) ?? []);
-  return [what, ...(held === undefined ? [] : [sayHold(held, sayMdsHold)]), ...troubles].join("; ");
-}
-
 /** Why an MDS must not be stopped, as a clause. */
-function sayMdsHold(hold: MdsHold): string {
+export function explainMdsHold(hold: MdsHold): string {
   switch (hold.type) {
-    case "othersFirst":
-      return `the ${hold.first} daemons restart first; see the CephCluster`;
     case "moving":
       return "it is taking over or handing over a rank";
     case "ranks":
@@ -142,19 +110,6 @@ function sayMdsHold(hold: MdsHold): string {
     case "refused":
       return `Ceph refuses to stop it: ${hold.words}`;
   }
-}
-
-/** What keeps an MDS from being back; undefined if it is back. */
-function troubleOf({ name, isBack, found, pod, role, state }: MdsView, now: number): string | undefined {
-  if (isBack) return undefined;
-  if (found === undefined) return `mds ${name} is being created`;
-  const where = pod?.spec?.nodeName === undefined ? "" : ` on ${pod.spec.nodeName}`;
-  const trouble = deploymentTrouble(found, pod === undefined ? [] : [pod], { now, fields: mdsType.fields });
-  if (trouble !== undefined) return `mds ${name}${where} ${sayTrouble(trouble, now)}`;
-  if (pod === undefined) return `mds ${name} has no Pod`;
-  const since = `since ${timeOfDay(readySince(pod))}`;
-  if (role === "none") return `mds ${name}${where} is not registered in Ceph yet (${since})`;
-  return `mds ${name}${where} is ${role === "moving" ? state : "not ready"} (${since})`;
 }
 
 /** Numbers of active ranks and standby MDSs. */

@@ -1,12 +1,13 @@
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { filesystemProblems } from "../../api/ceph-filesystem/problems.ts";
 import { Deployment, Pod, PodDisruptionBudget, Secret } from "../../kube/kinds.ts";
+import { wantedDaemonsOf } from "../../reconcile/child-daemons.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { mdsDaemons } from "./build.ts";
 import { mdsType } from "./daemon-type.ts";
 import { filesystemReasons } from "./reasons.ts";
 import { reconcileFilesystem } from "./reconcile.ts";
 import { filesystemDependents, removeFilesystemOf } from "./remove.ts";
-import { wantedMdss } from "./wanted-mdss.ts";
 
 /** CephFilesystem: a CephFS file system with its pools and MDSs. */
 export const filesystemKind = defineChildKind<CephFilesystem>({
@@ -17,7 +18,7 @@ export const filesystemKind = defineChildKind<CephFilesystem>({
   reasons: filesystemReasons,
   isDependent: true,
   daemonTypes: [mdsType],
-  wantedDaemons: wantedMdss,
+  wantedDaemons: wantedDaemonsOf(mdsDaemons),
   reads: [
     { kind: Deployment, where: "homes", isLabelled: true },
     { kind: Pod, where: "homes", isLabelled: true },

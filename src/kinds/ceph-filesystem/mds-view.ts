@@ -1,5 +1,6 @@
 import type { FsMap, MdsInfo } from "../../ceph/commands/fs.ts";
-import { hasEnded, isReady, isSettled } from "../../daemons/pod/pods.ts";
+import { currentPod } from "../../daemons/daemon-view.ts";
+import { hasEnded, isSettled } from "../../daemons/pod/pods.ts";
 import type { Deployment, Pod } from "../../kube/kinds.ts";
 
 /** The role of an MDS in Ceph: active, standby (or standby-replay), changing between them, or none. */
@@ -13,7 +14,7 @@ export interface MdsView {
   /** Ceph's state with the rank: `up:replay of rank 0`; empty if Ceph does not list it. */
   readonly state: string;
   readonly found: Deployment | undefined;
-  /** Its current Pod. A finished one, such as an evicted Pod, counts only if there is no other. */
+  /** Its current Pod; see `currentPod`. */
   readonly pod: Pod | undefined;
   /** Whether its Pod has the newest template and is ready, and Ceph lists the MDS. */
   readonly isBack: boolean;
@@ -22,10 +23,8 @@ export interface MdsView {
 /** Combines an MDS's Deployment, its Pod, and Ceph's state of exactly that Pod. */
 export function viewMds(name: string, deployments: readonly Deployment[], pods: readonly Pod[], map: FsMap): MdsView {
   const found = deployments.find(({ metadata }) => metadata.labels?.["mds"] === name);
-  const staying = pods.filter(({ metadata }) => metadata.labels?.["mds"] === name && metadata.deletionTimestamp === undefined);
-  const running = staying.filter((each) => !hasEnded(each));
-  const current = running.find(isReady) ?? running[0];
-  const pod = current ?? staying[0];
+  const pod = currentPod(pods.filter(({ metadata }) => metadata.labels?.["mds"] === name));
+  const current = pod && !hasEnded(pod) ? pod : undefined;
   const info = mdssOf(map).find((each) => each.name === name && each.laggy_since === undefined && isOfPod(each, current));
   const role = info === undefined ? "none" : roleOf(info);
   return {

@@ -1,45 +1,44 @@
-import { youngest } from "../../daemons/pod/pods.ts";
-import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
+import { nameOf, names, standbysOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { configDump } from "../../ceph/commands/config.ts";
+import { mdsOkToStop } from "../../ceph/commands/mds.ts";
+import { ensureDaemons } from "../../reconcile/ensure-daemons.ts";
 import type { Act } from "../../reconcile/pass.ts";
-import { withRejections } from "../../reconcile/with-rejections.ts";
-import { explainFilesystem, sayMdss } from "./explain.ts";
-import { mdsKeys } from "./mds-keys.ts";
-import { rollOutMdss } from "./mds-rollout.ts";
-import type { MdsView } from "./mds-view.ts";
+import type { StepResult } from "../../reconcile/steps.ts";
+import { mdsBudget, mdsDaemons } from "./build.ts";
+import { holdOf, inChangeOrder, type MdsHold, mayMixReleases } from "./decide.ts";
+import { explainMdsHold } from "./explain.ts";
+import { ensureSettings, leftSettings } from "./mds-settings.ts";
 import type { View, World } from "./observe.ts";
-import type { FilesystemReason } from "./reasons.ts";
 
-type Outcome = StepOutcome<FilesystemReason>;
-
-/**
- * Creates and updates the MDSs with their keys; done once each one is up to date and listed by Ceph. `asSeen` is called before each change.
- */
-export async function ensureMdss(
-  world: World,
-  act: Act,
-  view: View,
-  asSeen: () => Promise<boolean>,
-): Promise<{ readonly outcome: Outcome; readonly remarks: readonly string[] }> {
-  const { oldest } = view;
-  if (oldest === undefined)
-    return { outcome: waiting("WaitingForDaemons", explainFilesystem(world.object, { type: "noImage" }), 2000), remarks: [] };
-  const managed = view.mdss.filter(({ name }) => !view.unmanaged.has(name));
-  const { remarks, rejected } = await mdsKeys(
-    world,
-    act,
-    managed.map(({ name }) => name),
-    view.plan,
-  );
-  const rollout = await rollOutMdss(world, act, view, { managed, oldest, asSeen });
-  const open = managed.filter(({ name, isBack }) => !isBack || rollout.pending.includes(`mds.${name}`));
-  const again = rollout.held?.recheckAfterMs ?? recheckDelay(newestOf(managed), world.now);
-  const reason = rollout.progress === undefined ? "StartingMDSs" : "UpdatingMDSs";
-  const outcome: Outcome = open.length === 0 ? done : waiting(reason, sayMdss(world, view, open, rollout), again);
-  return { outcome: withRejections(outcome, reason, [...rejected, ...(rollout.rejected ?? [])]), remarks };
+/** Creates and updates the MDSs; done once each one is up to date and listed by Ceph. */
+export async function ensureMdss(world: World, act: Act, view: View): Promise<StepResult> {
+  const { object } = world;
+  const config = await configDump(act.ceph);
+  const isReduced = mayMixReleases(view);
+  const mdsOf = (id: string) => view.mdss.find(({ name }) => name === id) ?? { role: "none" as const, state: "" };
+  const outcome = await ensureDaemons(world, act, mdsDaemons, {
+    seen: view,
+    inCeph: (id) => {
+      const { role, state } = mdsOf(id);
+      return { isListed: role !== "none", transition: role === "moving" ? state : undefined };
+    },
+    configure: (id) => ensureSettings(world, act, id, config),
+    restartOrder: inChangeOrder(view.mdss).map(({ name }) => name),
+    mayMixReleases: isReduced,
+    stopping: { holdOf: (id) => holdOf(mdsOf(id), { isReduced }), refusalOf: (id) => refusalOf(world, act, id), explain: explainMdsHold },
+    // until the file system exists, its MDSs serve nobody
+    budget: ({ context }) => ({ name: names.budget(nameOf(object)), wanted: view.filesystem && mdsBudget(context, object) }),
+  });
+  return { outcome, remarks: view.mdss.flatMap(({ name }) => (view.unmanaged.has(name) ? [] : leftSettings(world, name, config))) };
 }
 
-/** Time of the latest change of their Pods in milliseconds since 1970; undefined while an MDS has no Pod. */
-function newestOf(mdss: readonly MdsView[]): number | undefined {
-  const pods = mdss.flatMap(({ pod }) => pod ?? []);
-  return pods.length < mdss.length ? undefined : youngest(pods);
+/**
+ * Why Ceph refuses to stop an MDS now; undefined if it may be stopped. Without standbys in the spec Ceph's refusal is ignored: no MDS could
+ * ever take over, so the file system pauses in any case.
+ */
+async function refusalOf({ object, cluster }: World, { ceph }: Act, mds: string): Promise<MdsHold | undefined> {
+  if (withDefaults(cluster.spec).upgrade.skipChecks) return undefined;
+  const verdict = await mdsOkToStop(ceph, [mds]);
+  return verdict.ok || standbysOf(object) === 0 ? undefined : { type: "refused", words: verdict.why };
 }

@@ -6,9 +6,7 @@ import { blocked } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import { sayProblems } from "../../reconcile/say-problems.ts";
 import type { Steps } from "../../reconcile/steps.ts";
-import { budget } from "./budget.ts";
 import { ensureCsiGroup } from "./csi-group.ts";
-import { isAsSeen } from "./is-as-seen.ts";
 import { mdssOf } from "./mds-view.ts";
 import { ensureMdss } from "./mdss.ts";
 import { look, type View, type World } from "./observe.ts";
@@ -33,18 +31,16 @@ export async function reconcileFilesystem(world: World, act: Act, { run, report 
     report(blocked("InvalidSpec", sayProblems(problems)));
     return {};
   }
-  // evaluated once: later changes by the pass itself do not mean that the cache is behind
-  let asked: Promise<boolean> | undefined;
-  const asSeen = () => (asked ??= isAsSeen(world, act, view));
 
-  const mdss = await run("mdss", () => ensureMdss(world, act, view, asSeen));
+  const mdss = await run("mdss", () => ensureMdss(world, act, view));
   const pools = await run("pools", () => ensurePools(world, act, view), { before: mdss });
   const filesystem = pools.found ?? view.filesystem;
   if (filesystem === undefined) return {};
   const standbys = standbysIn(view, object);
-  await run("ranks", () => ensureRanks(world, act, filesystem, { versions: view.versions, standbys: standbys.length, asSeen }));
+  await run("ranks", () =>
+    ensureRanks(world, act, filesystem, { versions: view.versions, standbys: standbys.length, asSeen: view.isAsSeen }),
+  );
   await run("surplusMdss", () => removeSurplus(world, act, { ...view, filesystem }));
-  await run("disruptionBudget", () => budget(world, act, view));
   if (isServed(filesystem.mdsmap)) await run("csiGroup", () => ensureCsiGroup(world, act));
   return { info: infoOf(filesystem, standbys) };
 }

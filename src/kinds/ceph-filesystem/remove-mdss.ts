@@ -5,7 +5,7 @@ import { Deployment, Pod, Secret } from "../../kube/kinds.ts";
 import { isOwnedBy } from "../../kube/objects/is-owned-by.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import { mdsType } from "./daemon-type.ts";
-import { mdsSettingNames } from "./mds-keys.ts";
+import { mdsSettingNames } from "./mds-settings.ts";
 import type { World } from "./observe.ts";
 
 /**

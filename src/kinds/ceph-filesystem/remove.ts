@@ -13,7 +13,6 @@ import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcom
 import type { Act } from "../../reconcile/pass.ts";
 import { contentsOf } from "./contents.ts";
 import { explainFilesystem } from "./explain.ts";
-import { isAsSeen } from "./is-as-seen.ts";
 import { ensureMdss } from "./mdss.ts";
 import { look, type World } from "./observe.ts";
 import { poolsToRemove } from "./own-pools.ts";
@@ -91,8 +90,7 @@ export async function removeFilesystemOf(world: World, act: Act): Promise<Outcom
 
 /** Ceph cannot list the contents: the operator keeps the MDSs running, so that Ceph can list them later. */
 async function unknown(world: World, act: Act, why: string): Promise<Outcome> {
-  const view = await look(world, act);
-  const { outcome } = await ensureMdss(world, act, view, () => isAsSeen(world, act, view));
+  const { outcome } = await ensureMdss(world, act, await look(world, act));
   const more = "message" in outcome ? outcome.message : undefined;
   return blocked("SubvolumesUnknown", explainFilesystem(world.object, { type: "contentsUnknown", why, more }), 5000);
 }

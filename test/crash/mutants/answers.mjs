@@ -90,7 +90,7 @@ export const mutants = [
     file: "src/kinds/ceph-client/reconcile.ts",
     find: "const { key } = await authGetOrCreate(ceph, entity, caps, decided.type);",
     put: `const enough = new AbortController();
-    const late = deps.clock.sleep(10_000, enough.signal).then(async () => {
+    const late = clock.sleep(10_000, enough.signal).then(async () => {
       await ceph.command({ prefix: "auth rm", entity });
       throw new Error("it takes too long");
     });
@@ -100,9 +100,10 @@ export const mutants = [
     and: [
       {
         file: "src/kinds/ceph-client/reconcile.ts",
-        find: "async function user({ ceph, object }: Pass)",
-        put: "async function user({ ceph, object, deps }: Pass)",
+        find: "async function ensureUser({ object }: World, { ceph }: Act)",
+        put: "async function ensureUser({ object }: World, { ceph, clock }: any)",
       },
+      { file: "src/reconcile/pass.ts", find: "restartsBefore: (turn) =>", put: "clock: deps.clock, restartsBefore: (turn) =>" },
     ],
     workload: "create-client",
     plan: "command:slow",

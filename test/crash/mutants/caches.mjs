@@ -28,7 +28,7 @@ export const mutants = [
   {
     name: "changes-ranks-by-an-old-view",
     what: "ranks and MDSs are changed by what the cache shows, whatever the API server has",
-    file: "src/kinds/ceph-filesystem/is-as-seen.ts",
+    file: "src/reconcile/child-daemons.ts",
     find: "return versions.size === seen.length && seen.every((each) => versions.has(each));",
     put: "return versions.size + seen.length > 0;",
     workload: "upgrade-filesystem",
@@ -65,7 +65,7 @@ export const mutants = [
     name: "takes-unknown-subvolumes-for-none",
     what: "a file system of which nobody can say what is in it goes with all of it",
     file: "src/kinds/ceph-filesystem/remove.ts",
-    find: 'if (inside.state === "unknown") return unknown(pass, inside.why);\n      if (inside.found.length > 0)',
+    find: 'if (inside.state === "unknown") return unknown(world, act, inside.why);\n      if (inside.found.length > 0)',
     put: 'if (inside.state === "known" && inside.found.length > 0)',
     workload: "delete-filesystem-that-is-down",
     plan: "none",

@@ -1,28 +1,28 @@
 import type { CephVersions } from "../../ceph/commands/cluster.ts";
-import type { DaemonType } from "../../daemons/daemon-type.ts";
-import { type CephImage, daemonImages } from "../../daemons/image/daemon-images.ts";
-import { isDone, oldestImage, type VersionPlan } from "../../daemons/image/plan-versions.ts";
 import type { Deployment } from "../../kube/kinds.ts";
+import type { DaemonType } from "../daemon-type.ts";
+import { type CephImage, daemonImages } from "./daemon-images.ts";
+import { isDone, oldestImage, type VersionPlan } from "./plan-versions.ts";
 
-/** The images for the MDSs. */
-export interface MdsImages {
-  /** The image for all MDSs; undefined until it is the MDSs' turn in an update. */
+/** The images for daemons that update after those of the CephCluster, such as MDSs. */
+export interface LaterImages {
+  /** The image for all of them; undefined until it is their turn in an update. */
   readonly target: CephImage | undefined;
-  /** The image for a new MDS until then: the oldest one among the other daemons. Undefined while their images are unknown. */
+  /** The image for a new one until then: the oldest one among the other daemons. Undefined while their images are unknown. */
   readonly oldest: CephImage | undefined;
   readonly plan: VersionPlan;
 }
 
 /**
- * Decides the images. MDSs are updated after the daemons of `types` (mons, mgrs and OSDs): only once all their Deployments have the wanted
+ * Decides the images of daemons that are updated after those of `types` (mons, mgrs, OSDs): only once all their Deployments have the wanted
  * image, and Ceph reports that all of them run it. Daemons of `lasting` types have run their image long enough that no other version can
  * appear.
  */
-export function mdsImages(
+export function laterImages(
   wanted: string,
   types: readonly DaemonType[],
   seen: { readonly deployments: readonly Deployment[]; readonly versions: CephVersions; readonly lasting: ReadonlySet<string> },
-): MdsImages {
+): LaterImages {
   const daemons = daemonImages(seen.deployments, types);
   const plan: VersionPlan = { target: daemons.find(({ image }) => image === wanted), types, daemons, lasting: seen.lasting };
   return { target: isDone(plan, seen.versions, new Set()) ? plan.target : undefined, oldest: oldestImage(plan), plan };

@@ -1,0 +1,48 @@
+import type { Deployment, Pod } from "../kube/kinds.ts";
+import type { DaemonType } from "./daemon-type.ts";
+import { deploymentTrouble } from "./diagnosis/daemon-trouble.ts";
+import { sayTrouble } from "./diagnosis/trouble.ts";
+import { hasEnded, isReady, readySince, timeOfDay } from "./pod/pods.ts";
+
+/** A daemon as Ceph reports it. */
+export interface InCeph {
+  readonly isListed: boolean;
+  /** Its state while it changes its role, such as `up:replay of rank 0`. */
+  readonly transition?: string | undefined;
+}
+
+/** The observed state of one daemon without data of its own. */
+export interface DaemonView {
+  /** Its id: `myfs-a`. */
+  readonly name: string;
+  readonly found: Deployment | undefined;
+  /** Its current Pod; see `currentPod`. */
+  readonly pod: Pod | undefined;
+  /** Undefined for a type that Ceph does not list. */
+  readonly inCeph: InCeph | undefined;
+  /** Whether its Pod has the newest template and is ready, and Ceph lists it without a transition. */
+  readonly isBack: boolean;
+}
+
+/** The one that counts among the Pods of a daemon. A finished one, such as an evicted Pod, counts only if there is no other. */
+export function currentPod(pods: readonly Pod[]): Pod | undefined {
+  const staying = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const running = staying.filter((each) => !hasEnded(each));
+  return running.find(isReady) ?? running[0] ?? staying[0];
+}
+
+/** What keeps a daemon from being back; undefined if it is back. `now` in milliseconds since 1970. */
+export function explainAway(
+  { type, fields }: DaemonType,
+  { name, isBack, found, pod, inCeph }: DaemonView,
+  now: number,
+): string | undefined {
+  if (isBack) return undefined;
+  if (found === undefined) return `${type} ${name} is being created`;
+  const it = `${type} ${name}${pod?.spec?.nodeName === undefined ? "" : ` on ${pod.spec.nodeName}`}`;
+  const trouble = deploymentTrouble(found, pod === undefined ? [] : [pod], { now, fields });
+  if (trouble !== undefined) return `${it} ${sayTrouble(trouble, now)}`;
+  if (pod === undefined) return `${it} has no Pod`;
+  const state = inCeph?.isListed === false ? "not registered in Ceph yet" : (inCeph?.transition ?? "not ready");
+  return `${it} is ${state} (since ${timeOfDay(readySince(pod))})`;
+}

@@ -44,7 +44,7 @@ export interface Steps<W extends World = World, Own extends string = never> {
   readonly report: (answer: Answer<never, Own>) => void;
 }
 
-/** The steps of a pass, and what they have come to so far. */
+/** The steps of a pass, and their results so far. */
 export interface StepRunner<W extends World, Own extends string> extends Steps<W, Own> {
   /** The world for the next step. */
   readonly seen: () => W;

@@ -27,7 +27,7 @@ export async function ensureMdss(world: World, act: Act, view: View): Promise<St
     restartOrder: inChangeOrder(view.mdss).map(({ name }) => name),
     mayMixReleases: isReduced,
     stopping: { holdOf: (id) => holdOf(mdsOf(id), { isReduced }), refusalOf: (id) => refusalOf(world, act, id), explain: explainMdsHold },
-    // until the file system exists, its MDSs serve nobody
+    // until the file system exists, its MDSs serve no client
     budget: ({ context }) => ({ name: names.budget(nameOf(object)), wanted: view.filesystem && mdsBudget(context, object) }),
   });
   return { outcome, remarks: view.mdss.flatMap(({ name }) => (view.unmanaged.has(name) ? [] : leftSettings(world, name, config))) };

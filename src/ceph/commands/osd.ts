@@ -130,9 +130,9 @@ export interface DestroyReport {
  * them; `EIO` if the answer is not such a report.
  */
 export async function osdSafeToDestroy(ceph: Ceph, ids: readonly number[]): Promise<DestroyReport> {
-  const prefix = "osd safe-to-destroy";
-  const report = await ceph.command<DestroyReport>({ prefix, ids: ids.map(String) }, { target: "mgr" });
-  if (!Array.isArray(report.safe_to_destroy)) throw new CephError("EIO", prefix, "the answer is not a verdict");
+  const command = { prefix: "osd safe-to-destroy", ids: ids.map(String) };
+  const report = await ceph.command<DestroyReport>(command, { target: "mgr" });
+  if (!Array.isArray(report.safe_to_destroy)) throw new CephError("EIO", command.prefix, "the answer is not a verdict");
   return report;
 }
 

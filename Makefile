@@ -74,8 +74,8 @@ demo: dist/main.mjs ## runs the operator on a simulated cluster, with nothing bu
 	@exec node dist/main.mjs demo $(ARGS)
 
 crash_sources = $(wildcard test/crash/*.ts test/crash/workloads/*.ts test/crash/releases/*.ts test/crash/*.mjs)
-# from the commit's files, so that a rebase without a change runs the same plans
-turn_of_commit = $(shell echo $$((16\#$$(git rev-parse --short=6 'HEAD^{tree}' 2>/dev/null || echo 0))))
+# from the commit's code, so that a rebase or an edit of a page runs the same plans
+turn_of_commit = $(shell git rev-parse HEAD:src HEAD:test 2>/dev/null | cksum | cut -d' ' -f1)
 
 build/crash.mjs build/properties.mjs build/write-golden.mjs: build/%.mjs: dist/main.mjs $(crash_sources)
 	@node test/support/bundle.mjs test/crash/$*.ts $@

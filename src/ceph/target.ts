@@ -1,4 +1,4 @@
-import type { CephCommandOptions } from "./ceph.ts";
+import type { CephCommand, CephCommandOptions } from "./ceph.ts";
 
 /** The recipient of a command, parsed. */
 export type CephTarget =
@@ -7,6 +7,9 @@ export type CephTarget =
   | { readonly type: "mgr" }
   | { readonly type: "client" }
   | { readonly type: "osd"; readonly id: number };
+
+/** Whether the mgr refuses this command if the mons pass it on: its module for RBD checks the capabilities of the sender's own session. */
+export const needsOwnMgrSession = ({ prefix }: CephCommand): boolean => prefix.startsWith("rbd ");
 
 /** Parses `mon`, `mgr`, `client`, `osd.3` or `mon.a`; the default is `mon`. */
 export function parseTarget(target: CephCommandOptions["target"] = "mon"): CephTarget {

@@ -50,6 +50,9 @@ def send(cluster: "rados.Rados", asked: dict) -> tuple:
     # the mons pass a command on to the mgr; after a timeout, mgr_command would write a late answer into memory that is reused
     if target["type"] in ("mon", "mgr"):
         return cluster.mon_command(asked["command"], data)
+    # a shared connection has no timeout, and the process of any other ends after one
+    if target["type"] == "mgrItself":
+        return cluster.mgr_command(asked["command"], data)
     if target["type"] == "namedMon":
         return cluster.mon_command(asked["command"], data, target=target["name"])
     if target["type"] == "client":

@@ -4,7 +4,7 @@ import { type CephAnswer, connectError, decodeAnswer, encodeCommand } from "../a
 import type { CephCommand, CephCommandOptions, CephIdentity } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
 import { defaultTimeoutMs } from "../limits.ts";
-import { parseTarget } from "../target.ts";
+import { needsOwnMgrSession, parseTarget } from "../target.ts";
 
 /** A line of the script's output. */
 export type ScriptAnswer = CephAnswer & { readonly connected: boolean };
@@ -20,7 +20,7 @@ export function scriptRequest(identity: CephIdentity, command: CephCommand, opti
     monHost: identity.monHost,
     command: encodeCommand(command),
     input: options.input ?? "",
-    target: parseTarget(options.target),
+    target: options.target === "mgr" && needsOwnMgrSession(command) ? { type: "mgrItself" } : parseTarget(options.target),
     timeoutSeconds: Math.max(1, Math.ceil((options.timeoutMs ?? defaultTimeoutMs) / 1000)),
   };
 }

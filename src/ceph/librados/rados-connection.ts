@@ -6,7 +6,7 @@ import type { CachedConnection } from "../connection-cache.ts";
 import type { RunProgram } from "../exec/run-program.ts";
 import { readScriptAnswer, scriptCall } from "../exec/script-call.ts";
 import { withinLimits } from "../limits.ts";
-import { parseTarget } from "../target.ts";
+import { needsOwnMgrSession, parseTarget } from "../target.ts";
 import { createLane } from "./lane.ts";
 import type { Rados } from "./rados.ts";
 import { RadosSession } from "./rados-session.ts";
@@ -65,7 +65,8 @@ export class RadosConnection implements CachedConnection {
 
   async #send(command: CephCommand, options: CephCommandOptions, givenUp: AbortSignal): Promise<unknown> {
     const target = parseTarget(options.target);
-    if (target.type === "client") return this.#clients(givenUp, () => this.#runAsClient(command, options, givenUp));
+    if (target.type === "client" || (target.type === "mgr" && needsOwnMgrSession(command)))
+      return this.#clients(givenUp, () => this.#runAsClient(command, options, givenUp));
     const lane = target.type === "mon" ? this.#mons : this.#daemons;
     // connecting does not count in a lane: there is only one attempt at a time, which all callers share
     const session = await this.#connected(command.prefix);

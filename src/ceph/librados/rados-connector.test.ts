@@ -163,6 +163,20 @@ describe("the librados transport", () => {
       expect(rados.handles).toEqual([]);
     });
 
+    test("a task of RBD goes to the mgr itself, from such a process", async () => {
+      const targets: unknown[] = [];
+      const runProgram: RunProgram = ({ stdin = "" }) => {
+        targets.push((JSON.parse(stdin) as { target: unknown }).target);
+        return prints({ connected: true, ret: 0, out: "", outs: "" });
+      };
+      const ceph = createRadosConnector({ clock, log: silentLogger, rados, runProgram }).connect(identity);
+
+      await ceph.command({ prefix: "rbd task add remove", image_spec: "images/team/one" }, { target: "mgr" });
+
+      expect(targets).toEqual([{ type: "mgrItself" }]);
+      expect(rados.handles).toEqual([]);
+    });
+
     test("keeps the error of Ceph, and reports a missing program", async () => {
       await expect(runWith(() => prints({ connected: true, ret: -17, out: "", outs: "exists" }))).rejects.toMatchObject({ code: "EEXIST" });
       await expect(runWith(() => Promise.reject(new Error("ENOENT")))).rejects.toMatchObject({ code: "EOPNOTSUPP" });

@@ -23,8 +23,8 @@ def say_as_client(command):
 def say(step):
     if step.get("target") == "client":
         return say_as_client(step["command"])
-    # as the operator does, through the mons; they take only `osd purge` for a command of their own
-    send = cluster.mgr_command if step.get("target") == "mgr" and step["command"]["prefix"] == "osd purge" else cluster.mon_command
+    # as the operator does, through the mons; they take `osd purge` for a command of their own, and RBD's module refuses them
+    send = cluster.mgr_command if step.get("target") == "mgr" and step["command"]["prefix"].startswith(("osd purge", "rbd ")) else cluster.mon_command
     command = json.dumps({"format": "json", **step["command"]})
     try:
         ret, _, words = send(command, step.get("input", "").encode())

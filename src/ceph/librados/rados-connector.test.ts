@@ -165,7 +165,7 @@ describe("the librados transport", () => {
 
     test("a task of RBD goes to the mgr itself, from such a process", async () => {
       const targets: unknown[] = [];
-      const runProgram: RunProgram = ({ stdin = "" }) => {
+      const runProgram: RunProgram = ({ stdin }) => {
         targets.push((JSON.parse(stdin) as { target: unknown }).target);
         return prints({ connected: true, ret: 0, out: "", outs: "" });
       };

@@ -23,11 +23,13 @@ export interface KnownFault {
   readonly mkfsDefaults?: Readonly<Record<string, string>>;
 }
 
-// biome-ignore format: a range of releases reads better on one line
 const knownFaults: readonly KnownFault[] = [
   {
     type: "armCrash",
-    versions: [[18, 2, 4], [18, 2, 4]],
+    versions: [
+      [18, 2, 4],
+      [18, 2, 4],
+    ],
     architecture: "arm64",
     isRefused: false,
     instead: "18.2.7",
@@ -35,14 +37,20 @@ const knownFaults: readonly KnownFault[] = [
   },
   {
     type: "blueStoreRegression",
-    versions: [[18, 2, 5], [18, 2, 6]],
+    versions: [
+      [18, 2, 5],
+      [18, 2, 6],
+    ],
     isRefused: true,
     instead: "18.2.7",
     source: "https://github.com/ceph/ceph/pull/61653",
   },
   {
     type: "elasticSharedBlobs",
-    versions: [[19, 2, 0], [19, 2, 3]],
+    versions: [
+      [19, 2, 0],
+      [19, 2, 3],
+    ],
     isRefused: false,
     instead: "19.2.4",
     source: "https://tracker.ceph.com/issues/70390",
@@ -50,22 +58,34 @@ const knownFaults: readonly KnownFault[] = [
   },
   {
     type: "readAffinity",
-    versions: [[20, 2, 0], [20, 2, 0]],
+    versions: [
+      [20, 2, 0],
+      [20, 2, 0],
+    ],
     isRefused: false,
     instead: "20.2.4",
     source: "https://github.com/rook/rook/issues/16839",
   },
   {
     type: "ecOptimizations",
-    versions: [[20, 2, 0], [20, 2, 0]],
+    versions: [
+      [20, 2, 0],
+      [20, 2, 0],
+    ],
     isRefused: false,
     instead: "20.2.4",
     source: "https://tracker.ceph.com/issues/71642",
   },
   {
     type: "lacksKeyType",
-    versions: [[20, 2, 0], [20, 2, 3]],
-    from: [[19, 2, 6], [19, 2, Infinity]],
+    versions: [
+      [20, 2, 0],
+      [20, 2, 3],
+    ],
+    from: [
+      [19, 2, 6],
+      [19, 2, Infinity],
+    ],
     isRefused: true,
     instead: "20.2.4",
     source: "https://github.com/ceph/ceph/pull/71803",

@@ -124,6 +124,9 @@ describe("a builder", () => {
       ...builderModules.map(({ path }) => path),
       ...modules.filter((path) => shared.some((name) => textOf(path).includes(`function ${name}(`))),
     ];
+    expect(textOf("daemons/rollout/pod-refusal.ts").match(/apiVersion: "[^"]*",\s+kind: "\w+"/g)).toEqual([
+      'apiVersion: "v1", kind: "Pod"',
+    ]);
     expect(makers.length).toBeGreaterThan(5);
     expect(makers.filter((path) => !known.includes(path))).toEqual([]);
   });

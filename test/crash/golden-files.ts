@@ -12,7 +12,7 @@ export interface GoldenFiles {
   writeStandard(end: EndState): Promise<void>;
   /** Writes the workload's file, and keeps its row for `writeCosts`. */
   write(workload: string, golden: Golden): Promise<void>;
-  /** The text of a workload's file; undefined where there is none. */
+  /** The text of a workload's file; undefined if the file does not exist. */
   textOf(workload: string): Promise<string | undefined>;
   /** How many workloads and plans there are to be. */
   totals(): Promise<Totals>;

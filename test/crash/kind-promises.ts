@@ -52,7 +52,7 @@ export function deploymentsOf({ sim, namespace }: Look, owner: KubeObject): Brok
     });
 }
 
-/** Ceph serves nobody where no majority of its mons runs. */
+/** Ceph serves clients only while a majority of its mons runs. */
 export function isSilent({ state, live }: Look): boolean {
   if (state === undefined) return true;
   const running = live.of("mon");

@@ -134,7 +134,7 @@ describe("the notes after the installation", () => {
     expect(await notesOf("rook-ceph-cluster", { cephObjectStores: [] })).not.toMatch(sentence);
   });
 
-  test("say who creates the CSI drivers, or why nobody does", async () => {
+  test("name the release that creates the CSI drivers, or say why they are missing", async () => {
     expect(await notesOf("rook-ceph")).toContain("The chart rook-ceph-cluster creates them");
     expect(await notesOf("rook-ceph", { "csi.drivers.enabled": true })).toContain("run the same command again with `helm upgrade`.");
     expect(await notesOf("rook-ceph-cluster")).toContain("the CSI drivers need ceph-csi-operator");

@@ -19,7 +19,7 @@ interface RuntimeLogs {
 }
 
 const container = "rook-ceph-operator";
-/** How a container ends that is told to stop: by itself, by SIGKILL, by SIGTERM. */
+/** Exit codes of a container that the kubelet stops: a clean exit, SIGKILL, SIGTERM. */
 const codesOfStop = [0, 137, 143];
 const read = (file: string) => readFile(file, "utf8").catch(() => "");
 

@@ -3,21 +3,24 @@ import type { CephConnector } from "./ceph/ceph.ts";
 import { createCsiProbe } from "./csi/csi-probe.ts";
 import type { HostAccess } from "./daemons/pod/host-access.ts";
 import { daemonTypes, dependentKinds, foreignKinds, operatorKinds, wantedDaemons } from "./kinds/index.ts";
-import { createScopedKube } from "./kube/cache/scoped-kube.ts";
-import type { Clock } from "./kube/clock.ts";
-import type { Kube, KubeReader } from "./kube/kube.ts";
-import type { Logger } from "./kube/logger.ts";
+import { type Clock, createScopedKube, type Kube, type KubeReader, type Logger } from "./kube/index.ts";
 import { createReconciler } from "./reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "./reconcile/dependencies.ts";
 import { heldKinds } from "./reconcile/held-kinds.ts";
 import type { KindDefinition } from "./reconcile/kind-definition.ts";
 import { readReadiness } from "./reconcile/read-readiness.ts";
-import { type Controller, createController } from "./runtime/controller.ts";
-import { createKubeEventRecorder } from "./runtime/kube-event-recorder.ts";
-import { createLeaderElection, type LeaderElection } from "./runtime/leader-election.ts";
-import { createManager, type Manager, type ManagerOptions } from "./runtime/manager.ts";
-import type { RuntimeMetrics } from "./runtime/metrics.ts";
-import type { Request } from "./runtime/reconciler.ts";
+import {
+  type Controller,
+  createController,
+  createKubeEventRecorder,
+  createLeaderElection,
+  createManager,
+  type LeaderElection,
+  type Manager,
+  type ManagerOptions,
+  type Request,
+  type RuntimeMetrics,
+} from "./runtime/index.ts";
 
 /** The Lease for leader election among several operators. */
 const lease = "rook-ceph-operator";

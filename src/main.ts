@@ -1,8 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { asksForHelp, quoteArgument, readFlags, SettingsError } from "./cli/read-flags.ts";
 import { namespaceOf, readSettings, type Setting, settings } from "./cli/settings.ts";
-import { ConfigurationError } from "./kube/credentials/configuration-error.ts";
-import { isKubeError } from "./kube/kube-error.ts";
+import { ConfigurationError, isKubeError } from "./kube/index.ts";
 import { version } from "./version.ts";
 
 /** Same as in package.json: the libraries require features of this version. */

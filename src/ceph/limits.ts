@@ -1,4 +1,4 @@
-import type { Clock } from "../kube/clock.ts";
+import type { Clock } from "../kube/index.ts";
 import type { CephCommandOptions } from "./ceph.ts";
 import { CephError } from "./ceph-error.ts";
 

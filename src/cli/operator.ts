@@ -7,20 +7,25 @@ import type { CephIdentity } from "../ceph/ceph.ts";
 import { clientFiles, writeClientFiles } from "../ceph/client-config.ts";
 import { createSessionConnector } from "../ceph/exec/session-connector.ts";
 import { createRadosConnector } from "../ceph/librados/rados-connector.ts";
-import { explainFailure } from "../kube/client/explain-failure.ts";
-import { createHttpKube } from "../kube/client/http-kube.ts";
-import { createPodSessions } from "../kube/client/pod-session.ts";
-import type { RequestInfo } from "../kube/client/request-path.ts";
-import { systemClock } from "../kube/clock.ts";
-import { ConfigurationError } from "../kube/credentials/configuration-error.ts";
-import { loadCredentials } from "../kube/credentials/credentials.ts";
-import type { KubeReader } from "../kube/kube.ts";
-import { isKubeError } from "../kube/kube-error.ts";
-import type { Logger } from "../kube/logger.ts";
-import { type MetricsText, startHealthServer } from "../runtime/health-server.ts";
-import { createWinstonLogger } from "../runtime/logging.ts";
-import { createRuntimeMetrics } from "../runtime/metrics.ts";
-import { registerProcessMetrics } from "../runtime/process-metrics.ts";
+import {
+  ConfigurationError,
+  createHttpKube,
+  createPodSessions,
+  explainFailure,
+  isKubeError,
+  type KubeReader,
+  type Logger,
+  loadCredentials,
+  type RequestInfo,
+  systemClock,
+} from "../kube/index.ts";
+import {
+  createRuntimeMetrics,
+  createWinstonLogger,
+  type MetricsText,
+  registerProcessMetrics,
+  startHealthServer,
+} from "../runtime/index.ts";
 import { version } from "../version.ts";
 import { createOperatorConfig, type OperatorConfig } from "./operator-config/operator-config.ts";
 import type { Settings } from "./settings.ts";

@@ -1,6 +1,6 @@
 import { parseDuration } from "../api/shared/duration.ts";
 import type { HostAccess } from "../daemons/pod/host-access.ts";
-import { isDnsLabel } from "../kube/objects/dns-names.ts";
+import { isDnsLabel } from "../kube/index.ts";
 import { readFlags, SettingsError } from "./read-flags.ts";
 
 /** One setting of the operator: a flag and its environment variable. docs/reference/settings.md lists all of them. */

@@ -1,11 +1,16 @@
 import { applier } from "../daemons/names.ts";
-import { applyWhenDifferent } from "../kube/apply/apply-when-different.ts";
-import { createOnce } from "../kube/apply/create-once.ts";
-import { type Applier, isApplied } from "../kube/apply/is-applied.ts";
-import type { Kube, KubeReader } from "../kube/kube.ts";
-import { isKubeError } from "../kube/kube-error.ts";
-import type { Logger } from "../kube/logger.ts";
-import type { Kind, KubeObject } from "../kube/object.ts";
+import {
+  type Applier,
+  applyWhenDifferent,
+  createOnce,
+  isApplied,
+  isKubeError,
+  type Kind,
+  type Kube,
+  type KubeObject,
+  type KubeReader,
+  type Logger,
+} from "../kube/index.ts";
 import type { CsiPlace } from "./build.ts";
 import { isAsDesired, type Possession, possessionOf } from "./profile-owner.ts";
 

@@ -1,4 +1,4 @@
-import type { ObjectMeta } from "../kube/object.ts";
+import type { ObjectMeta } from "../kube/index.ts";
 import { CephConnection } from "./ceph-connection.ts";
 import { ClientProfile } from "./client-profile.ts";
 import { markedFor, type ProfileOwner } from "./profile-owner.ts";

@@ -1,5 +1,4 @@
-import { Secret } from "../kube/kinds.ts";
-import type { KubeReader } from "../kube/kube.ts";
+import { type KubeReader, Secret } from "../kube/index.ts";
 import type { ProfileSecrets } from "./client-profile.ts";
 
 /**

@@ -1,6 +1,4 @@
-import type { Clock } from "../kube/clock.ts";
-import type { KubeReader } from "../kube/kube.ts";
-import type { Logger } from "../kube/logger.ts";
+import type { Clock, KubeReader, Logger } from "../kube/index.ts";
 import { isCsiInstalled } from "./is-csi-installed.ts";
 
 /** Knows whether the kinds of ceph-csi-operator are installed, so that passes in a cluster without them send no requests. */

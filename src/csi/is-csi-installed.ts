@@ -1,5 +1,4 @@
-import type { KubeReader } from "../kube/kube.ts";
-import { isKubeError } from "../kube/kube-error.ts";
+import { isKubeError, type KubeReader } from "../kube/index.ts";
 import { CephConnection } from "./ceph-connection.ts";
 
 /** Asks the API server whether the kinds of ceph-csi-operator are installed. `namespace` is any in which the operator may read them. */

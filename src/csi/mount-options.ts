@@ -1,6 +1,5 @@
 import type { NormalizedClusterSpec } from "../api/ceph-cluster/defaults.ts";
-import { isKubeError } from "../kube/kube-error.ts";
-import { defineKind, type KubeObject } from "../kube/object.ts";
+import { defineKind, isKubeError, type KubeObject } from "../kube/index.ts";
 import { type DriverSpec, driversIn } from "../reconcile/csi-drivers.ts";
 import type { CsiClients } from "./apply-own.ts";
 import type { ClientProfile } from "./client-profile.ts";

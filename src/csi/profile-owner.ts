@@ -1,7 +1,5 @@
 import { applier } from "../daemons/names.ts";
-import { isOfPredecessor, isPartApplied } from "../kube/apply/is-applied.ts";
-import type { KubeReader } from "../kube/kube.ts";
-import type { Kind, KubeObject, ObjectMeta } from "../kube/object.ts";
+import { isOfPredecessor, isPartApplied, type Kind, type KubeObject, type KubeReader, type ObjectMeta } from "../kube/index.ts";
 
 /** The CephCluster, subvolume group or RADOS namespace that an object for the CSI drivers belongs to. */
 export interface ProfileOwner {

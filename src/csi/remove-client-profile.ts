@@ -1,4 +1,4 @@
-import { isKubeError } from "../kube/kube-error.ts";
+import { isKubeError } from "../kube/index.ts";
 import type { CsiClients } from "./apply-own.ts";
 import { ClientProfile } from "./client-profile.ts";
 import type { WantedProfile } from "./ensure-client-profile.ts";

@@ -1,6 +1,5 @@
 import { type KeyringEntry, renderKeyring } from "../ceph/keyring.ts";
-import type { Secret } from "../kube/kinds.ts";
-import type { ObjectMeta } from "../kube/object.ts";
+import type { ObjectMeta, Secret } from "../kube/index.ts";
 
 /** The Secret of a daemon's key: `keyring` has Ceph's file format, for the daemon to mount. */
 export function daemonKeySecret(metadata: ObjectMeta, entry: KeyringEntry): Secret {

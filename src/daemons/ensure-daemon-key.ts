@@ -3,10 +3,7 @@ import type { Ceph } from "../ceph/ceph.ts";
 import { type CephxKeyType, makeCephxKey } from "../ceph/cephx-key.ts";
 import { authCaps, authGet, authImport } from "../ceph/commands/auth.ts";
 import { parseKeyring } from "../ceph/keyring.ts";
-import { createOnce } from "../kube/apply/create-once.ts";
-import { Secret } from "../kube/kinds.ts";
-import type { Kube } from "../kube/kube.ts";
-import type { Kind, KubeObject, ObjectMeta } from "../kube/object.ts";
+import { createOnce, type Kind, type Kube, type KubeObject, type ObjectMeta, Secret } from "../kube/index.ts";
 import { daemonKeySecret } from "./daemon-key-secret.ts";
 import type { CappedDaemonType } from "./daemon-type.ts";
 

@@ -1,4 +1,4 @@
-import type { Secret } from "../kube/kinds.ts";
+import type { Secret } from "../kube/index.ts";
 
 /** The identity of a Ceph cluster. */
 export interface ClusterIdentity {

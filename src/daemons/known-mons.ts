@@ -1,6 +1,6 @@
 import { daemonIndex } from "../ceph/daemon-letters.ts";
 import { type MonPort, msgr1Port, msgr2Port, parseMonEndpoints } from "../ceph/mon-host.ts";
-import type { ConfigMap, Deployment, Service } from "../kube/kinds.ts";
+import type { ConfigMap, Deployment, Service } from "../kube/index.ts";
 import { apps } from "./names.ts";
 import { daemonContainer } from "./pod/daemon-container.ts";
 

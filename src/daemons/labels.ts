@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
-import type { KubeObject } from "../kube/object.ts";
-import { isLabelValue } from "../kube/objects/dns-names.ts";
+import { isLabelValue, type KubeObject } from "../kube/index.ts";
 import type { DaemonType } from "./daemon-type.ts";
 
 /** Labels of everything that belongs to one app of one cluster. */

@@ -1,6 +1,6 @@
 import type { NormalizedClusterSpec } from "../api/ceph-cluster/defaults.ts";
 import { type MonPort, msgr1Port, msgr2Port } from "../ceph/mon-host.ts";
-import type { Deployment } from "../kube/kinds.ts";
+import type { Deployment } from "../kube/index.ts";
 import { isMonDeployment, monPortOf } from "./known-mons.ts";
 
 /** The port that the spec requests for mons. */

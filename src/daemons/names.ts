@@ -1,4 +1,4 @@
-import type { Applier } from "../kube/apply/is-applied.ts";
+import type { Applier } from "../kube/index.ts";
 
 /**
  * Names of objects that several kinds use. They are Rook's, and other tools rely on them: the toolbox, the kubectl plugin, CSI, dashboards.

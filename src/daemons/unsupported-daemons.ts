@@ -1,5 +1,4 @@
-import { isOfPredecessor } from "../kube/apply/is-applied.ts";
-import type { Deployment } from "../kube/kinds.ts";
+import { type Deployment, isOfPredecessor } from "../kube/index.ts";
 import { applier } from "./names.ts";
 
 /** What a daemon of Rook has that this operator cannot give it. */

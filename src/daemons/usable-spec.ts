@@ -3,8 +3,7 @@ import type { CephClusterSpec } from "../api/ceph-cluster/ceph-cluster.ts";
 import { type ClusterProblem, type ResourcesKey } from "../api/ceph-cluster/cluster-problem.ts";
 import { validateCluster } from "../api/ceph-cluster/validate-cluster.ts";
 import { leastMemory } from "../api/shared/memory-problems.ts";
-import type { Container, Deployment, ResourceRequirements } from "../kube/kinds.ts";
-import { parseQuantity } from "../kube/objects/quantity.ts";
+import { type Container, type Deployment, parseQuantity, type ResourceRequirements } from "../kube/index.ts";
 import { appOf } from "./labels.ts";
 
 /**

@@ -1,6 +1,6 @@
 import type { CrdDefinition } from "../api/crd/crd.ts";
 import { type DaemonType, inUpdateOrder } from "../daemons/daemon-type.ts";
-import type { Kind } from "../kube/object.ts";
+import type { Kind } from "../kube/index.ts";
 import type { ChildObject, ChildParts } from "../reconcile/child-kind.ts";
 import type { WantedDaemons } from "../reconcile/dependencies.ts";
 import type { KindDefinition } from "../reconcile/kind-definition.ts";

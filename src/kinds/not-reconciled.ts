@@ -1,4 +1,4 @@
-import { defineKind, type Kind } from "../kube/object.ts";
+import { defineKind, type Kind } from "../kube/index.ts";
 
 const plurals: Readonly<Record<string, string>> = {
   CephBucketNotification: "cephbucketnotifications",

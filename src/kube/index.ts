@@ -4,19 +4,24 @@
  */
 export { applyWhenDifferent } from "./apply/apply-when-different.ts";
 export { createOnce } from "./apply/create-once.ts";
-export { type Applier, isApplied, isPartApplied } from "./apply/is-applied.ts";
+export { withoutFields } from "./apply/field-set.ts";
+export { type Applier, hasPredecessor, isApplied, isFilledIn, isOfPredecessor, isPartApplied, requestedImage } from "./apply/is-applied.ts";
 export { mergePatchTo } from "./apply/merge-patch-to.ts";
+export { ownerOfField } from "./apply/owner-of-field.ts";
 export { type CachedKube, type CachedKubeOptions, type CacheHealth, createCachedKube } from "./cache/cached-kube.ts";
 export type { CachedKind, KindHealth } from "./cache/held-kind.ts";
 export { createScopedKube, type ScopedKubeOptions } from "./cache/scoped-kube.ts";
 export type { StoreChange } from "./cache/store.ts";
 export { type Backoff, backoffMs } from "./client/backoff.ts";
 export { type DeleteOutcome, type DeleteTeller, tellsDeletes } from "./client/delete-outcome.ts";
+export { explainFailure } from "./client/explain-failure.ts";
 export { createHttpKube, type HttpKube, type HttpKubeOptions } from "./client/http-kube.ts";
 export { type MissingRight, missingRight } from "./client/missing-right.ts";
 export { createPodExec, type ExecResult, type ExecTarget } from "./client/pod-exec.ts";
+export { createPodSessions, type OpenPodSession } from "./client/pod-session.ts";
 export { rejectionOf } from "./client/rejection-of.ts";
 export type { RequestInfo } from "./client/request-path.ts";
+export { requestedDelayMs } from "./client/retry.ts";
 export { type Clock, monotonicMs, sleepBy, systemClock } from "./clock.ts";
 export type { ClusterCredentials, TlsOptions } from "./credentials/cluster-credentials.ts";
 export { ConfigurationError } from "./credentials/configuration-error.ts";
@@ -35,6 +40,7 @@ export {
   Node,
   PersistentVolume,
   PersistentVolumeClaim,
+  type PersistentVolumeClaimSpec,
   Pod,
   PodDisruptionBudget,
   type PodSpec,
@@ -71,6 +77,11 @@ export {
   type OwnerReference,
   type Wire,
 } from "./object.ts";
-export { isOutdated, podsOfJob, retryAfter } from "./objects/jobs.ts";
+export { isDnsLabel, isDnsSubdomain, isLabelValue } from "./objects/dns-names.ts";
+export { familyOf, type IpFamily } from "./objects/ip-family.ts";
+export { isOwnedBy } from "./objects/is-owned-by.ts";
+export { isSameJson } from "./objects/is-same-json.ts";
+export { hasJobEnded, isOutdated, jobEnd, jobRetryMs, podsOfJob, retryAfter } from "./objects/jobs.ts";
 export { parseQuantity, sameQuantity } from "./objects/quantity.ts";
 export { specVersionOf } from "./objects/spec-version.ts";
+export { escapeReferences, expandReferences } from "./objects/variable-references.ts";

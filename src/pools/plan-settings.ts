@@ -2,7 +2,7 @@ import { isErasureCoded, type PoolSpec, sizeOf, type WantedPool } from "../api/s
 import type { ErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { sameValue } from "../ceph/config-value.ts";
-import { parseQuantity } from "../kube/objects/quantity.ts";
+import { parseQuantity } from "../kube/index.ts";
 import { copiesEachOf, placesOf } from "./crush-places.ts";
 import { type RuleObstacle, ruleOf } from "./crush-rules.ts";
 import type { PoolView } from "./look-at-pool.ts";

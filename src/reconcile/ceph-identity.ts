@@ -3,8 +3,7 @@ import { formatMonHost, monAddressAt, msgr1Port } from "../ceph/mon-host.ts";
 import { identityOf } from "../daemons/identity.ts";
 import { knownMons } from "../daemons/known-mons.ts";
 import { apps, names } from "../daemons/names.ts";
-import { ConfigMap, type Deployment, Secret, Service } from "../kube/kinds.ts";
-import type { KubeReader } from "../kube/kube.ts";
+import { ConfigMap, type Deployment, type KubeReader, Secret, Service } from "../kube/index.ts";
 
 /**
  * The address and credentials for reaching the Ceph cluster of a namespace as client.admin; undefined while it has no identity or no mons

@@ -1,7 +1,7 @@
 import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import { fieldsWithoutEffect, fieldTable } from "../api/shared/field-table.ts";
-import { ConfigMap, Deployment, Pod, Secret, Service } from "../kube/kinds.ts";
-import { triggerOwner, triggerSelf, triggerViewed } from "../runtime/triggers.ts";
+import { ConfigMap, Deployment, Pod, Secret, Service } from "../kube/index.ts";
+import { triggerOwner, triggerSelf, triggerViewed } from "../runtime/index.ts";
 import { type ChildSteps, workOnChild } from "./child-work.ts";
 import type { CommonReason } from "./common-reasons.ts";
 import type { KindDefinition, ManagedObject, ReadKind, StatusTraits } from "./kind-definition.ts";

@@ -1,7 +1,6 @@
 import { doNotReconcileLabel } from "../daemons/labels.ts";
-import { missingRight } from "../kube/client/missing-right.ts";
-import { isKubeError } from "../kube/kube-error.ts";
-import type { Reconciler, Request, Result } from "../runtime/reconciler.ts";
+import { isKubeError, missingRight } from "../kube/index.ts";
+import type { Reconciler, Request, Result } from "../runtime/index.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 import { hasFinalizer, heldByOthers, withFinalizer, withoutFinalizer } from "./finalizer.ts";
 import { ObjectGoneError } from "./guarded.ts";

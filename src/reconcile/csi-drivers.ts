@@ -1,6 +1,4 @@
-import type { KubeReader } from "../kube/kube.ts";
-import { isKubeError } from "../kube/kube-error.ts";
-import { defineKind, type KubeObject } from "../kube/object.ts";
+import { defineKind, isKubeError, type KubeObject, type KubeReader } from "../kube/index.ts";
 
 /** The settings of a CSI driver that the operator reads. */
 export interface DriverSpec {

@@ -3,11 +3,8 @@ import type { CephConnector } from "../ceph/ceph.ts";
 import type { DaemonType } from "../daemons/daemon-type.ts";
 import type { HostAccess } from "../daemons/pod/host-access.ts";
 import type { WantedDaemon } from "../daemons/rollout/roll-out.ts";
-import type { Clock } from "../kube/clock.ts";
-import type { Kube, KubeReader } from "../kube/kube.ts";
-import type { Logger } from "../kube/logger.ts";
-import type { Kind } from "../kube/object.ts";
-import type { EventRecorder } from "../runtime/event-recorder.ts";
+import type { Clock, Kind, Kube, KubeReader, Logger } from "../kube/index.ts";
+import type { EventRecorder } from "../runtime/index.ts";
 
 /**
  * Lists the daemons of one kind in a CephCluster, each with the Deployment that it should have. Changes nothing. Daemons that do not exist yet

@@ -1,5 +1,4 @@
-import type { MergePatch } from "../kube/kube.ts";
-import type { Kind, KubeObject } from "../kube/object.ts";
+import type { Kind, KubeObject, MergePatch } from "../kube/index.ts";
 
 /** The finalizer of a kind, equal to Rook's: `cephblockpool.ceph.rook.io`. */
 export function finalizerOf(kind: Kind): string {

@@ -1,8 +1,6 @@
 import type { Ceph } from "../ceph/ceph.ts";
 import { isMutation } from "../ceph/is-mutation.ts";
-import { type Clock, monotonicMs } from "../kube/clock.ts";
-import type { Kube, KubeReader } from "../kube/kube.ts";
-import type { Kind, KubeObject } from "../kube/object.ts";
+import { type Clock, type Kind, type Kube, type KubeObject, type KubeReader, monotonicMs } from "../kube/index.ts";
 
 /** The object was deleted, replaced by another one with its name, or has a newer spec, so the pass must stop. A watch event triggers the next. */
 export class ObjectGoneError extends Error {

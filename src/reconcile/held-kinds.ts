@@ -1,5 +1,4 @@
-import type { CachedKind } from "../kube/cache/held-kind.ts";
-import type { Kind } from "../kube/object.ts";
+import type { CachedKind, Kind } from "../kube/index.ts";
 import type { KindDefinition, ReadKind } from "./kind-definition.ts";
 
 /** The kinds that the operator caches. */

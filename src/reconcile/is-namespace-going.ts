@@ -1,5 +1,4 @@
-import { Namespace } from "../kube/kinds.ts";
-import type { KubeReader } from "../kube/kube.ts";
+import { type KubeReader, Namespace } from "../kube/index.ts";
 
 /** Whether a namespace is being deleted. Kubernetes then deletes the cluster's daemons and the operator's Role there at once. */
 export async function isNamespaceGoing(live: KubeReader, name: string): Promise<boolean> {

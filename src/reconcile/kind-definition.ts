@@ -1,10 +1,7 @@
 import type { CrdDefinition } from "../api/crd/crd.ts";
 import type { DaemonType } from "../daemons/daemon-type.ts";
-import type { KubeReader } from "../kube/kube.ts";
-import type { Kind, KubeObject } from "../kube/object.ts";
-import type { Condition } from "../runtime/conditions.ts";
-import type { Request } from "../runtime/reconciler.ts";
-import type { Trigger } from "../runtime/triggers.ts";
+import type { Kind, KubeObject, KubeReader } from "../kube/index.ts";
+import type { Condition, Request, Trigger } from "../runtime/index.ts";
 import type { CommonEvent } from "./common-reasons.ts";
 import type { OperatorDependencies, WantedDaemons } from "./dependencies.ts";
 import type { EventMeanings, Meanings } from "./meanings.ts";

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../kube/object.ts";
+import type { KubeObject } from "../kube/index.ts";
 
 /**
  * If several objects refer to the same thing in Ceph, only the oldest one manages it. Returns that object; undefined if it is `object`

@@ -1,4 +1,4 @@
-import type { EventNote } from "../runtime/event-recorder.ts";
+import type { EventNote } from "../runtime/index.ts";
 import type { CommonEvent } from "./common-reasons.ts";
 import type { StepOutcome } from "./outcome.ts";
 

@@ -2,9 +2,7 @@ import type { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import type { CephStatus, CephVersions } from "../ceph/commands/cluster.ts";
 import { applier } from "../daemons/names.ts";
-import { applyWhenDifferent } from "../kube/apply/apply-when-different.ts";
-import type { Deployment } from "../kube/kinds.ts";
-import type { Kind, KubeObject, OwnerReference } from "../kube/object.ts";
+import { applyWhenDifferent, type Deployment, type Kind, type KubeObject, type OwnerReference } from "../kube/index.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 import { restartsBefore } from "./restarts-before.ts";
 

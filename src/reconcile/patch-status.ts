@@ -1,6 +1,4 @@
-import { mergePatchTo } from "../kube/apply/merge-patch-to.ts";
-import { isKubeError } from "../kube/kube-error.ts";
-import type { Kind, KubeObject } from "../kube/object.ts";
+import { isKubeError, type Kind, type KubeObject, mergePatchTo } from "../kube/index.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 
 /**

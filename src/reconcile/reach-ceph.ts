@@ -3,7 +3,7 @@ import { isCephError } from "../ceph/ceph-error.ts";
 import { type CephStatus, clusterStatus } from "../ceph/commands/cluster.ts";
 import { apps } from "../daemons/names.ts";
 import { runningSince } from "../daemons/pod/pods.ts";
-import { Deployment, Pod } from "../kube/kinds.ts";
+import { Deployment, Pod } from "../kube/index.ts";
 import { cephIdentity } from "./ceph-identity.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 

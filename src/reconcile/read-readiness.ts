@@ -1,6 +1,5 @@
-import type { CachedKube } from "../kube/cache/cached-kube.ts";
-import type { Kind } from "../kube/object.ts";
-import { type ConditionedObject, notReadyMs, type Readiness } from "../runtime/readiness.ts";
+import type { CachedKube, Kind } from "../kube/index.ts";
+import { type ConditionedObject, notReadyMs, type Readiness } from "../runtime/index.ts";
 
 /**
  * How long each cached object of these kinds has not been Ready. Only for metrics: passes do not decide by a status. Omits kinds that the

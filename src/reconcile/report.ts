@@ -1,6 +1,5 @@
-import type { KubeObject } from "../kube/object.ts";
-import { isSameJson } from "../kube/objects/is-same-json.ts";
-import { type ConditionUpdate, setCondition } from "../runtime/conditions.ts";
+import { isSameJson, type KubeObject } from "../kube/index.ts";
+import { type ConditionUpdate, setCondition } from "../runtime/index.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 import type { KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
 import type { KindEvent, PassResult } from "./pass-result.ts";

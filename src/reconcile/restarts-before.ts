@@ -5,10 +5,7 @@ import { doNotReconcileLabel } from "../daemons/labels.ts";
 import { applier } from "../daemons/names.ts";
 import { isReturning } from "../daemons/rollout/is-returning.ts";
 import { lackOf } from "../daemons/rollout/lack.ts";
-import { hasPredecessor } from "../kube/apply/is-applied.ts";
-import { rejectionOf } from "../kube/client/rejection-of.ts";
-import { Deployment } from "../kube/kinds.ts";
-import type { Kube } from "../kube/kube.ts";
+import { Deployment, hasPredecessor, type Kube, rejectionOf } from "../kube/index.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 
 /**

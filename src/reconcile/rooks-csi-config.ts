@@ -1,6 +1,4 @@
-import { ConfigMap } from "../kube/kinds.ts";
-import type { KubeReader } from "../kube/kube.ts";
-import { isKubeError } from "../kube/kube-error.ts";
+import { ConfigMap, isKubeError, type KubeReader } from "../kube/index.ts";
 
 /** The ConfigMap in the operator's namespace from which the CSI drivers of Rook before 1.20 read the addresses of the mons. */
 export const rooksCsiConfig = "rook-ceph-csi-config";

@@ -1,8 +1,7 @@
 import { isCephError } from "../ceph/ceph-error.ts";
 import { clusterStatus } from "../ceph/commands/cluster.ts";
 import { orUndefined } from "../ceph/or-undefined.ts";
-import { missingRight } from "../kube/client/missing-right.ts";
-import { requestedDelayMs } from "../kube/client/retry.ts";
+import { missingRight, requestedDelayMs } from "../kube/index.ts";
 import { ObjectGoneError } from "./guarded.ts";
 import { blocked, notYet, type StepOutcome, waiting } from "./outcome.ts";
 import type { Act, World } from "./pass.ts";

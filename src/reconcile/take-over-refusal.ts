@@ -2,7 +2,7 @@ import type { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../api/ceph-cluster/defaults.ts";
 import { isMonDeployment } from "../daemons/known-mons.ts";
 import { rookVersionOf, type UnsupportedDaemon, unsupportedDaemons } from "../daemons/unsupported-daemons.ts";
-import type { Deployment } from "../kube/kinds.ts";
+import type { Deployment } from "../kube/index.ts";
 import { driversIn } from "./csi-drivers.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 import { monsInCsiConfig } from "./rooks-csi-config.ts";

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { doNotReconcileLabel } from "../daemons/labels.ts";
-import type { Kind, KubeObject } from "../kube/object.ts";
-import { type Condition, setCondition } from "../runtime/conditions.ts";
+import type { Kind, KubeObject } from "../kube/index.ts";
+import { type Condition, setCondition } from "../runtime/index.ts";
 import type { CommonEvent, CommonReason } from "./common-reasons.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 import { patchStatus } from "./patch-status.ts";

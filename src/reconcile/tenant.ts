@@ -1,7 +1,6 @@
 import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import { names } from "../daemons/names.ts";
-import { Secret } from "../kube/kinds.ts";
-import type { KubeReader } from "../kube/kube.ts";
+import { type KubeReader, Secret } from "../kube/index.ts";
 
 /**
  * The CephCluster that owns a namespace. Only one is possible, because the names of its objects do not contain the cluster's name. It is

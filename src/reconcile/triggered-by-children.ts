@@ -1,6 +1,5 @@
-import type { Kind, KubeObject } from "../kube/object.ts";
-import type { Condition } from "../runtime/conditions.ts";
-import { triggerViewed } from "../runtime/triggers.ts";
+import type { Kind, KubeObject } from "../kube/index.ts";
+import { type Condition, triggerViewed } from "../runtime/index.ts";
 import type { KindDefinition } from "./kind-definition.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { MissingRight } from "../kube/client/missing-right.ts";
+import type { MissingRight } from "../kube/index.ts";
 import { blocked, type StepOutcome } from "./outcome.ts";
 
 /** Milliseconds until the next attempt. No watch reports that a permission was granted. */

@@ -3,7 +3,7 @@ import type { Ceph, CephCommand, CephCommandOptions, CephConnector, CephIdentity
 import { CephError } from "../ceph/ceph-error.ts";
 import { isMutation } from "../ceph/is-mutation.ts";
 import { parseTarget } from "../ceph/target.ts";
-import type { Clock } from "../kube/clock.ts";
+import type { Clock } from "../kube/index.ts";
 import { authHandlers } from "./handlers/auth-handlers.ts";
 import { checkArguments } from "./handlers/check-arguments.ts";
 import { clientHandlers, rbdTaskHandlers } from "./handlers/client-handlers.ts";

@@ -1,14 +1,21 @@
-import type { Clock } from "../kube/clock.ts";
-import { Namespace, Node, Pod } from "../kube/kinds.ts";
-import type { ObjectKey } from "../kube/object.ts";
-import type { IpFamily } from "../kube/objects/ip-family.ts";
-import type { SimObject } from "../simkube/api/sim-object.ts";
-import { createKubeStore, type KubeStore, type KubeStoreState } from "../simkube/api/store.ts";
-import { disksAnnotation, newNode, runningNodeStatus } from "../simkube/controllers/nodes.ts";
-import type { PodTiming } from "../simkube/controllers/pod-behaviour.ts";
-import { createSimControllers, type SimControllers } from "../simkube/controllers/sim-controllers.ts";
-import { createSimFaults, type SimFaults } from "../simkube/controllers/sim-faults.ts";
-import { ServiceAccount, type TypedStore, typedStore } from "../simkube/controllers/sim-kinds.ts";
+import { type Clock, type IpFamily, Namespace, Node, type ObjectKey, Pod } from "../kube/index.ts";
+import {
+  createKubeStore,
+  createSimControllers,
+  createSimFaults,
+  disksAnnotation,
+  type KubeStore,
+  type KubeStoreState,
+  newNode,
+  type PodTiming,
+  runningNodeStatus,
+  ServiceAccount,
+  type SimControllers,
+  type SimFaults,
+  type SimObject,
+  type TypedStore,
+  typedStore,
+} from "../simkube/index.ts";
 import { createFakeCeph, type FakeCeph, type FakeCephState } from "./fake-ceph.ts";
 import { cephPods } from "./pods/ceph-pods.ts";
 import { crashDump } from "./pods/crash-dump.ts";

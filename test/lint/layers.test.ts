@@ -32,7 +32,8 @@ new RuleTester({ languageOptions: { sourceType: "module" } }).run("layers", laye
     good("kinds/ceph-cluster/reconcile.ts", "./mon/step.ts"),
     good("kinds/ceph-cluster/mon/step.ts", "./decide.ts"),
     good("kinds/ceph-cluster/mon/step.ts", "../pass/placed-mon.ts"),
-    good("kinds/ceph-cluster/mon/step.ts", "../../../kube/kinds.ts"),
+    good("kinds/ceph-cluster/mon/step.ts", "../../../kube/index.ts"),
+    good("simkube/api/store.ts", "../../kube/apply/field-set.ts"),
     good("kinds/index.ts", "./ceph-client/kind.ts"),
     good("csi/client-profile.ts", "../reconcile/outcome.ts"),
     good("simceph/sim-cluster.ts", "../ceph/keyring.ts"),
@@ -45,6 +46,7 @@ new RuleTester({ languageOptions: { sourceType: "module" } }).run("layers", laye
     good("kinds/index.ts", "./not-reconciled.ts"),
   ],
   invalid: [
+    { ...bad("daemons/names.ts", "../kube/kinds.ts", ""), errors: [{ message: "Import kube through its index.ts" }] },
     bad("kube/store.ts", "../runtime/conditions.ts", "kube may not import runtime"),
     bad("runtime/manager.ts", "../ceph/ceph.ts", "runtime may not import ceph"),
     bad("ceph/keyring.ts", "../runtime/conditions.ts", "ceph may not import runtime"),

@@ -12,6 +12,8 @@ interface Options {
   readonly layers: readonly (readonly string[])[];
   /** Rooms that may import these and nothing else, wherever they are. */
   readonly only: Readonly<Record<string, readonly string[]>>;
+  /** Rooms that the package publishes. All other rooms import them as a user does, through their `index.ts`. */
+  readonly published: readonly string[];
 }
 
 /** A folder or file of a layer. */
@@ -31,6 +33,7 @@ export const layers: Rule = {
         properties: {
           layers: { type: "array", items: { type: "array", items: { type: "string" } } },
           only: { type: "object", additionalProperties: { type: "array", items: { type: "string" } } },
+          published: { type: "array", items: { type: "string" } },
         },
       },
     ],
@@ -42,10 +45,13 @@ export const layers: Rule = {
     const own = roomOf(`${folder}${file}`, options);
     const judge = (source: { readonly value: unknown } | null | undefined): string | undefined => {
       if (typeof source?.value !== "string" || !source.value.startsWith(".")) return undefined;
-      const target = roomOf(new URL(source.value, `file:///${folder}`).pathname.slice(1), options);
-      return own === undefined || isOpen(own, target, options)
-        ? undefined
-        : `Imports go downward only: ${own.name} may not import ${target?.name ?? "what no layer names"}`;
+      if (own === undefined) return undefined;
+      const path = new URL(source.value, `file:///${folder}`).pathname.slice(1);
+      const target = roomOf(path, options);
+      if (!isOpen(own, target, options))
+        return `Imports go downward only: ${own.name} may not import ${target?.name ?? "what no layer names"}`;
+      const library = options.published.includes(own.name) ? undefined : options.published.find((name) => name === target?.name);
+      return library === undefined || path === `${library}/index.ts` ? undefined : `Import ${library} through its index.ts`;
     };
     return {
       ImportDeclaration: (node) => {

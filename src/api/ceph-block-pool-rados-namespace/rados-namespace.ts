@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { z } from "zod";
 import type { RbdPlace } from "../../ceph/commands/rbd.ts";
-import { defineKind, type KubeObject } from "../../kube/object.ts";
+import { defineKind, type KubeObject } from "../../kube/index.ts";
 import type { namespaceSpec, namespaceStatus } from "./schema.ts";
 
 /** A RADOS namespace for RBD images in a pool. */

@@ -1,5 +1,11 @@
-import type { Affinity, Probe, ResourceRequirements, Toleration, TopologySpreadConstraint } from "../../kube/kinds.ts";
-import { parseQuantity } from "../../kube/objects/quantity.ts";
+import {
+  type Affinity,
+  type Probe,
+  parseQuantity,
+  type ResourceRequirements,
+  type Toleration,
+  type TopologySpreadConstraint,
+} from "../../kube/index.ts";
 import { parseDuration } from "../shared/duration.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
 import { isUnusableModule } from "./is-unusable-module.ts";

@@ -1,4 +1,4 @@
-import type { PersistentVolumeClaimSpec } from "../../kube/kinds.ts";
+import type { PersistentVolumeClaimSpec } from "../../kube/index.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
 
 /** What the operator uses of a volume claim template. */

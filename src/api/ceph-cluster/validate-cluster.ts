@@ -1,8 +1,6 @@
 import { isIP } from "node:net";
 import { posix } from "node:path";
-import type { ResourceRequirements } from "../../kube/kinds.ts";
-import { isLabelValue } from "../../kube/objects/dns-names.ts";
-import type { IpFamily } from "../../kube/objects/ip-family.ts";
+import { type IpFamily, isLabelValue, type ResourceRequirements } from "../../kube/index.ts";
 import { parseDuration } from "../shared/duration.ts";
 import { goRegex } from "../shared/go-regex.ts";
 import { memoryProblems } from "../shared/memory-problems.ts";

@@ -2,8 +2,7 @@
 import { createHash } from "node:crypto";
 import type { z } from "zod";
 import type { GroupPins } from "../../ceph/commands/subvolume-groups.ts";
-import { defineKind, type KubeObject } from "../../kube/object.ts";
-import { parseQuantity } from "../../kube/objects/quantity.ts";
+import { defineKind, type KubeObject, parseQuantity } from "../../kube/index.ts";
 import type { groupSpec, groupStatus } from "./schema.ts";
 
 /** A group of CephFS subvolumes, with a quota and MDS pinning. */

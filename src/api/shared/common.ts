@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Affinity, Probe, ResourceRequirements, Toleration, TopologySpreadConstraint } from "../../kube/kinds.ts";
+import type { Affinity, Probe, ResourceRequirements, Toleration, TopologySpreadConstraint } from "../../kube/index.ts";
 import type { Structural } from "../crd/structural-schema.ts";
 import {
   anySchema,

@@ -1,5 +1,4 @@
-import { Pod } from "../../kube/kinds.ts";
-import type { KubeReader } from "../../kube/kube.ts";
+import { type KubeReader, Pod } from "../../kube/index.ts";
 
 /** The names of the running mon Pods of a namespace, sorted by name, with the ready ones first. */
 export async function runningMonPods(kube: KubeReader, namespace: string): Promise<string[]> {

@@ -1,4 +1,4 @@
-import type { OpenPodSession } from "../../kube/client/pod-session.ts";
+import type { OpenPodSession } from "../../kube/index.ts";
 import { CephError } from "../ceph-error.ts";
 import { type ScriptAnswer, scriptProgram } from "./script-call.ts";
 

@@ -1,6 +1,4 @@
-import type { OpenPodSession } from "../../kube/client/pod-session.ts";
-import type { Clock } from "../../kube/clock.ts";
-import type { KubeReader } from "../../kube/kube.ts";
+import type { Clock, KubeReader, OpenPodSession } from "../../kube/index.ts";
 import type { CephCommand, CephCommandOptions, CephConnector, CephIdentity } from "../ceph.ts";
 import { CephError, isCephError } from "../ceph-error.ts";
 import { type CachedConnection, createConnectionCache } from "../connection-cache.ts";

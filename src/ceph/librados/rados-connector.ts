@@ -1,5 +1,4 @@
-import type { Clock } from "../../kube/clock.ts";
-import type { Logger } from "../../kube/logger.ts";
+import type { Clock, Logger } from "../../kube/index.ts";
 import type { CephConnector, CephIdentity } from "../ceph.ts";
 import { createConnectionCache } from "../connection-cache.ts";
 import { type RunProgram, runProgram } from "../exec/run-program.ts";

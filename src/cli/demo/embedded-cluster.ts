@@ -4,13 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crdOf } from "../../api/crd/crd.ts";
 import { loadCrds } from "../../kinds/index.ts";
-import type { Clock } from "../../kube/clock.ts";
-import { CustomResourceDefinition } from "../../kube/kinds.ts";
+import { type Clock, CustomResourceDefinition } from "../../kube/index.ts";
 import { createSimCluster, type SimCluster, type SimClusterOptions } from "../../simceph/sim-cluster.ts";
-import { typedStore } from "../../simkube/controllers/sim-kinds.ts";
-import { type ApiServer, startApiServer } from "../../simkube/http/api-server.ts";
-import { makeCertificate } from "../../simkube/http/certificate.ts";
-import { kubeconfigFor } from "../../simkube/http/kubeconfig.ts";
+import { type ApiServer, kubeconfigFor, makeCertificate, startApiServer, typedStore } from "../../simkube/index.ts";
 
 export interface EmbeddedClusterOptions {
   readonly clock: Clock;

@@ -1,8 +1,5 @@
-import type { Event, Pod } from "../../kube/kinds.ts";
-import type { Change } from "../../simkube/api/change-log.ts";
-import type { SimResource } from "../../simkube/api/resources.ts";
-import { fieldsOf } from "../../simkube/api/sim-object.ts";
-import type { KubeStore } from "../../simkube/api/store.ts";
+import type { Event, Pod } from "../../kube/index.ts";
+import { type Change, fieldsOf, type KubeStore, type SimResource } from "../../simkube/index.ts";
 
 /** An event to show to the user. */
 export interface Happening {

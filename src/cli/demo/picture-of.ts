@@ -1,6 +1,6 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
-import { isKubeError } from "../../kube/kube-error.ts";
-import type { KubeStore } from "../../simkube/api/store.ts";
+import { isKubeError } from "../../kube/index.ts";
+import type { KubeStore } from "../../simkube/index.ts";
 import type { Picture } from "./screen.ts";
 
 /** What the CephCluster of the demo reports now. Users may delete it, and its CRD. */

@@ -1,7 +1,6 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
-import { Pod } from "../../kube/kinds.ts";
-import type { Kube } from "../../kube/kube.ts";
-import type { KubeStore } from "../../simkube/api/store.ts";
+import { type Kube, Pod } from "../../kube/index.ts";
+import type { KubeStore } from "../../simkube/index.ts";
 import { demoKey } from "./demo-cluster.ts";
 
 export interface UpgradeShow {

@@ -1,9 +1,4 @@
-import type { Clock } from "../../kube/clock.ts";
-import { ConfigurationError } from "../../kube/credentials/configuration-error.ts";
-import { ConfigMap } from "../../kube/kinds.ts";
-import type { KubeReader } from "../../kube/kube.ts";
-import { isKubeError } from "../../kube/kube-error.ts";
-import type { Logger } from "../../kube/logger.ts";
+import { type Clock, ConfigMap, ConfigurationError, isKubeError, type KubeReader, type Logger } from "../../kube/index.ts";
 import { SettingsError } from "../read-flags.ts";
 import type { Settings } from "../settings.ts";
 import { actingKeys, idleKeys, problemsOf } from "./keys.ts";

@@ -2,9 +2,7 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { removeBucket } from "../../ceph/commands/crush.ts";
 import { markOsdsOut, osdDump, osdSafeToDestroy, osdTree, purgeOsd } from "../../ceph/commands/osd.ts";
-import type { Clock } from "../../kube/clock.ts";
-import { Deployment } from "../../kube/kinds.ts";
-import type { Kube } from "../../kube/kube.ts";
+import { type Clock, Deployment, type Kube } from "../../kube/index.ts";
 import type { RemovalOptions } from "./read-options.ts";
 
 /** Milliseconds between two questions to Ceph whether an OSD is safe to destroy. */

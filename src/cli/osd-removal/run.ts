@@ -1,9 +1,6 @@
 import { readFileSync } from "node:fs";
 import { createRadosConnector } from "../../ceph/librados/rados-connector.ts";
-import { createHttpKube } from "../../kube/client/http-kube.ts";
-import { systemClock } from "../../kube/clock.ts";
-import { loadCredentials } from "../../kube/credentials/credentials.ts";
-import { silentLogger } from "../../kube/logger.ts";
+import { createHttpKube, loadCredentials, silentLogger, systemClock } from "../../kube/index.ts";
 import { version } from "../../version.ts";
 import { readRemovalOptions } from "./read-options.ts";
 import { removeOsds } from "./remove-osds.ts";

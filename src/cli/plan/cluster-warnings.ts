@@ -1,8 +1,7 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { inputRemarks } from "../../kinds/ceph-cluster/input-remarks.ts";
-import { Deployment } from "../../kube/kinds.ts";
-import type { KubeReader } from "../../kube/kube.ts";
+import { Deployment, type KubeReader } from "../../kube/index.ts";
 import { olderRookOf } from "../../reconcile/take-over-refusal.ts";
 
 /**

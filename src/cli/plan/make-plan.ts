@@ -7,19 +7,23 @@ import { isCsiInstalled } from "../../csi/is-csi-installed.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { fieldManager } from "../../daemons/names.ts";
 import { daemonTypes, dependentKinds, foreignKinds, loadCrds, operatorKinds, wantedDaemons } from "../../kinds/index.ts";
-import { isFilledIn } from "../../kube/apply/is-applied.ts";
-import type { CachedKind } from "../../kube/cache/held-kind.ts";
-import { ConfigurationError } from "../../kube/credentials/configuration-error.ts";
-import { Deployment, Job } from "../../kube/kinds.ts";
-import type { KubeReader } from "../../kube/kube.ts";
-import { isKubeError } from "../../kube/kube-error.ts";
-import { silentLogger } from "../../kube/logger.ts";
-import type { Kind, KubeObject } from "../../kube/object.ts";
+import {
+  type CachedKind,
+  ConfigurationError,
+  Deployment,
+  isFilledIn,
+  isKubeError,
+  Job,
+  type Kind,
+  type KubeObject,
+  type KubeReader,
+  silentLogger,
+} from "../../kube/index.ts";
 import { createReconciler } from "../../reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { heldKinds } from "../../reconcile/held-kinds.ts";
 import { reachCeph } from "../../reconcile/reach-ceph.ts";
-import type { Condition } from "../../runtime/conditions.ts";
+import type { Condition } from "../../runtime/index.ts";
 import {
   createFakeKube,
   createKubeStore,

@@ -1,10 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Clock } from "../../kube/clock.ts";
-import { ConfigurationError } from "../../kube/credentials/configuration-error.ts";
-import { ConfigMap, Deployment } from "../../kube/kinds.ts";
-import type { KubeReader } from "../../kube/kube.ts";
-import { isKubeError } from "../../kube/kube-error.ts";
-import { silentLogger } from "../../kube/logger.ts";
+import { type Clock, ConfigMap, ConfigurationError, Deployment, isKubeError, type KubeReader, silentLogger } from "../../kube/index.ts";
 import { actingKeys, problemsOf } from "../operator-config/keys.ts";
 import { configName, createOperatorConfig } from "../operator-config/operator-config.ts";
 import { SettingsError } from "../read-flags.ts";

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { Deployment, Pod } from "../../kube/kinds.ts";
+import { Deployment, Pod } from "../../kube/index.ts";
 import type { TypedStore } from "../../simkube/index.ts";
 
 /** A Deployment whose Pods were replaced or created. */

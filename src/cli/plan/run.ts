@@ -1,11 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { createSessionConnector } from "../../ceph/exec/session-connector.ts";
 import { createRadosConnector } from "../../ceph/librados/rados-connector.ts";
-import { createHttpKube } from "../../kube/client/http-kube.ts";
-import { createPodSessions } from "../../kube/client/pod-session.ts";
-import { systemClock } from "../../kube/clock.ts";
-import { loadCredentials } from "../../kube/credentials/credentials.ts";
-import { silentLogger } from "../../kube/logger.ts";
+import { createHttpKube, createPodSessions, loadCredentials, silentLogger, systemClock } from "../../kube/index.ts";
 import { version } from "../../version.ts";
 import { SettingsError } from "../read-flags.ts";
 import { readSettings } from "../settings.ts";

@@ -1,4 +1,4 @@
-import type { Deployment, Node, Pod } from "../../kube/kinds.ts";
+import type { Deployment, Node, Pod } from "../../kube/index.ts";
 import { hasEnded } from "../pod/pods.ts";
 import { type ScaledDown, scaledDown } from "../pod/scale.ts";
 import { creationTrouble } from "./creation-trouble.ts";

@@ -1,5 +1,4 @@
-import { ownerOfField } from "../../kube/apply/owner-of-field.ts";
-import type { Deployment } from "../../kube/kinds.ts";
+import { type Deployment, ownerOfField } from "../../kube/index.ts";
 import { fieldManager } from "../names.ts";
 
 /** A field that another client added to a daemon's Deployment and that breaks a guarantee of the operator. */

@@ -1,6 +1,4 @@
-import type { Job } from "../../kube/kinds.ts";
-import { isOwnedBy } from "../../kube/objects/is-owned-by.ts";
-import { jobEnd } from "../../kube/objects/jobs.ts";
+import { isOwnedBy, type Job, jobEnd } from "../../kube/index.ts";
 import { creationTrouble } from "./creation-trouble.ts";
 import type { Seen } from "./daemon-trouble.ts";
 import { podTroubleOf } from "./pod-trouble.ts";

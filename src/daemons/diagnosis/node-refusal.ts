@@ -1,4 +1,4 @@
-import type { Affinity, Node, Toleration } from "../../kube/kinds.ts";
+import type { Affinity, Node, Toleration } from "../../kube/index.ts";
 import { matchesAffinity, untoleratedTaint } from "../pod/schedulable-nodes.ts";
 import { nodeTrouble } from "./node-trouble.ts";
 import type { Trouble } from "./trouble.ts";

@@ -1,4 +1,4 @@
-import type { Node } from "../../kube/kinds.ts";
+import type { Node } from "../../kube/index.ts";
 import type { Trouble } from "./trouble.ts";
 
 /** Why a node runs no Pods; undefined if it is ready or no kubelet reports its status. */

@@ -1,4 +1,4 @@
-import type { Node, Pod } from "../../kube/kinds.ts";
+import type { Node, Pod } from "../../kube/index.ts";
 import { isReady, readySince } from "../pod/pods.ts";
 import { hostnameOf } from "../pod/schedulable-nodes.ts";
 import { explainExit } from "./explain-exit.ts";

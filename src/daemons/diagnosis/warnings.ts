@@ -1,8 +1,4 @@
-import { Event, type Job, type Pod } from "../../kube/kinds.ts";
-import type { KubeReader } from "../../kube/kube.ts";
-import { isKubeError } from "../../kube/kube-error.ts";
-import type { KubeObject } from "../../kube/object.ts";
-import { isOwnedBy } from "../../kube/objects/is-owned-by.ts";
+import { Event, isKubeError, isOwnedBy, type Job, type KubeObject, type KubeReader, type Pod } from "../../kube/index.ts";
 import { isReady } from "../pod/pods.ts";
 
 /** The last warning event about an object that makes no progress and whose status does not say why. */

@@ -1,5 +1,5 @@
 import { type CephVersion, parseCephVersion } from "../../ceph/ceph-version.ts";
-import type { Deployment, Pod } from "../../kube/kinds.ts";
+import type { Deployment, Pod } from "../../kube/index.ts";
 import type { DaemonType } from "../daemon-type.ts";
 import { isCanary } from "../known-mons.ts";
 import { cephVersionLabel } from "../labels.ts";

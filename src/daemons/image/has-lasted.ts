@@ -1,4 +1,4 @@
-import type { Deployment, Pod } from "../../kube/kinds.ts";
+import type { Deployment, Pod } from "../../kube/index.ts";
 import { isReady, isSettled, readySince } from "../pod/pods.ts";
 import { requestedImageOf } from "./requested-image.ts";
 

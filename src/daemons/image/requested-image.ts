@@ -1,5 +1,4 @@
-import { requestedImage } from "../../kube/apply/is-applied.ts";
-import type { Deployment, Job, Pod } from "../../kube/kinds.ts";
+import { type Deployment, type Job, type Pod, requestedImage } from "../../kube/index.ts";
 import { applier } from "../names.ts";
 import { daemonContainer } from "../pod/daemon-container.ts";
 

@@ -1,4 +1,4 @@
-import type { PodDisruptionBudget } from "../../kube/kinds.ts";
+import type { PodDisruptionBudget } from "../../kube/index.ts";
 import type { BuildContext } from "./context.ts";
 import { ownedBy } from "./metadata.ts";
 

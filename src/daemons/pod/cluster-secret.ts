@@ -1,4 +1,4 @@
-import type { Secret } from "../../kube/kinds.ts";
+import type { Secret } from "../../kube/index.ts";
 import type { BuildContext } from "./context.ts";
 import { ownedBy } from "./metadata.ts";
 

@@ -1,5 +1,5 @@
 import type { NormalizedClusterSpec } from "../../api/ceph-cluster/defaults.ts";
-import type { OwnerReference } from "../../kube/object.ts";
+import type { OwnerReference } from "../../kube/index.ts";
 import type { HostAccess } from "./host-access.ts";
 
 /** What every builder needs. All of it derives from the CephCluster and the observed state. */

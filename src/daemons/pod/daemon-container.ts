@@ -1,4 +1,4 @@
-import type { Container, Deployment, Job, Pod } from "../../kube/kinds.ts";
+import type { Container, Deployment, Job, Pod } from "../../kube/index.ts";
 
 /** The container that runs Ceph. Its name is the daemon's type; other clients may have inserted containers before it. */
 export function daemonContainer(object: Deployment | Job | Pod): Container | undefined {

@@ -1,4 +1,4 @@
-import type { Container, Deployment, PodSpec, Volume } from "../../kube/kinds.ts";
+import type { Container, Deployment, PodSpec, Volume } from "../../kube/index.ts";
 import type { DaemonType } from "../daemon-type.ts";
 import type { BuiltImage } from "../image/daemon-images.ts";
 import { cephVersionLabel, daemonSelector } from "../labels.ts";

@@ -1,4 +1,4 @@
-import type { KubeObject, ObjectMeta } from "../../kube/object.ts";
+import type { KubeObject, ObjectMeta } from "../../kube/index.ts";
 import type { BuildContext } from "./context.ts";
 
 /** Metadata of an object that the CephCluster owns and that is deleted with it. */

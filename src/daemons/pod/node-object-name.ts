@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { isDnsSubdomain } from "../../kube/objects/dns-names.ts";
+import { isDnsSubdomain } from "../../kube/index.ts";
 
 /**
  * `<prefix>-<node>`. As in Rook, the first 32 hex digits of the SHA-256 replace `node` if the name is too long, or not a valid object name

@@ -1,5 +1,12 @@
-import type { Affinity, Node, Pod, PodSpec, PodTemplateSpec, Toleration } from "../../kube/kinds.ts";
-import { parseQuantity } from "../../kube/objects/quantity.ts";
+import {
+  type Affinity,
+  type Node,
+  type Pod,
+  type PodSpec,
+  type PodTemplateSpec,
+  parseQuantity,
+  type Toleration,
+} from "../../kube/index.ts";
 import { type LabelSelector, selects } from "./label-selector.ts";
 import { hasEnded } from "./pods.ts";
 import { isNodeReady, matchesAffinity, untoleratedTaint } from "./schedulable-nodes.ts";

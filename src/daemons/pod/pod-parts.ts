@@ -1,6 +1,15 @@
-import type { Container, EnvVar, PodSpec, PodTemplateSpec, Probe, ResourceRequirements, Volume, VolumeMount } from "../../kube/kinds.ts";
-import { isDnsLabel } from "../../kube/objects/dns-names.ts";
-import { escapeReferences } from "../../kube/objects/variable-references.ts";
+import {
+  type Container,
+  type EnvVar,
+  escapeReferences,
+  isDnsLabel,
+  type PodSpec,
+  type PodTemplateSpec,
+  type Probe,
+  type ResourceRequirements,
+  type Volume,
+  type VolumeMount,
+} from "../../kube/index.ts";
 import type { DaemonType } from "../daemon-type.ts";
 import { applier, names } from "../names.ts";
 import adminSocketScript from "./admin-socket.py";

@@ -1,4 +1,4 @@
-import type { Deployment, Pod } from "../../kube/kinds.ts";
+import type { Deployment, Pod } from "../../kube/index.ts";
 
 /** Whether the Pod is ready; a Pod that is being deleted is not. */
 export function isReady(pod: Pod): boolean {

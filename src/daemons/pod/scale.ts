@@ -1,5 +1,4 @@
-import { ownerOfField } from "../../kube/apply/owner-of-field.ts";
-import type { Deployment } from "../../kube/kinds.ts";
+import { type Deployment, ownerOfField } from "../../kube/index.ts";
 import { fieldManager } from "../names.ts";
 
 /** Why a Deployment is scaled to 0: the operator stopped the daemon, or another client scaled it, which the operator respects. */

@@ -1,4 +1,4 @@
-import type { Affinity, Node, Toleration } from "../../kube/kinds.ts";
+import type { Affinity, Node, Toleration } from "../../kube/index.ts";
 
 type NodeSelectorTerm = NonNullable<
   NonNullable<NonNullable<Affinity["nodeAffinity"]>["requiredDuringSchedulingIgnoredDuringExecution"]>["nodeSelectorTerms"]

@@ -1,4 +1,4 @@
-import type { Deployment } from "../../kube/kinds.ts";
+import type { Deployment } from "../../kube/index.ts";
 import { unfitTrouble } from "../diagnosis/say-misfit.ts";
 import type { SettingFields } from "../diagnosis/setting-fields.ts";
 import type { Trouble } from "../diagnosis/trouble.ts";

@@ -1,4 +1,4 @@
-import type { Deployment } from "../../kube/kinds.ts";
+import type { Deployment } from "../../kube/index.ts";
 import { isSettled } from "../pod/pods.ts";
 
 /** Milliseconds after which a daemon that has not come back may be lost, so that no other type waits for it. */

@@ -1,5 +1,4 @@
-import { isApplied, isPartApplied } from "../../kube/apply/is-applied.ts";
-import type { Deployment } from "../../kube/kinds.ts";
+import { type Deployment, isApplied, isPartApplied } from "../../kube/index.ts";
 import { applier } from "../names.ts";
 
 /**

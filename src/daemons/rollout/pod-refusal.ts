@@ -1,8 +1,4 @@
-import { missingRight } from "../../kube/client/missing-right.ts";
-import { rejectionOf } from "../../kube/client/rejection-of.ts";
-import { Deployment, Pod } from "../../kube/kinds.ts";
-import type { Kube } from "../../kube/kube.ts";
-import { parseQuantity } from "../../kube/objects/quantity.ts";
+import { Deployment, type Kube, missingRight, Pod, parseQuantity, rejectionOf } from "../../kube/index.ts";
 import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
 import type { SettingFields } from "../diagnosis/setting-fields.ts";
 import type { Trouble } from "../diagnosis/trouble.ts";

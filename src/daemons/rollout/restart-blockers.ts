@@ -1,5 +1,4 @@
-import { type Deployment, Node, Pod } from "../../kube/kinds.ts";
-import type { KubeReader } from "../../kube/kube.ts";
+import { type Deployment, type KubeReader, Node, Pod } from "../../kube/index.ts";
 import type { UnfitNode } from "../diagnosis/say-misfit.ts";
 import { asIfInService, type PodFit, podFit } from "../pod/pod-fit.ts";
 import { hostnameOf } from "../pod/schedulable-nodes.ts";

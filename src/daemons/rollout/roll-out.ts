@@ -1,8 +1,13 @@
-import { rejectionOf } from "../../kube/client/rejection-of.ts";
-import { Deployment, type Pod } from "../../kube/kinds.ts";
-import type { Kube, KubeReader } from "../../kube/kube.ts";
-import type { Kind, KubeObject } from "../../kube/object.ts";
-import { specVersionOf } from "../../kube/objects/spec-version.ts";
+import {
+  Deployment,
+  type Kind,
+  type Kube,
+  type KubeObject,
+  type KubeReader,
+  type Pod,
+  rejectionOf,
+  specVersionOf,
+} from "../../kube/index.ts";
 import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
 import { type FitFields, unfitTrouble } from "../diagnosis/say-misfit.ts";
 import type { SettingFields } from "../diagnosis/setting-fields.ts";

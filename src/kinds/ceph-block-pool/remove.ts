@@ -2,7 +2,7 @@ import { applicationOf, CephBlockPool, poolNameOf } from "../../api/ceph-block-p
 import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
-import { isKubeError } from "../../kube/kube-error.ts";
+import { isKubeError } from "../../kube/index.ts";
 import { otherService } from "../../pools/plan-settings.ts";
 import { removePool } from "../../pools/remove-pool.ts";
 import type { Dependents } from "../../reconcile/dependents.ts";

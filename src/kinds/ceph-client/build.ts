@@ -1,5 +1,4 @@
-import type { Secret } from "../../kube/kinds.ts";
-import type { OwnerReference } from "../../kube/object.ts";
+import type { OwnerReference, Secret } from "../../kube/index.ts";
 
 /** The Secret with a user's key, with Rook's field names. */
 export function clientSecret(input: { namespace: string; name: string; owner: OwnerReference; user: string; key: string }): Secret {

@@ -1,6 +1,6 @@
 import { CephClient } from "../../api/ceph-client/ceph-client.ts";
 import { clientProblems } from "../../api/ceph-client/problems.ts";
-import { Secret } from "../../kube/kinds.ts";
+import { Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { clientReasons } from "./reasons.ts";
 import { reconcileClient } from "./reconcile.ts";

@@ -1,9 +1,9 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { unsupportedFields } from "../../api/ceph-cluster/unsupported.ts";
-import { ConfigMap, Deployment, Job, Node, PersistentVolumeClaim, Pod, PodDisruptionBudget, Secret, Service } from "../../kube/kinds.ts";
+import { ConfigMap, Deployment, Job, Node, PersistentVolumeClaim, Pod, PodDisruptionBudget, Secret, Service } from "../../kube/index.ts";
 import type { KindDefinition } from "../../reconcile/kind-definition.ts";
-import { triggerMapped, triggerOwner, triggerSelf, triggerViewed } from "../../runtime/triggers.ts";
+import { triggerMapped, triggerOwner, triggerSelf, triggerViewed } from "../../runtime/index.ts";
 import { ServiceMonitor } from "./metrics/service-monitor.ts";
 import { nodeView } from "./node-view.ts";
 import { clusterEvents, clusterReasons, deletionReasons, type EventReason } from "./pass/reasons.ts";

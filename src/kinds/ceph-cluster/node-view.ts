@@ -1,4 +1,4 @@
-import type { Node } from "../../kube/kinds.ts";
+import type { Node } from "../../kube/index.ts";
 import { monIpAnnotation } from "./mon/node-address.ts";
 
 /**

@@ -3,7 +3,7 @@ import { CephError, isCephError } from "../../ceph/ceph-error.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { runningSince } from "../../daemons/pod/pods.ts";
 import { isNodeReady } from "../../daemons/pod/schedulable-nodes.ts";
-import { Node, Pod } from "../../kube/kinds.ts";
+import { Node, Pod } from "../../kube/index.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { mgrRoleLabel } from "./mgr/build.ts";
 import { apps } from "./pass/names.ts";

@@ -1,6 +1,6 @@
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { filesystemProblems } from "../../api/ceph-filesystem/problems.ts";
-import { Deployment, Pod, PodDisruptionBudget, Secret } from "../../kube/kinds.ts";
+import { Deployment, Pod, PodDisruptionBudget, Secret } from "../../kube/index.ts";
 import { wantedDaemonsOf } from "../../reconcile/child-daemons.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { mdsDaemons } from "./build.ts";

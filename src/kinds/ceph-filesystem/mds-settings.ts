@@ -1,7 +1,7 @@
 import { type CephFilesystem, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { type ConfigSetting, configSet, settingOwner } from "../../ceph/commands/config.ts";
 import { sameValue } from "../../ceph/config-value.ts";
-import { parseQuantity } from "../../kube/objects/quantity.ts";
+import { parseQuantity } from "../../kube/index.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import type { World } from "./observe.ts";
 

@@ -1,7 +1,7 @@
 import type { FsMap, MdsInfo } from "../../ceph/commands/fs.ts";
 import { currentPod } from "../../daemons/daemon-view.ts";
 import { hasEnded, isSettled } from "../../daemons/pod/pods.ts";
-import type { Deployment, Pod } from "../../kube/kinds.ts";
+import type { Deployment, Pod } from "../../kube/index.ts";
 
 /** The role of an MDS in Ceph: active, standby (or standby-replay), changing between them, or none. */
 export type MdsRole = "active" | "standby" | "moving" | "none";

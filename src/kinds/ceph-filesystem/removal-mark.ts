@@ -1,7 +1,7 @@
 import { names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { authGet, authRemove } from "../../ceph/commands/auth.ts";
 import type { Filesystem } from "../../ceph/commands/fs.ts";
-import { Secret } from "../../kube/kinds.ts";
+import { Secret } from "../../kube/index.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import type { World } from "./observe.ts";
 

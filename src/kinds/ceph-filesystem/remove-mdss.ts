@@ -1,8 +1,7 @@
 import { isMdsOf, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { authGet, authRemove } from "../../ceph/commands/auth.ts";
 import { type ConfigSetting, configRemove } from "../../ceph/commands/config.ts";
-import { Deployment, Pod, Secret } from "../../kube/kinds.ts";
-import { isOwnedBy } from "../../kube/objects/is-owned-by.ts";
+import { Deployment, isOwnedBy, Pod, Secret } from "../../kube/index.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import { mdsType } from "./daemon-type.ts";
 import { mdsSettingNames } from "./mds-settings.ts";

@@ -4,7 +4,7 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import { configDump } from "../../ceph/commands/config.ts";
 import { type Filesystem, failFilesystem, filesystemIn, fsDump, removeFilesystem } from "../../ceph/commands/fs.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
-import { isKubeError } from "../../kube/kube-error.ts";
+import { isKubeError } from "../../kube/index.ts";
 import { removePool } from "../../pools/remove-pool.ts";
 import type { ChildReason } from "../../reconcile/child-kind.ts";
 import type { Dependents } from "../../reconcile/dependents.ts";

@@ -44,14 +44,14 @@ export function unionOf(one: FieldSet | undefined, other: FieldSet | undefined):
 /**
  * The fields of the first set that are not in the second; undefined if empty.
  *
- * @example minus({ "f:a": {}, "f:b": {} }, { "f:b": {} }) // { "f:a": {} }
+ * @example withoutFields({ "f:a": {}, "f:b": {} }, { "f:b": {} }) // { "f:a": {} }
  */
-export function minus(set: FieldSet, taken: FieldSet): FieldSet | undefined {
+export function withoutFields(set: FieldSet, taken: FieldSet): FieldSet | undefined {
   const left: Record<string, FieldSet> = {};
   for (const [element, node] of Object.entries(set)) {
     if (element === ".") continue;
     const gone = taken[element];
-    const rest = gone === undefined ? node : minus(node, gone);
+    const rest = gone === undefined ? node : withoutFields(node, gone);
     if (rest !== undefined) left[element] = rest;
   }
   return nodeOf(isMember(set) && !isMember(taken), left);

@@ -1,6 +1,6 @@
 import type { Kube } from "../kube.ts";
 import type { Kind, KubeObject, ManagedFields } from "../object.ts";
-import { type FieldSet, minus, unionOf } from "./field-set.ts";
+import { type FieldSet, unionOf, withoutFields } from "./field-set.ts";
 
 /** Fields that never change their manager, so that finalizers and the scale of other clients stay in effect. */
 const keptApart = [
@@ -32,7 +32,7 @@ export async function takeOver<T extends KubeObject>(
   const own = managedFields.find(isOwn);
   const left = taken.flatMap(({ entry, fields }): ManagedFields[] => {
     if (entry === own) return [];
-    const rest = fields === undefined ? entry.fieldsV1 : entry.fieldsV1 && minus(entry.fieldsV1, fields);
+    const rest = fields === undefined ? entry.fieldsV1 : entry.fieldsV1 && withoutFields(entry.fieldsV1, fields);
     return rest === undefined ? [] : [{ ...entry, fieldsV1: rest }];
   });
   const [first] = managedFields;

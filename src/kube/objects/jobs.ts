@@ -37,7 +37,7 @@ export function hasJobEnded(job: Job): boolean {
 }
 
 /** Milliseconds for which a failed Job stays, so that users can inspect it, before a new one replaces it. */
-export const retryMs = 30_000;
+export const jobRetryMs = 30_000;
 
 /**
  * Milliseconds until the operator should replace a failed Job, 0 for now; undefined if it has not failed.
@@ -49,7 +49,7 @@ export const retryMs = 30_000;
 export function retryAfter(job: Job, now: number): number | undefined {
   const failure = jobEnd(job, "Failed");
   if (failure === undefined) return undefined;
-  return Math.max(0, retryMs - (now - Date.parse(failure.lastTransitionTime ?? "")) || 0);
+  return Math.max(0, jobRetryMs - (now - Date.parse(failure.lastTransitionTime ?? "")) || 0);
 }
 
 /**
@@ -66,6 +66,6 @@ export function isOutdated(
 ): boolean {
   const own = pods.filter((pod) => isOwnedBy(pod, job.metadata.uid));
   const hasBegun = own.some((pod) => pod.status?.containerStatuses?.some(({ state }) => state?.running ?? state?.terminated) === true);
-  const isYoung = now - Date.parse(job.metadata.creationTimestamp ?? "") < retryMs;
+  const isYoung = now - Date.parse(job.metadata.creationTimestamp ?? "") < jobRetryMs;
   return !hasJobEnded(job) && !hasBegun && !isYoung && !isPartApplied(wanted, job, ["spec", "template"], applier);
 }

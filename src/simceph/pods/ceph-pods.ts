@@ -1,5 +1,5 @@
-import type { Node, Pod } from "../../kube/kinds.ts";
-import type { PodBehaviour, PodPlan } from "../../simkube/controllers/pod-behaviour.ts";
+import type { Node, Pod } from "../../kube/index.ts";
+import type { PodBehaviour, PodPlan } from "../../simkube/index.ts";
 import type { FakeCeph } from "../fake-ceph.ts";
 import { clashes, updatesCrushOnStart } from "../state/crush-place.ts";
 import { releaseName, type SimState } from "../state/sim-state.ts";

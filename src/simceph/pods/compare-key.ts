@@ -1,4 +1,4 @@
-import type { Node } from "../../kube/kinds.ts";
+import type { Node } from "../../kube/index.ts";
 import type { SimState } from "../state/sim-state.ts";
 import type { SimDisks } from "./sim-disks.ts";
 

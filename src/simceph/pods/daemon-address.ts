@@ -1,5 +1,4 @@
-import type { Container, Pod } from "../../kube/kinds.ts";
-import { familyOf, type IpFamily } from "../../kube/objects/ip-family.ts";
+import { type Container, familyOf, type IpFamily, type Pod } from "../../kube/index.ts";
 
 /** The address family that the start script of a daemon selects; undefined if the daemon finds its address itself. */
 export function chosenFamily(container: Container | undefined): IpFamily | undefined {

@@ -1,8 +1,6 @@
 import { addressParts, formatMonHost, parseMonHost, usualMonAddress } from "../../ceph/mon-host.ts";
-import type { Container, Node, Pod } from "../../kube/kinds.ts";
-import { familyOf } from "../../kube/objects/ip-family.ts";
-import type { ContainerEnd } from "../../simkube/controllers/pod-behaviour.ts";
-import { nodeIps } from "../../simkube/controllers/pod-lives.ts";
+import { type Container, familyOf, type Node, type Pod } from "../../kube/index.ts";
+import { type ContainerEnd, nodeIps } from "../../simkube/index.ts";
 import { cephFacts } from "../ceph-facts.ts";
 import { crashDump } from "./crash-dump.ts";
 import { chosenFamily } from "./daemon-address.ts";

@@ -8,11 +8,8 @@ import {
   Pod as PodKind,
   type Secret,
   Secret as SecretKind,
-} from "../../kube/kinds.ts";
-import type { KubeStore } from "../../simkube/api/store.ts";
-import { hasPower } from "../../simkube/controllers/nodes.ts";
-import { nodeIps } from "../../simkube/controllers/pod-lives.ts";
-import { typedStore } from "../../simkube/controllers/sim-kinds.ts";
+} from "../../kube/index.ts";
+import { hasPower, type KubeStore, nodeIps, typedStore } from "../../simkube/index.ts";
 
 /** The simulated Ceph's view of its daemons. Returned objects must not be changed. */
 export interface DaemonView {

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { RE2JS } from "re2js";
 import { CephError } from "../../ceph/ceph-error.ts";
-import type { Node } from "../../kube/kinds.ts";
+import type { Node } from "../../kube/index.ts";
 import { type DiskContent, partitionsOf, type SimDisk, type SimDisks, wipeCluster } from "./sim-disks.ts";
 
 /** The input of a prepare Job in its variable WANTED. */

@@ -1,5 +1,5 @@
-import type { Node } from "../../kube/kinds.ts";
-import { disksAnnotation } from "../../simkube/controllers/nodes.ts";
+import type { Node } from "../../kube/index.ts";
+import { disksAnnotation } from "../../simkube/index.ts";
 
 /** The content of a disk. */
 export type DiskContent =

@@ -1,4 +1,4 @@
-import { type FieldSet, minus, unionOf } from "../../kube/apply/field-set.ts";
+import { type FieldSet, unionOf, withoutFields } from "../../kube/apply/field-set.ts";
 import { throughDoor } from "./doors.ts";
 import type { Applying } from "./kube-store.ts";
 import { isApplier, managersAfterApply, managersBeforeApply, saidBy, shapeOf } from "./managers.ts";
@@ -35,7 +35,7 @@ export function applyObject(core: StoreCore, resource: SimResource, object: SimO
     .filter((entry) => !isApplier(entry, by))
     .reduce<FieldSet>((all, { fieldsV1 }) => unionOf(all, fieldsV1) ?? all, fields);
   const before = managers.find((entry) => isApplier(entry, by))?.fieldsV1;
-  const lost = before && minus(before, others);
+  const lost = before && withoutFields(before, others);
   const merged = mergeApplied(shapeOf(resource), current, said);
   const left = (lost === undefined ? merged : withoutLost(shapeOf(resource), merged, lost, others)) as SimObject;
   const asked: SimObject = {

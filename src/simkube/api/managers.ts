@@ -1,4 +1,4 @@
-import { type FieldSet, minus, unionOf } from "../../kube/apply/field-set.ts";
+import { type FieldSet, unionOf, withoutFields } from "../../kube/apply/field-set.ts";
 import type { ManagedFields } from "../../kube/object.ts";
 import { isSameJson } from "../../kube/objects/is-same-json.ts";
 import { changesBetween, fieldsIn } from "./fields-of.ts";
@@ -42,7 +42,7 @@ export function shapeOf(resource: SimResource): Shape {
 
 /** The fields that a manager owns by writing such an object. */
 export function saidBy(resource: SimResource, said: object): FieldSet | undefined {
-  return minus(fieldsIn(shapeOf(resource), said) ?? {}, notManaged);
+  return withoutFields(fieldsIn(shapeOf(resource), said) ?? {}, notManaged);
 }
 
 /** The managed fields of a new object that was created with `given` and stored as `made`. */
@@ -52,7 +52,7 @@ export function managersOfNew(resource: SimResource, { given, made }: { given: S
   const fields = saidBy(resource, resource.hasStatus || status === undefined ? content : made);
   const spec = fieldsOf(given["spec"]);
   const said = Object.entries(allocated).reduce(
-    (left, [field, set]) => (spec[field] === undefined && left !== undefined ? minus(left, { ".": {}, "f:spec": set }) : left),
+    (left, [field, set]) => (spec[field] === undefined && left !== undefined ? withoutFields(left, { ".": {}, "f:spec": set }) : left),
     fields,
   );
   return said === undefined ? [] : [entryOf(resource, "Update", said, by)];
@@ -81,8 +81,8 @@ export function managersAfterUpdate(
   const known = after.metadata.managedFields;
   if (!isFollowed(resource) || known === undefined || known.length === 0) return known;
   const differences = changesBetween(shapeOf(resource), before, after);
-  const changed = differences.changed && minus(differences.changed, notManaged);
-  const removed = differences.removed && minus(differences.removed, notManaged);
+  const changed = differences.changed && withoutFields(differences.changed, notManaged);
+  const removed = differences.removed && withoutFields(differences.removed, notManaged);
   if (changed === undefined && removed === undefined) return known;
   const isOwn = (entry: ManagedFields) =>
     entry.manager === by.manager && entry.operation === "Update" && entry.subresource === by.subresource;
@@ -116,7 +116,7 @@ export function isApplier({ manager, operation, subresource }: ManagedFields, by
 function without(entry: ManagedFields, ...taken: readonly (FieldSet | undefined)[]): ManagedFields[] {
   const before = entry.fieldsV1 ?? {};
   const left = taken.reduce<FieldSet | undefined>(
-    (set, gone) => (set === undefined || gone === undefined ? set : minus(set, gone)),
+    (set, gone) => (set === undefined || gone === undefined ? set : withoutFields(set, gone)),
     before,
   );
   if (left === undefined) return [];

@@ -5,7 +5,7 @@ import { withHostAccess } from "../../../daemons/pod/host-access.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import { imageEnv, imageOf, lastMessage, onHostNetwork } from "../../../daemons/pod/pod-parts.ts";
-import type { Container, Deployment, Toleration, Volume } from "../../../kube/kinds.ts";
+import type { Container, Deployment, Toleration, Volume } from "../../../kube/index.ts";
 import { serviceAccounts } from "../pass/names.ts";
 import { type Component, podTemplate, settingsOf } from "../pods/component-settings.ts";
 import { placementOf } from "../pods/placement.ts";

@@ -1,6 +1,6 @@
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { configVolume, hostFolder, keyringVolume, monEnv } from "../../../daemons/pod/pod-parts.ts";
-import type { Deployment } from "../../../kube/kinds.ts";
+import type { Deployment } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";

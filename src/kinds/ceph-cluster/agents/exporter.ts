@@ -1,6 +1,6 @@
 import type { BuildContext, DaemonContext } from "../../../daemons/pod/context.ts";
 import { daemonMounts, daemonVolumes, keyringVolume, loggingFlags, monEnv } from "../../../daemons/pod/pod-parts.ts";
-import type { Deployment } from "../../../kube/kinds.ts";
+import type { Deployment } from "../../../kube/index.ts";
 import type { MetricsSource } from "../metrics/metrics-service.ts";
 import { scrapeAnnotations } from "../metrics/metrics-service.ts";
 import { apps, names } from "../pass/names.ts";

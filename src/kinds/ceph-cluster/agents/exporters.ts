@@ -1,5 +1,5 @@
 import { sayTroubles } from "../../../daemons/diagnosis/trouble.ts";
-import { rejectionOf } from "../../../kube/client/rejection-of.ts";
+import { rejectionOf } from "../../../kube/index.ts";
 import { ensureMetricsService } from "../metrics/ensure-metrics-service.ts";
 import { wantsExporters } from "../metrics/wants-exporters.ts";
 import type { Act } from "../pass/act.ts";

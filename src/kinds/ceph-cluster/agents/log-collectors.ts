@@ -3,7 +3,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import adminSocketScript from "../../../daemons/pod/admin-socket.py";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { hostFolder } from "../../../daemons/pod/pod-parts.ts";
-import type { Deployment } from "../../../kube/kinds.ts";
+import type { Deployment } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";

@@ -1,5 +1,5 @@
 import type { NormalizedClusterSpec } from "../../../api/ceph-cluster/defaults.ts";
-import type { Secret } from "../../../kube/kinds.ts";
+import type { Secret } from "../../../kube/index.ts";
 import type { ConfigProblem } from "./explain.ts";
 import { type WantedOption, withUnderscores } from "./wanted-options.ts";
 

@@ -6,7 +6,7 @@ import { optionType } from "../../../ceph/commands/config-help.ts";
 import { muteHealth, unmuteHealth } from "../../../ceph/commands/health.ts";
 import { isStoredAs } from "../../../ceph/stored-value.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
-import { Secret } from "../../../kube/kinds.ts";
+import { Secret } from "../../../kube/index.ts";
 import { hasExporters } from "../metrics/wants-exporters.ts";
 import type { Act } from "../pass/act.ts";
 import type { StepResult } from "../pass/outcome.ts";

@@ -7,7 +7,7 @@ import type { ClientProfile } from "../../../csi/client-profile.ts";
 import { type MountOptions, mountOptionsOf } from "../../../csi/mount-options.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
-import type { Secret } from "../../../kube/kinds.ts";
+import type { Secret } from "../../../kube/index.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import { topologyTypes } from "../storage/topology.ts";
 

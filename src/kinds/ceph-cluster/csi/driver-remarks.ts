@@ -1,6 +1,6 @@
 import { hostPort, msgr1Port, msgr2Port } from "../../../ceph/mon-host.ts";
 import { csiSecrets } from "../../../csi/chosen-secret.ts";
-import { Secret } from "../../../kube/kinds.ts";
+import { Secret } from "../../../kube/index.ts";
 import { driversIn } from "../../../reconcile/csi-drivers.ts";
 import { monsInCsiConfig } from "../../../reconcile/rooks-csi-config.ts";
 import type { Act } from "../pass/act.ts";

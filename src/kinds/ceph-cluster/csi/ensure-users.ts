@@ -3,7 +3,7 @@ import type { Ceph } from "../../../ceph/ceph.ts";
 import { cephxKeyType } from "../../../ceph/cephx-key.ts";
 import { authCaps, authGet, authGetOrCreate, authImport } from "../../../ceph/commands/auth.ts";
 import { allowCiphers, monDump } from "../../../ceph/commands/mon.ts";
-import { Secret } from "../../../kube/kinds.ts";
+import { Secret } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { removeOwn } from "../pass/remove-own.ts";
 import type { World } from "../pass/world.ts";

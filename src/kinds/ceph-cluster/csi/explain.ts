@@ -1,4 +1,4 @@
-import type { ObjectKey } from "../../../kube/object.ts";
+import type { ObjectKey } from "../../../kube/index.ts";
 import { rooksCsiConfig } from "../../../reconcile/rooks-csi-config.ts";
 
 /** Facts to report about the CSI drivers' objects. */

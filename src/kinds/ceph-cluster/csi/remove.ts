@@ -1,9 +1,7 @@
 import { CephConnection } from "../../../csi/ceph-connection.ts";
 import { ClientProfile } from "../../../csi/client-profile.ts";
 import { isOfCluster } from "../../../csi/profile-owner.ts";
-import { missingRight } from "../../../kube/client/missing-right.ts";
-import { isKubeError } from "../../../kube/kube-error.ts";
-import type { Kind, KubeObject } from "../../../kube/object.ts";
+import { isKubeError, type Kind, type KubeObject, missingRight } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { done, type Outcome, waiting } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";

@@ -1,9 +1,6 @@
 import { identityOf } from "../../../daemons/identity.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
-import { createOnce } from "../../../kube/apply/create-once.ts";
-import { Deployment, Job, Secret } from "../../../kube/kinds.ts";
-import { isKubeError } from "../../../kube/kube-error.ts";
-import type { Kind, KubeObject } from "../../../kube/object.ts";
+import { createOnce, Deployment, isKubeError, Job, type Kind, type KubeObject, Secret } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";

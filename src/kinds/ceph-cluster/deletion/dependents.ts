@@ -1,6 +1,4 @@
-import type { KubeReader } from "../../../kube/kube.ts";
-import { isKubeError } from "../../../kube/kube-error.ts";
-import type { Kind } from "../../../kube/object.ts";
+import { isKubeError, type Kind, type KubeReader } from "../../../kube/index.ts";
 import type { Dependents } from "../../../reconcile/dependents.ts";
 
 /** The objects of these kinds in a namespace, from the API server; a kind that is not installed has none. */

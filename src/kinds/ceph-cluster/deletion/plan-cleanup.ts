@@ -1,10 +1,7 @@
 import { podTroubleOf } from "../../../daemons/diagnosis/pod-trouble.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { Deployment, Job, Pod } from "../../../kube/kinds.ts";
-import type { KubeObject } from "../../../kube/object.ts";
-import { isOwnedBy } from "../../../kube/objects/is-owned-by.ts";
-import { jobEnd } from "../../../kube/objects/jobs.ts";
+import { type Deployment, isOwnedBy, type Job, jobEnd, type KubeObject, type Pod } from "../../../kube/index.ts";
 import { cleanupFields } from "../pods/daemon-types.ts";
 import { boundTo, type CleanupWorld, hostOf } from "./cleanup-world.ts";
 import type { CleanupFindings, NodeWait } from "./explain.ts";

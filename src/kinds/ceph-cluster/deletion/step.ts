@@ -1,8 +1,5 @@
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
-import { missingRight } from "../../../kube/client/missing-right.ts";
-import { ConfigMap, Job, Secret } from "../../../kube/kinds.ts";
-import { isKubeError } from "../../../kube/kube-error.ts";
-import type { Kind, KubeObject, ObjectKey } from "../../../kube/object.ts";
+import { ConfigMap, isKubeError, Job, type Kind, type KubeObject, missingRight, type ObjectKey, Secret } from "../../../kube/index.ts";
 import { hasFinalizer, isHeldBy, releasedBy } from "../../../reconcile/finalizer.ts";
 import { tenantOf } from "../../../reconcile/tenant.ts";
 import type { Act } from "../pass/act.ts";

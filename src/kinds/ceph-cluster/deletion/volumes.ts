@@ -1,8 +1,6 @@
 import { ClientProfile } from "../../../csi/client-profile.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
-import { PersistentVolume } from "../../../kube/kinds.ts";
-import type { KubeReader } from "../../../kube/kube.ts";
-import { isKubeError } from "../../../kube/kube-error.ts";
+import { isKubeError, type KubeReader, PersistentVolume } from "../../../kube/index.ts";
 
 /** How the names of Ceph's CSI drivers end, such as `rook-ceph.rbd.csi.ceph.com`. Each user chooses the prefix. */
 const driverSuffix = ".csi.ceph.com";

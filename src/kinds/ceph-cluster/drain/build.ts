@@ -2,7 +2,7 @@ import { appLabels } from "../../../daemons/labels.ts";
 import { budgetOf } from "../../../daemons/pod/budget.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
-import type { PodDisruptionBudget } from "../../../kube/kinds.ts";
+import type { PodDisruptionBudget } from "../../../kube/index.ts";
 import { apps, names } from "../pass/names.ts";
 import { topologyLabel } from "../storage/topology.ts";
 

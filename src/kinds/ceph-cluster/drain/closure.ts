@@ -1,6 +1,6 @@
 import { appOf } from "../../../daemons/labels.ts";
 import { hostnameOf, untoleratedTaint } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { Deployment, Node, Toleration } from "../../../kube/kinds.ts";
+import type { Deployment, Node, Toleration } from "../../../kube/index.ts";
 import { apps } from "../pass/names.ts";
 
 /** How a tool keeps evicted Pods from coming back to a node that it drains: by a cordon, or by a taint, as autoscalers do. */

@@ -2,7 +2,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import { selects } from "../../../daemons/pod/label-selector.ts";
 import { hasEnded, isReady, readySince } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { Node, Pod, PodDisruptionBudget } from "../../../kube/kinds.ts";
+import type { Node, Pod, PodDisruptionBudget } from "../../../kube/index.ts";
 import { apps } from "../pass/names.ts";
 import { topologyLabelPrefix } from "../storage/topology.ts";
 import { closureOf } from "./closure.ts";

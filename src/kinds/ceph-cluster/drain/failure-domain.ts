@@ -1,6 +1,6 @@
 import type { CrushRule } from "../../../ceph/commands/crush.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
-import type { Deployment, Pod } from "../../../kube/kinds.ts";
+import type { Deployment, Pod } from "../../../kube/index.ts";
 import { bucketTypes } from "../storage/batch-domain.ts";
 import { topologyLabel } from "../storage/topology.ts";
 

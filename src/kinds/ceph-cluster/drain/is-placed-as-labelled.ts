@@ -1,5 +1,5 @@
 import type { OsdTree } from "../../../ceph/commands/osd.ts";
-import type { Deployment, Pod } from "../../../kube/kinds.ts";
+import type { Deployment, Pod } from "../../../kube/index.ts";
 import { topologyLabel } from "../storage/topology.ts";
 
 /**

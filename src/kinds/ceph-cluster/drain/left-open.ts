@@ -1,5 +1,5 @@
 import type { OsdMap, OsdTree } from "../../../ceph/commands/osd.ts";
-import type { Deployment } from "../../../kube/kinds.ts";
+import type { Deployment } from "../../../kube/index.ts";
 import { topologyLabel } from "../storage/topology.ts";
 import type { OsdBudget } from "./plan-budgets.ts";
 

@@ -1,6 +1,6 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
-import type { Deployment, Node, Pod } from "../../../kube/kinds.ts";
+import type { Deployment, Node, Pod } from "../../../kube/index.ts";
 import { osdOfDeployment } from "../storage/placed-osd.ts";
 import { topologyLabel } from "../storage/topology.ts";
 import { closedNodes } from "./closure.ts";

@@ -1,4 +1,4 @@
-import type { PodDisruptionBudget } from "../../../kube/kinds.ts";
+import type { PodDisruptionBudget } from "../../../kube/index.ts";
 import { topologyLabelPrefix } from "../storage/topology.ts";
 import type { DrainRegime } from "./decide.ts";
 

@@ -5,9 +5,7 @@ import { type OsdMap, osdDump, osdMapTime, osdTree } from "../../../ceph/command
 import { appOf } from "../../../daemons/labels.ts";
 import { applier } from "../../../daemons/names.ts";
 import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
-import { applyWhenDifferent } from "../../../kube/apply/apply-when-different.ts";
-import { type Deployment, Node, type Pod, PodDisruptionBudget } from "../../../kube/kinds.ts";
-import type { KubeReader } from "../../../kube/kube.ts";
+import { applyWhenDifferent, type Deployment, type KubeReader, Node, type Pod, PodDisruptionBudget } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";

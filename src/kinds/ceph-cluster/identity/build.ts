@@ -2,7 +2,7 @@ import type { ClusterIdentity } from "../../../daemons/identity.ts";
 import { clusterSecret } from "../../../daemons/pod/cluster-secret.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
-import type { ConfigMap, Secret } from "../../../kube/kinds.ts";
+import type { ConfigMap, Secret } from "../../../kube/index.ts";
 import { disasterProtection, names } from "../pass/names.ts";
 import { withClusterMetadata } from "../pods/cluster-metadata.ts";
 

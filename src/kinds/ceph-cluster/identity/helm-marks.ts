@@ -1,7 +1,5 @@
 import { applier } from "../../../daemons/names.ts";
-import { minus } from "../../../kube/apply/field-set.ts";
-import type { ConfigMap } from "../../../kube/kinds.ts";
-import type { ManagedFields, ObjectMeta } from "../../../kube/object.ts";
+import { type ConfigMap, type ManagedFields, type ObjectMeta, withoutFields } from "../../../kube/index.ts";
 
 const release = "meta.helm.sh/release-name";
 const releaseNamespace = "meta.helm.sh/release-namespace";
@@ -35,7 +33,7 @@ export function withoutEmptyConfig({ metadata: { managedFields = [] }, data }: C
     operators.includes(manager) && fieldsV1?.["f:data"]?.["f:config"] !== undefined;
   if (data?.["config"] !== "" || !managedFields.some(owns)) return undefined;
   const left = managedFields.flatMap((entry) => {
-    const fieldsV1 = owns(entry) ? minus(entry.fieldsV1 ?? {}, { "f:data": { ".": {}, "f:config": {} } }) : entry.fieldsV1;
+    const fieldsV1 = owns(entry) ? withoutFields(entry.fieldsV1 ?? {}, { "f:data": { ".": {}, "f:config": {} } }) : entry.fieldsV1;
     return fieldsV1 === undefined ? [] : [{ ...entry, fieldsV1 }];
   });
   // the API server ignores an empty list

@@ -2,12 +2,7 @@ import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.t
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { applier } from "../../../daemons/names.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
-import { createOnce } from "../../../kube/apply/create-once.ts";
-import { mergePatchTo } from "../../../kube/apply/merge-patch-to.ts";
-import { ownerOfField } from "../../../kube/apply/owner-of-field.ts";
-import { rejectionOf } from "../../../kube/client/rejection-of.ts";
-import { ConfigMap, Secret } from "../../../kube/kinds.ts";
-import type { MergePatch } from "../../../kube/kube.ts";
+import { ConfigMap, createOnce, type MergePatch, mergePatchTo, ownerOfField, rejectionOf, Secret } from "../../../kube/index.ts";
 import { heldBy, isHeldBy, releasedBy } from "../../../reconcile/finalizer.ts";
 import { withRejections } from "../../../reconcile/with-rejections.ts";
 import type { Act } from "../pass/act.ts";

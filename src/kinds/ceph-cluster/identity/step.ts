@@ -3,10 +3,7 @@ import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.t
 import { type ClusterIdentity, identityOf } from "../../../daemons/identity.ts";
 import { keyTypeOf } from "../../../daemons/key-type.ts";
 import { appOf } from "../../../daemons/labels.ts";
-import { createOnce } from "../../../kube/apply/create-once.ts";
-import { mergePatchTo } from "../../../kube/apply/merge-patch-to.ts";
-import { rejectionOf } from "../../../kube/client/rejection-of.ts";
-import { ConfigMap, Secret } from "../../../kube/kinds.ts";
+import { ConfigMap, createOnce, mergePatchTo, rejectionOf, Secret } from "../../../kube/index.ts";
 import { withRejections } from "../../../reconcile/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";

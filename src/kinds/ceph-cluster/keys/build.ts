@@ -1,7 +1,7 @@
 import { type KeyringEntry, renderKeyring } from "../../../ceph/keyring.ts";
 import { clusterSecret } from "../../../daemons/pod/cluster-secret.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
-import type { Secret } from "../../../kube/kinds.ts";
+import type { Secret } from "../../../kube/index.ts";
 import { names } from "../pass/names.ts";
 import { withClusterMetadata } from "../pods/cluster-metadata.ts";
 

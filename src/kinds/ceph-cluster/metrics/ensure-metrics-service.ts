@@ -1,6 +1,4 @@
-import { Service } from "../../../kube/kinds.ts";
-import { isKubeError } from "../../../kube/kube-error.ts";
-import { isOwnedBy } from "../../../kube/objects/is-owned-by.ts";
+import { isKubeError, isOwnedBy, Service } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { removeOwn } from "../pass/remove-own.ts";
 import type { World } from "../pass/world.ts";

@@ -1,6 +1,6 @@
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
-import { defineKind, type KubeObject } from "../../../kube/object.ts";
+import { defineKind, type KubeObject } from "../../../kube/index.ts";
 import { userMetadata } from "../pods/component-settings.ts";
 import type { MetricsSource } from "./metrics-service.ts";
 

@@ -9,7 +9,7 @@ import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { spreadOverNodes } from "../../../daemons/pod/placement.ts";
 import { daemonFlags, keyringVolume, rangeFlags } from "../../../daemons/pod/pod-parts.ts";
 import type { WantedDaemon } from "../../../daemons/rollout/roll-out.ts";
-import type { Deployment, Secret, Service } from "../../../kube/kinds.ts";
+import type { Deployment, Secret, Service } from "../../../kube/index.ts";
 import type { MetricsSource } from "../metrics/metrics-service.ts";
 import { anyFamily, scrapeAnnotations } from "../metrics/metrics-service.ts";
 import { apps, names, serviceAccounts } from "../pass/names.ts";

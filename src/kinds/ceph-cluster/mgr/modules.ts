@@ -10,8 +10,7 @@ import {
   setDashboardPassword,
 } from "../../../ceph/commands/dashboard.ts";
 import { disableMgrModule, enableMgrModule, mgrModules as listMgrModules, type MgrModule, mgrDump } from "../../../ceph/commands/mgr.ts";
-import { createOnce } from "../../../kube/apply/create-once.ts";
-import { Secret } from "../../../kube/kinds.ts";
+import { createOnce, Secret } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";

@@ -1,4 +1,4 @@
-import { Service } from "../../../kube/kinds.ts";
+import { Service } from "../../../kube/index.ts";
 import { ensureMetricsService } from "../metrics/ensure-metrics-service.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";

@@ -7,7 +7,7 @@ import { isReady, newestRunning } from "../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { followPlan } from "../../../daemons/rollout/follow-plan.ts";
 import { rollOut } from "../../../daemons/rollout/roll-out.ts";
-import { Deployment, Pod, Secret } from "../../../kube/kinds.ts";
+import { Deployment, Pod, Secret } from "../../../kube/index.ts";
 import { withRejections } from "../../../reconcile/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";

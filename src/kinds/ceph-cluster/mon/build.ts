@@ -9,7 +9,7 @@ import { leaveLostNode } from "../../../daemons/pod/leave-lost-node.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { spreadOverNodes } from "../../../daemons/pod/placement.ts";
 import { daemonFlags, hostFolder, keyringVolume } from "../../../daemons/pod/pod-parts.ts";
-import type { Deployment, EnvVar, PersistentVolumeClaim, PodSpec, Service, Volume } from "../../../kube/kinds.ts";
+import type { Deployment, EnvVar, PersistentVolumeClaim, PodSpec, Service, Volume } from "../../../kube/index.ts";
 import { apps, names, serviceAccounts } from "../pass/names.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import { settingsOf } from "../pods/component-settings.ts";

@@ -1,7 +1,6 @@
 import { removeMon } from "../../../ceph/commands/mon.ts";
 import { isMonDeployment } from "../../../daemons/known-mons.ts";
-import { Deployment, Service } from "../../../kube/kinds.ts";
-import type { KubeObject } from "../../../kube/object.ts";
+import { Deployment, type KubeObject, Service } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";

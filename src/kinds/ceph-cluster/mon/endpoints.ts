@@ -1,9 +1,7 @@
 import { daemonIndex } from "../../../ceph/daemon-letters.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { applier } from "../../../daemons/names.ts";
-import { isApplied } from "../../../kube/apply/is-applied.ts";
-import { ConfigMap, Secret } from "../../../kube/kinds.ts";
-import { isOwnedBy } from "../../../kube/objects/is-owned-by.ts";
+import { ConfigMap, isApplied, isOwnedBy, Secret } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import { type PlacedMon } from "../pass/placed-mon.ts";

@@ -1,10 +1,7 @@
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
-import { createOnce } from "../../../kube/apply/create-once.ts";
-import { rejectionOf } from "../../../kube/client/rejection-of.ts";
-import { PersistentVolumeClaim } from "../../../kube/kinds.ts";
-import { parseQuantity } from "../../../kube/objects/quantity.ts";
+import { createOnce, PersistentVolumeClaim, parseQuantity, rejectionOf } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";

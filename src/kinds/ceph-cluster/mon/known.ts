@@ -1,7 +1,7 @@
 import { daemonIndex, daemonLetters } from "../../../ceph/daemon-letters.ts";
 import { type KnownMon } from "../../../daemons/known-mons.ts";
 import { hostnameOf, isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { Node } from "../../../kube/kinds.ts";
+import type { Node } from "../../../kube/index.ts";
 import { type MonZones, nextZones, zoneOf } from "./zones.ts";
 
 type Placement = Parameters<typeof isSchedulable>[1];

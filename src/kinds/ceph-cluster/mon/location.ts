@@ -1,5 +1,5 @@
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { Deployment, Node, Pod } from "../../../kube/kinds.ts";
+import type { Deployment, Node, Pod } from "../../../kube/index.ts";
 import { isOnClaim } from "./claim.ts";
 
 /** What is known about the node of a mon. */

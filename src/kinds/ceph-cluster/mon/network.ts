@@ -1,7 +1,6 @@
 import type { NormalizedClusterSpec } from "../../../api/ceph-cluster/defaults.ts";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
-import type { Deployment, Node } from "../../../kube/kinds.ts";
-import { familyOf, type IpFamily } from "../../../kube/objects/ip-family.ts";
+import { type Deployment, familyOf, type IpFamily, type Node } from "../../../kube/index.ts";
 import type { MonLocation } from "./location.ts";
 import { nodeAddress } from "./node-address.ts";
 

@@ -1,5 +1,4 @@
-import type { Node } from "../../../kube/kinds.ts";
-import { familyOf, type IpFamily } from "../../../kube/objects/ip-family.ts";
+import { familyOf, type IpFamily, type Node } from "../../../kube/index.ts";
 
 /** The node annotation with the address for mons on the host network, as in Rook. */
 export const monIpAnnotation = "network.rook.io/mon-ip";

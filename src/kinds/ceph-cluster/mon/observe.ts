@@ -5,7 +5,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import { hasEnded, isReady, readySince, runningSince } from "../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { ConfigMap, Deployment, Node, Pod, Service } from "../../../kube/kinds.ts";
+import type { ConfigMap, Deployment, Node, Pod, Service } from "../../../kube/index.ts";
 import { apps } from "../pass/names.ts";
 import { locationOf, type MonLocation } from "./location.ts";
 import type { Misplaced } from "./misplaced.ts";

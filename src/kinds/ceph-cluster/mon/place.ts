@@ -1,6 +1,5 @@
 import { hostnameOf, isNodeReady, isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { Node } from "../../../kube/kinds.ts";
-import type { IpFamily } from "../../../kube/objects/ip-family.ts";
+import type { IpFamily, Node } from "../../../kube/index.ts";
 import { findPlaces } from "./known.ts";
 import type { Misplaced } from "./misplaced.ts";
 import type { MonNetwork } from "./network.ts";

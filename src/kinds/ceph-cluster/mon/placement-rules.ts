@@ -2,7 +2,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { antiAffinityOf, asIfInService, concerns, type Misfit, podFit, requiredSpreadOf } from "../../../daemons/pod/pod-fit.ts";
 import { hostnameOf, isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { Node, Pod, PodTemplateSpec, Toleration } from "../../../kube/kinds.ts";
+import type { Node, Pod, PodTemplateSpec, Toleration } from "../../../kube/index.ts";
 import { apps, names } from "../pass/names.ts";
 import { settingsOf } from "../pods/component-settings.ts";
 import { placementOf } from "../pods/placement.ts";

@@ -1,8 +1,7 @@
 import { daemonLetters } from "../../../ceph/daemon-letters.ts";
 import { parseMonEndpoints } from "../../../ceph/mon-host.ts";
 import { requestedMonPort } from "../../../daemons/msgr2-only.ts";
-import { ConfigMap, Deployment, Node, Pod, Service } from "../../../kube/kinds.ts";
-import type { KubeReader } from "../../../kube/kube.ts";
+import { ConfigMap, Deployment, type KubeReader, Node, Pod, Service } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";

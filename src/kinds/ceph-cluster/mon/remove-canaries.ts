@@ -1,5 +1,5 @@
 import { isCanary } from "../../../daemons/known-mons.ts";
-import { Deployment } from "../../../kube/kinds.ts";
+import { Deployment } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
 

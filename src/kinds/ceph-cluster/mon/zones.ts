@@ -1,5 +1,5 @@
 import type { NormalizedClusterSpec } from "../../../api/ceph-cluster/defaults.ts";
-import type { Node } from "../../../kube/kinds.ts";
+import type { Node } from "../../../kube/index.ts";
 
 /** Where mons may run. */
 export interface MonZones {

@@ -4,8 +4,15 @@ import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { daemonDeployment } from "../../../daemons/pod/daemon-deployment.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { bindFlags, connectionFlags, daemonSecurity, hostFolder, loggingFlags, rangeFlags } from "../../../daemons/pod/pod-parts.ts";
-import type { ConfigMap, Container, Deployment, EnvVar, ResourceRequirements, Volume } from "../../../kube/kinds.ts";
-import { escapeReferences } from "../../../kube/objects/variable-references.ts";
+import {
+  type ConfigMap,
+  type Container,
+  type Deployment,
+  type EnvVar,
+  escapeReferences,
+  type ResourceRequirements,
+  type Volume,
+} from "../../../kube/index.ts";
 import { apps, names, serviceAccounts } from "../pass/names.ts";
 import { settingsOf } from "../pods/component-settings.ts";
 import { osdType } from "../pods/daemon-types.ts";

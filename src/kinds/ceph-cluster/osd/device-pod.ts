@@ -1,7 +1,6 @@
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { configVolume, hostFolder, imageEnv, imageOf, keyringVolume, lastMessage, monEnv } from "../../../daemons/pod/pod-parts.ts";
-import type { PodSpec, PodTemplateSpec } from "../../../kube/kinds.ts";
-import { escapeReferences } from "../../../kube/objects/variable-references.ts";
+import { escapeReferences, type PodSpec, type PodTemplateSpec } from "../../../kube/index.ts";
 import { names, serviceAccounts } from "../pass/names.ts";
 import { podTemplate, settingsOf } from "../pods/component-settings.ts";
 

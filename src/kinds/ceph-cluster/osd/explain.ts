@@ -7,7 +7,7 @@ import { newestRunning, timeOfDay } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { sayHold, sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../../daemons/rollout/roll-out.ts";
-import type { Pod } from "../../../kube/kinds.ts";
+import type { Pod } from "../../../kube/index.ts";
 import { withRejections } from "../../../reconcile/with-rejections.ts";
 import { apps, names } from "../pass/names.ts";
 import { blocked, done, notYet, type Outcome, recheckDelay, waiting } from "../pass/outcome.ts";

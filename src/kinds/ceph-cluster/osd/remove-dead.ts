@@ -2,7 +2,7 @@ import { isCephError } from "../../../ceph/ceph-error.ts";
 import { removeBucket } from "../../../ceph/commands/crush.ts";
 import { type OsdMap, osdSafeToDestroy, osdTree, purgeOsd } from "../../../ceph/commands/osd.ts";
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
-import { Deployment } from "../../../kube/kinds.ts";
+import { Deployment } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";

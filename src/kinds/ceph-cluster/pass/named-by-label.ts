@@ -1,6 +1,6 @@
 import type { CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { Node } from "../../../kube/kinds.ts";
+import type { Node } from "../../../kube/index.ts";
 
 /**
  * The spec with the label kubernetes.io/hostname of each node in `storage.nodes`. The spec may also contain the name of the Node, which is

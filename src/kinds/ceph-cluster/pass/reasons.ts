@@ -1,7 +1,7 @@
 import { profileReasons } from "../../../csi/reasons.ts";
 import { commonEvents, commonReasons } from "../../../reconcile/common-reasons.ts";
 import type { EventMeanings, Meanings } from "../../../reconcile/meanings.ts";
-import type { EventNote } from "../../../runtime/event-recorder.ts";
+import type { EventNote } from "../../../runtime/index.ts";
 
 /** Reasons of the conditions `Ready` and `Progressing`. */
 export const clusterReasons = {

@@ -1,6 +1,4 @@
-import { PersistentVolumeClaim } from "../../../kube/kinds.ts";
-import type { Kind, KubeObject, ObjectKey } from "../../../kube/object.ts";
-import { isOwnedBy } from "../../../kube/objects/is-owned-by.ts";
+import { isOwnedBy, type Kind, type KubeObject, type ObjectKey, PersistentVolumeClaim } from "../../../kube/index.ts";
 import type { Act } from "./act.ts";
 import type { World } from "./world.ts";
 

@@ -1,7 +1,7 @@
 import type { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import type { Warnings } from "../../../daemons/diagnosis/warnings.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
-import type { Job, Node, Pod } from "../../../kube/kinds.ts";
+import type { Job, Node, Pod } from "../../../kube/index.ts";
 import type { World as CommonWorld } from "../../../reconcile/pass.ts";
 
 /** The state of a CephCluster's objects and of Ceph at one moment, as one pass sees it. Steps do not change it. */

@@ -1,5 +1,5 @@
 import type { BuildContext } from "../../../daemons/pod/context.ts";
-import type { ObjectMeta } from "../../../kube/object.ts";
+import type { ObjectMeta } from "../../../kube/index.ts";
 
 /**
  * Adds `annotations.clusterMetadata`, by which backup tools find the objects that cannot be re-created. As in Rook, the annotations for

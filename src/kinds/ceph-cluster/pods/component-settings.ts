@@ -1,6 +1,6 @@
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { type ComponentSettings, type TemplateParts, templateOf } from "../../../daemons/pod/pod-parts.ts";
-import type { PodTemplateSpec } from "../../../kube/kinds.ts";
+import type { PodTemplateSpec } from "../../../kube/index.ts";
 
 /** Components with their own annotations, labels, resources and priority class in the spec. */
 export type Component = "mon" | "mgr" | "osd" | "prepareosd" | "crashcollector" | "exporter" | "logcollector" | "cmdreporter" | "cleanup";

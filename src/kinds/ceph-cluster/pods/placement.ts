@@ -1,6 +1,6 @@
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { schedulingOf } from "../../../daemons/pod/placement.ts";
-import type { PodSpec } from "../../../kube/kinds.ts";
+import type { PodSpec } from "../../../kube/index.ts";
 
 type PlacementKey = "mon" | "mgr" | "osd" | "prepareosd";
 

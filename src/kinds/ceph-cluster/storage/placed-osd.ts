@@ -1,5 +1,4 @@
-import type { Deployment, ResourceRequirements } from "../../../kube/kinds.ts";
-import { expandReferences } from "../../../kube/objects/variable-references.ts";
+import { type Deployment, expandReferences, type ResourceRequirements } from "../../../kube/index.ts";
 
 /** An OSD on a node's device, with everything that its Deployment contains. */
 export interface PlacedOsd {

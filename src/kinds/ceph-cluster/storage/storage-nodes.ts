@@ -1,6 +1,6 @@
 import type { Device, NormalizedClusterSpec, NormalizedNode } from "../../../api/ceph-cluster/defaults.ts";
 import { hostnameOf, isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { Node } from "../../../kube/kinds.ts";
+import type { Node } from "../../../kube/index.ts";
 
 /** Selects the devices of a node for OSDs, by at most one of the first four fields. */
 export interface DeviceSelection {

@@ -2,8 +2,7 @@ import type { NormalizedClusterSpec } from "../../../api/ceph-cluster/defaults.t
 import { appOf } from "../../../daemons/labels.ts";
 import { names } from "../../../daemons/names.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
-import { ConfigMap, type Deployment, Node } from "../../../kube/kinds.ts";
-import type { KubeReader } from "../../../kube/kube.ts";
+import { ConfigMap, type Deployment, type KubeReader, Node } from "../../../kube/index.ts";
 import { apps } from "../pass/names.ts";
 import { osdOfDeployment } from "../storage/placed-osd.ts";
 

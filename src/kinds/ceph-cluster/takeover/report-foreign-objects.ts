@@ -1,8 +1,5 @@
 import { applier } from "../../../daemons/names.ts";
-import { hasPredecessor } from "../../../kube/apply/is-applied.ts";
-import { ConfigMap } from "../../../kube/kinds.ts";
-import { isKubeError } from "../../../kube/kube-error.ts";
-import type { Kind, KubeObject } from "../../../kube/object.ts";
+import { ConfigMap, hasPredecessor, isKubeError, type Kind, type KubeObject } from "../../../kube/index.ts";
 import type { OperatorDependencies } from "../../../reconcile/dependencies.ts";
 import { names } from "../pass/names.ts";
 import type { EventReason } from "../pass/reasons.ts";

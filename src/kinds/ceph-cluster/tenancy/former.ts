@@ -1,7 +1,15 @@
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
-import { ConfigMap, Deployment, Job, PodDisruptionBudget, Secret, Service } from "../../../kube/kinds.ts";
-import type { KubeReader } from "../../../kube/kube.ts";
-import type { Kind, KubeObject } from "../../../kube/object.ts";
+import {
+  ConfigMap,
+  Deployment,
+  Job,
+  type Kind,
+  type KubeObject,
+  type KubeReader,
+  PodDisruptionBudget,
+  Secret,
+  Service,
+} from "../../../kube/index.ts";
 import { isHeldBy } from "../../../reconcile/finalizer.ts";
 import { apps, disasterProtection, names } from "../pass/names.ts";
 import { type Outcome, waiting } from "../pass/outcome.ts";

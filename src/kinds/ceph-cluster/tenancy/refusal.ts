@@ -1,9 +1,7 @@
 import { posix } from "node:path";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
-import { missingRight } from "../../../kube/client/missing-right.ts";
-import { Secret } from "../../../kube/kinds.ts";
-import type { KubeReader } from "../../../kube/kube.ts";
+import { type KubeReader, missingRight, Secret } from "../../../kube/index.ts";
 import { hasFinalizer } from "../../../reconcile/finalizer.ts";
 import { tenantOf } from "../../../reconcile/tenant.ts";
 import { names } from "../pass/names.ts";

@@ -3,7 +3,7 @@ import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { leaveLostNode } from "../../../daemons/pod/leave-lost-node.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { imageEnv, imageOf, lastMessage } from "../../../daemons/pod/pod-parts.ts";
-import type { Job } from "../../../kube/kinds.ts";
+import type { Job } from "../../../kube/index.ts";
 import { apps, names, serviceAccounts } from "../pass/names.ts";
 import { podTemplate, settingsOf } from "../pods/component-settings.ts";
 import { placementOf } from "../pods/placement.ts";

@@ -11,9 +11,7 @@ import { isUpdate, runningImage, type VersionPlan } from "../../../daemons/image
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { appOf, cephVersionLabel } from "../../../daemons/labels.ts";
 import { applier, fieldManager } from "../../../daemons/names.ts";
-import { rejectionOf } from "../../../kube/client/rejection-of.ts";
-import { Job, type Pod, Secret } from "../../../kube/kinds.ts";
-import { isOutdated, podsOfJob, retryAfter, retryMs } from "../../../kube/objects/jobs.ts";
+import { isOutdated, Job, jobRetryMs, type Pod, podsOfJob, rejectionOf, retryAfter, Secret } from "../../../kube/index.ts";
 import { hasExporters } from "../metrics/wants-exporters.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
@@ -78,11 +76,11 @@ async function detect(world: World, act: Act): Promise<{ found?: FoundVersion; o
  */
 async function ask(world: World, act: Act, job: Job | undefined, isAnswered: boolean): Promise<Outcome> {
   const { image } = world.context.spec;
-  const asking = waiting("DetectingVersion", sayDetecting(image), retryMs);
+  const asking = waiting("DetectingVersion", sayDetecting(image), jobRetryMs);
   if (job === undefined) {
     const why = await rejectionOf(() => act.kube.apply(Job, versionJob(world.context), { fieldManager }));
     if (why === undefined) return asking;
-    return blocked("DetectingVersion", sayDetecting(image, { words: sayTrouble(rejectionTrouble(why, versionFields)) }), retryMs);
+    return blocked("DetectingVersion", sayDetecting(image, { words: sayTrouble(rejectionTrouble(why, versionFields)) }), jobRetryMs);
   }
   const isOther = requestedImageOf(job) !== image || isOutdated(job, versionJob(world.context), world, applier);
   const againAfterMs = retryAfter(job, world.now);
@@ -95,8 +93,8 @@ async function ask(world: World, act: Act, job: Job | undefined, isAnswered: boo
   const trouble = isOther ? undefined : jobTrouble(world, job, versionFields);
   if (trouble === undefined) return asking;
   const words = sayTrouble(trouble, world.now);
-  if (againAfterMs === undefined) return waiting("DetectingVersion", sayDetecting(image, { words }), retryMs);
-  return blocked("DetectingVersion", sayDetecting(image, { words, againMs: retryMs }), Math.max(1000, againAfterMs));
+  if (againAfterMs === undefined) return waiting("DetectingVersion", sayDetecting(image, { words }), jobRetryMs);
+  return blocked("DetectingVersion", sayDetecting(image, { words, againMs: jobRetryMs }), Math.max(1000, againAfterMs));
 }
 
 /** Why the daemons cannot update to the detected version; undefined if they can. */

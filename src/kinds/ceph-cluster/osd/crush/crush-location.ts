@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
-import type { Node } from "../../../../kube/kinds.ts";
+import type { Node } from "../../../../kube/index.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { topologyTypes } from "../../storage/topology.ts";
 import { crushName } from "./crush-name.ts";

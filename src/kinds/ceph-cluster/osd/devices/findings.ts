@@ -1,6 +1,5 @@
 import { readAnswer } from "../../../../daemons/diagnosis/script-answer.ts";
-import type { Job, Pod } from "../../../../kube/kinds.ts";
-import { isOwnedBy } from "../../../../kube/objects/is-owned-by.ts";
+import { isOwnedBy, type Job, type Pod } from "../../../../kube/index.ts";
 import { type DeviceRefusal, refusalCodes } from "./device-refusal.ts";
 
 /** What a prepare Job found on its node. */

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
-import type { Job, Node } from "../../../../kube/kinds.ts";
+import type { Job, Node } from "../../../../kube/index.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { type DeviceSelection } from "../../storage/storage-nodes.ts";
 import { isDevice } from "../crush/requested-class.ts";

@@ -1,6 +1,5 @@
 import { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
-import { missingRight } from "../../../../kube/client/missing-right.ts";
-import { Secret } from "../../../../kube/kinds.ts";
+import { missingRight, Secret } from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import { names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";

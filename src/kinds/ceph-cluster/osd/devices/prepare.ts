@@ -6,10 +6,17 @@ import type { CephImage } from "../../../../daemons/image/daemon-images.ts";
 import { keyTypeOf } from "../../../../daemons/key-type.ts";
 import { appOf } from "../../../../daemons/labels.ts";
 import { applier, fieldManager } from "../../../../daemons/names.ts";
-import { createOnce } from "../../../../kube/apply/create-once.ts";
-import { rejectionOf } from "../../../../kube/client/rejection-of.ts";
-import { Job } from "../../../../kube/kinds.ts";
-import { hasJobEnded, isOutdated, jobEnd, podsOfJob, retryAfter, retryMs } from "../../../../kube/objects/jobs.ts";
+import {
+  createOnce,
+  hasJobEnded,
+  isOutdated,
+  Job,
+  jobEnd,
+  jobRetryMs,
+  podsOfJob,
+  rejectionOf,
+  retryAfter,
+} from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps } from "../../pass/names.ts";
 import type { DaemonInputs } from "../../pass/versions.ts";
@@ -111,7 +118,7 @@ export async function prepareNode(
   const why = await rejectionOf(() => act.kube.apply(Job, first, { fieldManager }));
   return why === undefined
     ? { state: "preparing", hasStarted: true }
-    : { state: "failed", troubled: rejectedJob(first, why), recheckAfterMs: retryMs };
+    : { state: "failed", troubled: rejectedJob(first, why), recheckAfterMs: jobRetryMs };
 }
 
 /** A Job that the API server rejects, for example because of a policy or a quota. */

@@ -1,7 +1,7 @@
 import { appLabels } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
-import type { Job } from "../../../../kube/kinds.ts";
+import type { Job } from "../../../../kube/index.ts";
 import { pythonProgram } from "../../../../scripts/python-program.ts";
 import { apps } from "../../pass/names.ts";
 import { placementOf } from "../../pods/placement.ts";

@@ -8,8 +8,7 @@ import { type DaemonState, isChanged, isProven } from "../../../../daemons/rollo
 import { followPlan } from "../../../../daemons/rollout/follow-plan.ts";
 import { lackOf } from "../../../../daemons/rollout/lack.ts";
 import { type Rollout, rollOut, type StopChoice } from "../../../../daemons/rollout/roll-out.ts";
-import { rejectionOf } from "../../../../kube/client/rejection-of.ts";
-import { ConfigMap, type Deployment, type Pod } from "../../../../kube/kinds.ts";
+import { ConfigMap, type Deployment, type Pod, rejectionOf } from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps, names } from "../../pass/names.ts";
 import type { DaemonInputs } from "../../pass/versions.ts";

@@ -1,10 +1,10 @@
 import { readFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
+import { usualEvery } from "../../src/crashtest/index.ts";
 import { createFunctionFinder, idOf, partsOf } from "./bundle-parts.ts";
 import { readRecordings, type Selection, selectChanged, startCoverage, writeRecording } from "./coverage.ts";
 import { createGoldenFiles } from "./golden-files.ts";
-import { usualEvery } from "./plans.ts";
 import { plansOf, printTotals, progress, type Report } from "./report.ts";
 import { runTask, type Task } from "./run-task.ts";
 import { totalsDifferences } from "./totals.ts";

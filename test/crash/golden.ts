@@ -1,6 +1,5 @@
+import { changedLines, type JournalCounts } from "../../src/crashtest/index.ts";
 import type { EndState } from "./end-state.ts";
-import type { JournalCounts } from "./journal.ts";
-import { pathOf } from "./lines.ts";
 import { type Counts, type Effort, effortKinds, type Tally } from "./tally.ts";
 
 /** What a workload comes to without a fault, as the repository has it. */
@@ -141,19 +140,6 @@ export function differenceLines(standard: EndState, end: EndState): string[] {
     if (is === undefined) return [`- ${thing}`];
     if (was === undefined) return [`+ ${thing}`, ...is.split("\n").map((line) => `    + ${line}`)];
     return [`* ${thing}`, ...changedLines(was, is).map((line) => `    ${line}`)];
-  });
-}
-
-/** `- path: old` and `+ path: new` of each line that is in one of them only, in the order of their paths. */
-export function changedLines(was: string, is: string): string[] {
-  const [before, after] = [was.split("\n"), is.split("\n")];
-  const [known, now] = [new Set(before), new Set(after)];
-  return [
-    ...before.filter((line) => !now.has(line)).map((line) => `- ${line}`),
-    ...after.filter((line) => !known.has(line)).map((line) => `+ ${line}`),
-  ].sort((a, b) => {
-    const [one, other] = [pathOf(a.slice(2)), pathOf(b.slice(2))];
-    return one === other ? (a[0] === "-" ? -1 : 1) : one < other ? -1 : 1;
   });
 }
 

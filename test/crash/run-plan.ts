@@ -1,11 +1,10 @@
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import type { Fault, JournalCounts } from "../../src/crashtest/index.ts";
 import { beginningOf, optionsOf } from "./beginnings.ts";
 import { askEachCluster } from "./clusters.ts";
 import { watchConditionTimes } from "./condition-times.ts";
 import { type CrashWorld, clusterKey, createCrashWorld } from "./crash-world.ts";
 import { type EndState, endStateOf } from "./end-state.ts";
-import type { Fault } from "./fault.ts";
-import type { JournalCounts } from "./journal.ts";
 import { startTally, type Tally } from "./tally.ts";
 import type { Workload } from "./workload.ts";
 

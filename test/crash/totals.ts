@@ -1,5 +1,5 @@
+import { usualEvery } from "../../src/crashtest/index.ts";
 import type { GoldenFiles } from "./golden-files.ts";
-import { usualEvery } from "./plans.ts";
 import { plansOf, type Report } from "./report.ts";
 
 /** How many workloads and plans there are, as the repository has it. */

@@ -1,6 +1,5 @@
-import type { CacheHealth } from "../../src/kube/cache/cached-kube.ts";
-import type { RuntimeMetrics } from "../../src/runtime/metrics.ts";
-import type { WorkQueueState } from "../../src/runtime/work-queue.ts";
+import { type CacheHealth } from "../kube/index.ts";
+import { type RuntimeMetrics, type WorkQueueState } from "../runtime/index.ts";
 
 /** What an operator has to do just now. */
 export interface ProcessLoad {
@@ -16,7 +15,7 @@ export interface ProcessLoad {
   standsBy(): boolean;
 }
 
-const uncounted = { started() {}, ended() {}, idle() {}, timedOut() {}, panicked() {} };
+const uncounted = { started() {}, ended() {}, idle() {}, timedOut() {}, panicked() {} } as const;
 
 /** The load of one operator, which leads at once or after an election. */
 export function createProcessLoad(isElected: boolean): ProcessLoad {

@@ -13,7 +13,7 @@ export const writeFaults = {
     "the operator is stopped right after it, and what it first sees when it is back is of some write between the user's act and this",
 } as const;
 
-/** Ways in which a command that changes Ceph can go wrong. */
+/** Ways in which a command that changes an external service can go wrong. */
 export const commandFaults = {
   kill: "the operator is stopped right after it",
   hang: "its answer never comes, and the operator is stopped 2 s later",
@@ -23,7 +23,7 @@ export const commandFaults = {
   slow: "its answer comes 20 s later",
 } as const;
 
-/** Ways in which a question to Ceph can go wrong. */
+/** Ways in which a question to an external service can go wrong. */
 export const readFaults = {
   timeOut: "it times out",
   garbage: "its answer makes no sense",
@@ -50,7 +50,7 @@ export type Fault =
   /** Two operators work at the same time, without asking each other. */
   | { readonly type: "twoOperators" };
 
-/** `write:kill`, `wipeStatus`: what the table of allowances knows a fault by. */
+/** `write:kill`, `wipeStatus`: a fault without its place. */
 export type FaultKind = ReturnType<typeof kindOfFault>;
 
 /** The kind of a fault, wherever it comes. */

@@ -1,5 +1,5 @@
-import type { Kind, KubeObject } from "../../src/kube/object.ts";
-import type { KubeStore } from "../../src/simkube/api/store.ts";
+import { type Kind, type KubeObject } from "../kube/index.ts";
+import { type KubeStore } from "../simkube/index.ts";
 import type { Fault } from "./fault.ts";
 
 /** What every kind was like at some write. */

@@ -28,3 +28,16 @@ export function pathOf(line: string): string {
   const colon = line.indexOf(": ");
   return colon < 0 ? line : line.slice(0, colon);
 }
+
+/** `- path: old` and `+ path: new` of each line that is in one of them only, in the order of their paths. */
+export function changedLines(was: string, is: string): string[] {
+  const [before, after] = [was.split("\n"), is.split("\n")];
+  const [known, now] = [new Set(before), new Set(after)];
+  return [
+    ...before.filter((line) => !now.has(line)).map((line) => `- ${line}`),
+    ...after.filter((line) => !known.has(line)).map((line) => `+ ${line}`),
+  ].sort((a, b) => {
+    const [one, other] = [pathOf(a.slice(2)), pathOf(b.slice(2))];
+    return one === other ? (a[0] === "-" ? -1 : 1) : one < other ? -1 : 1;
+  });
+}

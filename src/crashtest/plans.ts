@@ -1,7 +1,6 @@
-import { commandFaults, type Fault, kindOfFault, readFaults, watchFaults, writeFaults } from "./fault.ts";
+import { commandFaults, type Fault, type FaultKind, kindOfFault, readFaults, watchFaults, writeFaults } from "./fault.ts";
 import type { JournalCounts } from "./journal.ts";
 import { viewedWrite } from "./views.ts";
-import type { Workload } from "./workload.ts";
 
 /**
  * How many places share the faults of answers and of changes that reach the operator: as many as there are faults of each, so that every place
@@ -10,10 +9,14 @@ import type { Workload } from "./workload.ts";
 export const usualEvery = 3;
 
 /**
- * Every plan for a workload, as follows from the places for faults in its golden file: none, each fault at each write and command, and the faults
+ * Every plan for a workload, as follows from its places for faults: none, each fault at each write and command, and the faults
  * of answers and of changes by turns: each of them at one place in `every`. With 1 every place gets all of them. `underFaults` is that of the workload.
  */
-export function plansFor(counts: JournalCounts, every = usualEvery, { underFaults }: Pick<Workload, "underFaults"> = {}): Fault[] {
+export function plansFor(
+  counts: JournalCounts,
+  every = usualEvery,
+  { underFaults }: { readonly underFaults?: readonly FaultKind[] | undefined } = {},
+): Fault[] {
   const each = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
   const some = (count: number, turn: number) => each(count).filter((at) => (at + turn) % every === 0);
   const names = <T extends object>(faults: T) => Object.keys(faults) as (keyof T)[];

@@ -1,4 +1,4 @@
-import { type Clock, sleepBy } from "../../src/kube/clock.ts";
+import { type Clock, sleepBy } from "../kube/index.ts";
 
 /** A clock of somebody, whose timers can be told from those of others. */
 export interface TrackedClock extends Clock {

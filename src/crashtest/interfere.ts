@@ -1,5 +1,5 @@
-import type { Clock } from "../../src/kube/clock.ts";
-import type { FakeKube } from "../../src/simkube/api/fake-kube.ts";
+import { type Clock } from "../kube/index.ts";
+import { type FakeKube } from "../simkube/index.ts";
 import type { Fault } from "./fault.ts";
 import { isStatusWrite, type Journal } from "./journal.ts";
 import type { SimProcess } from "./sim-process.ts";
@@ -7,12 +7,12 @@ import type { Interference } from "./tap.ts";
 import { createViews, writesUntilStale } from "./views.ts";
 
 /** What a fault does to a world. */
-export interface FaultWorld {
+export interface FaultWorld<Command> {
   readonly fault: Fault;
   /** What the fault plans goes by this clock. */
   readonly clock: Clock;
   readonly kube: FakeKube;
-  readonly journal: Journal;
+  readonly journal: Journal<Command>;
   /** Stops the process, and lets a new one start. */
   readonly restart: (process: SimProcess) => void;
   /** Stops every process, and lets new ones start. */
@@ -26,7 +26,7 @@ const apiGoneMs = 3_000;
 /** How long an operator that starts with an old view gets nothing newer. */
 const oldViewMs = 10_000;
 
-export interface FaultInterference extends Interference {
+export interface FaultInterference<Command> extends Interference<Command> {
   /** Whether the fault has come. */
   hasCome(): boolean;
   /** How many requests found no API server so far, each of which is sent again, and how many changes were told. */
@@ -34,8 +34,8 @@ export interface FaultInterference extends Interference {
 }
 
 /** The one fault of a plan: it comes at its place, once. */
-// oxlint-disable-next-line jackdaw/long-functions -- one fault, whose ways to come share whether it has come
-export function createInterference(world: FaultWorld): FaultInterference {
+// oxlint-disable-next-line max-lines-per-function -- one fault, whose ways to come share whether it has come
+export function createInterference<Command>(world: FaultWorld<Command>): FaultInterference<Command> {
   const { fault, clock, kube, journal, restart } = world;
   const views = createViews(kube.store, fault);
   let hasCome = fault.type === "none" || fault.type === "twoOperators";
@@ -87,8 +87,8 @@ export function createInterference(world: FaultWorld): FaultInterference {
       const n = journal.command(command);
       return fault.type === "command" && !hasCome && fault.at === n ? come(fault.how) : undefined;
     },
-    onRead(command) {
-      const n = journal.ask(command);
+    onRead(question) {
+      const n = journal.ask(question);
       return fault.type === "read" && !hasCome && fault.at === n ? come(fault.how) : undefined;
     },
     onWatchEvent() {

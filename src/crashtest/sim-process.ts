@@ -1,4 +1,4 @@
-import { type Clock, sleepBy } from "../../src/kube/clock.ts";
+import { type Clock, sleepBy } from "../kube/index.ts";
 import { createTrackedClock, type TrackedClock } from "./tracked-clock.ts";
 
 /** A process that can be killed or made to stand still at any moment: nothing that happens to it afterwards gets through. */

@@ -1,5 +1,4 @@
-import type { CephCommand } from "../../src/ceph/ceph.ts";
-import { Event } from "../../src/kube/kinds.ts";
+import { Event } from "../kube/index.ts";
 
 /** A write to Kubernetes, as the plans count them. */
 export interface TappedWrite {
@@ -11,11 +10,11 @@ export interface TappedWrite {
   readonly isDryRun?: true;
 }
 
-/** A command that Ceph refused, with a code of `CephError`. */
-export interface RefusedCommand {
-  readonly command: CephCommand;
+/** A command that an external service refused, with the code of its error. */
+export interface RefusedCommand<Command> {
+  readonly command: Command;
   readonly code: string;
-  /** Where its cluster is. */
+  /** The namespace that the service belongs to. */
   readonly namespace: string;
 }
 
@@ -29,7 +28,7 @@ export interface ToldEvent {
 export const uncounted: ReadonlySet<string> = new Set([Event.kind, "Lease"]);
 
 /** What operators did since `begin`, in order. */
-export interface Journal {
+export interface Journal<Command = unknown> {
   /** From here on everything counts. */
   begin(): void;
   hasBegun(): boolean;
@@ -44,48 +43,48 @@ export interface Journal {
   read(what: string): void;
   /** An event was told. */
   event(event: ToldEvent): void;
-  /** A command that changes Ceph is about to be sent. */
-  command(command: CephCommand): number | undefined;
-  /** Ceph refused a command that would change it. */
-  commandRefused(refused: RefusedCommand): void;
-  /** Ceph is asked; the answer tells how many kinds of questions there were, where it is the first of its kind. */
-  ask(command: CephCommand): number | undefined;
+  /** A command that changes an external service is about to be sent. */
+  command(command: Command): number | undefined;
+  /** The service refused a command that would change it. */
+  commandRefused(refused: RefusedCommand<Command>): void;
+  /** The service is asked; the answer tells how many kinds of questions there were, where it is the first of its kind. */
+  ask(question: string): number | undefined;
   /** A change by others is told to an operator. */
   watchEvent(): number | undefined;
   counts(): JournalCounts;
-  entries(): JournalEntries;
+  entries(): JournalEntries<Command>;
 }
 
 /** How many places for faults there were. */
 export interface JournalCounts {
   readonly writes: number;
   readonly commands: number;
-  /** Kinds of questions to Ceph. */
+  /** Kinds of questions to external services. */
   readonly reads: number;
   readonly watchEvents: number;
   readonly statusWrites: number;
 }
 
-export interface JournalEntries {
+export interface JournalEntries<Command> {
   readonly writes: readonly TappedWrite[];
   readonly refusedWrites: readonly (TappedWrite & { readonly code: string })[];
-  readonly commands: readonly CephCommand[];
-  readonly refusedCommands: readonly RefusedCommand[];
-  /** Reads of Kubernetes and questions to Ceph, each with how often. */
+  readonly commands: readonly Command[];
+  readonly refusedCommands: readonly RefusedCommand<Command>[];
+  /** Reads of Kubernetes and questions to external services, each with how often. */
   readonly reads: ReadonlyMap<string, number>;
   readonly events: readonly ToldEvent[];
 }
 
-export const isStatusWrite = ({ verb }: TappedWrite): boolean => verb === "patch status of";
+export const isStatusWrite = ({ verb }: TappedWrite): boolean => verb.endsWith(" status of");
 
 /** An empty journal. */
-export function createJournal(): Journal {
+export function createJournal<Command>(): Journal<Command> {
   let begun = false;
   let watchEvents = 0;
   const writes: TappedWrite[] = [];
   const refusedWrites: (TappedWrite & { readonly code: string })[] = [];
-  const commands: CephCommand[] = [];
-  const refusedCommands: RefusedCommand[] = [];
+  const commands: Command[] = [];
+  const refusedCommands: RefusedCommand<Command>[] = [];
   const reads = new Map<string, number>();
   const questions = new Set<string>();
   const events: ToldEvent[] = [];
@@ -109,11 +108,11 @@ export function createJournal(): Journal {
     event: (event) => void (begun && events.push(event)),
     command: (command) => (begun ? commands.push(command) : undefined),
     commandRefused: (refused) => void (begun && refusedCommands.push(refused)),
-    ask: ({ prefix }) => {
+    ask: (question) => {
       if (!begun) return undefined;
-      count(`ceph ${prefix}`);
-      if (questions.has(prefix)) return undefined;
-      return questions.add(prefix).size;
+      count(question);
+      if (questions.has(question)) return undefined;
+      return questions.add(question).size;
     },
     watchEvent: () => (begun ? ++watchEvents : undefined),
     counts: () => ({

@@ -1,4 +1,4 @@
-import type { VirtualClock } from "../../src/simkube/virtual-clock.ts";
+import { type VirtualClock } from "../simkube/index.ts";
 import type { ProcessLoad } from "./process-load.ts";
 import type { TrackedClock } from "./tracked-clock.ts";
 
@@ -14,10 +14,12 @@ export interface Doers {
     readonly timers: TrackedClock;
     readonly load: Pick<ProcessLoad, "isBusy" | "isInTrouble" | "retries" | "standsBy">;
   }[];
-  /** When Ceph next becomes otherwise by itself, in milliseconds since 1970. */
-  readonly cephDueAt: () => number | undefined;
-  /** Grows with each change to Kubernetes and to Ceph, with each change that is told, and with each request that will be sent again. */
+  /** When an external service next becomes otherwise by itself, in milliseconds since 1970. */
+  readonly serviceDueAt: () => number | undefined;
+  /** Grows with each change to Kubernetes and to a service, with each change that is told, and with each request that will be sent again. */
   readonly changes: () => number;
+  /** Finishes the work that takes real time, so that no virtual time passes meanwhile. */
+  readonly finishCalls?: (() => Promise<void>) | undefined;
 }
 
 /** A timer that is due later than this is not waited for: a daemon that has crashed often is started again after minutes. */
@@ -33,23 +35,25 @@ const longestMs = 3_600_000;
  * simulation and of an operator (a step that asked for another pass) has fired once since the last change or failed pass without another
  * one. With `restForMs`, nothing changes for so long, too. False where that does not come within an hour.
  */
-export async function settle({ clock, planned, sim, operators, cephDueAt, changes }: Doers, restForMs = 0): Promise<boolean> {
+export async function settle(doers: Doers, restForMs = 0): Promise<boolean> {
+  const { clock, planned, sim, operators, serviceDueAt, changes, finishCalls } = doers;
   const began = clock.now();
   let known = changes();
   let changedAt = began;
   /** When the timers have fired that waited at the last change. */
   let horizon: number | undefined;
-  let cephDue: number | undefined;
+  let serviceDue: number | undefined;
   let retries = 0;
   for (;;) {
     await clock.turn();
+    if (finishCalls !== undefined) await finishCalls();
     const now = clock.now();
-    const isCephDue = cephDue !== undefined && cephDue <= now;
-    cephDue = cephDueAt();
+    const isServiceDue = serviceDue !== undefined && serviceDue <= now;
+    serviceDue = serviceDueAt();
     const alive = operators();
     const working = alive.filter(({ load }) => !load.standsBy());
     const retriesNow = working.reduce((total, { load }) => total + load.retries(), 0);
-    if (changes() !== known || isCephDue || retriesNow !== retries) {
+    if (changes() !== known || isServiceDue || retriesNow !== retries) {
       known = changes();
       retries = retriesNow;
       changedAt = now;
@@ -58,7 +62,7 @@ export async function settle({ clock, planned, sim, operators, cephDueAt, change
     const isBusy =
       planned.some((each) => each.pending() > 0) ||
       sim.hasTimerOf(onItsWayMs) ||
-      (cephDue !== undefined && cephDue <= now + lookAheadMs) ||
+      (serviceDue !== undefined && serviceDue <= now + lookAheadMs) ||
       (working.length === 0 && alive.length > 0) ||
       working.some(({ load, timers }) => load.isBusy() || timers.hasTimerOf(wakesSoonMs) || (load.isInTrouble() && timers.pending() > 0));
     if (isBusy) horizon = undefined;
@@ -68,9 +72,9 @@ export async function settle({ clock, planned, sim, operators, cephDueAt, change
         ...[sim, ...working.map((each) => each.timers)].map((each) => each.lastDueBy(now + lookAheadMs) ?? now),
       );
     if (horizon !== undefined && now >= horizon) return true;
-    const until = Math.min(horizon ?? Infinity, cephDue ?? Infinity, now + longestMs) - now;
+    const until = Math.min(horizon ?? Infinity, serviceDue ?? Infinity, now + longestMs) - now;
     // a pass that waits for nothing that will ever come
-    if (horizon === undefined && cephDue === undefined && clock.untilNextTimer() === undefined) return false;
+    if (horizon === undefined && serviceDue === undefined && clock.untilNextTimer() === undefined) return false;
     if (now - began > longestMs) return false;
     await clock.advanceToNext(until);
   }

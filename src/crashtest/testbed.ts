@@ -1,0 +1,192 @@
+import { sleepBy } from "../kube/index.ts";
+import type { Manager, RuntimeMetrics } from "../runtime/index.ts";
+import { type FakeKube, fieldsOf, type SimObject, type TypedStore, typedStore, type VirtualClock } from "../simkube/index.ts";
+import type { Fault } from "./fault.ts";
+import { createInterference, type FaultInterference } from "./interfere.ts";
+import { createJournal, type Journal } from "./journal.ts";
+import { createProcessLoad, type ProcessLoad } from "./process-load.ts";
+import { settle } from "./rest.ts";
+import { createSimProcess, type SimProcess } from "./sim-process.ts";
+import { createTrackedClock, type TrackedClock } from "./tracked-clock.ts";
+
+/** What an operator is started with. */
+export interface OperatorStart {
+  readonly process: SimProcess;
+  /** The operator must report to these, which tell the testbed whether it has work. */
+  readonly metrics: RuntimeMetrics;
+  /** Its name in the leader election; undefined if the plan has no election. */
+  readonly identity: string | undefined;
+}
+
+export interface TestbedOptions {
+  readonly fault: Fault;
+  readonly clock: VirtualClock;
+  /** The clock of the simulated controllers and services. */
+  readonly simClock: TrackedClock;
+  readonly kube: FakeKube;
+  /** Assembles an operator; called again after each kill. */
+  readonly start: (start: OperatorStart) => Pick<Manager, "run">;
+  readonly wipeStatus: () => void;
+  /** When an external service next changes by itself, in milliseconds since 1970. */
+  readonly serviceDueAt?: (() => number | undefined) | undefined;
+  /** Finishes the work that takes real time, so that no virtual time passes meanwhile. */
+  readonly finishCalls?: (() => Promise<void>) | undefined;
+}
+
+/** Operators that are started again whenever they are stopped, with one fault to come. `Command` is what changes an external service. */
+export interface Testbed<Command> {
+  /** The clock of users: the world is not at rest while they have something planned. */
+  readonly clock: VirtualClock;
+  /** The store as a user writes it. */
+  readonly user: TypedStore;
+  /** What happens in `act` counts as the user's doing, whatever it writes with. */
+  readonly byUser: (act: () => void) => void;
+  readonly isUsersDoing: () => boolean;
+  readonly isNobodyThere: () => boolean;
+  readonly journal: Journal<Command>;
+  readonly interference: FaultInterference<Command>;
+  /** Reports a change of an external service. */
+  readonly changed: () => void;
+  /** When something last changed in Kubernetes or a service, in milliseconds since 1970. */
+  readonly lastChange: () => number;
+  readonly violated: (violation: string) => void;
+  readonly violations: () => readonly string[];
+  /** Calls `act` 10 s after an operator has begun to stand still, with 20 s to go: another has not taken over yet. */
+  readonly onPause: (act: () => void) => void;
+  /** Starts one, or two where the fault asks for them. */
+  readonly startOperators: () => void;
+  readonly stopOperators: () => void;
+  /** Lets time go on until nothing changes any more, for at least `restForMs`; false where that does not come within an hour. */
+  readonly settle: (restForMs?: number) => Promise<boolean>;
+}
+
+/** More changes than any workload has by far: an operator that writes on and on is ended, since time may not even pass meanwhile. */
+const mostChanges = 2_000;
+
+/** A testbed without an operator. `crashTest` is built on it; use it directly for a harness with a simulation of its own. */
+export function createTestbed<Command>(options: TestbedOptions): Testbed<Command> {
+  const { fault, clock, simClock, kube, wipeStatus, serviceDueAt = () => undefined, finishCalls } = options;
+  const [userClock, faultClock] = [createTrackedClock(clock), createTrackedClock(clock)];
+  const journal = createJournal<Command>();
+  const violations = new Set<string>();
+  const violated = (violation: string): void => void violations.add(violation);
+  const inPause: (() => void)[] = [];
+  const { alive, restart, startOperators, stopOperators } = superviseOperators(options, faultClock, violated);
+  const interference = createInterference({
+    fault,
+    clock: faultClock,
+    kube,
+    journal,
+    restart,
+    wipeStatus,
+    onPause: () => inPause.forEach((act) => userClock.after(10_000, act)),
+    restartAll: () => [...alive.keys()].forEach(restart),
+  });
+
+  let lastChange = clock.now();
+  let changes = 0;
+  let changesAtRest = 0;
+  const changed = (isLast = true): void => {
+    if (isLast) lastChange = clock.now();
+    changes += 1;
+  };
+  kube.store.subscribe((resource, { object }) => {
+    if (resource.kind === "Lease" || resource.kind === "Event") return;
+    // a container that keeps ending does so for ever
+    changed(!hasRestarted(object));
+    if (changes - changesAtRest < mostChanges) return;
+    violated(`there is no end to what is written, the last of it a ${resource.kind}`);
+    stopOperators();
+  });
+
+  return {
+    ...createUser(kube),
+    clock: { ...clock, after: (ms, fn) => userClock.after(ms, fn), sleep: sleepBy((ms, fn) => userClock.after(ms, fn)) },
+    isNobodyThere: () => alive.size === 0,
+    journal,
+    interference,
+    changed: () => changed(),
+    lastChange: () => lastChange,
+    violated,
+    violations: () => [...violations],
+    onPause: (act) => void inPause.push(act),
+    startOperators,
+    stopOperators,
+    settle: (restForMs) => {
+      changesAtRest = changes;
+      const operators = () => [...alive].map(([{ timers }, load]) => ({ timers, load }));
+      const stirs = () => changes + interference.stirs();
+      return settle(
+        { clock, planned: [userClock, faultClock], sim: simClock, operators, serviceDueAt, finishCalls, changes: stirs },
+        restForMs,
+      );
+    },
+  };
+}
+
+/** Starts and stops the processes, as Kubernetes would. */
+function superviseOperators({ fault, clock, start }: TestbedOptions, faultClock: TrackedClock, violated: (violation: string) => void) {
+  const alive = new Map<SimProcess, ProcessLoad>();
+  const usesElection = fault.type === "write" && fault.how === "pause";
+  let operators = 0;
+  const restart = (process: SimProcess): void => {
+    process.kill();
+    alive.delete(process);
+    faultClock.after(1000, () => startOperator());
+  };
+  const startOperator = (): void => {
+    operators += 1;
+    const process = createSimProcess(clock);
+    const load = createProcessLoad(usesElection);
+    alive.set(process, load);
+    const operator = start({ process, metrics: load.metrics, identity: usesElection ? `operator-${operators}` : undefined });
+    void operator.run(new AbortController().signal).then(
+      ({ exitCode }) => {
+        // Kubernetes starts a process again that ends by itself
+        if (exitCode !== 0 && process.isAlive()) restart(process);
+      },
+      (error: unknown) => violated(`the operator ended: ${String(error)}`),
+    );
+  };
+  return {
+    alive,
+    restart,
+    startOperators: (): void => {
+      startOperator();
+      if (fault.type === "twoOperators" || usesElection) startOperator();
+    },
+    stopOperators: (): void => {
+      for (const process of alive.keys()) process.kill();
+      alive.clear();
+    },
+  };
+}
+
+/** Whether it is a Pod one of whose containers was started again. */
+function hasRestarted(object: SimObject): boolean {
+  const { containerStatuses } = fieldsOf(object["status"]);
+  return Array.isArray(containerStatuses) && containerStatuses.map(fieldsOf).some(({ restartCount }) => Number(restartCount) > 0);
+}
+
+/** The store as a user writes it. */
+function createUser(kube: FakeKube): Pick<Testbed<unknown>, "user" | "byUser" | "isUsersDoing"> {
+  const store = typedStore(kube.store);
+  let isUsersDoing = false;
+  const byUser = <R>(act: () => R): R => {
+    const before = isUsersDoing;
+    isUsersDoing = true;
+    try {
+      return act();
+    } finally {
+      isUsersDoing = before;
+    }
+  };
+  const user: TypedStore = {
+    ...store,
+    create: (kind, object) => byUser(() => store.create(kind, object)),
+    change: (kind, object, change) => byUser(() => store.change(kind, object, change)),
+    setStatus: (kind, object, status) => byUser(() => store.setStatus(kind, object, status)),
+    remove: (kind, object, now) => byUser(() => store.remove(kind, object, now)),
+  };
+  return { user, byUser, isUsersDoing: () => isUsersDoing };
+}

@@ -11,7 +11,7 @@ export { ownerOfField } from "./apply/owner-of-field.ts";
 export { type CachedKube, type CachedKubeOptions, type CacheHealth, createCachedKube } from "./cache/cached-kube.ts";
 export type { CachedKind, KindHealth } from "./cache/held-kind.ts";
 export { createScopedKube, type ScopedKubeOptions } from "./cache/scoped-kube.ts";
-export type { StoreChange } from "./cache/store.ts";
+export { isSelected, type StoreChange } from "./cache/store.ts";
 export { type Backoff, backoffMs } from "./client/backoff.ts";
 export { type DeleteOutcome, type DeleteTeller, tellsDeletes } from "./client/delete-outcome.ts";
 export { explainFailure } from "./client/explain-failure.ts";

@@ -1,5 +1,4 @@
-import type { Fault } from "./fault.ts";
-import { type FaultKind, kindOfFault } from "./fault.ts";
+import { type Fault, type FaultKind, kindOfFault } from "../../src/crashtest/index.ts";
 import { delayOf } from "./fault-delay.ts";
 import type { Effort } from "./tally.ts";
 import type { Workload } from "./workload.ts";

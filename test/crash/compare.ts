@@ -1,8 +1,6 @@
+import { endDifferences, type Fault, kindOfFault, nameOfFault } from "../../src/crashtest/index.ts";
 import { allowances, allowed } from "./allowances.ts";
-import type { EndState } from "./end-state.ts";
-import { type Fault, kindOfFault, nameOfFault } from "./fault.ts";
-import { changedLines, type Golden } from "./golden.ts";
-import { pathOf } from "./lines.ts";
+import type { Golden } from "./golden.ts";
 import { expectedUnder } from "./otherwise.ts";
 import type { Outcome } from "./run-plan.ts";
 import { type Counts, effortKinds } from "./tally.ts";
@@ -81,26 +79,6 @@ export function differences(workload: Workload, written: Golden, outcome: Outcom
     if (is !== wanted && !isRepeated && !isLacking && !isNear) said.push(`${what}: ${is} times instead of ${wanted}`);
   }
   said.push(...(fault.type === "none" ? exactDifferences(golden, outcome) : boundDifferences(workload, golden, outcome, fault)));
-  return said;
-}
-
-function endDifferences(
-  wanted: EndState,
-  end: EndState,
-  { isOpen, mayLack, isMovedTime }: Readonly<Record<"isOpen" | "mayLack" | "isMovedTime", (what: string) => boolean>>,
-): string[] {
-  const said: string[] = [];
-  for (const [thing, lines] of wanted) {
-    const is = end.get(thing);
-    if (is === lines || isOpen(thing)) continue;
-    if (is === undefined) {
-      if (!mayLack(thing)) said.push(`${thing} is not there in the end`);
-    } else {
-      const changed = changedLines(lines, is).filter((line) => !isOpen(`${thing} ${pathOf(line.slice(2))}`) && !isMovedTime(line));
-      if (changed.length > 0) said.push(`${thing} ends otherwise: ${changed.slice(0, 4).join(" | ")}`);
-    }
-  }
-  for (const thing of end.keys()) if (!wanted.has(thing) && !isOpen(thing)) said.push(`${thing} is there in the end`);
   return said;
 }
 

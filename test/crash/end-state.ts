@@ -1,15 +1,14 @@
+import { type EndState, linesOf, shownMeta, shownObject } from "../../src/crashtest/index.ts";
 import type { Node } from "../../src/kube/kinds.ts";
 import type { DiskContent } from "../../src/simceph/pods/sim-disks.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { fieldsOf, type SimObject } from "../../src/simkube/api/sim-object.ts";
 import { cephEnd } from "./ceph-end.ts";
 import { newestClusters, saidIn } from "./clusters.ts";
-import { linesOf } from "./lines.ts";
 import { createMask, ownerNameOf, pinnedTo } from "./mask.ts";
 import { sorted } from "./sorted.ts";
 
-/** What a world has come to: by thing (`Secret rook-ceph/rook-ceph-mon`, `Ceph's pools`) its lines, with what chance decides masked. */
-export type EndState = ReadonlyMap<string, string>;
+export type { EndState };
 
 /**
  * Events are counted in the tally; ReplicaSets and service accounts are the simulation's; a Lease is there or not by whether there is an
@@ -51,7 +50,8 @@ export function endStateOf(sim: SimCluster, movedTimes: ReadonlySet<string> = ne
       if (resource.kind === "Pod") pods.push(`${id}\n${show(mask.object(JSON.stringify(sorted(shownPod(sim, object, alive))), object))}`);
       else if (resource.kind === "Node") out.set(id, show(mask.object(JSON.stringify(sorted(shownNode(sim, object))), object)));
       else {
-        const shown = shownObject(resource.kind, resource.kind === "CephFilesystem" ? withRoles(sim, object) : object, alive, movedTimes);
+        const hasMoved = (condition: string) => movedTimes.has(`${thingOf(resource.kind, object)} ${condition}`);
+        const shown = shownObject(resource.kind === "CephFilesystem" ? withRoles(sim, object) : object, alive, hasMoved);
         out.set(id, show(mask.object(JSON.stringify(sorted(shown)), object)));
       }
     }
@@ -77,56 +77,6 @@ export function thingOf(kind: string, object: SimObject): string {
   const { namespace } = object.metadata;
   const name = kind === "Pod" ? ownerNameOf(object) : (object.metadata.name ?? "");
   return `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
-}
-
-function shownMeta({ metadata }: SimObject, alive: ReadonlySet<string | undefined>): object {
-  const { labels, annotations, finalizers, ownerReferences, deletionTimestamp } = metadata;
-  return {
-    labels: withoutHash(labels),
-    annotations,
-    finalizers,
-    isBeingDeleted: deletionTimestamp === undefined ? undefined : true,
-    owners: ownerReferences?.map(({ kind, name, uid, controller, blockOwnerDeletion }) => ({
-      name: kind === "ReplicaSet" ? `${kind} of ${name.slice(0, name.lastIndexOf("-"))}` : `${kind} ${name}`,
-      isAlive: alive.has(uid),
-      controller,
-      blockOwnerDeletion,
-    })),
-  };
-}
-
-/** The hash of a template is told by the template, and the role of a mgr apart. */
-function withoutHash(labels: Readonly<Record<string, string>> | undefined): object | undefined {
-  const { "pod-template-hash": _hash, mgr_role: _role, ...others } = labels ?? {};
-  return labels === undefined ? undefined : others;
-}
-
-function shownObject(kind: string, object: SimObject, alive: ReadonlySet<string | undefined>, movedTimes: ReadonlySet<string>): object {
-  const { apiVersion: _a, kind: _k, metadata, status, ...content } = object;
-  const { observedGeneration, conditions, ...more } = fieldsOf(status);
-  const observed = (generation: unknown) =>
-    generation === undefined ? undefined : generation === metadata.generation ? "the newest" : "an older one";
-  return {
-    ...content,
-    metadata: shownMeta(object, alive),
-    ...(status === undefined
-      ? {}
-      : {
-          status: {
-            ...more,
-            observedGeneration: observed(observedGeneration),
-            conditions: Array.isArray(conditions)
-              ? conditions.map(fieldsOf).map((condition) => ({
-                  ...condition,
-                  observedGeneration: observed(condition["observedGeneration"]),
-                  ...(movedTimes.has(`${thingOf(kind, object)} ${String(condition["type"])}`)
-                    ? { lastTransitionTime: "moved while the status stayed" }
-                    : {}),
-                }))
-              : undefined,
-          },
-        }),
-  };
 }
 
 /** Which MDS serves is chance; the status names those that Ceph has, or others. */
@@ -161,8 +111,9 @@ function shownPod(sim: SimCluster, pod: SimObject, alive: ReadonlySet<string | u
   const { phase, conditions } = fieldsOf(pod["status"]);
   const { nodeName, containers } = fieldsOf(pod["spec"]);
   const ready = (Array.isArray(conditions) ? conditions.map(fieldsOf) : []).find(({ type }) => type === "Ready");
+  const { mgr_role: _role, ...labels } = pod.metadata.labels ?? {};
   return {
-    metadata: shownMeta(pod, alive),
+    metadata: shownMeta(pod.metadata.labels === undefined ? pod : { ...pod, metadata: { ...pod.metadata, labels } }, alive),
     mgrRole: mgrRole(sim, pod),
     phase,
     ready: ready?.["status"],

@@ -1,4 +1,4 @@
-import { type Fault, type FaultKind, kindOfFault } from "./fault.ts";
+import { type Fault, type FaultKind, kindOfFault } from "../../src/crashtest/index.ts";
 
 /** How long a killed operator is gone: Kubernetes starts it anew, and it lists what there is. */
 const restartMs = 1000;

@@ -1,16 +1,14 @@
 import { describe, expect, test } from "@jest/globals";
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { createSimProcess, type Fault, nameOfFault, plansFor, shareOf, usualEvery } from "../../src/crashtest/index.ts";
 import { Deployment, Node, Pod, Service } from "../../src/kube/kinds.ts";
 import { createVirtualClock } from "../../src/simkube/virtual-clock.ts";
 import { differences } from "./compare.ts";
 import { type CrashWorld, type CrashWorldOptions, clusterKey, clusterOf, createCrashWorld } from "./crash-world.ts";
 import { endStateOf } from "./end-state.ts";
-import { type Fault, nameOfFault } from "./fault.ts";
 import type { Golden } from "./golden.ts";
-import { plansFor, shareOf, usualEvery } from "./plans.ts";
 import type { Report } from "./report.ts";
 import { type Outcome, runPlan } from "./run-plan.ts";
-import { createSimProcess } from "./sim-process.ts";
 import type { Counts } from "./tally.ts";
 import { totalsDifferences, type WholeRun } from "./totals.ts";
 import type { MayDiffer, Workload } from "./workload.ts";

@@ -5,6 +5,7 @@ import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import type { CephCommand } from "../../src/ceph/ceph.ts";
+import type { Fault } from "../../src/crashtest/index.ts";
 import { Pod } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import { createSimCluster, makeCephNamespace, type SimCluster } from "../../src/simceph/sim-cluster.ts";
@@ -13,7 +14,6 @@ import { type TypedStore, typedStore } from "../../src/simkube/controllers/sim-k
 import { createVirtualClock, type VirtualClock } from "../../src/simkube/virtual-clock.ts";
 import { giveHomeRights } from "../support/give-rights.ts";
 import { type CrashWorldState, clusterKey, clusterOf, createCrashWorld } from "./crash-world.ts";
-import type { Fault } from "./fault.ts";
 import { type Invariants, watchInvariants } from "./invariants.ts";
 import { smallCluster } from "./small-cluster.ts";
 

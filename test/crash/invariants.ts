@@ -1,3 +1,4 @@
+import type { Fault } from "../../src/crashtest/index.ts";
 import { Deployment } from "../../src/kube/kinds.ts";
 import type { Logger } from "../../src/kube/logger.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
@@ -7,7 +8,6 @@ import { watchClusters } from "./cluster-invariants.ts";
 import { watchCommands } from "./command-invariants.ts";
 import { watchDisks } from "./disk-invariants.ts";
 import { watchEvictions } from "./eviction-invariants.ts";
-import type { Fault } from "./fault.ts";
 import { delayOf } from "./fault-delay.ts";
 import { watchLastingInvariants } from "./lasting-invariants.ts";
 import { watchFilesystems } from "./mds-invariants.ts";

@@ -1,8 +1,7 @@
+import { type Fault, nameOfFault, plansFor } from "../../src/crashtest/index.ts";
 import { differences } from "./compare.ts";
-import { type Fault, nameOfFault } from "./fault.ts";
 import type { Golden } from "./golden.ts";
 import { createGoldenFiles } from "./golden-files.ts";
-import { plansFor } from "./plans.ts";
 import { runPlan } from "./run-plan.ts";
 import type { Workload } from "./workload.ts";
 import { workloads } from "./workloads.ts";

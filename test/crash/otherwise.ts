@@ -1,4 +1,4 @@
-import { type Fault, nameOfFault } from "./fault.ts";
+import { type Fault, nameOfFault } from "../../src/crashtest/index.ts";
 import type { Golden } from "./golden.ts";
 
 /** What comes of a workload under some faults instead of what its golden file says, to the letter. */

@@ -1,8 +1,7 @@
+import { type Fault, kindOfFault, nameOfFault, plansFor, shareOf, usualEvery } from "../../src/crashtest/index.ts";
 import { differences, excessOf } from "./compare.ts";
-import { type Fault, kindOfFault, nameOfFault } from "./fault.ts";
 import type { Golden } from "./golden.ts";
 import type { GoldenFiles } from "./golden-files.ts";
-import { plansFor, shareOf, usualEvery } from "./plans.ts";
 import type { Report } from "./report.ts";
 import { type Outcome, runPlan } from "./run-plan.ts";
 import type { Workload } from "./workload.ts";

@@ -1,16 +1,15 @@
 import { describe, expect, test } from "@jest/globals";
 import { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { type Fault, pathOf } from "../../src/crashtest/index.ts";
 import { Deployment, Event, Pod, Secret } from "../../src/kube/kinds.ts";
 import { KubeError } from "../../src/kube/kube-error.ts";
 import { cephIdentity } from "../../src/reconcile/ceph-identity.ts";
 import { allowances } from "./allowances.ts";
 import { differences } from "./compare.ts";
 import { type CrashWorld, clusterKey } from "./crash-world.ts";
-import type { Fault } from "./fault.ts";
 import type { Golden } from "./golden.ts";
 import { createGoldenFiles } from "./golden-files.ts";
-import { pathOf } from "./lines.ts";
 import { runPlan } from "./run-plan.ts";
 import { edit, label, spoiledEnds } from "./spoiled-ends.ts";
 import type { MayLack, Workload } from "./workload.ts";

@@ -1,13 +1,13 @@
 import type { CephCommand } from "../../src/ceph/ceph.ts";
 import { isMutation } from "../../src/ceph/is-mutation.ts";
 import { parseKeyring } from "../../src/ceph/keyring.ts";
+import type { TappedWrite } from "../../src/crashtest/index.ts";
 import { Node } from "../../src/kube/kinds.ts";
 import type { SimState } from "../../src/simceph/state/sim-state.ts";
 import type { SimObject } from "../../src/simkube/api/sim-object.ts";
 import { askEachCluster, nameIn, saidIn } from "./clusters.ts";
 import type { CrashWorld } from "./crash-world.ts";
 import { thingOf } from "./end-state.ts";
-import type { TappedWrite } from "./journal.ts";
 import { createMask, pinnedTo } from "./mask.ts";
 
 /** How often each thing was done. */

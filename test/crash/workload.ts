@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { CephCluster, type CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import type { FaultKind } from "../../src/crashtest/index.ts";
 import type { ConditionReason } from "../../src/kinds/ceph-cluster/pass/reasons.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import type { IpFamily } from "../../src/kube/objects/ip-family.ts";
 import type { Condition } from "../../src/runtime/conditions.ts";
 import { type CrashWorld, type CrashWorldState, clusterKey, clusterOf } from "./crash-world.ts";
-import type { FaultKind } from "./fault.ts";
 import type { Otherwise } from "./otherwise.ts";
 
 /** What may be missing in the end under a fault, or done less often, but never more or otherwise. */

@@ -1,8 +1,8 @@
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { plansFor } from "../../src/crashtest/index.ts";
 import { clusterKey, clusterOf, createCrashWorld } from "./crash-world.ts";
 import { endStateOf } from "./end-state.ts";
 import { createGoldenFiles } from "./golden-files.ts";
-import { plansFor } from "./plans.ts";
 import { runPlan } from "./run-plan.ts";
 import { workloads } from "./workloads.ts";
 

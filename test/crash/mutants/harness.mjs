@@ -35,7 +35,7 @@ export const mutants = [
   {
     name: "kills-nothing",
     what: "a process that is killed lives on",
-    file: "test/crash/sim-process.ts",
+    file: "src/crashtest/sim-process.ts",
     find: 'state = "dead";',
     put: 'state = "runs";',
     test: "test/crash/harness.test.ts",
@@ -43,7 +43,7 @@ export const mutants = [
   {
     name: "starts-nobody-again",
     what: "nobody takes the place of an operator that was killed",
-    file: "test/crash/crash-world.ts",
+    file: "src/crashtest/testbed.ts",
     find: "faultClock.after(1000, () => startOperator());",
     put: "faultClock.after(1000, () => {});",
     test: "test/crash/harness.test.ts",
@@ -51,7 +51,7 @@ export const mutants = [
   {
     name: "is-always-at-rest",
     what: "a world is at rest at once",
-    file: "test/crash/rest.ts",
+    file: "src/crashtest/rest.ts",
     find: "if (horizon !== undefined && now >= horizon) return true;",
     put: "if (now >= began) return true;",
     test: "test/crash/harness.test.ts",
@@ -59,7 +59,7 @@ export const mutants = [
   {
     name: "shows-no-old-view",
     what: "an operator that starts with an old view sees the world as it is",
-    file: "test/crash/tap.ts",
+    file: "src/crashtest/tap.ts",
     find: "const stale = interference.staleList(kind);",
     put: "const stale = undefined;",
     test: "test/crash/harness.test.ts",
@@ -83,7 +83,7 @@ export const mutants = [
   {
     name: "wipes-no-status",
     what: "the plans that wipe the status leave it",
-    file: "test/crash/interfere.ts",
+    file: "src/crashtest/interfere.ts",
     find: "clock.after(50, world.wipeStatus);",
     put: "clock.after(50, () => {});",
     test: "test/crash/harness.test.ts",
@@ -91,7 +91,7 @@ export const mutants = [
   {
     name: "has-one-operator-for-two",
     what: "the plan with two operators has one",
-    file: "test/crash/crash-world.ts",
+    file: "src/crashtest/testbed.ts",
     find: 'if (fault.type === "twoOperators" || usesElection) startOperator();',
     put: "if (usesElection) startOperator();",
     test: "test/crash/harness.test.ts",
@@ -115,7 +115,7 @@ export const mutants = [
   {
     name: "makes-fewer-plans",
     what: "the last command of a workload gets no faults",
-    file: "test/crash/plans.ts",
+    file: "src/crashtest/plans.ts",
     find: "...each(counts.commands)",
     put: "...each(counts.commands - 1)",
     test: "test/crash/harness.test.ts",

@@ -1,4 +1,5 @@
 import { msgr1Port } from "../../../src/ceph/mon-host.ts";
+import { createDetermined } from "../../../src/crashtest/index.ts";
 import { CustomResourceDefinition } from "../../../src/kube/kinds.ts";
 import { createSimCluster } from "../../../src/simceph/sim-cluster.ts";
 import type { SimState } from "../../../src/simceph/state/sim-state.ts";
@@ -6,7 +7,6 @@ import { idOf, resourceId } from "../../../src/simkube/api/store-core.ts";
 import { createVirtualClock } from "../../../src/simkube/virtual-clock.ts";
 import { csiDefinitions } from "../../support/csi-definitions.ts";
 import { type CrashWorldState, createCrashWorld } from "../crash-world.ts";
-import { createDetermined } from "../determined.ts";
 import { clusterNodes, type RecordedCluster } from "./recorded-cluster.ts";
 
 /**

@@ -1,0 +1,48 @@
+import { z } from "zod";
+import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import { childStatusFields } from "../shared/conditions-schema.ts";
+import { acts, texts } from "../shared/fields.ts";
+import { fixed } from "../shared/fixed.ts";
+import { poolFields } from "../shared/pool-schema.ts";
+import { sharedPools } from "../shared/shared-pools-schema.ts";
+
+const pool = (description: string) =>
+  z
+    .object({ ...poolFields, application: poolFields.application.meta({ support: "none", usual: "rgw" }) })
+    .describe(description)
+    .nullable()
+    .optional();
+
+/** The spec of a CephObjectZone, with Rook's field names. */
+export const zoneSpec = z
+  .object({
+    zoneGroup: fixed("zoneGroup").describe("Name of the CephObjectZoneGroup in the same namespace.").meta(acts("fixed")),
+    metadataPool: pool("Settings of the pools for metadata and the indexes of buckets. They must be replicated."),
+    dataPool: pool("Settings of the pool for the objects."),
+    sharedPools,
+    customEndpoints: texts(
+      "URLs at which other zones reach this one, such as a load balancer's. Defaults to the endpoints of its CephObjectStores.",
+    )
+      .nullable()
+      .meta(acts("reset")),
+    preservePoolsOnDelete: z
+      .boolean()
+      .describe("Keep the zone's pools, with all their data, when the zone is deleted.")
+      .default(true)
+      .meta({ ...acts("reset"), usual: true }),
+  })
+  .describe("Desired state of the zone.");
+
+/** The status of a CephObjectZone; only the operator writes it. */
+export const zoneStatus = z.object(childStatusFields).describe("Observed state of the zone. Only the operator writes it.");
+
+/** The CustomResourceDefinition of CephObjectZone. */
+export const zoneCrd: Readonly<CrdDefinition> = {
+  kind: "CephObjectZone",
+  plural: "cephobjectzones",
+  shortNames: ["cephoz"],
+  description: "A zone of RGW: the pools of one Ceph cluster with a copy of its zonegroup's objects.",
+  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
+  spec: zoneSpec,
+  status: zoneStatus,
+};

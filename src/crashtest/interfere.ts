@@ -29,6 +29,8 @@ const oldViewMs = 10_000;
 export interface FaultInterference<Command> extends Interference<Command> {
   /** Whether the fault has come. */
   hasCome(): boolean;
+  /** From here on no fault comes. */
+  end(): void;
   /** How many requests found no API server so far, each of which is sent again, and how many changes were told. */
   stirs(): number;
 }
@@ -39,6 +41,7 @@ export function createInterference<Command>(world: FaultWorld<Command>): FaultIn
   const { fault, clock, kube, journal, restart } = world;
   const views = createViews(kube.store, fault);
   let hasCome = fault.type === "none" || fault.type === "twoOperators";
+  let isOver = false;
   let frozenUntil = 0;
   let apiGoneUntil = 0;
   let statusWrites = 0;
@@ -58,13 +61,16 @@ export function createInterference<Command>(world: FaultWorld<Command>): FaultIn
   };
   return {
     hasCome: () => hasCome,
+    end: () => {
+      isOver = true;
+    },
     stirs: () => stirs,
     told: () => {
       stirs += 1;
     },
     onWrite(write) {
       const n = journal.write(write);
-      if (n === undefined) return undefined;
+      if (n === undefined || isOver) return undefined;
       if (isStatusWrite(write)) {
         statusWrites += 1;
         if (fault.type === "wipeStatus" && fault.at === statusWrites) {
@@ -85,15 +91,15 @@ export function createInterference<Command>(world: FaultWorld<Command>): FaultIn
     },
     onCommand(command) {
       const n = journal.command(command);
-      return fault.type === "command" && !hasCome && fault.at === n ? come(fault.how) : undefined;
+      return fault.type === "command" && !hasCome && !isOver && fault.at === n ? come(fault.how) : undefined;
     },
     onRead(question) {
       const n = journal.ask(question);
-      return fault.type === "read" && !hasCome && fault.at === n ? come(fault.how) : undefined;
+      return fault.type === "read" && !hasCome && !isOver && fault.at === n ? come(fault.how) : undefined;
     },
     onWatchEvent() {
       const n = journal.watchEvent();
-      return fault.type === "watch" && !hasCome && fault.at === n ? come(fault.how) : undefined;
+      return fault.type === "watch" && !hasCome && !isOver && fault.at === n ? come(fault.how) : undefined;
     },
     kill: restart,
     killLater: (process, ms) => void clock.after(ms, () => restart(process)),

@@ -72,6 +72,8 @@ export interface JournalEntries<Command> {
   readonly refusedCommands: readonly RefusedCommand<Command>[];
   /** Reads of Kubernetes and questions to external services, each with how often. */
   readonly reads: ReadonlyMap<string, number>;
+  /** The kinds of questions, in the order in which each was first asked. */
+  readonly questions: readonly string[];
   readonly events: readonly ToldEvent[];
 }
 
@@ -128,6 +130,7 @@ export function createJournal<Command>(): Journal<Command> {
       commands: [...commands],
       refusedCommands: [...refusedCommands],
       reads: new Map(reads),
+      questions: [...questions],
       events: [...events],
     }),
   };

@@ -1,0 +1,216 @@
+import { afterEach, describe, expect, test } from "@jest/globals";
+import { applyWhenDifferent, ConfigMap, createCachedKube, defineKind, type Kube, type KubeObject, type ObjectKey } from "../kube/index.ts";
+import { type Controller, createController, createManager, triggerOwner, triggerSelf } from "../runtime/index.ts";
+import { commandFor } from "./crash-test.ts";
+import { type CrashTestOptions, crashTest, type OperatorParts, runWorkload, type Scenario, type Workload } from "./index.ts";
+
+interface Note extends KubeObject {
+  spec: { text: string };
+  status?: { isSent?: boolean };
+}
+const Note = defineKind<Note>({ apiVersion: "example.org/v1", kind: "Note", plural: "notes", namespaced: true });
+const key = { namespace: "default", name: "hello" };
+const note: Note = { apiVersion: Note.apiVersion, kind: Note.kind, metadata: key, spec: { text: "Hello" } };
+const crd = {
+  apiVersion: "apiextensions.k8s.io/v1",
+  kind: "CustomResourceDefinition",
+  metadata: { name: "notes.example.org" },
+  spec: {
+    group: "example.org",
+    scope: "Namespaced",
+    names: { kind: "Note", plural: "notes" },
+    versions: [
+      {
+        name: "v1",
+        served: true,
+        storage: true,
+        subresources: { status: {} },
+        schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+      },
+    ],
+  },
+};
+
+/** The letters that were sent. */
+type Post = string[];
+type Pass = (found: Note, parts: OperatorParts<Post>) => Promise<unknown>;
+
+/** `makePass` is called for each process. */
+function scenarioOf(makePass: () => Pass): Omit<Scenario<Post>, "workloads"> {
+  return {
+    crds: [crd],
+    service: () => [],
+    operator: (parts) => {
+      const pass = makePass();
+      const kube = createCachedKube({
+        ...parts,
+        kinds: [{ kind: Note }, { kind: ConfigMap }],
+        onChange: (...all) => controller.onChange(...all),
+      });
+      const reconcile = async (request: ObjectKey) => {
+        const found = await kube.get(Note, request);
+        if (found !== undefined) await pass(found, { ...parts, kube });
+        return {};
+      };
+      const triggers = [triggerSelf(Note), triggerOwner(ConfigMap, Note)];
+      const controller: Controller = createController({ ...parts, name: "notes", reconciler: { reconcile }, triggers });
+      parts.metrics.caches(() => kube.health());
+      parts.metrics.leading("notes", parts.identity !== "operator-2");
+      return createManager({ ...parts, caches: [kube], controllers: parts.identity === "operator-2" ? [] : [controller] });
+    },
+  };
+}
+
+function write(kube: Kube, { metadata: { name = "", uid = "" } }: Note, text: string) {
+  const ownerReferences = [{ apiVersion: Note.apiVersion, kind: Note.kind, name, uid, controller: true }];
+  const metadata = { ...key, ownerReferences };
+  return applyWhenDifferent(kube, ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata, data: { text } }, { fieldManager: "notes" });
+}
+
+const copy: Pass = (found, { kube }) => write(kube, found, found.spec.text);
+const create: Workload<Post> = { name: "create", act: ({ user }) => user.create(Note, note) };
+const failed = async (pass: () => Pass, workload = create, more: Partial<Scenario<Post>> = {}) =>
+  new Map((await runWorkload({ ...scenarioOf(pass), ...more }, workload)).failures.map(({ plan, problems }) => [plan, problems]));
+
+crashTest({
+  ...scenarioOf(() => copy),
+  workloads: [{ ...create, check: ({ user }) => expect(user.get(ConfigMap, key)?.data).toEqual({ text: "Hello" }) }],
+});
+
+describe("runWorkload", () => {
+  test("a command that is not idempotent fails where its answer is lost or the status that records it", async () => {
+    const failures = await failed(() => async (found, { kube, command, service }) => {
+      if (found.status?.isSent === true) return;
+      await command("send", () => service.push(found.spec.text));
+      await kube.mergePatch(Note, key, { status: { isSent: true } }, { subresource: "status" });
+    });
+    expect([...failures.keys()]).toEqual(
+      expect.arrayContaining(["command:kill:1", "command:timeOutAfter:1", "write:refuse:1", "twoOperators"]),
+    );
+    expect(failures.has("command:timeOutBefore:1")).toBe(false);
+    expect(failures.get("wipeStatus:1")).toEqual(["service ends otherwise: + [1]: Hello"]);
+  });
+
+  test("a generated name fails where a second object is created", async () => {
+    const failures = await failed(() => async (_found, { kube }) => {
+      if ((await kube.list(ConfigMap)).length > 0) return;
+      await kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: "default", generateName: "note-" } });
+    });
+    expect(failures.has("write:kill:1")).toBe(false);
+    expect(failures.get("twoOperators")).toContain("added ConfigMap default/note-*: 2 times instead of 1");
+  });
+
+  test("a swallowed error fails where the write is refused", async () => {
+    const failures = await failed(() => (found, parts) => copy(found, parts).catch(() => {}));
+    expect(failures.get("write:refuse:1")).toContain("ConfigMap default/hello is not there in the end");
+  });
+
+  test("a stale view makes an old value come back, which the invariant sees", async () => {
+    const text = (value: string) => (now: Note) => ({ ...now, spec: { text: value } });
+    const seen = new WeakSet<Post>();
+    const failures = await failed(
+      () => copy,
+      {
+        name: "edit twice",
+        before: create.act,
+        act: ({ user, clock }) => {
+          user.change(Note, note, text("second"));
+          clock.after(500, () => user.change(Note, note, text("third")));
+        },
+      },
+      {
+        invariant: ({ user, service }) => {
+          const now = user.get(ConfigMap, key)?.data?.["text"];
+          if (now === "third") seen.add(service);
+          return now === "third" || !seen.has(service);
+        },
+      },
+    );
+    expect(failures.get("write:staleAct:2")).toContain("the invariant returned false");
+    expect(failures.has("write:kill:2")).toBe(false);
+  });
+
+  test("a value of the process fails at the restart in the end", async () => {
+    let processes = 0;
+    const failures = await failed(() => {
+      const text = String(++processes);
+      return (found, { kube }) => write(kube, found, text);
+    });
+    expect([...failures]).toEqual([["none", ["a new operator still changes something at the end: modified ConfigMap default/hello"]]]);
+  });
+
+  test("a random value fails once, unless it may differ; a query may take real time", async () => {
+    const pass =
+      (): Pass =>
+      async (found, { kube, query }) => {
+        if ((await kube.get(ConfigMap, key)) !== undefined) return;
+        const digest = await query("digest", () => crypto.subtle.digest("SHA-1", crypto.getRandomValues(new Uint8Array(16))));
+        await write(kube, found, Buffer.from(digest).toString("hex"));
+      };
+    expect([...(await failed(pass)).keys()]).toEqual(["none"]);
+    expect(await failed(pass, create, { mayDiffer: /data\.text$/g })).toEqual(new Map());
+  });
+
+  test("an operator that never stops writing fails", async () => {
+    const failures = await failed(
+      () =>
+        (found, { kube, clock }) =>
+          clock.sleep(60_000 - 1).then(() => write(kube, found, `${clock.now()}`)),
+    );
+    expect(failures.get("none")).toEqual(["the operator does not come to rest within an hour after act()"]);
+  });
+
+  test("a failed check ends the workload", async () => {
+    const failures = await failed(() => copy, { ...create, check: () => Promise.reject(new Error("no greeting")) });
+    expect([...failures]).toEqual([["none", ["check() failed: no greeting"]]]);
+  });
+});
+
+describe("crashTest", () => {
+  const careless = {
+    ...scenarioOf(() => (found, parts) => copy(found, parts).catch(() => {})),
+    workloads: [{ ...create, name: "a note" }],
+  };
+  const given = process.env["CRASH_PLAN"];
+  const messages = (options: CrashTestOptions<Post>, selection = "") => {
+    const runs: (() => Promise<void>)[] = [];
+    process.env["CRASH_PLAN"] = selection;
+    crashTest({ ...options, test: (_name, run) => runs.push(run) });
+    return Promise.all(runs.map((run) => run().then(() => "passed", String)));
+  };
+  afterEach(() => {
+    process.env["CRASH_PLAN"] = given ?? "";
+  });
+
+  test("a failure names the fault and the command that repeats it", async () => {
+    const [message] = await messages(careless);
+    expect(message).toContain('write:refuse:1: at "apply ConfigMap default/hello", it does not happen: the server answers 503');
+    expect(message).toMatch(/Repeat it: CRASH_PLAN='a note\/write:refuse:1' .+ src\/crashtest\/crash-test\.test\.ts\n/);
+  });
+
+  test("CRASH_PLAN runs one plan, and shows its timeline", async () => {
+    const [message] = await messages(careless, "a note/write:refuse:1");
+    expect(message).toContain("1 of 1 crash plans failed");
+    expect(message).toMatch(/ s {2}added Note default\/hello/);
+    expect(await messages(careless, "a note/write:kill")).toEqual(["passed"]);
+  });
+
+  test("a wrong CRASH_PLAN fails, and names what there is", async () => {
+    expect(await messages(careless, "note")).toEqual(["Error: CRASH_PLAN names none of these workloads: a note"]);
+    expect(await messages(careless, "a note/write:kill:9")).toEqual([
+      expect.stringContaining("no plan write:kill:9. Its plans: none write:kill:1"),
+    ]);
+  });
+
+  test("workloads must exist and have names of their own", () => {
+    expect(() => messages({ ...careless, workloads: [] })).toThrow("at least one workload");
+    expect(() => messages({ ...careless, workloads: [create, create] })).toThrow('Two workloads have the name "create"');
+  });
+
+  test.each([
+    [{ npm_lifecycle_event: "test", JEST_WORKER_ID: "1" }, "npm run test -- 'a b.test.ts'"],
+    [{ npm_lifecycle_event: "npx", VITEST: "true" }, "npx vitest run 'a b.test.ts'"],
+    [{ JEST_WORKER_ID: "1" }, "NODE_OPTIONS=--experimental-vm-modules npx jest 'a b.test.ts'"],
+    [{ NODE_TEST_CONTEXT: "child-v8" }, "node --test 'a b.test.ts'"],
+  ])("the command for %j", (env, command) => expect(commandFor("a b.test.ts", env)).toBe(command));
+});

@@ -8,21 +8,14 @@ import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { done, recheckDelay, type StepOutcome } from "../reconcile/outcome.ts";
 import { countDomains, failureDomainOf, isPlain, placesOf } from "./crush-places.ts";
 import { ruleOf, wantedPlaces } from "./crush-rules.ts";
-import {
-  type NeededDomains,
-  type PoolPgs,
-  type PoolTrouble,
-  type RejectedAction,
-  sayLeftovers,
-  sayObstacle,
-  sayRemark,
-  sayTrouble,
-} from "./explain.ts";
+import { outcomeOfObstacle, outcomeOfTrouble } from "./decide-outcome.ts";
+import { sayLeftovers, sayRemark } from "./explain.ts";
 import { leftoversOf } from "./leftovers.ts";
 import { lookAtPool, type PoolView } from "./look-at-pool.ts";
 import { planCreation } from "./plan-creation.ts";
 import { hasFlag, planSettings } from "./plan-settings.ts";
 import { type PoolAction, perform } from "./pool-action.ts";
+import type { NeededDomains, PoolPgs, PoolTrouble, RejectedAction } from "./pool-trouble.ts";
 import type { PoolReason } from "./reasons.ts";
 
 /** What a pass knows in addition to the pool. */
@@ -61,13 +54,13 @@ export async function ensurePool(pass: PoolPass, wanted: WantedPool): Promise<Po
   if (view.pool === undefined) {
     const creation = planCreation(view, wanted, pass.isForming);
     if (creation.state === "obstacle")
-      return { outcome: sayObstacle(wanted.name, creation.obstacle), pool: undefined, failureDomain: undefined, remarks: [] };
+      return { outcome: outcomeOfObstacle(wanted.name, creation.obstacle), pool: undefined, failureDomain: undefined, remarks: [] };
     for (const action of creation.actions) await perform(ceph, wanted.name, action);
     view = await lookAtPool(ceph, wanted);
   }
   const before = view.pool;
   if (before === undefined)
-    return { outcome: sayTrouble(wanted.name, { type: "notListed" }), pool: undefined, failureDomain: undefined, remarks: [] };
+    return { outcome: outcomeOfTrouble(wanted.name, { type: "notListed" }), pool: undefined, failureDomain: undefined, remarks: [] };
   const plan = planSettings(view, before, wanted);
   const rejected = await performAll(ceph, wanted.name, plan.actions);
   // the findings describe the state after the changes
@@ -76,14 +69,14 @@ export async function ensurePool(pass: PoolPass, wanted: WantedPool): Promise<Po
   // the new rule may allow the size
   if (plan.obstacle?.type === "sizeUnsafe" && pool.crush_rule !== before.crush_rule) return ensurePool(pass, wanted);
   const rule = ruleOf(view.crush, pool);
-  const obstacle = plan.obstacle && sayObstacle(wanted.name, plan.obstacle);
+  const obstacle = plan.obstacle && outcomeOfObstacle(wanted.name, plan.obstacle);
   const remarks = [
     ...plan.remarks.map((remark) => sayRemark(wanted.name, remark)),
     // the operator does not change a pool of another service
     ...(plan.obstacle === undefined ? sayLeftovers(wanted.name, leftoversOf(pool, wanted)) : []),
   ];
   const lacking = isCountable(rule) ? shortage(pass, view, pool, wanted) : await unplaced(pass, pool, rule);
-  const explained = (trouble: PoolTrouble | undefined) => trouble && sayTrouble(wanted.name, trouble, remarks);
+  const explained = (trouble: PoolTrouble | undefined) => trouble && outcomeOfTrouble(wanted.name, trouble, remarks);
   const outcomes = [explained(rejected), obstacle, explained(lacking), explained(await service(pass, pool))];
   return {
     outcome: outcomes.find((outcome) => outcome !== undefined) ?? done,

@@ -1,8 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
-import { sayLeftovers, sayObstacle, sayRemark, sayTrouble } from "./explain.ts";
+import { outcomeOfObstacle, outcomeOfTrouble } from "./decide-outcome.ts";
+import { sayLeftovers, sayRemark } from "./explain.ts";
 
-type Obstacle = Parameters<typeof sayObstacle>[1];
-type Trouble = Parameters<typeof sayTrouble>[1];
+type Obstacle = Parameters<typeof outcomeOfObstacle>[1];
+type Trouble = Parameters<typeof outcomeOfTrouble>[1];
 type Remark = Parameters<typeof sayRemark>[1];
 
 const lacks = { root: "default", deviceClass: "nvme", isComing: false } as const;
@@ -98,19 +99,19 @@ describe("an obstacle", () => {
       "Pool a uses erasure code plugin isa, but the spec asks for jerasure; revert the spec, or create a new pool and move the data",
     ],
   ])("%s is reported with a remedy", (_what, obstacle, reason, recheckAfterMs, message) => {
-    expect(sayObstacle("a", obstacle)).toEqual({ state: "blocked", reason, message, recheckAfterMs });
+    expect(outcomeOfObstacle("a", obstacle)).toEqual({ state: "blocked", reason, message, recheckAfterMs });
   });
 
   test.each<[string, Obstacle]>([
     ["a root", { type: "rootMissing", root: "other", isComing: true }],
     ["a class", { type: "classMissing", ...lacks, known: [], isComing: true }],
   ])("the operator waits for %s that new OSDs may add", (_what, obstacle) => {
-    expect(sayObstacle("a", obstacle)).toMatchObject({ state: "waiting", recheckAfterMs: 5000 });
+    expect(outcomeOfObstacle("a", obstacle)).toMatchObject({ state: "waiting", recheckAfterMs: 5000 });
   });
 });
 
 describe("a trouble", () => {
-  test.each<[string, Trouble, ReturnType<typeof sayTrouble>]>([
+  test.each<[string, Trouble, ReturnType<typeof outcomeOfTrouble>]>([
     [
       "settings that Ceph rejects",
       {
@@ -140,7 +141,7 @@ describe("a trouble", () => {
       },
     ],
   ])("%s are reported", (_what, trouble, outcome) => {
-    expect(sayTrouble("a", trouble)).toEqual(outcome);
+    expect(outcomeOfTrouble("a", trouble)).toEqual(outcome);
   });
 });
 
@@ -185,7 +186,9 @@ test("a remedy quotes users' text for a shell", () => {
 });
 
 test("a blank in a value shows", () => {
-  expect(sayObstacle("p", { type: "classMissing", root: "default", deviceClass: "ssd ", known: ["ssd"], isComing: false })).toMatchObject({
+  expect(
+    outcomeOfObstacle("p", { type: "classMissing", root: "default", deviceClass: "ssd ", known: ["ssd"], isComing: false }),
+  ).toMatchObject({
     message: expect.stringContaining('device class "ssd " (available: ssd)'),
   });
 });

@@ -1,142 +1,53 @@
-import type { StuckPg } from "../ceph/commands/pg.ts";
 import { shellWord, visible } from "../ceph/quote.ts";
-import { blocked, type StepOutcome, waiting } from "../reconcile/outcome.ts";
-import type { Places } from "./crush-places.ts";
 import type { PoolLeftover } from "./leftovers.ts";
 import type { CreationObstacle } from "./plan-creation.ts";
 import type { KeptRule, WhyRuleStays } from "./plan-rule.ts";
 import type { PoolConflict, SettingsObstacle, SettingsRemark } from "./plan-settings.ts";
-import type { PoolAction } from "./pool-action.ts";
-import type { PoolReason } from "./reasons.ts";
-
-type Outcome = StepOutcome<PoolReason>;
-
-/** What is wrong with a pool after the operator has created or changed it. */
-export type PoolTrouble =
-  /** The operator has created the pool, but Ceph does not list it yet. */
-  | { readonly type: "notListed" }
-  | { readonly type: "settingsRejected"; readonly rejected: readonly RejectedAction[] }
-  /** The pool's CRUSH rule finds too few OSDs for some PGs. */
-  | { readonly type: "unplaced"; readonly rule: string; readonly pgs: PoolPgs }
-  /** `canWrite`: clients can write with the existing domains. `isComing`: new OSDs may add the missing ones. */
-  | {
-      readonly type: "tooFewDomains";
-      readonly places: Places;
-      readonly needs: NeededDomains;
-      readonly has: number;
-      readonly canWrite: boolean;
-      readonly isComing: boolean;
-    }
-  /** Ceph has not created all PGs yet. `createTime`: of the pool, as Ceph reports it. */
-  | { readonly type: "pgsMissing"; readonly total: number; readonly createTime: string; readonly recheckAfterMs: number }
-  | { readonly type: "pgsInactive"; readonly pgs: PoolPgs };
-
-/** An action that Ceph rejected, with Ceph's error. */
-export interface RejectedAction {
-  readonly action: PoolAction;
-  readonly error: string;
-}
-
-/** Some PGs of a pool. */
-export interface PoolPgs {
-  readonly count: number;
-  /** The number of PGs in the pool. */
-  readonly total: number;
-  readonly first: StuckPg;
-}
-
-/** The number of failure domains that a pool needs, and of OSDs in each. */
-export interface NeededDomains {
-  readonly domains: number;
-  readonly osdsEach: number;
-}
+import type { PoolPgs, PoolTrouble, RejectedAction } from "./pool-trouble.ts";
 
 /** Explains what is wrong with this pool. `remarks`: accepted differences from its spec, which may be the cause of too few domains. */
-export function sayTrouble(pool: string, trouble: PoolTrouble, remarks: readonly string[] = []): Outcome {
+export function sayTrouble(pool: string, trouble: PoolTrouble, remarks: readonly string[] = []): string {
   switch (trouble.type) {
     case "notListed":
-      return waiting("CreatingPool", `Creating pool ${pool}`, 1000);
+      return `Creating pool ${pool}`;
     case "settingsRejected":
-      return blocked("ParametersRefused", `Ceph rejects settings of pool ${pool}: ${trouble.rejected.map(sayRejected).join("; ")}`, 60_000);
+      return `Ceph rejects settings of pool ${pool}: ${trouble.rejected.map(sayRejected).join("; ")}`;
     case "unplaced":
-      return blocked(
-        "NotEnoughDomains",
-        `Pool ${pool}: CRUSH rule ${trouble.rule} finds too few OSDs for ${sayPgs(trouble.pgs, "")}; add OSDs that match the rule, or change the rule`,
-        10_000,
-      );
+      return `Pool ${pool}: CRUSH rule ${trouble.rule} finds too few OSDs for ${sayPgs(trouble.pgs, "")}; add OSDs that match the rule, or change the rule`;
     case "tooFewDomains": {
-      const { has, canWrite, isComing } = trouble;
+      const { has, canWrite } = trouble;
       const effect = canWrite ? "less redundancy than requested" : "clients cannot write";
       const advice = "add some, reduce the number of copies or chunks, or choose a smaller failureDomain";
-      const message = [`${sayNeeds(pool, trouble)}, but there ${has === 1 ? "is" : "are"} ${has}: ${effect}`, advice, ...remarks].join(
-        "; ",
-      );
-      return isComing ? waiting("NotEnoughDomains", message, 5000) : blocked("NotEnoughDomains", message, 10_000);
+      return [`${sayNeeds(pool, trouble)}, but there ${has === 1 ? "is" : "are"} ${has}: ${effect}`, advice, ...remarks].join("; ");
     }
     case "pgsMissing":
-      return waiting(
-        "CreatingPool",
-        `Creating pool ${pool}: not all placement groups (${trouble.total}) exist yet (since ${trouble.createTime.slice(0, 19)}Z); if this persists, check ceph osd tree for down OSDs`,
-        trouble.recheckAfterMs,
-      );
+      return `Creating pool ${pool}: not all placement groups (${trouble.total}) exist yet (since ${trouble.createTime.slice(0, 19)}Z); if this persists, check ceph osd tree for down OSDs`;
     case "pgsInactive":
-      return waiting(
-        "PlacementGroupsInactive",
-        `Pool ${pool}: ${sayPgs(trouble.pgs, " are inactive")}; check ceph osd tree for down OSDs`,
-        5000,
-      );
+      return `Pool ${pool}: ${sayPgs(trouble.pgs, " are inactive")}; check ceph osd tree for down OSDs`;
   }
 }
 
-/** Explains an obstacle of this pool with a remedy. `waiting` if new OSDs may remove it, `blocked` otherwise. */
-export function sayObstacle(pool: string, obstacle: CreationObstacle | SettingsObstacle): Outcome {
+/** Explains an obstacle of this pool with a remedy. */
+export function sayObstacle(pool: string, obstacle: CreationObstacle | SettingsObstacle): string {
   switch (obstacle.type) {
     case "typeMissing":
-      return blocked(
-        "CrushFailureDomainMissing",
-        `Pool ${pool}: CRUSH has no bucket type ${visible(obstacle.failureDomain)}; failureDomain must be one of ${obstacle.known.join(", ")}`,
-        10_000,
-      );
+      return `Pool ${pool}: CRUSH has no bucket type ${visible(obstacle.failureDomain)}; failureDomain must be one of ${obstacle.known.join(", ")}`;
     case "subTypeMissing":
-      return blocked(
-        "CrushFailureDomainMissing",
-        `Pool ${pool}: CRUSH has no bucket type ${visible(obstacle.subType)} below ${obstacle.failureDomain} (available: ${obstacle.known.join(", ") || "none"}); set replicated.subFailureDomain to a smaller type than failureDomain`,
-        10_000,
-      );
+      return `Pool ${pool}: CRUSH has no bucket type ${visible(obstacle.subType)} below ${obstacle.failureDomain} (available: ${obstacle.known.join(", ") || "none"}); set replicated.subFailureDomain to a smaller type than failureDomain`;
     case "rootMissing":
-      return comingOrNot(
-        obstacle,
-        "CrushRootMissing",
-        `Pool ${pool}: CRUSH has no root ${visible(obstacle.root)}; correct crushRoot, or add OSDs with that root`,
-      );
+      return `Pool ${pool}: CRUSH has no root ${visible(obstacle.root)}; correct crushRoot, or add OSDs with that root`;
     case "classMissing":
-      return comingOrNot(
-        obstacle,
-        "DeviceClassMissing",
-        `Pool ${pool}: no OSD under root ${obstacle.root} has device class ${visible(obstacle.deviceClass)} (available: ${obstacle.known.join(", ") || "none"}); correct deviceClass, or add such devices`,
-      );
+      return `Pool ${pool}: no OSD under root ${obstacle.root} has device class ${visible(obstacle.deviceClass)} (available: ${obstacle.known.join(", ") || "none"}); correct deviceClass, or add such devices`;
     case "ruleTaken":
-      return taken(pool, `CRUSH rule ${obstacle.rule}`);
+      return sayTaken(pool, `CRUSH rule ${obstacle.rule}`);
     case "profileTaken":
-      return taken(pool, `erasure code profile ${obstacle.profile}`);
+      return sayTaken(pool, `erasure code profile ${obstacle.profile}`);
     case "poolOfAnother":
-      return blocked(
-        "PoolOfAnother",
-        `Pool ${pool} belongs to ${obstacle.owner}, but the spec needs a pool for ${visible(obstacle.application)}; choose another name, or correct application`,
-        60_000,
-      );
+      return `Pool ${pool} belongs to ${obstacle.owner}, but the spec needs a pool for ${visible(obstacle.application)}; choose another name, or correct application`;
     case "poolTypeConflict":
-      return blocked(
-        "PoolTypeConflict",
-        `Pool ${pool} ${sayConflict(obstacle.conflict)}; revert the spec, or create a new pool and move the data`,
-        60_000,
-      );
+      return `Pool ${pool} ${sayConflict(obstacle.conflict)}; revert the spec, or create a new pool and move the data`;
     case "sizeUnsafe":
-      return blocked(
-        "PoolSizeUnsafe",
-        `Pool ${pool} keeps its size: its CRUSH rule puts ${obstacle.copies} copies into each ${obstacle.failureDomain}, so size ${obstacle.size} would leave all copies in one; revert replicated.size, or change the rule: ${sayHowToSpread}`,
-        60_000,
-      );
+      return `Pool ${pool} keeps its size: its CRUSH rule puts ${obstacle.copies} copies into each ${obstacle.failureDomain}, so size ${obstacle.size} would leave all copies in one; revert replicated.size, or change the rule: ${sayHowToSpread}`;
   }
 }
 
@@ -172,8 +83,8 @@ export function sayLeftovers(pool: string, leftovers: readonly PoolLeftover[]): 
 }
 
 /** Reports that Ceph refuses to remove this pool; `words` is Ceph's error message. */
-export function sayRemovalRefused(pool: string, words: string): Outcome {
-  return blocked("PoolDeletionRefused", `Removing pool ${pool}: ${words}`, 10_000);
+export function sayRemovalRefused(pool: string, words: string): string {
+  return `Removing pool ${pool}: ${words}`;
 }
 
 function sayRejected({ action, error }: RejectedAction): string {
@@ -197,16 +108,8 @@ function sayNeeds(pool: string, { places, needs }: Extract<PoolTrouble, { type: 
   return `Pool ${pool} needs ${what} under root ${root}`;
 }
 
-function comingOrNot({ isComing }: { readonly isComing: boolean }, reason: PoolReason, message: string): Outcome {
-  return isComing ? waiting(reason, message, 5000) : blocked(reason, message, 5000);
-}
-
-function taken(pool: string, what: string): Outcome {
-  return blocked(
-    "CrushRuleTaken",
-    `Pool ${pool}: another pool uses ${what}, which has different settings; choose another name for this pool`,
-    30_000,
-  );
+function sayTaken(pool: string, what: string): string {
+  return `Pool ${pool}: another pool uses ${what}, which has different settings; choose another name for this pool`;
 }
 
 function sayConflict(conflict: PoolConflict): string {

@@ -3,7 +3,7 @@ import { isCephError } from "../ceph/ceph-error.ts";
 import { crushDump, removeRule } from "../ceph/commands/crush.ts";
 import { erasureCodeProfile, removeErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import { deletePool, poolDetails } from "../ceph/commands/pool.ts";
-import { done, type StepOutcome } from "../reconcile/outcome.ts";
+import { blocked, done, type StepOutcome } from "../reconcile/outcome.ts";
 import { leftRules } from "./crush-rules.ts";
 import { sayRemovalRefused } from "./explain.ts";
 import { profileNameOf } from "./look-at-pool.ts";
@@ -19,7 +19,7 @@ export async function removePool(ceph: Ceph, name: string): Promise<StepOutcome<
       await deletePool(ceph, name);
     } catch (error) {
       if (!isCephError(error, "EPERM")) throw error;
-      return sayRemovalRefused(name, error.message);
+      return blocked("PoolDeletionRefused", sayRemovalRefused(name, error.message), 10_000);
     }
   }
   const pools = await poolDetails(ceph);

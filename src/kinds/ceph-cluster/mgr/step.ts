@@ -10,10 +10,10 @@ import { rollOut } from "../../../daemons/rollout/roll-out.ts";
 import { Deployment, Pod, Secret } from "../../../kube/index.ts";
 import { withRejections } from "../../../reconcile/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
+import { heldOutcome } from "../pass/held-outcome.ts";
 import { apps, names } from "../pass/names.ts";
 import { done, notYet, type Outcome, recheckDelay, waiting } from "../pass/outcome.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
-import { sayHeld } from "../pass/say-held.ts";
 import type { DaemonInputs } from "../pass/versions.ts";
 import type { World } from "../pass/world.ts";
 import { mgrType } from "../pods/daemon-types.ts";
@@ -64,7 +64,7 @@ function outcomeOf(world: World, seen: MgrsSeen, monsAreDone: boolean): Outcome 
   // the step before reports daemons that wait for their turn
   if (rollout.held !== undefined && allServe && !monsAreDone) return notYet;
   if (rollout.held !== undefined && allServe)
-    return sayHeld({ reason: "UpdatingMgrs", kind: "mgrs", sayOwn: sayMgrHold }, rollout, rollout.held);
+    return heldOutcome({ reason: "UpdatingMgrs", kind: "mgrs", sayOwn: sayMgrHold }, rollout, rollout.held);
   return waiting(
     rollout.progress === undefined ? "StartingMgrs" : "UpdatingMgrs",
     sayMgrs(world, seen),

@@ -1,35 +1,27 @@
-import { unansweredAgainMs } from "../../../ceph/or-undefined.ts";
 import { daemonTrouble } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import { sayTrouble, type Trouble, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf, doNotReconcileLabel } from "../../../daemons/labels.ts";
-import { isReady, newestRunning, timeOfDay, youngest } from "../../../daemons/pod/pods.ts";
+import { isReady, timeOfDay, youngest } from "../../../daemons/pod/pods.ts";
 import { sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../../daemons/rollout/roll-out.ts";
 import type { IpFamily, Pod } from "../../../kube/index.ts";
-import { withRejections } from "../../../reconcile/with-rejections.ts";
 import { apps, names } from "../pass/names.ts";
-import type { StepResult } from "../pass/outcome.ts";
-import { blocked, done, type Outcome, recheckDelay, waiting } from "../pass/outcome.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
-import { sayHeld } from "../pass/say-held.ts";
 import type { World } from "../pass/world.ts";
 import { monType } from "../pods/daemon-types.ts";
 import { type HoldReason, lostAt } from "./decide.ts";
-import { settledQuorumMs } from "./endpoints.ts";
 import { explainMonExit } from "./explain-exit.ts";
 import { sayOutdated, sayWayOut } from "./explain-network.ts";
 import { fieldOfMisplaced, monFields, sayMisplaced } from "./explain-placement.ts";
 import type { MonHold } from "./hold.ts";
 import { askedNetwork } from "./network.ts";
 import { monIpAnnotation } from "./node-address.ts";
-import { type MonOut, type MonView, podOfMon } from "./observe.ts";
+import { isOnlyOutdated, type MonOut, type MonView, podOfMon } from "./observe.ts";
 import type { RefusingNode } from "./place.ts";
 import type { MonPlan } from "./plan.ts";
 import { mostNodesNamed, sayNodes } from "./say-nodes.ts";
 
-/** Delay after a change by the operator whose result triggers no watch event. */
-const afterChangeMs = 200;
 /** Milliseconds that mons with running Pods get to form a quorum. */
 const patienceMs = 15_000;
 
@@ -94,27 +86,16 @@ export function explainRejectedService(id: string, family: IpFamily, message: st
   return { object: `mon ${id}`, trouble };
 }
 
-/** Reports the progress of the mons. */
-export function sayMons(world: World, plan: MonPlan, placed: readonly PlacedMon[], rollout: Rollout<MonHold>): StepResult<never> {
-  const stranded = sayStranded(world, plan);
-  const isMoving = stranded !== undefined || (plan.decision !== undefined && "id" in plan.decision && plan.decision.type !== "awaitReturn");
-  // the message about a mon that moves also explains why it is not updated
-  const rejected = rollout.rejected?.filter((each) => !isMoving || rollout.unfit?.includes(each) !== true);
-  const own =
-    stranded === undefined
-      ? outcomeOf(world, plan, placed, rollout)
-      : rollout.unfit === undefined
-        ? sayStanding(world, plan, placed, rollout, undefined)
-        : blocked("NotEnoughNodes", stranded);
-  const outcome = withRejections(own, "StartingMons", rejected);
-  if (outcome.state !== "done") return { outcome };
-  const { count } = world.context.spec.mon;
-  const { notes = [], remarks = [] } = count % 2 === 0 ? remarkEven(count) : {};
-  return { outcome, notes, remarks: [...(stranded === undefined ? [] : [stranded]), ...remarks] };
+/** What the step of the mons found and did. */
+export interface MonFindings {
+  readonly world: World;
+  readonly plan: MonPlan;
+  readonly placed: readonly PlacedMon[];
+  readonly rollout: Rollout<MonHold>;
 }
 
 /** For a healthy mon that has to move while no node can take its successor; undefined without such a mon. */
-function sayStranded({ context }: World, { decision, views }: MonPlan): string | undefined {
+export function sayStranded({ context }: World, { decision, views }: MonPlan): string | undefined {
   if (decision?.type !== "noPlace") return undefined;
   const mon = views.find(({ id, out, outdated }) => id === decision.instead && (out ?? outdated) === undefined);
   if (mon?.misplaced === undefined) return undefined;
@@ -126,106 +107,59 @@ function sayStranded({ context }: World, { decision, views }: MonPlan): string |
   return `${stays}; no node can take a new mon: ${sayNodes(decision.nodes, fields)}; ${remedy}`;
 }
 
-function outcomeOf(world: World, plan: MonPlan, placed: readonly PlacedMon[], rollout: Rollout<MonHold>): Outcome {
-  const { decision } = plan;
-  const { count } = world.context.spec.mon;
-  if (decision === undefined) return sayUnanswered(world, plan, placed, rollout);
-  const view = (id: string): MonView | undefined => plan.views.find((mon) => mon.id === id);
-  switch (decision.type) {
-    case "settled":
-    case "awaitReturn":
-      return sayStanding(world, plan, placed, rollout, decision.lostAt);
-    case "add":
-    case "awaitJoin": {
-      const lost = decision.instead === undefined ? undefined : view(decision.instead);
-      const joiner = placed.find((mon) => mon.id === decision.id);
-      const trouble = troubleOf(world, plan, decision.id) ?? "is joining";
-      const joins = `mon ${decision.id} on ${joiner?.hostname ?? ""} ${trouble}`;
-      const after = decision.type === "add" ? afterChangeMs : soon(world, decision.lostAt);
-      if (lost !== undefined) return waiting("ReplacingMon", `Replacing ${nameMon(lost)}: ${whyReplaced(world, lost)}; ${joins}`, after);
-      return waiting("StartingMons", `Adding a mon: ${countOf(plan, placed)} in quorum, ${count} wanted; ${joins}`, after);
-    }
-    case "noPlace": {
-      const lost = decision.instead === undefined ? undefined : view(decision.instead);
-      if (lost !== undefined && isOnlyOutdated(lost)) return sayNoSuccessor(world, plan, placed, rollout, lost, decision.nodes);
-      if (lost !== undefined)
-        return blocked(
-          "MonFailoverBlocked",
-          `Replacing ${nameMon(lost)}: ${whyLost(lost)}; no node can take a new mon: ${sayNodes(decision.nodes, monFields(world.context))}; add a node, or bring ${lost.hostname ?? "its node"} back`,
-          // the operator records that a mon is out of quorum only after the quorum of the others has been stable for a while
-          settledQuorumMs,
-        );
-      return blocked(
-        "NotEnoughNodes",
-        `mon.count is ${count}, but no node can take another mon: ${sayNodes(decision.nodes, monFields(world.context))}; add nodes, lower mon.count, or set mon.allowMultiplePerNode (not for production)`,
-      );
-    }
-    case "adopt":
-      return waiting(
-        "StartingMons",
-        `mon ${decision.ids.join(", ")} is in the monmap and needed; the operator adds it to ConfigMap ${names.endpoints}`,
-        afterChangeMs,
-      );
+/** For a mon that joins, instead of `lost` or in addition to the others. */
+export function sayJoining({ world, plan, placed }: MonFindings, id: string, lost: MonView | undefined): string {
+  const joins = `mon ${id} on ${placed.find((mon) => mon.id === id)?.hostname ?? ""} ${troubleOf(world, plan, id) ?? "is joining"}`;
+  if (lost !== undefined) return `${sayReplacing(world, lost)}; ${joins}`;
+  return `Adding a mon: ${countOf(plan, placed)} in quorum, ${world.context.spec.mon.count} wanted; ${joins}`;
+}
+
+/** Which mon the operator replaces, and why. */
+export function sayReplacing(world: World, mon: MonView): string {
+  return `Replacing ${nameMon(mon)}: ${whyReplaced(world, mon)}`;
+}
+
+/** For a new mon that no node can take: the successor of `lost`, or an additional one. */
+export function sayNoPlace(world: World, lost: MonView | undefined, nodes: readonly RefusingNode[]): string {
+  const { spec } = world.context;
+  const refusals = sayNodes(nodes, monFields(world.context));
+  if (lost === undefined)
+    return `mon.count is ${spec.mon.count}, but no node can take another mon: ${refusals}; add nodes, lower mon.count, or set mon.allowMultiplePerNode (not for production)`;
+  if (isOnlyOutdated(lost))
+    return `${sayReplacing(world, lost)}; no node can take the new mon: ${refusals}; ${sayWayOut(lost, askedNetwork(spec), nodes)}`;
+  return `Replacing ${nameMon(lost)}: ${whyLost(lost)}; no node can take a new mon: ${refusals}; add a node, or bring ${lost.hostname ?? "its node"} back`;
+}
+
+/** For mons that only the monmap lists. */
+export function sayAdopted(ids: readonly string[]): string {
+  return `mon ${ids.join(", ")} is in the monmap and needed; the operator adds it to ConfigMap ${names.endpoints}`;
+}
+
+type Removal = Extract<NonNullable<MonPlan["decision"]>, { type: "dismiss" | "leaveMap" | "clearAway" | "hold" }>;
+
+/** How far the removal of a mon is. */
+export function sayRemoving({ world, plan }: MonFindings, removal: Removal): string {
+  const mon = nameMon(plan.views.find(({ id }) => id === removal.id));
+  switch (removal.type) {
     case "dismiss":
-      if (decision.makesWay) return waiting("ReplacingMon", sayMakesWay(view(decision.id)), afterChangeMs);
-      return waiting("RemovingMon", `Removing ${nameMon(view(decision.id))}: ${whyGoes(world, plan, decision.id)}`, afterChangeMs);
+      return `Removing ${mon}: ${whyGoes(world, plan, removal.id)}`;
     case "leaveMap":
-      if (decision.makesWay) return waiting("ReplacingMon", sayMakesWay(view(decision.id)), afterChangeMs);
-      return waiting("RemovingMon", `Removing ${nameMon(view(decision.id))}: it is leaving the monmap`, afterChangeMs);
+      return `Removing ${mon}: it is leaving the monmap`;
     case "clearAway":
-      return waiting("RemovingMon", `Removing ${nameMon(view(decision.id))}: deleting its Deployment and Service`, afterChangeMs);
+      return `Removing ${mon}: deleting its Deployment and Service`;
     case "hold":
-      return waiting("RemovingMon", `Cannot remove ${nameMon(view(decision.id))} yet: ${sayHold(decision.why)}`, 2000);
+      return `Cannot remove ${mon} yet: ${sayHold(removal.why)}`;
   }
 }
 
-/** For a mon that has to be replaced because of its network, while no node can take its successor. */
-function sayNoSuccessor(
-  world: World,
-  plan: MonPlan,
-  placed: readonly PlacedMon[],
-  rollout: Rollout<MonHold>,
-  mon: MonView,
-  nodes: readonly RefusingNode[],
-): Outcome {
-  const why = `Replacing ${nameMon(mon)}: ${whyReplaced(world, mon)}`;
-  if (!plan.mayShare)
-    return blocked(
-      "NetworkChangeBlocked",
-      `${why}; no node can take the new mon: ${sayNodes(nodes, monFields(world.context))}; ${sayWayOut(mon, askedNetwork(world.context.spec), nodes)}`,
-    );
-  // the successor starts on the same node as soon as the mon's Pod allows others there
-  const standing = sayStanding(world, plan, placed, rollout, undefined);
-  return standing.state === "done" ? waiting("ReplacingMon", why, afterChangeMs) : standing;
+/** For mons that have stopped, although Ceph still counts them in its quorum. */
+export function sayEnded(world: World, ended: readonly MonView[]): string {
+  return `Starting mons: ${ended.map((mon) => `${nameMon(mon)} ${endOf(world, mon)}`).join("; ")}`;
 }
 
-/** For an unchanged set of mons: pending updates and mons that are out of quorum. */
-function sayStanding(
-  world: World,
-  plan: MonPlan,
-  placed: readonly PlacedMon[],
-  rollout: Rollout<MonHold>,
-  lostAt: number | undefined,
-): Outcome {
-  const away = plan.views.filter((mon) => mon.isMember && mon.out !== undefined);
-  const held = rollout.held;
-  if (held !== undefined && away.length === 0) return sayHeld({ reason: "UpdatingMons", kind: "mons", sayOwn: sayMonHold }, rollout, held);
-  // Ceph takes seconds to notice that a mon stopped, and no watch event reports when it has
-  const ended = plan.views.filter((mon) => mon.isInQuorum && !mon.runs && !mon.isUnmanaged);
-  if (away.length === 0 && ended.length > 0)
-    return waiting("StartingMons", `Starting mons: ${ended.map((mon) => `${nameMon(mon)} ${endOf(world, mon)}`).join("; ")}`, 2000);
-  if (away.length > 0 || rollout.pending.length > 0)
-    return waiting(
-      rollout.progress === undefined ? "StartingMons" : "UpdatingMons",
-      progress(world, plan, placed, rollout),
-      soon(world, lostAt),
-    );
-  return done;
-}
-
-function remarkEven(count: number): Pick<StepResult<never>, "notes" | "remarks"> {
-  const message = `mon.count is ${count}: ${count} mons tolerate no more failures than ${count - 1}; use an odd number`;
-  return { notes: [{ type: "Warning", reason: "EvenMonCount", message }], remarks: [message] };
+/** The warning about an even number of mons. */
+export function sayEven(count: number): string {
+  return `mon.count is ${count}: ${count} mons tolerate no more failures than ${count - 1}; use an odd number`;
 }
 
 /** `mon b on node2` */
@@ -234,7 +168,7 @@ export function nameMon(mon: { readonly id: string; readonly hostname?: string |
 }
 
 /** For a lost mon that the operator removes before its successor starts. */
-function sayMakesWay(mon: MonView | undefined): string {
+export function sayMakesWay(mon: MonView | undefined): string {
   const why = mon === undefined ? "" : `${whyLost(mon)}; `;
   return `Replacing ${nameMon(mon)}: ${why}the operator first removes it from the monmap, because the new mon on its node reuses its address`;
 }
@@ -269,7 +203,7 @@ function sayHold(reason: HoldReason): string {
 }
 
 /** Why the operator must not stop a mon to update its Pod. */
-function sayMonHold(hold: MonHold): string {
+export function sayMonHold(hold: MonHold): string {
   switch (hold.type) {
     case "endpointsLack":
       return "the endpoints do not list all mons yet";
@@ -306,8 +240,6 @@ const whereOf = ({ node }: MonView): string =>
 const sayMoved = ({ address, hostname, movedTo }: MonView): string =>
   `the monmap lists it at ${address ?? ""}, but ${hostname ?? "its node"} now has ${movedTo ?? ""}`;
 
-const isOnlyOutdated = (mon: MonView): boolean => mon.outdated !== undefined && mon.out === undefined;
-
 function whyReplaced({ context }: World, mon: MonView): string {
   if (isOnlyOutdated(mon)) return sayOutdated(mon, askedNetwork(context.spec));
   return mon.misplaced === undefined || mon.out !== undefined
@@ -326,16 +258,8 @@ function countOf({ views }: MonPlan, placed: readonly PlacedMon[]): string {
   return `${views.filter((mon) => mon.isMember && mon.isInQuorum).length} of ${placed.length}`;
 }
 
-/** When to check again if a mon may count as lost from `at` on. */
-function soon(world: World, at: number | undefined): number {
-  const often = world.context.spec.healthCheck.monFailover?.intervalMs ?? Number.POSITIVE_INFINITY;
-  const delay = Math.min(recheckDelay(newestRunning(podsOf(world)), world.now), often);
-  return at === undefined ? delay : Math.max(afterChangeMs, Math.min(delay, at - world.now));
-}
-
-const podsOf = (world: World): Pod[] => world.pods.filter((pod) => appOf(pod) === apps.mon);
-
-function progress(world: World, plan: MonPlan, placed: readonly PlacedMon[], rollout: Rollout<MonHold>): string {
+/** How many mons are in quorum and updated, and what keeps each of the others. */
+export function sayMons({ world, plan, placed, rollout }: MonFindings): string {
   const troubles = placed.flatMap(({ id }) => {
     const mon = plan.views.find((each) => each.id === id);
     const trouble = troubleOf(world, plan, id);
@@ -374,30 +298,26 @@ const serves = (pod: Pod | undefined): boolean => pod !== undefined && isReady(p
 
 /** If the Pods of all mons have been running for a while, nothing else explains why Ceph does not answer. */
 function saySilent(world: World, plan: MonPlan, placed: readonly PlacedMon[]): string {
-  const since = youngest(podsOf(world));
+  const since = youngest(world.pods.filter((pod) => appOf(pod) === apps.mon));
   const isExplained = placed.some(({ id }) => troubleOf(world, plan, id) !== undefined || !serves(podOfMon(world.pods, id)));
   if (isExplained || since === undefined || world.now - since < patienceMs) return "";
   return `; their Pods have been running since ${timeOfDay(since)}, but Ceph does not answer; check that mons and operator can reach the mons on ports 3300 and 6789: kubectl logs -n ${world.context.namespace} -l app=${apps.mon}`;
 }
 
-/** Without a quorum the operator can change nothing. If a majority has been away for long, the user has to help. */
-function sayUnanswered(world: World, plan: MonPlan, placed: readonly PlacedMon[], rollout: Rollout<MonHold>): Outcome {
-  if (world.ceph !== undefined) return waiting("StartingMons", "Starting mons: the quorum is changing", 500);
-  const message = `${progress(world, plan, placed, rollout)}${saySilent(world, plan, placed)}`;
-  const limit = world.context.spec.healthCheck.monFailover?.timeoutMs ?? Number.POSITIVE_INFINITY;
-  const gone = plan.views.filter(
-    (mon) => mon.isMember && mon.hasDeployment && mon.out !== undefined && (mon.movedTo !== undefined || world.now - mon.out.since > limit),
-  );
-  if (placed.length === 0 || gone.length * 2 < placed.length)
-    return waiting("StartingMons", message, Math.min(recheckDelay(newestRunning(podsOf(world)), world.now), unansweredAgainMs));
-  // the message already describes a mon whose node has a new address
-  const whom = gone.flatMap((mon) => (mon.movedTo === undefined ? [`${nameMon(mon)} is ${whyLost(mon)}`] : []));
-  return blocked(
-    "MonFailoverBlocked",
-    [message, ...whom, `no mon can be replaced without a majority: ${sayRescue(gone)}`].join("; "),
-    10_000,
-  );
+/** The progress while Ceph does not answer. */
+export function sayUnanswered(findings: MonFindings): string {
+  return `${sayMons(findings)}${saySilent(findings.world, findings.plan, findings.placed)}`;
 }
+
+/** For mons that have been away for long, and without which there is no majority. */
+export function sayMajorityLost(findings: MonFindings, gone: readonly MonView[]): string {
+  // the progress already describes a mon whose node has a new address
+  const whom = gone.flatMap((mon) => (mon.movedTo === undefined ? [`${nameMon(mon)} is ${whyLost(mon)}`] : []));
+  return [sayUnanswered(findings), ...whom, `no mon can be replaced without a majority: ${sayRescue(gone)}`].join("; ");
+}
+
+/** For a pass during which the quorum answered only once. */
+export const quorumIsChanging = "Starting mons: the quorum is changing";
 
 /** How the user can restore a majority. */
 function sayRescue(gone: readonly MonView[]): string {

@@ -234,3 +234,6 @@ export function mayStartSince(pods: readonly Pod[], node: Node | undefined): num
   ].filter((at) => !Number.isNaN(at));
   return times.length === 0 ? undefined : Math.max(...times);
 }
+
+/** Whether a mon serves, and has to be replaced only because of its network. */
+export const isOnlyOutdated = (mon: MonView): boolean => mon.outdated !== undefined && mon.out === undefined;

@@ -26,9 +26,10 @@ import { askToStopMon } from "./ask-to-stop.ts";
 import { monDeployment, monService } from "./build.ts";
 import { changeMons } from "./change.ts";
 import { type MonDecision, makingRoom } from "./decide.ts";
+import { resultOfMons } from "./decide-outcome.ts";
 import { writeEndpoints } from "./endpoints.ts";
 import { ensureClaims } from "./ensure-claims.ts";
-import { explainMons, explainRejectedService, sayMons } from "./explain.ts";
+import { explainMons, explainRejectedService } from "./explain.ts";
 import { sayMonChange } from "./explain-changes.ts";
 import { monFields } from "./explain-placement.ts";
 import type { MonHold } from "./hold.ts";
@@ -184,9 +185,14 @@ async function bringAbout(
     },
   );
   const changed = await changeMons(world, act, plan, placed);
-  const { notes = [], ...said } = sayMons(world, plan, placed, {
-    ...rollout,
-    rejected: [...rejected, ...kept, ...(rollout.rejected ?? [])],
+  const { notes = [], ...said } = resultOfMons({
+    world,
+    plan,
+    placed,
+    rollout: {
+      ...rollout,
+      rejected: [...rejected, ...kept, ...(rollout.rejected ?? [])],
+    },
   });
   return { ...said, notes: [...(changed === undefined ? [] : [sayMonChange(changed, monFields(context))]), ...notes] };
 }

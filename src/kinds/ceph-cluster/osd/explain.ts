@@ -1,140 +1,82 @@
-import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { visible } from "../../../ceph/quote.ts";
 import { nodeRefusal } from "../../../daemons/diagnosis/node-refusal.ts";
 import { sayObjects, sayShortly, sayTime, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
-import { appOf } from "../../../daemons/labels.ts";
-import { newestRunning, timeOfDay } from "../../../daemons/pod/pods.ts";
+import { timeOfDay } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { sayHold, sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../../daemons/rollout/roll-out.ts";
-import type { Pod } from "../../../kube/index.ts";
-import { withRejections } from "../../../reconcile/with-rejections.ts";
-import { apps, names } from "../pass/names.ts";
-import { blocked, done, notYet, type Outcome, recheckDelay, waiting } from "../pass/outcome.ts";
+import { names } from "../pass/names.ts";
 import type { ClusterEvent } from "../pass/reasons.ts";
-import { sayHeld } from "../pass/say-held.ts";
 import type { World } from "../pass/world.ts";
 import { placementOf } from "../pods/placement.ts";
-import type { PlacedOsd } from "../storage/placed-osd.ts";
-import { type DeviceSelection, type StorageNode, selectionOf, selectsAnything } from "../storage/storage-nodes.ts";
+import { type DeviceSelection, selectionOf, selectsAnything } from "../storage/storage-nodes.ts";
 import { whyNotStop } from "../storage/why-not-stop.ts";
-import { type DeviceRefusal, explainRefusal } from "./devices/device-refusal.ts";
+import { explainRefusal } from "./devices/device-refusal.ts";
 import type { OthersKept } from "./devices/others-kept.ts";
 import type { OverriddenField } from "./devices/overridden-selection.ts";
-import type { Preparation } from "./devices/prepare.ts";
 import { mostRequestBytes, prepareJobNames } from "./devices/prepare-job.ts";
 import { explainOsdExit, isLabelUnreadable } from "./explain-exit.ts";
-import type { KeyFinding } from "./keys/keys.ts";
 import { sayKey } from "./keys/say-key.ts";
+import type { OsdFindings, RefusedDevice } from "./osd-findings.ts";
 import type { OsdHold } from "./rollout/hold.ts";
 import { osdTrouble } from "./trouble.ts";
 
-/** A device that was inspected and is not used. */
-export interface RefusedDevice {
-  readonly hostname: string;
-  /** Empty if the Job's answer had no room for its name. */
-  readonly device: string;
-  readonly refusal: DeviceRefusal;
-  /** The spec names it, so the spec is not fulfilled without it. */
-  readonly named: boolean;
-  /** When its node was inspected, in milliseconds since 1970. */
-  readonly foundAt: number;
+/** The progress while OSDs are down; names each of them, and each device and node that cannot be used. */
+export function sayStarting(findings: OsdFindings): string {
+  const { wanted, running, rollout, isDue } = findings;
+  const { held, progress } = rollout;
+  const { told, sentences } = sayDown(findings);
+  const up = `${running.length} of ${wanted.length} up`;
+  const moving = rollout.moving.filter((daemon) => !told.has(daemon));
+  return [
+    progress === undefined ? `Starting OSDs: ${up}` : `Updating OSDs: ${sayProgress(progress)}, ${up}`,
+    ...(progress === undefined || moving.length === 0 ? [] : [sayMoving({ moving })]),
+    ...sentences,
+    ...(progress === undefined || held === undefined || !isDue || moving.length > 0 ? [] : [sayHold(held, sayOsdHold)]),
+    ...sayJobTroubles(findings),
+    ...sayUnfulfilled(findings),
+  ].join("; ");
 }
 
-/** All facts about the progress of the OSDs. */
-export interface OsdFindings {
-  readonly world: World;
-  readonly looks: readonly { readonly node: StorageNode; readonly preparation: Preparation }[];
-  /** Whether OSDs may be created on all selected nodes; false if some nodes request unsupported OSDs. */
-  readonly isWhole: boolean;
-  /** Names in the spec that match no node. */
-  readonly unknown: readonly string[];
-  /** Nodes named in the spec that are not schedulable and have no OSD. */
-  readonly unusable: readonly string[];
-  readonly refused: readonly RefusedDevice[];
-  /** The other clusters whose OSDs must not be wiped. */
-  readonly kept: OthersKept;
-  readonly wanted: readonly PlacedOsd[];
-  readonly running: readonly PlacedOsd[];
-  readonly dump: OsdMap;
-  readonly rollout: Rollout<OsdHold>;
-  /** The state of the keys of OSDs that do not start. */
-  readonly keys: ReadonlyMap<number, KeyFinding>;
-  /** Whether OSDs may update now, as far as other daemons are concerned. */
-  readonly isDue: boolean;
-}
-
-/**
- * Reports the progress of the OSDs in one sentence, which names each OSD that is not running and each device and node that cannot be used.
- */
-export function sayOsds(findings: OsdFindings): Outcome {
-  return withRejections(sayProgressOf(findings), "UpdatingOSDs", findings.rollout.rejected);
-}
-
-function sayProgressOf(findings: OsdFindings): Outcome {
-  const { world, looks, wanted, running, rollout, isDue } = findings;
-  const { held, pending, progress } = rollout;
-  const preparations = looks.map(({ preparation }) => preparation);
-  const preparing = sayTroubles(
-    preparations.flatMap((look) => ("troubled" in look ? (look.troubled ?? []) : [])),
-    world.now,
+/** For Jobs that failed to inspect or prepare devices. */
+export function sayPreparationFailed(findings: OsdFindings): string {
+  return [`Preparing OSDs: ${sayJobTroubles(findings).join("; ")}; the operator retries every 30 s`, ...sayUnfulfilled(findings)].join(
+    "; ",
   );
-  const named = findings.refused.filter((device) => device.named);
-  const unfulfilled = sayUnfulfilled(findings, named);
-  const failed = preparations.find((look) => look.state === "failed");
-  const rechecks = preparations.flatMap((look) => (look.state === "failed" ? look.recheckAfterMs : []));
-  if (running.length < wanted.length) {
-    const { told, sentences } = sayDown(findings);
-    const up = `${running.length} of ${wanted.length} up`;
-    const moving = rollout.moving.filter((daemon) => !told.has(daemon));
-    const message = [
-      progress === undefined ? `Starting OSDs: ${up}` : `Updating OSDs: ${sayProgress(progress)}, ${up}`,
-      ...(progress === undefined || moving.length === 0 ? [] : [sayMoving({ moving })]),
-      ...sentences,
-      ...(progress === undefined || held === undefined || !isDue || moving.length > 0 ? [] : [sayHold(held, sayOsdHold)]),
-      ...preparing,
-      ...unfulfilled,
-    ].join("; ");
-    const again = Math.min(recheckDelay(newestRunning(podsOf(world)), world.now), ...rechecks);
-    return waiting(progress === undefined ? "StartingOSDs" : "UpdatingOSDs", message, again);
-  }
-  if (held !== undefined && isDue) return sayHeld({ reason: "UpdatingOSDs", kind: "OSDs", sayOwn: sayOsdHold }, rollout, held);
-  if (pending.length > 0 && isDue) return waiting("UpdatingOSDs", sayPending(rollout), 5000);
-  if (failed?.state === "failed")
-    return blocked(
-      "PreparingOSDs",
-      [`Preparing OSDs: ${preparing.join("; ")}; the operator retries every 30 s`, ...unfulfilled].join("; "),
-      Math.min(...rechecks),
-    );
-  const looking = looks.filter(({ preparation }) => preparation.state === "preparing" && preparation.hasStarted);
-  if (looking.length > 0) {
-    const smooth = looking.filter(({ preparation }) => preparation.state === "preparing" && preparation.troubled === undefined);
-    const said = smooth.length === 0 ? [] : [`inspecting the devices of ${sayObjects(smooth.map(({ node }) => node.hostname))}`];
-    return waiting("PreparingOSDs", `Preparing OSDs: ${[...said, ...preparing, ...unfulfilled].join("; ")}`);
-  }
+}
+
+/** For Jobs that are running. */
+export function sayPreparing(findings: OsdFindings): string {
+  const smooth = findings.looks.filter(
+    ({ preparation: each }) => each.state === "preparing" && each.hasStarted && each.troubled === undefined,
+  );
+  const said = smooth.length === 0 ? [] : [`inspecting the devices of ${sayObjects(smooth.map(({ node }) => node.hostname))}`];
+  return `Preparing OSDs: ${[...said, ...sayJobTroubles(findings), ...sayUnfulfilled(findings)].join("; ")}`;
+}
+
+/** For a spec that names devices or nodes that the operator cannot use, while all other OSDs are up. */
+export function sayDevicesRefused(findings: OsdFindings): string {
   // a missing node would have at least one
   const lacking = findings.unknown.length + findings.unusable.length + sayTooLarge(findings).length;
-  if (unfulfilled.length > 0)
-    return blocked(
-      "DevicesRefused",
-      [
-        `Starting OSDs: ${running.length} of ${lacking === 0 ? "" : "at least "}${wanted.length + sum(named) + lacking} up`,
-        ...unfulfilled,
-      ].join("; "),
-      60_000,
-    );
-  if (wanted.length === 0) {
-    // an earlier step reports why no Job has started
-    if (preparations.some(({ state }) => state === "preparing")) return notYet;
-    const why = sayNone(findings);
-    if (why.length > 0) return blocked("NoUsableDevices", ["Starting OSDs: no device can be used", ...why].join("; "), 60_000);
-  }
-  // the step before reports daemons that wait for their turn
-  return held !== undefined || pending.length > 0 ? notYet : done;
+  const all = findings.wanted.length + sum(findings.refused.filter(({ named }) => named)) + lacking;
+  return [`Starting OSDs: ${findings.running.length} of ${lacking === 0 ? "" : "at least "}${all} up`, ...sayUnfulfilled(findings)].join(
+    "; ",
+  );
 }
 
-/** What the spec names and the operator cannot use; `named` are the devices among that. */
-function sayUnfulfilled(findings: OsdFindings, named: readonly RefusedDevice[]): string[] {
+/** For a spec that requests OSDs and gets none. */
+export function sayNoDevices(findings: OsdFindings): string {
+  return ["Starting OSDs: no device can be used", ...sayNone(findings)].join("; ");
+}
+
+function sayJobTroubles({ looks, world }: OsdFindings): string[] {
+  const troubled = looks.flatMap(({ preparation }) => ("troubled" in preparation ? (preparation.troubled ?? []) : []));
+  return sayTroubles(troubled, world.now);
+}
+
+/** What the spec names and the operator cannot use. */
+function sayUnfulfilled(findings: OsdFindings): string[] {
+  const named = findings.refused.filter((device) => device.named);
   const ofNodes = [...sayUnusable(findings), ...sayTooLarge(findings)];
   return [...sayRefused(named), ...sayLooks(findings, named), ...ofNodes, ...sayNotWiped(findings, named)];
 }
@@ -153,7 +95,7 @@ function sayTooLarge({ looks }: OsdFindings): string[] {
 }
 
 /** For OSDs that are changing, or that the API server keeps from changing. */
-function sayPending(rollout: Rollout<OsdHold>): string {
+export function sayPending(rollout: Rollout<OsdHold>): string {
   const { pending, progress, rejected } = rollout;
   const some = sayMoving(rollout) || (progress === undefined || rejected === undefined ? sayObjects(pending) : "");
   const said = [progress === undefined ? "" : sayProgress(progress), some].filter((each) => each !== "");
@@ -166,7 +108,7 @@ function sum(refused: readonly RefusedDevice[]): number {
 }
 
 /** Why the operator must not stop an OSD to update its Pod. */
-function sayOsdHold(hold: OsdHold): string {
+export function sayOsdHold(hold: OsdHold): string {
   switch (hold.type) {
     case "othersLost": {
       const named = hold.lost.map(({ daemon, trouble }) =>
@@ -315,9 +257,8 @@ function sayUnusable({ world, unknown, unusable }: OsdFindings): string[] {
   return [...said, ...sayTroubles(refusals(world, unusable), world.now)];
 }
 
-/** Why there is no OSD at all; empty if the spec requests none. */
+/** Why there is no OSD at all. */
 function sayNone(findings: OsdFindings): string[] {
-  if (!findings.isWhole) return [];
   const { world, looks, refused } = findings;
   if (looks.length === 0) return sayNoNodes(world);
   if (refused.length > 0) return [...sayRefused(refused), ...sayLooks(findings, refused), ...sayNotWiped(findings, refused)];
@@ -334,7 +275,6 @@ function sayNone(findings: OsdFindings): string[] {
 function sayNoNodes(world: World): string[] {
   const { storage } = world.context.spec;
   const selection = selectionOf(storage);
-  if (!selectsAnything(selection)) return [];
   if (storage.useAllNodes)
     return [
       `storage.useAllNodes is true, but none of ${world.nodes.length} nodes takes OSDs`,
@@ -359,8 +299,6 @@ function refusals(world: World, hostnames: readonly string[]): Troubled[] {
     return trouble === undefined ? [] : [{ object: hostname, trouble }];
   });
 }
-
-const podsOf = (world: World): Pod[] => world.pods.filter((pod) => appOf(pod) === apps.osd);
 
 /** Reports repeated inspections whose Jobs the API server rejects: the previous findings stay valid. */
 export function sayLooksRejected(jobs: readonly Troubled[]): string[] {

@@ -15,23 +15,16 @@ import type { StorageNode } from "../storage/storage-nodes.ts";
 import { storageNodes } from "../storage/storage-nodes.ts";
 import { locateOsds } from "./crush/locate-osds.ts";
 import { classOf, isDevice } from "./crush/requested-class.ts";
+import { outcomeOfOsds } from "./decide-outcome.ts";
 import type { Findings } from "./devices/findings.ts";
 import { othersKept } from "./devices/others-kept.ts";
 import { overriddenFields } from "./devices/overridden-selection.ts";
 import { lookAgain, type Preparation, prepareNode, remarksOf } from "./devices/prepare.ts";
-import {
-  type RefusedDevice,
-  sayKept,
-  sayLooksRejected,
-  sayNotUsed,
-  sayOsds,
-  sayOverridden,
-  tellOverridden,
-  tellRefused,
-} from "./explain.ts";
+import { sayKept, sayLooksRejected, sayNotUsed, sayOverridden, tellOverridden, tellRefused } from "./explain.ts";
 import { isNodeGone } from "./is-node-gone.ts";
 import { ensureOsdKeys } from "./keys/keys.ts";
 import { maintainOsds } from "./maintain.ts";
+import type { RefusedDevice } from "./osd-findings.ts";
 import { withOwnResources } from "./resources.ts";
 import { rollOutOsds } from "./rollout/roll-out.ts";
 import { sayRatios } from "./settings.ts";
@@ -81,14 +74,13 @@ export async function ensureOsds(world: World, act: Act, input: OsdInputs): Prom
 
   const { dump, existing } = await maintainOsds(world, act, { deployed, nodes: selected.nodes });
   const serving = new Set(dump.osds.filter((o) => o.up === 1 && o.in === 1).map((o) => o.osd));
-  const refused: RefusedDevice[] = [];
-  const found = await foundOsds(act, looks, { dump, existing }, refused);
+  const { found, refused } = await foundOsds(act, looks, { dump, existing });
   const located = await locateOsds(world, act, { osds: merge(world, { dump, existing, found }), existing, dump });
   const wanted = await withOwnResources(world, act, located);
   const rollout = await rollOutOsds(world, act, { daemons, wanted, dump, mayChange: input.mgrsAreDone });
 
   const running = wanted.filter(({ id }) => serving.has(id));
-  const outcome = sayOsds({
+  const outcome = outcomeOfOsds({
     world,
     looks,
     isWhole: !selected.nodes.some(({ hostname }) => isDemanded(hostname)),
@@ -120,20 +112,26 @@ export function checkSelection({ cluster: { metadata, status }, context }: World
   return { outcome: done, remarks: sayOverridden(overridden), notes: isNew ? tellOverridden(overridden) : [] };
 }
 
-/** The OSDs found on all nodes. */
+/** What the inspection of devices gave. */
+interface Inspected {
+  readonly found: readonly PlacedOsd[];
+  readonly refused: readonly RefusedDevice[];
+}
+
+/** The OSDs and the refused devices of all nodes. */
 async function foundOsds(
   act: Act,
   looks: readonly { readonly node: StorageNode; readonly preparation: Preparation }[],
   { dump, existing }: { readonly dump: OsdMap; readonly existing: readonly PlacedOsd[] },
-  refused: RefusedDevice[],
-): Promise<PlacedOsd[]> {
+): Promise<Inspected> {
   const found = looks.flatMap(({ node, preparation: each }) =>
     each.state === "prepared" && each.findings ? [{ node, findings: each.findings }] : [],
   );
   const isNew = (id: number) => !existing.some((osd) => osd.id === id);
   const isUntold = found.some(({ findings }) => findings.osds.some(({ id, device }) => device === undefined && isNew(id)));
   const classes = isUntold ? await osdClasses(act) : new Map<number, string>();
-  return found.flatMap(({ node, findings }) => placed(node, findings, { dump, classes }, refused));
+  const ofNodes = found.map(({ node, findings }) => placed(node, findings, { dump, classes }));
+  return { found: ofNodes.flatMap((each) => each.found), refused: ofNodes.flatMap((each) => each.refused) };
 }
 
 /**
@@ -150,14 +148,13 @@ function placed(
   node: StorageNode,
   findings: Findings,
   { dump, classes }: { readonly dump: OsdMap; readonly classes: ReadonlyMap<number, string> },
-  refused: RefusedDevice[],
-): PlacedOsd[] {
+): Inspected {
   const named = node.selection.devices.length > 0;
   const { hostname } = node;
   const { more, at: foundAt } = findings;
-  for (const { device, refusal } of findings.refused) refused.push({ hostname, device, refusal, named, foundAt });
+  const refused: RefusedDevice[] = findings.refused.map(({ device, refusal }) => ({ hostname, device, refusal, named, foundAt }));
   if (more > 0) refused.push({ hostname, device: "", refusal: { code: "untold", count: String(more) }, named, foundAt });
-  return findings.osds.flatMap(({ id, uuid: beginning, device = "", deviceClass: told }) => {
+  const found = findings.osds.flatMap(({ id, uuid: beginning, device = "", deviceClass: told }) => {
     const uuid = dump.osds.find((o) => o.osd === id && o.uuid.startsWith(beginning))?.uuid;
     if (uuid === undefined) {
       refused.push({
@@ -173,6 +170,7 @@ function placed(
     const deviceClass = told || (device === "" ? (classes.get(id) ?? "") : classOf(node, device));
     return [{ id, uuid, hostname, device, deviceClass, crushLocation: "" }];
   });
+  return { found, refused };
 }
 
 /**

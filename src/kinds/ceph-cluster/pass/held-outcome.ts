@@ -6,10 +6,10 @@ import { waiting } from "./outcome.ts";
 import type { ConditionReason } from "./reasons.ts";
 
 /**
- * Reports a roll-out that waits: its progress, the next daemon and the reason. `kind` is for example `OSDs`; `sayOwn` renders reasons of
+ * The outcome of a roll-out that waits, with its progress, the next daemon and the reason. `kind` is for example `OSDs`; `sayOwn` renders reasons of
  * the topic.
  */
-export function sayHeld<Own>(
+export function heldOutcome<Own>(
   { reason, kind, sayOwn }: { readonly reason: ConditionReason; readonly kind: string; readonly sayOwn: (why: Own) => string },
   { progress }: Pick<Rollout<Own>, "progress">,
   held: Held<Own>,

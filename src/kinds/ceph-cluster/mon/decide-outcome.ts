@@ -1,0 +1,132 @@
+import { unansweredAgainMs } from "../../../ceph/or-undefined.ts";
+import { appOf } from "../../../daemons/labels.ts";
+import { newestRunning } from "../../../daemons/pod/pods.ts";
+import { withRejections } from "../../../reconcile/with-rejections.ts";
+import { heldOutcome } from "../pass/held-outcome.ts";
+import { apps } from "../pass/names.ts";
+import { blocked, done, type Outcome, recheckDelay, type StepResult, waiting } from "../pass/outcome.ts";
+import type { World } from "../pass/world.ts";
+import { settledQuorumMs } from "./endpoints.ts";
+import {
+  type MonFindings,
+  quorumIsChanging,
+  sayAdopted,
+  sayEnded,
+  sayEven,
+  sayJoining,
+  sayMajorityLost,
+  sayMakesWay,
+  sayMonHold,
+  sayMons,
+  sayNoPlace,
+  sayRemoving,
+  sayReplacing,
+  sayStranded,
+  sayUnanswered,
+} from "./explain.ts";
+import { isOnlyOutdated, type MonView } from "./observe.ts";
+import type { RefusingNode } from "./place.ts";
+
+/** Delay after a change by the operator whose result triggers no watch event. */
+const afterChangeMs = 200;
+
+/** Chooses the state, the reason and the time of the next check from what the step found and did. */
+export function resultOfMons(findings: MonFindings): StepResult<never> {
+  const { world, plan, rollout } = findings;
+  const stranded = sayStranded(world, plan);
+  const isMoving = stranded !== undefined || (plan.decision !== undefined && "id" in plan.decision && plan.decision.type !== "awaitReturn");
+  // the message about a mon that moves also explains why it is not updated
+  const rejected = rollout.rejected?.filter((each) => !isMoving || rollout.unfit?.includes(each) !== true);
+  const own =
+    stranded === undefined
+      ? outcomeOfDecision(findings)
+      : rollout.unfit === undefined
+        ? outcomeOfStanding(findings)
+        : blocked("NotEnoughNodes", stranded);
+  const outcome = withRejections(own, "StartingMons", rejected);
+  if (outcome.state !== "done") return { outcome };
+  const { count } = world.context.spec.mon;
+  const even = count % 2 === 0 ? [sayEven(count)] : [];
+  return {
+    outcome,
+    notes: even.map((message) => ({ type: "Warning", reason: "EvenMonCount", message })),
+    remarks: [...(stranded === undefined ? [] : [stranded]), ...even],
+  };
+}
+
+function outcomeOfDecision(findings: MonFindings): Outcome {
+  const { world, plan } = findings;
+  const { decision } = plan;
+  if (decision === undefined) return outcomeWithoutQuorum(findings);
+  const view = (id: string | undefined): MonView | undefined => plan.views.find((mon) => mon.id === id);
+  switch (decision.type) {
+    case "settled":
+    case "awaitReturn":
+      return outcomeOfStanding(findings, decision.lostAt);
+    case "add":
+    case "awaitJoin": {
+      const lost = view(decision.instead);
+      const after = decision.type === "add" ? afterChangeMs : soon(world, decision.lostAt);
+      return waiting(lost === undefined ? "StartingMons" : "ReplacingMon", sayJoining(findings, decision.id, lost), after);
+    }
+    case "noPlace":
+      return outcomeWithoutPlace(findings, view(decision.instead), decision.nodes);
+    case "adopt":
+      return waiting("StartingMons", sayAdopted(decision.ids), afterChangeMs);
+    case "dismiss":
+    case "leaveMap":
+      if (decision.makesWay) return waiting("ReplacingMon", sayMakesWay(view(decision.id)), afterChangeMs);
+      return waiting("RemovingMon", sayRemoving(findings, decision), afterChangeMs);
+    case "clearAway":
+      return waiting("RemovingMon", sayRemoving(findings, decision), afterChangeMs);
+    case "hold":
+      return waiting("RemovingMon", sayRemoving(findings, decision), 2000);
+  }
+}
+
+/** For a new mon that no node can take: the successor of `lost`, or an additional one. */
+function outcomeWithoutPlace(findings: MonFindings, lost: MonView | undefined, nodes: readonly RefusingNode[]): Outcome {
+  const { world, plan } = findings;
+  if (lost === undefined) return blocked("NotEnoughNodes", sayNoPlace(world, lost, nodes));
+  // the operator records that a mon is out of quorum only after the quorum of the others has been stable for a while
+  if (!isOnlyOutdated(lost)) return blocked("MonFailoverBlocked", sayNoPlace(world, lost, nodes), settledQuorumMs);
+  if (!plan.mayShare) return blocked("NetworkChangeBlocked", sayNoPlace(world, lost, nodes));
+  // the successor starts on the same node as soon as the mon's Pod allows others there
+  const standing = outcomeOfStanding(findings);
+  return standing.state === "done" ? waiting("ReplacingMon", sayReplacing(world, lost), afterChangeMs) : standing;
+}
+
+/** For an unchanged set of mons: pending updates and mons that are out of quorum. */
+function outcomeOfStanding(findings: MonFindings, lostAt?: number): Outcome {
+  const { world, plan, rollout } = findings;
+  const isAnyAway = plan.views.some((mon) => mon.isMember && mon.out !== undefined);
+  if (rollout.held !== undefined && !isAnyAway)
+    return heldOutcome({ reason: "UpdatingMons", kind: "mons", sayOwn: sayMonHold }, rollout, rollout.held);
+  // Ceph takes seconds to notice that a mon stopped, and no watch event reports when it has
+  const ended = plan.views.filter((mon) => mon.isInQuorum && !mon.runs && !mon.isUnmanaged);
+  if (!isAnyAway && ended.length > 0) return waiting("StartingMons", sayEnded(world, ended), 2000);
+  if (!isAnyAway && rollout.pending.length === 0) return done;
+  return waiting(rollout.progress === undefined ? "StartingMons" : "UpdatingMons", sayMons(findings), soon(world, lostAt));
+}
+
+/** Without a quorum the operator can change nothing. If a majority has been away for long, the user has to help. */
+function outcomeWithoutQuorum(findings: MonFindings): Outcome {
+  const { world, plan, placed } = findings;
+  if (world.ceph !== undefined) return waiting("StartingMons", quorumIsChanging, 500);
+  const limit = world.context.spec.healthCheck.monFailover?.timeoutMs ?? Number.POSITIVE_INFINITY;
+  const gone = plan.views.filter(
+    (mon) => mon.isMember && mon.hasDeployment && mon.out !== undefined && (mon.movedTo !== undefined || world.now - mon.out.since > limit),
+  );
+  if (placed.length === 0 || gone.length * 2 < placed.length)
+    return waiting("StartingMons", sayUnanswered(findings), Math.min(delayByPods(world), unansweredAgainMs));
+  return blocked("MonFailoverBlocked", sayMajorityLost(findings, gone), 10_000);
+}
+
+/** When to check again if a mon may count as lost from `at` on. */
+function soon(world: World, at: number | undefined): number {
+  const often = world.context.spec.healthCheck.monFailover?.intervalMs ?? Number.POSITIVE_INFINITY;
+  const delay = Math.min(delayByPods(world), often);
+  return at === undefined ? delay : Math.max(afterChangeMs, Math.min(delay, at - world.now));
+}
+
+const delayByPods = ({ pods, now }: World): number => recheckDelay(newestRunning(pods.filter((pod) => appOf(pod) === apps.mon)), now);

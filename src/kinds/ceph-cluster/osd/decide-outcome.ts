@@ -1,0 +1,50 @@
+import { appOf } from "../../../daemons/labels.ts";
+import { newestRunning } from "../../../daemons/pod/pods.ts";
+import { withRejections } from "../../../reconcile/with-rejections.ts";
+import { heldOutcome } from "../pass/held-outcome.ts";
+import { apps } from "../pass/names.ts";
+import { blocked, done, notYet, type Outcome, recheckDelay, waiting } from "../pass/outcome.ts";
+import { selectionOf, selectsAnything } from "../storage/storage-nodes.ts";
+import { sayDevicesRefused, sayNoDevices, sayOsdHold, sayPending, sayPreparationFailed, sayPreparing, sayStarting } from "./explain.ts";
+import type { OsdFindings } from "./osd-findings.ts";
+
+/** Chooses the state, the reason and the time of the next check from what the step found. */
+export function outcomeOfOsds(findings: OsdFindings): Outcome {
+  return withRejections(outcomeOfProgress(findings), "UpdatingOSDs", findings.rollout.rejected);
+}
+
+function outcomeOfProgress(findings: OsdFindings): Outcome {
+  const { world, looks, wanted, running, rollout, isDue } = findings;
+  const { held, pending, progress } = rollout;
+  const preparations = looks.map(({ preparation }) => preparation);
+  const retries = preparations.flatMap((each) => (each.state === "failed" ? each.recheckAfterMs : []));
+  if (running.length < wanted.length) {
+    const since = newestRunning(world.pods.filter((pod) => appOf(pod) === apps.osd));
+    const again = Math.min(recheckDelay(since, world.now), ...retries);
+    return waiting(progress === undefined ? "StartingOSDs" : "UpdatingOSDs", sayStarting(findings), again);
+  }
+  if (held !== undefined && isDue) return heldOutcome({ reason: "UpdatingOSDs", kind: "OSDs", sayOwn: sayOsdHold }, rollout, held);
+  if (pending.length > 0 && isDue) return waiting("UpdatingOSDs", sayPending(rollout), 5000);
+  if (retries.length > 0) return blocked("PreparingOSDs", sayPreparationFailed(findings), Math.min(...retries));
+  if (preparations.some((each) => each.state === "preparing" && each.hasStarted)) return waiting("PreparingOSDs", sayPreparing(findings));
+  if (namesUnusable(findings)) return blocked("DevicesRefused", sayDevicesRefused(findings), 60_000);
+  if (wanted.length === 0) {
+    // an earlier step reports why no Job has started
+    if (preparations.some(({ state }) => state === "preparing")) return notYet;
+    if (requestsOsds(findings)) return blocked("NoUsableDevices", sayNoDevices(findings), 60_000);
+  }
+  // the step before reports daemons that wait for their turn
+  return held !== undefined || pending.length > 0 ? notYet : done;
+}
+
+/** Whether the spec names a device or a node that the operator cannot use. */
+function namesUnusable({ refused, unknown, unusable, looks }: OsdFindings): boolean {
+  const isTooLarge = looks.some(({ preparation }) => preparation.state === "tooLarge");
+  return refused.some(({ named }) => named) || unknown.length > 0 || unusable.length > 0 || isTooLarge;
+}
+
+/** Whether the spec selects devices, and only for OSDs that the operator can create. */
+function requestsOsds({ isWhole, world, looks, refused }: OsdFindings): boolean {
+  const selections = looks.length === 0 ? [selectionOf(world.context.spec.storage)] : looks.map(({ node }) => node.selection);
+  return isWhole && (refused.length > 0 || selections.some(selectsAnything));
+}

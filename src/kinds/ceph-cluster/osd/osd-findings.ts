@@ -1,0 +1,45 @@
+import type { OsdMap } from "../../../ceph/commands/osd.ts";
+import type { Rollout } from "../../../daemons/rollout/roll-out.ts";
+import type { World } from "../pass/world.ts";
+import type { PlacedOsd } from "../storage/placed-osd.ts";
+import type { StorageNode } from "../storage/storage-nodes.ts";
+import type { DeviceRefusal } from "./devices/device-refusal.ts";
+import type { OthersKept } from "./devices/others-kept.ts";
+import type { Preparation } from "./devices/prepare.ts";
+import type { KeyFinding } from "./keys/keys.ts";
+import type { OsdHold } from "./rollout/hold.ts";
+
+/** A device that was inspected and is not used. */
+export interface RefusedDevice {
+  readonly hostname: string;
+  /** Empty if the Job's answer had no room for its name. */
+  readonly device: string;
+  readonly refusal: DeviceRefusal;
+  /** The spec names it, so the spec is not fulfilled without it. */
+  readonly named: boolean;
+  /** When its node was inspected, in milliseconds since 1970. */
+  readonly foundAt: number;
+}
+
+/** All facts about the progress of the OSDs. */
+export interface OsdFindings {
+  readonly world: World;
+  readonly looks: readonly { readonly node: StorageNode; readonly preparation: Preparation }[];
+  /** Whether OSDs may be created on all selected nodes; false if some nodes request unsupported OSDs. */
+  readonly isWhole: boolean;
+  /** Names in the spec that match no node. */
+  readonly unknown: readonly string[];
+  /** Nodes named in the spec that are not schedulable and have no OSD. */
+  readonly unusable: readonly string[];
+  readonly refused: readonly RefusedDevice[];
+  /** The other clusters whose OSDs must not be wiped. */
+  readonly kept: OthersKept;
+  readonly wanted: readonly PlacedOsd[];
+  readonly running: readonly PlacedOsd[];
+  readonly dump: OsdMap;
+  readonly rollout: Rollout<OsdHold>;
+  /** The state of the keys of OSDs that do not start. */
+  readonly keys: ReadonlyMap<number, KeyFinding>;
+  /** Whether OSDs may update now, as far as other daemons are concerned. */
+  readonly isDue: boolean;
+}

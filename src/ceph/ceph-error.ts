@@ -28,7 +28,8 @@ export class CephError extends Error {
   readonly #answer: unknown;
 
   constructor(code: CephErrorCode, prefix: string, message: string, options: { cause?: unknown; answer?: unknown } = {}) {
-    super(`ceph ${prefix}: ${message} (${code})`, options.cause === undefined ? undefined : { cause: options.cause });
+    const program = prefix.startsWith("radosgw-admin ") ? "" : "ceph ";
+    super(`${program}${prefix}: ${message} (${code})`, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
     this.prefix = prefix;
     this.words = message;

@@ -1,7 +1,7 @@
 # Sends commands to Ceph with librados. Each line of standard input is a request as JSON: {"id", "user", "monHost", "key", "command", "input",
 # "target", "timeoutSeconds"}. The key is passed only this way. Each answer is one line of JSON: {"id", "ret", "out", "outs", "connected"}.
 # A request without "id" is the only one. Requests with "id" run side by side on one connection, until standard input ends.
-import json, os, signal, sys, threading
+import json, os, signal, subprocess, sys, threading
 from typing import TYPE_CHECKING
 
 from .client_commands import run_in_client
@@ -60,8 +60,23 @@ def send(cluster: "rados.Rados", asked: dict) -> tuple:
     return cluster.osd_command(target["id"], asked["command"], data)
 
 
+# Answers with the negated exit code, or with an errno if the program gave none.
+def run_program(asked: dict) -> tuple:
+    target = asked["target"]
+    try:
+        ended = subprocess.run(target["command"], input=asked["input"].encode(), env={**os.environ, **target["env"]}, capture_output=True, timeout=asked["timeoutSeconds"])
+    except subprocess.TimeoutExpired:
+        return -ETIMEDOUT, b"", ""
+    except OSError as e:
+        return -95, b"", "the container cannot run the program: %s" % e
+    return -ended.returncode, ended.stdout, ended.stderr.decode("utf-8", "replace")
+
+
 def serve(asked: dict) -> None:
     is_only = "id" not in asked
+    if asked["target"]["type"] == "program":
+        ret, out, outs = run_program(asked)
+        return answer(asked, True, ret, out, outs, is_last=is_only)
     # RBD's library can block all threads of a connection
     is_apart = is_only or asked["target"]["type"] == "client"
     try:

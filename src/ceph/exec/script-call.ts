@@ -5,6 +5,7 @@ import type { CephCommand, CephCommandOptions, CephIdentity } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
 import { defaultTimeoutMs } from "../limits.ts";
 import { needsOwnMgrSession, parseTarget } from "../target.ts";
+import { decodeRadosgwAdmin, isRadosgwAdmin, radosgwAdminCall } from "./radosgw-admin.ts";
 
 /** A line of the script's output. */
 export type ScriptAnswer = CephAnswer & { readonly connected: boolean };
@@ -20,9 +21,14 @@ export function scriptRequest(identity: CephIdentity, command: CephCommand, opti
     monHost: identity.monHost,
     command: encodeCommand(command),
     input: options.input ?? "",
-    target: options.target === "mgr" && needsOwnMgrSession(command) ? { type: "mgrItself" } : parseTarget(options.target),
+    target: targetOf(identity, command, options),
     timeoutSeconds: Math.max(1, Math.ceil((options.timeoutMs ?? defaultTimeoutMs) / 1000)),
   };
+}
+
+function targetOf(identity: CephIdentity, command: CephCommand, { target }: CephCommandOptions): object {
+  if (isRadosgwAdmin(command)) return { type: "program", ...radosgwAdminCall(identity, command) };
+  return target === "mgr" && needsOwnMgrSession(command) ? { type: "mgrItself" } : parseTarget(target);
 }
 
 /** The script with its input for a single command. */
@@ -41,6 +47,7 @@ export function scriptCall(
  */
 export function decodeScriptAnswer(command: CephCommand, answer: ScriptAnswer): unknown {
   if (!answer.connected) throw connectError(command.prefix, answer.ret, answer.outs);
+  if (isRadosgwAdmin(command)) return decodeRadosgwAdmin(command, { exitCode: -answer.ret, stdout: answer.out, stderr: answer.outs });
   return decodeAnswer(command, answer);
 }
 

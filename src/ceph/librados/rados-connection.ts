@@ -3,6 +3,7 @@ import { connectError, decodeAnswer, encodeCommand } from "../answer.ts";
 import type { CephCommand, CephCommandOptions, CephIdentity } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
 import type { CachedConnection } from "../connection-cache.ts";
+import { decodeRadosgwAdmin, isRadosgwAdmin, radosgwAdminCall } from "../exec/radosgw-admin.ts";
 import type { RunProgram } from "../exec/run-program.ts";
 import { readScriptAnswer, scriptCall } from "../exec/script-call.ts";
 import { withinLimits } from "../limits.ts";
@@ -33,6 +34,7 @@ export class RadosConnection implements CachedConnection {
   readonly #mons = createLane(2);
   readonly #daemons = createLane(1);
   readonly #clients = createLane(1);
+  readonly #radosgwAdmins = createLane(2);
   readonly #retiring = new Set<Promise<void>>();
   #session: RadosSession | undefined;
 
@@ -65,6 +67,7 @@ export class RadosConnection implements CachedConnection {
 
   async #send(command: CephCommand, options: CephCommandOptions, givenUp: AbortSignal): Promise<unknown> {
     const target = parseTarget(options.target);
+    if (isRadosgwAdmin(command)) return this.#radosgwAdmins(givenUp, () => this.#runRadosgwAdmin(command, options, givenUp));
     if (target.type === "client" || (target.type === "mgr" && needsOwnMgrSession(command)))
       return this.#clients(givenUp, () => this.#runAsClient(command, options, givenUp));
     const lane = target.type === "mon" ? this.#mons : this.#daemons;
@@ -88,6 +91,15 @@ export class RadosConnection implements CachedConnection {
       if (cause instanceof CephError) throw cause;
       throw new CephError("EOPNOTSUPP", command.prefix, "cannot run python3, which the operator's image contains", { cause });
     }
+  }
+
+  async #runRadosgwAdmin(command: CephCommand, { input = "" }: CephCommandOptions, signal: AbortSignal): Promise<unknown> {
+    const result = await this.#runProgram({ ...radosgwAdminCall(this.#identity, command), stdin: input }, { signal }).catch(
+      (cause: unknown) => {
+        throw new CephError("EOPNOTSUPP", command.prefix, "cannot run radosgw-admin, which the operator's image contains", { cause });
+      },
+    );
+    return decodeRadosgwAdmin(command, result);
   }
 
   async #connected(prefix: string): Promise<RadosSession> {

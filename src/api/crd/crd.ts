@@ -19,6 +19,8 @@ export interface CrdDefinition {
   /** A sentence. */
   readonly description: string;
   readonly columns: readonly Column[];
+  /** For `kubectl scale` and autoscalers. */
+  readonly scale?: { readonly specReplicasPath: string; readonly statusReplicasPath: string; readonly labelSelectorPath: string };
   readonly spec: z.ZodType;
   readonly status: z.ZodType;
 }
@@ -35,7 +37,7 @@ export const readyColumn: Readonly<Column> = column("Ready", "string", '.status.
 export const messageColumn: Readonly<Column> = column("Message", "string", '.status.conditions[?(@.type=="Ready")].message');
 
 /** The CustomResourceDefinition of a kind. */
-export function crdOf({ kind, plural, shortNames, description, columns, spec, status }: CrdDefinition) {
+export function crdOf({ kind, plural, shortNames, description, columns, scale, spec, status }: CrdDefinition) {
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
@@ -49,7 +51,7 @@ export function crdOf({ kind, plural, shortNames, description, columns, spec, st
           name: "v1",
           served: true,
           storage: true,
-          subresources: { status: {} },
+          subresources: { status: {}, ...(scale && { scale: { ...scale } }) },
           additionalPrinterColumns: columns.map((each) => ({ ...each })),
           schema: {
             openAPIV3Schema: {

@@ -11,7 +11,7 @@ export { ownerOfField } from "./apply/owner-of-field.ts";
 export { type CachedKube, type CachedKubeOptions, type CacheHealth, createCachedKube } from "./cache/cached-kube.ts";
 export type { CachedKind, KindHealth } from "./cache/held-kind.ts";
 export { createScopedKube, type ScopedKubeOptions } from "./cache/scoped-kube.ts";
-export { isSelected, type StoreChange } from "./cache/store.ts";
+export type { StoreChange } from "./cache/store.ts";
 export { type Backoff, backoffMs } from "./client/backoff.ts";
 export { type DeleteOutcome, type DeleteTeller, tellsDeletes } from "./client/delete-outcome.ts";
 export { explainFailure } from "./client/explain-failure.ts";
@@ -46,6 +46,7 @@ export {
   type PodSpec,
   type PodTemplateSpec,
   type Probe,
+  ReplicaSet,
   type ResourceRequirements,
   Secret,
   Service,
@@ -59,8 +60,10 @@ export type {
   DeleteOptions,
   Kube,
   KubeReader,
+  LabelExpression,
   ListSelection,
   MergePatch,
+  Selector,
   WatchEvent,
   WatchOptions,
   WriteOptions,
@@ -83,5 +86,7 @@ export { isOwnedBy } from "./objects/is-owned-by.ts";
 export { isSameJson } from "./objects/is-same-json.ts";
 export { hasJobEnded, isOutdated, jobEnd, jobRetryMs, podsOfJob, retryAfter } from "./objects/jobs.ts";
 export { parseQuantity, sameQuantity } from "./objects/quantity.ts";
+export { isSelected } from "./objects/selection.ts";
 export { specVersionOf } from "./objects/spec-version.ts";
 export { escapeReferences, expandReferences } from "./objects/variable-references.ts";
+export { asStored, keyOf, type Stored, type StoredKube } from "./stored.ts";

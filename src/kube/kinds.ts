@@ -20,6 +20,7 @@ export type Secret = Typed<k8s.V1Secret>;
 export type ConfigMap = Typed<k8s.V1ConfigMap>;
 export type Service = Typed<k8s.V1Service>;
 export type Deployment = Typed<k8s.V1Deployment>;
+export type ReplicaSet = Typed<k8s.V1ReplicaSet>;
 export type Job = Typed<k8s.V1Job>;
 export type PersistentVolume = Typed<k8s.V1PersistentVolume>;
 export type PersistentVolumeClaim = Typed<k8s.V1PersistentVolumeClaim>;
@@ -57,6 +58,7 @@ export const Deployment = defineKind<Deployment>({
   namespaced: true,
   keepsManagers: true,
 });
+export const ReplicaSet = defineKind<ReplicaSet>({ apiVersion: "apps/v1", kind: "ReplicaSet", plural: "replicasets", namespaced: true });
 export const Job = defineKind<Job>({ apiVersion: "batch/v1", kind: "Job", plural: "jobs", namespaced: true, keepsManagers: true });
 export const PersistentVolume = defineKind<PersistentVolume>({
   apiVersion: "v1",

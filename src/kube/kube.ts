@@ -8,11 +8,27 @@ export interface KubeReader {
   list<T extends KubeObject>(kind: Kind<T>, selection?: ListSelection): Promise<T[]>;
 }
 
-export interface ListSelection {
-  /** Absent: every namespace. */
-  namespace?: string;
+/** Selects the objects that meet all of its requirements. */
+export interface Selector {
   /** Every one of these labels must have this value. */
   labels?: Readonly<Record<string, string>>;
+  /** Set-based requirements for labels, like the `matchExpressions` in a spec. */
+  expressions?: readonly LabelExpression[];
+  /** Values by path: `{ "spec.nodeName": "a", "status.phase": { not: "Failed" } }`. The API server knows only a few fields of each kind. */
+  fields?: Readonly<Record<string, string | { readonly not: string }>>;
+}
+
+/** A requirement for a label. `NotIn` also selects objects without the label. */
+export interface LabelExpression {
+  readonly key: string;
+  readonly operator: "In" | "NotIn" | "Exists" | "DoesNotExist";
+  readonly values?: readonly string[] | undefined;
+}
+
+/** Which objects to list. */
+export interface ListSelection extends Selector {
+  /** Absent: every namespace. */
+  namespace?: string;
   /** Only objects with an owner reference to this UID. */
   ownerUid?: string;
   /** Only events about the object with this UID. Must not be used with other kinds. */
@@ -39,7 +55,7 @@ export interface Kube extends KubeReader {
   /** Lists a collection with its version, from which to start `watch`. */
   listForWatch<T extends KubeObject>(
     kind: Kind<T>,
-    options?: Pick<WatchOptions, "namespace" | "labels" | "signal">,
+    options?: Pick<WatchOptions, "namespace" | keyof Selector | "signal">,
   ): Promise<{ items: T[]; resourceVersion: string }>;
 }
 
@@ -67,10 +83,9 @@ export interface DeleteOptions {
   gracePeriodSeconds?: number;
 }
 
-export interface WatchOptions {
+/** What to watch. An object that stops matching the selector is reported as deleted. */
+export interface WatchOptions extends Selector {
   namespace?: string;
-  /** Only objects with all of these labels: one that loses them is reported as deleted. */
-  labels?: Readonly<Record<string, string>>;
   /** Reports changes after this version; `gone` (HTTP 410) if it is too old. */
   resourceVersion: string;
   signal?: AbortSignal;

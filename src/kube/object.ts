@@ -82,3 +82,22 @@ export interface Kind<T extends KubeObject = KubeObject> {
 export function defineKind<T extends KubeObject>(kind: Omit<Kind<T>, "objectType">): Kind<T> {
   return kind;
 }
+
+/**
+ * Whether two kinds are the same resource of the API.
+ *
+ * @example isSameKind(Pod, { ...Pod, keepsManagers: true }) // true
+ */
+export function isSameKind(one: Kind, other: Kind): boolean {
+  return one.plural === other.plural && one.apiVersion === other.apiVersion;
+}
+
+/**
+ * The group of an API version; empty for the core group.
+ *
+ * @example groupOf("apps/v1") // "apps"
+ */
+export function groupOf(apiVersion: string): string {
+  const slash = apiVersion.indexOf("/");
+  return slash === -1 ? "" : apiVersion.slice(0, slash);
+}

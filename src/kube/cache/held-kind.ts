@@ -1,19 +1,18 @@
 import type { Clock } from "../clock.ts";
-import type { Kube, ListSelection } from "../kube.ts";
+import type { Kube, ListSelection, Selector } from "../kube.ts";
 import type { Logger } from "../logger.ts";
 import type { Kind, KubeObject } from "../object.ts";
+import { isSelected, isWithin, selectorOf } from "../objects/selection.ts";
 import { deepFreeze } from "./deep-freeze.ts";
 import { createKindCache, type KindCache } from "./kind-cache.ts";
 import { createReflector, type ReflectorTrouble } from "./reflector.ts";
-import { createObjectStore, isSelected, type ObjectStore, type StoreChange } from "./store.ts";
+import { createObjectStore, type ObjectStore, type StoreChange } from "./store.ts";
 
-/** A collection to cache. */
-export interface CachedKind<T extends KubeObject = KubeObject> {
+/** A collection to cache. With a selector, `get` finds no other objects, and a `list` that does not repeat it goes to the server. */
+export interface CachedKind<T extends KubeObject = KubeObject> extends Selector {
   kind: Kind<T>;
   /** Absent: every namespace. The same kind may be listed once for each of several namespaces. */
   namespace?: string;
-  /** Only objects with these labels are cached. `get` finds no others; a `list` without these labels goes to the server. */
-  labels?: Readonly<Record<string, string>>;
   /** Labels that selections often use. */
   labelKeys?: readonly string[];
   /** Removes unused fields in place, to save memory. `get` and `list` do not return them. */
@@ -69,7 +68,8 @@ export interface HeldKindOptions {
  * held.run(signal);
  */
 export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
-  const { kind, namespace, labels = {}, trim } = spec;
+  const { kind, namespace, trim } = spec;
+  const selector = selectorOf(spec);
   const { kube, clock, log, random, freeze, onChange, onProgress } = options;
   const store = createObjectStore<KubeObject>(spec.labelKeys);
   let synced = false;
@@ -100,7 +100,7 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
     kube: source,
     kind,
     namespace,
-    labels: spec.labels,
+    ...selector,
     sink: { ...cache, replace },
     clock,
     random,
@@ -111,12 +111,12 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
     holds: (of, where) =>
       of.plural === kind.plural && of.apiVersion === kind.apiVersion && (namespace === undefined || namespace === where),
     reader: (selection) => {
-      const isWithin = selection === undefined || Object.entries(labels).every(([name, value]) => selection.labels?.[name] === value);
+      const isCovered = selection === undefined || isWithin(selection, selector);
       // without permission to read the kind, the cache may be long out of date
-      return synced && isWithin && reflector.trouble()?.isForbidden !== true ? store : undefined;
+      return synced && isCovered && reflector.trouble()?.isForbidden !== true ? store : undefined;
     },
     // the watch never reports the deletion of an object that it does not select
-    wrote: (object) => (isSelected(object, { labels }) ? cache.wrote(copyOf(object)) : undefined),
+    wrote: (object) => (isSelected(object, selector) ? cache.wrote(copyOf(object)) : undefined),
     removed: (key, uid) => cache.removed(key, uid),
     isSynced: () => synced,
     hasLooked: () => looked,

@@ -1,9 +1,10 @@
 import { explainFailure, resourceName } from "../client/explain-failure.ts";
 import { type Clock, monotonicMs } from "../clock.ts";
-import type { Kube, WatchEvent } from "../kube.ts";
+import type { Kube, Selector, WatchEvent } from "../kube.ts";
 import { isKubeError, KubeError } from "../kube-error.ts";
 import type { Logger } from "../logger.ts";
 import type { Kind, KubeObject } from "../object.ts";
+import { selectorOf } from "../objects/selection.ts";
 import { nextReflectorState, type ReflectorOutcome, type ReflectorState } from "./reflector-state.ts";
 
 /** The destination for a reflector's data. Must not throw. */
@@ -34,13 +35,11 @@ export interface Reflector {
 /** A watch that has lasted longer than a refusal takes is healthy. */
 const surelyOpenMs = 45_000;
 
-export interface ReflectorOptions<T extends KubeObject> {
+export interface ReflectorOptions<T extends KubeObject> extends Selector {
   kube: Pick<Kube, "listForWatch" | "watch">;
   kind: Kind<T>;
   /** Absent: every namespace. */
   namespace?: string | undefined;
-  /** Only objects with these labels. */
-  labels?: Readonly<Record<string, string>> | undefined;
   sink: ReflectorSink<T>;
   clock: Clock;
   random: () => number;
@@ -60,8 +59,8 @@ export interface ReflectorOptions<T extends KubeObject> {
  * await reflector.run(signal);
  */
 export function createReflector<T extends KubeObject>(options: ReflectorOptions<T>): Reflector {
-  const { kube, kind, namespace, labels, sink, clock, random } = options;
-  const scope = { ...(namespace === undefined ? {} : { namespace }), ...(labels === undefined ? {} : { labels }) };
+  const { kube, kind, namespace, sink, clock, random } = options;
+  const scope = { ...(namespace === undefined ? {} : { namespace }), ...selectorOf(options) };
   const log = options.log.child({ resource: resourceName(kind), ...scope });
   let trouble: ReflectorTrouble | undefined;
   let watchingSince: number | undefined;

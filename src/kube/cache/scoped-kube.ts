@@ -1,4 +1,4 @@
-import type { Kind } from "../object.ts";
+import { isSameKind, type Kind } from "../object.ts";
 import { type CachedKube, type CachedKubeOptions, createCachedKube } from "./cached-kube.ts";
 import type { CachedKind, KindHealth } from "./held-kind.ts";
 import type { StoreChange } from "./store.ts";
@@ -141,8 +141,4 @@ async function tellRecovery({ cache }: Home, tell: () => void): Promise<void> {
   await cache.synced().then(tell, () => {
     // the home was dropped before
   });
-}
-
-function isSameKind(one: Kind, other: Kind): boolean {
-  return one.plural === other.plural && one.apiVersion === other.apiVersion;
 }

@@ -2,7 +2,8 @@ import { describe, expect, test } from "@jest/globals";
 import fc from "fast-check";
 import type { ListSelection } from "../kube.ts";
 import type { KubeObject } from "../object.ts";
-import { createObjectStore, isSelected } from "./store.ts";
+import { isSelected } from "../objects/selection.ts";
+import { createObjectStore } from "./store.ts";
 
 const object = (namespace: string, name: string, extra: Partial<KubeObject["metadata"]> = {}): KubeObject => ({
   apiVersion: "v1",

@@ -1,6 +1,6 @@
 import type { ListSelection } from "../kube.ts";
 import type { KubeObject, ObjectKey } from "../object.ts";
-import { isOwnedBy } from "../objects/is-owned-by.ts";
+import { isSelected } from "../objects/selection.ts";
 
 /** A change of an object in a store. A re-created object causes a deletion and an addition. */
 export type StoreChange<T extends KubeObject = KubeObject> =
@@ -125,20 +125,6 @@ function createIndexes<T extends KubeObject>(labelKeys: readonly string[]): Inde
       return best;
     },
   };
-}
-
-/**
- * Whether an object matches a selection.
- *
- * @example const pods = all.filter((pod) => isSelected(pod, { labels: { app: "web" } }));
- */
-export function isSelected(object: KubeObject, selection: ListSelection): boolean {
-  const { namespace, labels } = object.metadata;
-  if (selection.namespace !== undefined && namespace !== selection.namespace) return false;
-  if (selection.ownerUid !== undefined && !isOwnedBy(object, selection.ownerUid)) return false;
-  if (selection.about !== undefined && (object as { involvedObject?: { uid?: string } }).involvedObject?.uid !== selection.about)
-    return false;
-  return Object.entries(selection.labels ?? {}).every(([key, value]) => labels?.[key] === value);
 }
 
 function isSameVersion(a: KubeObject, b: KubeObject): boolean {

@@ -1,18 +1,16 @@
-import type { ListSelection } from "../kube.ts";
+import type { ListSelection, Selector } from "../kube.ts";
 import { isKubeError } from "../kube-error.ts";
 import type { Kind, KubeObject } from "../object.ts";
 import { cleanObject } from "../objects/clean-object.ts";
 import { isOwnedBy } from "../objects/is-owned-by.ts";
+import { selectorQuery } from "../objects/selection.ts";
 import type { Send } from "./http-sender.ts";
 import { collectionPath } from "./request-path.ts";
 
 /** The parameters of a list request. */
-export interface ListQuery {
+export interface ListQuery extends Selector {
   /** Absent: every namespace. */
   namespace?: string;
-  /** Every one of these labels must have this value. */
-  labels?: Readonly<Record<string, string>>;
-  fieldSelector?: string;
   signal?: AbortSignal;
 }
 
@@ -34,11 +32,11 @@ export async function listPages<T extends KubeObject>(
   kind: Kind<T>,
   query: ListQuery,
 ): Promise<{ items: T[]; resourceVersion: string }> {
-  const { namespace, labels, fieldSelector, signal } = query;
-  const labelSelector = labelSelectorOf(labels);
+  const { namespace, signal } = query;
+  const selectors = selectorQuery(query);
   const what = `list ${kind.plural}${namespace === undefined ? "" : ` in ${namespace}`}`;
   const page = async (limit: string | undefined, token: string | undefined) => {
-    const path = collectionPath(kind, namespace, { limit, continue: token, labelSelector, fieldSelector });
+    const path = collectionPath(kind, namespace, { limit, continue: token, ...selectors });
     const request = { method: "GET" as const, path, what, ...(signal === undefined ? {} : { signal }) };
     return (await send("list", kind, request)) as ListBody<T>;
   };
@@ -67,24 +65,9 @@ export async function listPages<T extends KubeObject>(
  * @example const pods = await listSelected(send, Pod, { namespace: "default", labels: { app: "web" } });
  */
 export async function listSelected<T extends KubeObject>(send: Send, kind: Kind<T>, selection: ListSelection): Promise<T[]> {
-  const { namespace, labels, ownerUid, about } = selection;
-  const { items } = await listPages(send, kind, {
-    ...(namespace === undefined ? {} : { namespace }),
-    ...(labels === undefined ? {} : { labels }),
-    ...(about === undefined ? {} : { fieldSelector: `involvedObject.uid=${about}` }),
-  });
+  const { ownerUid, about, ...query } = selection;
+  const fields = { ...query.fields, ...(about === undefined ? {} : { "involvedObject.uid": about }) };
+  const { items } = await listPages(send, kind, { ...query, fields });
   if (ownerUid === undefined) return items;
   return items.filter((item) => isOwnedBy(item, ownerUid));
-}
-
-/**
- * The labels as a label selector for a query; undefined without labels.
- *
- * @example labelSelectorOf({ app: "web", tier: "front" }) // "app=web,tier=front"
- */
-export function labelSelectorOf(labels: Readonly<Record<string, string>> = {}): string | undefined {
-  const selector = Object.entries(labels)
-    .map(([name, value]) => `${name}=${value}`)
-    .join(",");
-  return selector === "" ? undefined : selector;
 }

@@ -4,8 +4,8 @@ import { withRenewedCredentials } from "../credentials/renew-credentials.ts";
 import type { WatchEvent, WatchOptions } from "../kube.ts";
 import { KubeError } from "../kube-error.ts";
 import type { Kind, KubeObject } from "../object.ts";
+import { selectorQuery } from "../objects/selection.ts";
 import { errorFromAnswer } from "./error-from-answer.ts";
-import { labelSelectorOf } from "./http-list.ts";
 import type { HttpTransport, TransportRequest } from "./http-transport.ts";
 import { collectionPath } from "./request-path.ts";
 import { linesOf, parseWatchLine } from "./watch-stream.ts";
@@ -62,7 +62,7 @@ export async function* httpWatch<T extends KubeObject>(
     path: collectionPath(kind, options.namespace, {
       watch: "true",
       allowWatchBookmarks: "true",
-      labelSelector: labelSelectorOf(options.labels),
+      ...selectorQuery(options),
       resourceVersion: options.resourceVersion,
       timeoutSeconds: String(timeoutSeconds),
     }),

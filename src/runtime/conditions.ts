@@ -34,6 +34,37 @@ export function setCondition<C extends Condition>(conditions: C[], update: Condi
   return old === undefined ? [...conditions, next] : conditions.map((condition) => (condition === old ? next : condition));
 }
 
+/** The fields of an object that have its conditions. */
+export interface WithConditions<C> {
+  readonly metadata: { readonly generation?: number | undefined };
+  readonly status?: { readonly conditions?: readonly C[] | undefined } | undefined;
+}
+
+/**
+ * An object's condition of this type. Undefined if it has none, or if the condition is about an earlier spec.
+ *
+ * @example const why = currentCondition(widget, "Ready")?.message ?? "The Widget has not been reconciled yet.";
+ */
+export function currentCondition<C extends { type: string; observedGeneration?: number | undefined }>(
+  object: WithConditions<C> | undefined,
+  type: string,
+): C | undefined {
+  const found = object?.status?.conditions?.find((condition) => condition.type === type);
+  return found?.observedGeneration === undefined || found.observedGeneration === object?.metadata.generation ? found : undefined;
+}
+
+/**
+ * Whether an object exists, and its condition of this type is True for its present spec.
+ *
+ * @example if (isConditionTrue(await kube.get(Job, { namespace: "default", name: "backup" }), "Complete")) log.info("Done");
+ */
+export function isConditionTrue(
+  object: WithConditions<{ type: string; status: string; observedGeneration?: number | undefined }> | undefined,
+  type: string,
+): boolean {
+  return currentCondition(object, type)?.status === "True";
+}
+
 function saysTheSame(old: Condition, update: ConditionUpdate): boolean {
   return (
     old.status === update.status &&

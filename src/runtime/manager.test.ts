@@ -1,9 +1,10 @@
 import { describe, expect, test } from "@jest/globals";
 import { silentLogger } from "../kube/logger.ts";
 import { createVirtualClock, type VirtualClock } from "../simkube/virtual-clock.ts";
+import { createManager } from "./controller-manager.ts";
 import { startHealthServer } from "./health-server.ts";
 import type { LeaderElection } from "./leader-election.ts";
-import { createManager, type ManagerEnd, type ManagerOptions } from "./manager.ts";
+import type { ManagerEnd, ManagerOptions } from "./manager.ts";
 
 interface World {
   clock: VirtualClock;

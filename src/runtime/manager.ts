@@ -49,18 +49,11 @@ const lastStepMs = 2_000;
 const complaintMs = 10_000;
 
 /**
- * Runs caches and controllers, with leader election, health checks and graceful shutdown.
+ * Runs caches and controllers, with leader election, health checks and graceful shutdown. `createManager` states the guarantees.
  *
- * Guarantees: controllers run only after all caches have synced, and only while this process is the leader. A standby keeps its caches warm
- * and is ready. On shutdown no new pass starts, running passes may finish, events are written, and then the Lease is released. The Lease is
- * renewed while passes finish; if a pass does not, the Lease is left to expire. Shutdown takes at most `drainMs` plus 6 s.
- *
- * @example
- * const manager = createManager({ clock: systemClock, log, caches: [cache], controllers: [controller], election, events });
- * const { exitCode } = await manager.run(stop);
- * process.exit(exitCode);
+ * @example const { exitCode } = await manageParts({ clock, log, caches: [cache], controllers: [controller] }).run(signal);
  */
-export function createManager(options: ManagerOptions): Manager {
+export function manageParts(options: ManagerOptions): Manager {
   const { clock, log, caches, controllers, election, events, drainMs = 10_000 } = options;
 
   const lead = async (stop: AbortSignal): Promise<ManagerEnd> => {

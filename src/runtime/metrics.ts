@@ -6,7 +6,7 @@ import { createReadinessGauge, type Readiness } from "./readiness.ts";
 import type { WorkQueueObserver, WorkQueueState } from "./work-queue.ts";
 import { createWorkQueueMetrics } from "./work-queue-metrics.ts";
 
-/** All metrics of the runtime. `make manifests` lists them in docs/reference/metrics.md. */
+/** All metrics of the runtime. */
 export interface RuntimeMetrics {
   /** Metrics of one controller. Times are in milliseconds. */
   controller(name: string, maxConcurrentReconciles: number): ControllerMetrics;
@@ -28,31 +28,32 @@ export interface RuntimeMetrics {
 export type EventOutcome = "created" | "counted" | "dropped";
 
 /**
- * Registers the runtime's metrics in `registry`. Must be called only once for each registry.
+ * Registers the runtime's metrics in `registry`. Must be called only once for each registry. Those that controller-runtime also has keep its
+ * names; the others start with `prefix`, which is the name of this package if absent.
  *
  * @example
- * const metrics = createRuntimeMetrics(new Registry());
+ * const metrics = createRuntimeMetrics(new Registry(), { prefix: "widgets" });
  * metrics.kubeRequest({ verb: "get", kind: "Pod", code: "200", seconds: 0.004 });
  */
-export function createRuntimeMetrics(registry: Registry): RuntimeMetrics {
+export function createRuntimeMetrics(registry: Registry, { prefix = "jackdaw" }: { readonly prefix?: string } = {}): RuntimeMetrics {
   const registers = [registry];
   const controllers = createControllerMetrics(registry);
   const queues = createWorkQueueMetrics(registry);
   const requests = new Counter({
-    name: "jackdaw_kube_requests_total",
+    name: `${prefix}_kube_requests_total`,
     help: "Requests to the Kubernetes API server, including retries. A watch counts when it is answered.",
     labelNames: ["verb", "kind", "code"] as const,
     registers,
   });
   const requestSeconds = new Histogram({
-    name: "jackdaw_kube_request_duration_seconds",
+    name: `${prefix}_kube_request_duration_seconds`,
     help: "Response time of the Kubernetes API server.",
     labelNames: ["verb"] as const,
     buckets: [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30],
     registers,
   });
   const watchRestarts = new Counter({
-    name: "jackdaw_watch_restarts_total",
+    name: `${prefix}_watch_restarts_total`,
     help: "Watches opened or refused after the first of their kind. One in 5 to 10 minutes is normal.",
     labelNames: ["kind", "code"] as const,
     registers,
@@ -64,12 +65,12 @@ export function createRuntimeMetrics(registry: Registry): RuntimeMetrics {
     registers,
   });
   const events = new Counter({
-    name: "jackdaw_events_total",
+    name: `${prefix}_events_total`,
     help: "Kubernetes events.",
     labelNames: ["outcome"] as const,
     registers,
   });
-  const caches = createCacheGauges(registry);
+  const caches = createCacheGauges(registry, prefix);
   const watched = new Set<string>();
   return {
     controller: controllers,
@@ -82,14 +83,14 @@ export function createRuntimeMetrics(registry: Registry): RuntimeMetrics {
       watched.add(kind);
     },
     caches,
-    objects: createReadinessGauge(registry),
+    objects: createReadinessGauge(registry, prefix),
     leading: (lease, isLeader) => leading.set({ name: lease }, isLeader ? 1 : 0),
     event: (outcome) => events.inc({ outcome }),
   };
 }
 
 /** Gauges of the caches' contents, read from the function that was set last. */
-function createCacheGauges(registry: Registry): RuntimeMetrics["caches"] {
+function createCacheGauges(registry: Registry, prefix: string): RuntimeMetrics["caches"] {
   let askCaches: () => CacheHealth = () => ({ synced: true, details: [], kinds: [] });
   const cacheGauge = (name: string, help: string, valueOf: (kind: CacheHealth["kinds"][number]) => number): void => {
     const gauge = new Gauge({
@@ -103,8 +104,8 @@ function createCacheGauges(registry: Registry): RuntimeMetrics["caches"] {
       },
     });
   };
-  cacheGauge("jackdaw_cache_objects", "Objects in the cache.", ({ objects }) => objects);
-  cacheGauge("jackdaw_cache_following", "1 if the cache for the kind is synced and being watched, else 0.", ({ synced, trouble }) =>
+  cacheGauge(`${prefix}_cache_objects`, "Objects in the cache.", ({ objects }) => objects);
+  cacheGauge(`${prefix}_cache_following`, "1 if the cache for the kind is synced and being watched, else 0.", ({ synced, trouble }) =>
     synced && trouble === undefined ? 1 : 0,
   );
   return (health) => {

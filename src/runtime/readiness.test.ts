@@ -25,7 +25,7 @@ test("the metric shows the objects at the time of the scrape, in seconds", async
   const registry = new Registry();
   const web: Readiness = { kind: "Widget", namespace: "default", name: "web", notReadyMs: 2500 };
   let objects = [web, { ...web, name: "old" }];
-  createReadinessGauge(registry)(() => Promise.resolve(objects));
+  createReadinessGauge(registry, "jackdaw")(() => Promise.resolve(objects));
   await registry.metrics();
 
   objects = [web];

@@ -1,4 +1,6 @@
 import { Gauge, type Registry } from "prom-client";
+import type { CachedKube } from "../kube/cache/cached-kube.ts";
+import type { Kind } from "../kube/object.ts";
 import type { Condition } from "./conditions.ts";
 
 /** How long one object has not been Ready. */
@@ -36,13 +38,13 @@ export function notReadyMs({ metadata, status }: ConditionedObject, now: number)
  * Registers the metric of objects that are not Ready, and returns a function that sets its source, which each scrape calls.
  *
  * @example
- * const objects = createReadinessGauge(new Registry());
+ * const objects = createReadinessGauge(new Registry(), "widgets");
  * objects(() => Promise.resolve([{ kind: "Widget", namespace: "default", name: "web", notReadyMs: 60_000 }]));
  */
-export function createReadinessGauge(registry: Registry): (read: () => Promise<readonly Readiness[]>) => void {
+export function createReadinessGauge(registry: Registry, prefix: string): (read: () => Promise<readonly Readiness[]>) => void {
   let source: () => Promise<readonly Readiness[]> = () => Promise.resolve([]);
   const gauge = new Gauge({
-    name: "jackdaw_object_not_ready_seconds",
+    name: `${prefix}_object_not_ready_seconds`,
     help: "Time for which the object has not been Ready; 0 while it is.",
     labelNames: ["kind", "namespace", "name"] as const,
     registers: [registry],
@@ -55,4 +57,31 @@ export function createReadinessGauge(registry: Registry): (read: () => Promise<r
   return (read) => {
     source = read;
   };
+}
+
+/**
+ * How long each cached object of these kinds has not been Ready. Only for metrics: passes do not decide by a status. Omits kinds that the
+ * cache cannot read, so that a scrape never waits for the API server.
+ *
+ * @param options `namespace`: the only namespace that is cached, if set; `now`: milliseconds since 1970.
+ * @example metrics.objects(() => readReadiness(cache, [Widget], { now: clock.now() }));
+ */
+export async function readReadiness(
+  cache: Pick<CachedKube, "health" | "list">,
+  kinds: readonly Kind[],
+  options: { readonly namespace?: string | undefined; readonly now: number },
+): Promise<Readiness[]> {
+  const { namespace, now } = options;
+  const health = cache.health().kinds;
+  const isCached = ({ kind }: Kind) => health.some((each) => each.kind === kind && each.synced && each.trouble?.isForbidden !== true);
+  const lists = kinds.filter(isCached).map(async (kind) => {
+    const objects = await cache.list(kind, namespace === undefined ? {} : { namespace });
+    return objects.map((object) => ({
+      kind: kind.kind,
+      namespace: object.metadata.namespace ?? "",
+      name: object.metadata.name ?? "",
+      notReadyMs: notReadyMs(object as ConditionedObject, now),
+    }));
+  });
+  return (await Promise.all(lists)).flat();
 }

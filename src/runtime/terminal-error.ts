@@ -7,8 +7,11 @@
  */
 export class TerminalError extends Error {
   override readonly name = "TerminalError";
+  /** The reason of the event, and of the condition `Ready`. */
+  readonly reason: "InvalidSpec" | "ReconcileFailed";
 
-  constructor(message: string, options: { cause?: unknown } = {}) {
+  constructor(message: string, options: { cause?: unknown; reason?: TerminalError["reason"] } = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
+    this.reason = options.reason ?? "ReconcileFailed";
   }
 }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { StoreChange } from "../kube/cache/store.ts";
-import type { Kind, KubeObject } from "../kube/object.ts";
+import { groupOf, type Kind, type KubeObject } from "../kube/object.ts";
 import type { Request } from "./reconciler.ts";
 
 /** Maps changes of objects of one kind to the requests that they trigger. */
@@ -25,7 +25,7 @@ export function triggerSelf<T extends KubeObject>(kind: Kind<T>): Trigger {
 }
 
 /**
- * Every change of an object of `kind` triggers its owners of kind `owner` in the same namespace.
+ * Every change of an object of `kind` triggers its owners of kind `owner`, which are in the same namespace or cluster-scoped.
  *
  * @example const triggers = [triggerOwner(ConfigMap, Widget)];
  */
@@ -33,7 +33,7 @@ export function triggerOwner<T extends KubeObject>(kind: Kind<T>, owner: Kind): 
   const ownersOf = (object: KubeObject): Request[] =>
     (object.metadata.ownerReferences ?? [])
       .filter((reference) => reference.kind === owner.kind && groupOf(reference.apiVersion) === groupOf(owner.apiVersion))
-      .map((reference) => ({ namespace: object.metadata.namespace ?? "", name: reference.name }));
+      .map((reference) => ({ namespace: owner.namespaced ? (object.metadata.namespace ?? "") : "", name: reference.name }));
   return { kind, requestsFor: (change) => forOldAndNew(change, ownersOf) };
 }
 
@@ -92,10 +92,4 @@ function contentOf({ metadata: _metadata, status: _status, ...content }: WithSta
 
 function requestOf({ metadata: { namespace = "", name = "" } }: KubeObject): Request {
   return { namespace, name };
-}
-
-/** The API group, "" for the core group: an owner's API version does not matter. */
-function groupOf(apiVersion: string): string {
-  const slash = apiVersion.indexOf("/");
-  return slash === -1 ? "" : apiVersion.slice(0, slash);
 }

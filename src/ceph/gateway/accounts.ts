@@ -1,0 +1,32 @@
+import type { Ceph } from "../ceph.ts";
+import { askAdminOps } from "./admin-ops.ts";
+import { type Gateway, unlessRefused } from "./gateway.ts";
+
+/** An account of an object store, which owns the buckets of its users. Ceph has them from version 19 on. */
+export interface RgwAccount {
+  /** `RGW` and 17 digits. */
+  readonly id: string;
+  readonly name: string;
+}
+
+const path = "/admin/account";
+
+/** The account; undefined if it does not exist. Before Ceph 19, refused with `MethodNotAllowed`. */
+export function getAccount(ceph: Ceph, gateway: Gateway, id: string): Promise<RgwAccount | undefined> {
+  return unlessRefused(askAdminOps(ceph, gateway, { prefix: "rgw account get", method: "GET", path, parameters: { id } }), "NoSuchKey");
+}
+
+/** Creates an account. Refused with `AccountAlreadyExists` if another one has its id or its name. */
+export async function createAccount(ceph: Ceph, gateway: Gateway, { id, name }: RgwAccount): Promise<void> {
+  await askAdminOps(ceph, gateway, { prefix: "rgw account create", method: "POST", path, parameters: { id, name } });
+}
+
+/** Gives an account another name. Refused with `BucketAlreadyExists` if another account has it. */
+export async function renameAccount(ceph: Ceph, gateway: Gateway, { id, name }: RgwAccount): Promise<void> {
+  await askAdminOps(ceph, gateway, { prefix: "rgw account modify", method: "PUT", path, parameters: { id, name } });
+}
+
+/** Removes an account, if it exists. Refused with `BucketNotEmpty` while it has users, and with `BucketAlreadyExists` while it has buckets. */
+export async function removeAccount(ceph: Ceph, gateway: Gateway, id: string): Promise<void> {
+  await unlessRefused(askAdminOps(ceph, gateway, { prefix: "rgw account rm", method: "DELETE", path, parameters: { id } }), "NoSuchKey");
+}

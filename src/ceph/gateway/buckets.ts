@@ -1,0 +1,71 @@
+import type { Ceph } from "../ceph.ts";
+import { askAdminOps, quotaParameters, type RgwQuota } from "./admin-ops.ts";
+import { askGateway, type Gateway, unlessRefused } from "./gateway.ts";
+
+/** A bucket, as Admin Ops shows it. */
+export interface RgwBucket {
+  readonly bucket: string;
+  /** The id of a user or an account. */
+  readonly owner: string;
+  readonly bucket_quota: RgwQuota;
+}
+
+const path = "/admin/bucket";
+
+/** The names of all buckets, sorted; with `uid`, those of that user or of its account. */
+export async function listBuckets(ceph: Ceph, gateway: Gateway, uid?: string): Promise<string[]> {
+  // Ceph 20 sends no list for a user that does not exist
+  const names = await askAdminOps<string[] | "">(ceph, gateway, { prefix: "rgw bucket ls", method: "GET", path, parameters: { uid } });
+  return names === "" ? [] : names.toSorted();
+}
+
+/** The bucket; undefined if it does not exist. */
+export function getBucket(ceph: Ceph, gateway: Gateway, bucket: string): Promise<RgwBucket | undefined> {
+  return unlessRefused(
+    askAdminOps(ceph, gateway, { prefix: "rgw bucket get", method: "GET", path, parameters: { bucket } }),
+    "NoSuchBucket",
+  );
+}
+
+/** Makes a user the owner of a bucket. */
+export async function linkBucket(ceph: Ceph, gateway: Gateway, bucket: string, uid: string): Promise<void> {
+  await askAdminOps(ceph, gateway, { prefix: "rgw bucket link", method: "PUT", path, parameters: { bucket, uid } });
+}
+
+/** Sets the limits of one bucket. `uid` is its owner, or a user of the account that owns it. */
+export async function setBucketQuota(ceph: Ceph, gateway: Gateway, bucket: string, uid: string, quota: RgwQuota): Promise<void> {
+  const parameters = { bucket, uid, ...quotaParameters(quota) };
+  await askAdminOps(ceph, gateway, { prefix: "rgw bucket quota set", method: "PUT", path, parameters });
+}
+
+/** Removes a bucket with all its objects, if it exists. After a timeout, RGW goes on. */
+export async function purgeBucket(ceph: Ceph, gateway: Gateway, bucket: string): Promise<void> {
+  const parameters = { bucket, "purge-objects": true };
+  await unlessRefused(askAdminOps(ceph, gateway, { prefix: "rgw bucket rm", method: "DELETE", path, parameters }), "NoSuchBucket");
+}
+
+/** Creates a bucket that belongs to the user of `owner`. Refused with `BucketAlreadyExists`, `InvalidBucketName` or `TooManyBuckets`. */
+export async function createBucket(ceph: Ceph, owner: Gateway, bucket: string): Promise<void> {
+  await askGateway(ceph, owner, { prefix: "s3 bucket create", method: "PUT", path: `/${bucket}` });
+}
+
+/** A document of a bucket that only its owner can read and write: the policy is JSON, the lifecycle XML. */
+export type BucketDocument = "policy" | "lifecycle";
+
+/** The policy, parsed, or the text of the lifecycle; undefined if the bucket has none. */
+export function getDocument(ceph: Ceph, owner: Gateway, bucket: string, document: BucketDocument): Promise<unknown> {
+  const answer = askGateway(ceph, owner, {
+    prefix: `s3 ${document} get`,
+    method: "GET",
+    path: `/${bucket}`,
+    parameters: { [document]: "" },
+  });
+  return unlessRefused(answer, "NoSuchBucketPolicy", "NoSuchLifecycleConfiguration");
+}
+
+/** Replaces the document; removes it if `body` is undefined. */
+export async function setDocument(ceph: Ceph, owner: Gateway, bucket: string, document: BucketDocument, body?: string): Promise<void> {
+  const place = { path: `/${bucket}`, parameters: { [document]: "" } };
+  if (body === undefined) await askGateway(ceph, owner, { prefix: `s3 ${document} rm`, method: "DELETE", ...place });
+  else await askGateway(ceph, owner, { prefix: `s3 ${document} set`, method: "PUT", ...place, body });
+}

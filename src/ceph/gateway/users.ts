@@ -1,0 +1,99 @@
+import type { Ceph, S3Keys } from "../ceph.ts";
+import { askAdminOps, quotaParameters, type RgwQuota } from "./admin-ops.ts";
+import { type Gateway, type GatewayRequest, unlessRefused } from "./gateway.ts";
+
+/** A user of an object store, as Admin Ops and radosgw-admin show it. */
+export interface RgwUser {
+  readonly user_id: string;
+  readonly display_name: string;
+  /** 0: any number; below 0: none. */
+  readonly max_buckets: number;
+  /** Sorted by access key. `user` is `id:name` for the key of a subuser. */
+  readonly keys: readonly { readonly user: string; readonly access_key: string; readonly secret_key: string }[];
+  /** `perm` is `read`, `write` or `*`. */
+  readonly caps: readonly { readonly type: string; readonly perm: string }[];
+  /** Such as `read, write, delete`, or `<none>`. */
+  readonly op_mask: string;
+  readonly user_quota: RgwQuota;
+  /** Only from Ceph 19 on; empty for a user outside accounts. */
+  readonly account_id?: string;
+}
+
+/** What a request sets in a user; the rest stays, or gets RGW's default. */
+export interface UserSettings {
+  readonly displayName: string;
+  readonly maxBuckets?: number | undefined;
+  readonly opMask?: string | undefined;
+}
+
+/** The user's own keys, without those of its subusers. */
+export function keysOf({ keys }: RgwUser): S3Keys[] {
+  return keys
+    .filter(({ user }) => !user.includes(":"))
+    .map(({ access_key, secret_key }) => ({ accessKey: access_key, secretKey: secret_key }));
+}
+
+const path = "/admin/user";
+
+/** The user; undefined if it does not exist. */
+export function getUser(ceph: Ceph, gateway: Gateway, uid: string): Promise<RgwUser | undefined> {
+  return unlessRefused(askAdminOps(ceph, gateway, { prefix: "rgw user get", method: "GET", path, parameters: { uid } }), "NoSuchUser");
+}
+
+const settingsOf = ({ displayName, maxBuckets, opMask }: UserSettings): GatewayRequest["parameters"] => ({
+  "display-name": displayName,
+  "max-buckets": maxBuckets,
+  "op-mask": opMask,
+});
+
+/** Creates a user, with a generated key if `hasKey`. Refused with `UserAlreadyExists`, also for a display name that its account has. */
+export async function createUser(
+  ceph: Ceph,
+  gateway: Gateway,
+  uid: string,
+  user: UserSettings & { readonly hasKey: boolean; readonly accountId?: string | undefined; readonly isRoot?: true },
+): Promise<void> {
+  const parameters = { uid, ...settingsOf(user), "generate-key": user.hasKey, "account-id": user.accountId, "account-root": user.isRoot };
+  await askAdminOps(ceph, gateway, { prefix: "rgw user create", method: "PUT", path, parameters });
+}
+
+/** Changes the settings of a user. */
+export async function modifyUser(ceph: Ceph, gateway: Gateway, uid: string, settings: UserSettings): Promise<void> {
+  await askAdminOps(ceph, gateway, { prefix: "rgw user modify", method: "POST", path, parameters: { uid, ...settingsOf(settings) } });
+}
+
+/** Removes a user, if it exists. Refused with `BucketAlreadyExists` while it owns a bucket. */
+export async function removeUser(ceph: Ceph, gateway: Gateway, uid: string): Promise<void> {
+  await unlessRefused(askAdminOps(ceph, gateway, { prefix: "rgw user rm", method: "DELETE", path, parameters: { uid } }), "NoSuchUser");
+}
+
+/** Sets the limits for all buckets of a user together. */
+export async function setUserQuota(ceph: Ceph, gateway: Gateway, uid: string, quota: RgwQuota): Promise<void> {
+  const parameters = { uid, "quota-type": "user", ...quotaParameters(quota) };
+  await askAdminOps(ceph, gateway, { prefix: "rgw user quota set", method: "PUT", path, parameters });
+}
+
+/** Adds or removes capabilities, such as `users=read;buckets=*`. */
+export async function changeCaps(ceph: Ceph, gateway: Gateway, uid: string, change: "add" | "rm", caps: string): Promise<void> {
+  const method = change === "add" ? "PUT" : "DELETE";
+  await askAdminOps(ceph, gateway, { prefix: `rgw caps ${change}`, method, path, parameters: { caps: "", uid, "user-caps": caps } });
+}
+
+/** Adds a key, or replaces the secret of one; RGW generates it if `keys` is missing. Refused with `KeyExists` if another user has it. */
+export async function putKey(ceph: Ceph, gateway: Gateway, uid: string, keys?: S3Keys): Promise<void> {
+  const given = keys === undefined ? { "generate-key": true } : { "access-key": keys.accessKey, "secret-key": keys.secretKey };
+  const parameters = { key: "", uid, "key-type": "s3", ...given };
+  await askAdminOps(ceph, gateway, {
+    prefix: "rgw key put",
+    method: "PUT",
+    path,
+    parameters,
+    secretArguments: ["access-key", "secret-key"],
+  });
+}
+
+/** Removes a key that the user has. */
+export async function removeKey(ceph: Ceph, gateway: Gateway, uid: string, accessKey: string): Promise<void> {
+  const parameters = { key: "", uid, "key-type": "s3", "access-key": accessKey };
+  await askAdminOps(ceph, gateway, { prefix: "rgw key rm", method: "DELETE", path, parameters, secretArguments: ["access-key"] });
+}

@@ -1,0 +1,51 @@
+import type { RgwAccount } from "../../ceph/gateway/accounts.ts";
+import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
+import type { RgwBucket } from "../../ceph/gateway/buckets.ts";
+import type { RgwUser } from "../../ceph/gateway/users.ts";
+
+/** What the gateways of one realm keep. A changed entry is replaced, not modified. */
+export interface SimRealmData {
+  readonly users: Map<string, RgwUser>;
+  readonly buckets: Map<string, SimBucket>;
+  readonly accounts: Map<string, RgwAccount>;
+}
+
+export interface SimBucket extends RgwBucket {
+  /** The number of objects in it; only tests change it. */
+  readonly objects: number;
+  readonly policy?: string | undefined;
+  readonly lifecycle?: string | undefined;
+}
+
+/** The data of a realm, which starts empty. */
+export function realmData(state: { realmData?: Map<string, SimRealmData> }, realm: string): SimRealmData {
+  state.realmData ??= new Map();
+  const data = state.realmData.get(realm) ?? { users: new Map(), buckets: new Map(), accounts: new Map() };
+  state.realmData.set(realm, data);
+  return data;
+}
+
+/** A user with RGW's defaults, and no key. */
+export function newUser(uid: string, displayName: string): RgwUser {
+  return {
+    user_id: uid,
+    display_name: displayName,
+    max_buckets: 1000,
+    keys: [],
+    caps: [],
+    op_mask: "read, write, delete",
+    user_quota: quotaOf(),
+  };
+}
+
+/** A key that no user of the realm has. */
+export function newKey({ users }: SimRealmData, uid: string, random: (n: number) => Uint8Array): RgwUser["keys"][number] {
+  const hex = (bytes: number) => Buffer.from(random(bytes)).toString("hex");
+  const taken = new Set([...users.values()].flatMap(({ keys }) => keys.map(({ access_key }) => access_key)));
+  const start = hex(8).toUpperCase();
+  // the random bytes of a test may be all zero
+  const accessKey = (count: number) => start + String(count).padStart(4, "0");
+  let count = 0;
+  while (taken.has(accessKey(count))) count += 1;
+  return { user: uid, access_key: accessKey(count), secret_key: hex(20) };
+}

@@ -1,0 +1,84 @@
+import { z } from "zod";
+import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import { childStatusFields } from "../shared/conditions-schema.ts";
+import { acts, keepsUnknown, text, whole } from "../shared/fields.ts";
+
+/** A map that the API server does not check, as with the CRDs that other provisioners of buckets install. */
+const anyMap = <T>(description: string) =>
+  z
+    .custom<Record<string, T>>(() => true)
+    .meta({ type: "object", ...keepsUnknown })
+    .describe(description)
+    .nullable()
+    .optional();
+
+/** The spec of an ObjectBucketClaim. */
+export const claimSpec = z
+  .object({
+    storageClassName: text("StorageClass that names the object store.").meta(acts("fixed")),
+    bucketName: text("Name of the bucket. The operator sets it if the name is generated, or in the StorageClass.").meta(acts("fixed")),
+    generateBucketName: text("Beginning of a generated name for the bucket.").meta(acts("fixed")),
+    additionalConfig: anyMap<unknown>(
+      "`maxObjects` and `maxSize`; if the operator allows them, also `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle` and `bucketOwner`.",
+    ).meta(acts("reset")),
+    objectBucketName: text("ObjectBucket to which the claim is bound. The operator sets it.").meta(acts("fixed")),
+  })
+  .describe("The requested bucket.");
+
+/** The status of an ObjectBucketClaim; only its provisioner writes it. */
+export const claimStatus = z
+  .object({ ...childStatusFields, phase: text("Pending or Bound.") })
+  .describe("Observed state of the claim. Only its provisioner writes it.");
+
+/** The spec of an ObjectBucket. */
+export const bucketSpec = z
+  .object({
+    storageClassName: text("StorageClass of the claim."),
+    reclaimPolicy: text("Delete or Retain: what happens to the bucket when the claim is deleted."),
+    claimRef: anyMap<string>("The claim."),
+    endpoint: z
+      .object({
+        bucketHost: text("Host of the gateways."),
+        bucketPort: whole("Port of the gateways.", { format: "int32" }),
+        bucketName: text("Name of the bucket."),
+        region: text("Region of the bucket."),
+        subRegion: text("Part of the region."),
+        additionalConfig: anyMap<unknown>("`additionalConfig` of the claim."),
+      })
+      .describe("Where the bucket is.")
+      .nullable()
+      .optional(),
+    authentication: anyMap<unknown>("Unused: the keys are in the claim's Secret."),
+    additionalState: anyMap<string>("The object store, and the user whose keys the claim gets."),
+  })
+  .describe("The bucket of a claim.");
+
+/** The status of an ObjectBucket. */
+export const bucketStatus = z.object({ phase: text("Bound or Released.") }).describe("Observed state of the bucket.");
+
+const phaseAndAge = [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp")] as const;
+
+/** The CustomResourceDefinition of ObjectBucketClaim. */
+export const claimCrd: Readonly<CrdDefinition> = {
+  apiVersion: "objectbucket.io/v1alpha1",
+  kind: "ObjectBucketClaim",
+  plural: "objectbucketclaims",
+  shortNames: ["obc", "obcs"],
+  description: "A request for a bucket, whose address and keys go to a ConfigMap and a Secret of the same name.",
+  columns: [column("Bucket", "string", ".spec.bucketName", "wide"), ...phaseAndAge, readyColumn, messageColumn],
+  spec: claimSpec,
+  status: claimStatus,
+};
+
+/** The CustomResourceDefinition of ObjectBucket. */
+export const bucketCrd: Readonly<CrdDefinition> = {
+  apiVersion: "objectbucket.io/v1alpha1",
+  scope: "Cluster",
+  kind: "ObjectBucket",
+  plural: "objectbuckets",
+  shortNames: ["ob", "obs"],
+  description: "The bucket to which an ObjectBucketClaim is bound.",
+  columns: [column("Bucket", "string", ".spec.endpoint.bucketName"), column("Reclaim", "string", ".spec.reclaimPolicy"), ...phaseAndAge],
+  spec: bucketSpec,
+  status: bucketStatus,
+};

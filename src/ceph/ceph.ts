@@ -17,6 +17,25 @@ export interface CephCommandOptions {
    * a command; a client runs it by itself, in a process of its own. `scripts/client_commands.py` contains all of these.
    */
   readonly target?: "mon" | "mgr" | "client" | `osd.${number}` | `mon.${string}`;
+  /** If set, the command is a request over HTTP to this gateway, and has no `target`; see `askGateway`. */
+  readonly gateway?: GatewayAccess;
+}
+
+/** The keys of a user of an object store. */
+export interface S3Keys {
+  readonly accessKey: string;
+  readonly secretKey: string;
+}
+
+/** What a client needs to talk to RGW. */
+export interface GatewayAccess {
+  /** Scheme, host and port. */
+  readonly url: string;
+  readonly keys: S3Keys;
+  /** Certificates in PEM form to trust, besides those of the system. */
+  readonly certificates?: string | undefined;
+  /** Whether to accept any certificate. */
+  readonly isInsecure?: boolean | undefined;
 }
 
 /**

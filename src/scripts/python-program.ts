@@ -6,6 +6,7 @@ import loader from "./loader.py";
 import partitions from "./partitions.py";
 import prepareOsds from "./prepare_osds.py";
 import runCommand from "./run_command.py";
+import sendHttp from "./send_http.py";
 import twoStepRule from "./two_step_rule.py";
 
 const modules = {
@@ -16,6 +17,7 @@ const modules = {
   partitions,
   prepare_osds: prepareOsds,
   run_command: runCommand,
+  send_http: sendHttp,
   two_step_rule: twoStepRule,
 } as const;
 

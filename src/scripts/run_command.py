@@ -73,6 +73,10 @@ def run_program(asked: dict) -> tuple:
 
 
 def serve(asked: dict) -> None:
+    if "http" in asked:
+        # loaded on demand, because it would slow down each process that runs a single command
+        from .send_http import send_http
+        return answer(asked, True, 0, json.dumps(send_http(asked["http"], asked["timeoutSeconds"])).encode())
     is_only = "id" not in asked
     if asked["target"]["type"] == "program":
         ret, out, outs = run_program(asked)

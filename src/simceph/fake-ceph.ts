@@ -4,6 +4,7 @@ import { CephError } from "../ceph/ceph-error.ts";
 import { isMutation } from "../ceph/is-mutation.ts";
 import { parseTarget } from "../ceph/target.ts";
 import type { Clock } from "../kube/index.ts";
+import { answerRequest } from "./gateway/answer-request.ts";
 import { authHandlers } from "./handlers/auth-handlers.ts";
 import { checkArguments } from "./handlers/check-arguments.ts";
 import { clientHandlers, rbdTaskHandlers } from "./handlers/client-handlers.ts";
@@ -157,7 +158,7 @@ export function createFakeCeph(options: FakeCephOptions): FakeCeph {
   const run = (command: CephCommand, given: CephCommandOptions, caller?: CephIdentity | string): unknown => {
     const known = clusters.answering(command.prefix, caller);
     const monsBefore = known.mons.map(({ name }) => name);
-    const result = handle({ state: known, command, input: given.input ?? "", now: clock.now(), random, version }, given);
+    const result = handle({ state: known, command, input: given.input ?? "", now: clock.now(), random, version }, given, view);
     for (const name of monsBefore) if (!known.mons.some((mon) => mon.name === name)) options.onMonRemoved?.(known.namespace, name);
     return decodeAnswer(command, { ret: 0, out: typeof result === "string" ? result : JSON.stringify(result), outs: "" });
   };
@@ -293,7 +294,8 @@ function ownDoors(
   };
 }
 
-function handle(call: SimCall, options: CephCommandOptions): unknown {
+function handle(call: SimCall, options: CephCommandOptions, view: DaemonView): unknown {
+  if (options.gateway !== undefined) return answerRequest(call, options.gateway, view);
   const { prefix } = call.command;
   const target = parseTarget(options.target);
   if (target.type === "mgr" && call.state.mgrs.length === 0) throw new CephError("timedOut", prefix, "no mgr is active");

@@ -11,8 +11,12 @@ export interface Column {
   readonly priority?: number;
 }
 
-/** One kind of `ceph.rook.io/v1`, from which its CustomResourceDefinition is built. */
+/** One kind, from which its CustomResourceDefinition is built. */
 export interface CrdDefinition {
+  /** Defaults to `ceph.rook.io/v1`. */
+  readonly apiVersion?: string;
+  /** Defaults to `Namespaced`. */
+  readonly scope?: "Cluster";
   readonly kind: string;
   readonly plural: string;
   readonly shortNames: readonly string[];
@@ -37,18 +41,31 @@ export const readyColumn: Readonly<Column> = column("Ready", "string", '.status.
 export const messageColumn: Readonly<Column> = column("Message", "string", '.status.conditions[?(@.type=="Ready")].message');
 
 /** The CustomResourceDefinition of a kind. */
-export function crdOf({ kind, plural, shortNames, description, columns, scale, spec, status }: CrdDefinition) {
+export function crdOf(definition: CrdDefinition) {
+  const {
+    apiVersion = "ceph.rook.io/v1",
+    scope = "Namespaced",
+    kind,
+    plural,
+    shortNames,
+    description,
+    columns,
+    scale,
+    spec,
+    status,
+  } = definition;
+  const [group = "", version = ""] = apiVersion.split("/");
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
-    metadata: { name: `${plural}.ceph.rook.io` },
+    metadata: { name: `${plural}.${group}` },
     spec: {
-      group: "ceph.rook.io",
+      group,
       names: { kind, listKind: `${kind}List`, plural, singular: kind.toLowerCase(), shortNames: [...shortNames] },
-      scope: "Namespaced",
+      scope,
       versions: [
         {
-          name: "v1",
+          name: version,
           served: true,
           storage: true,
           subresources: { status: {}, ...(scale && { scale: { ...scale } }) },
@@ -59,7 +76,7 @@ export function crdOf({ kind, plural, shortNames, description, columns, scale, s
               description,
               required: ["metadata", "spec"],
               properties: {
-                apiVersion: { type: "string", description: "ceph.rook.io/v1." },
+                apiVersion: { type: "string", description: `${apiVersion}.` },
                 kind: { type: "string", description: `${kind}.` },
                 metadata: { type: "object" },
                 spec: structuralSchema(spec),

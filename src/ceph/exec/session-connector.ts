@@ -2,7 +2,8 @@ import type { Clock, KubeReader, OpenPodSession } from "../../kube/index.ts";
 import type { CephCommand, CephCommandOptions, CephConnector, CephIdentity } from "../ceph.ts";
 import { CephError, isCephError } from "../ceph-error.ts";
 import { type CachedConnection, createConnectionCache } from "../connection-cache.ts";
-import { withinLimits } from "../limits.ts";
+import { exchange, type HttpAnswer } from "../gateway/exchange.ts";
+import { defaultTimeoutMs, withinLimits } from "../limits.ts";
 import { runningMonPods } from "./mon-pods.ts";
 import { decodeScriptAnswer, scriptRequest } from "./script-call.ts";
 import { openScriptSession, type ScriptSession } from "./script-session.ts";
@@ -46,6 +47,12 @@ function connect({ open, kube, clock }: SessionConnectorOptions, identity: CephI
   };
   const send = async (command: CephCommand, options: CephCommandOptions, givenUp: AbortSignal): Promise<unknown> => {
     const session = usable() ?? (await openAnother(command.prefix, givenUp));
+    const { gateway, input, timeoutMs = defaultTimeoutMs } = options;
+    if (gateway !== undefined)
+      return exchange(command, { gateway, input, now: clock.now() }, async (http) => {
+        const { out } = await session.ask(command.prefix, { http, timeoutSeconds: Math.ceil(timeoutMs / 1000) }, givenUp);
+        return JSON.parse(out) as HttpAnswer;
+      });
     try {
       return decodeScriptAnswer(command, await session.ask(command.prefix, scriptRequest(identity, command, options), givenUp));
     } catch (error) {

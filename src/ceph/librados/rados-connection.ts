@@ -6,6 +6,8 @@ import type { CachedConnection } from "../connection-cache.ts";
 import { decodeRadosgwAdmin, isRadosgwAdmin, radosgwAdminCall } from "../exec/radosgw-admin.ts";
 import type { RunProgram } from "../exec/run-program.ts";
 import { readScriptAnswer, scriptCall } from "../exec/script-call.ts";
+import { exchange } from "../gateway/exchange.ts";
+import { sendDirectly } from "../gateway/send-directly.ts";
 import { withinLimits } from "../limits.ts";
 import { needsOwnMgrSession, parseTarget } from "../target.ts";
 import { createLane } from "./lane.ts";
@@ -66,6 +68,8 @@ export class RadosConnection implements CachedConnection {
   }
 
   async #send(command: CephCommand, options: CephCommandOptions, givenUp: AbortSignal): Promise<unknown> {
+    const { gateway, input } = options;
+    if (gateway !== undefined) return exchange(command, { gateway, input, now: this.#clock.now() }, (sent) => sendDirectly(sent, givenUp));
     const target = parseTarget(options.target);
     if (isRadosgwAdmin(command)) return this.#radosgwAdmins(givenUp, () => this.#runRadosgwAdmin(command, options, givenUp));
     if (target.type === "client" || (target.type === "mgr" && needsOwnMgrSession(command)))

@@ -4,6 +4,7 @@ import type { HealthStatus } from "../../ceph/commands/health.ts";
 import type { PoolDetail } from "../../ceph/commands/pool.ts";
 import type { MonPort } from "../../ceph/mon-host.ts";
 import type { SimFsMap } from "./sim-filesystem.ts";
+import type { SimRealmData } from "./sim-realm-data.ts";
 
 /** The complete state of a simulated Ceph cluster. Times are milliseconds since 1970. */
 export interface SimState {
@@ -60,6 +61,8 @@ export interface SimState {
   /** By pool id: the omap keys of each object by name, prefixed with its RADOS namespace and a slash. */
   readonly objects: Map<number, Map<string, readonly string[]>>;
   readonly fsMap: SimFsMap;
+  /** Users, buckets and accounts of object stores, by realm; missing until `realmData` is first called. */
+  realmData?: Map<string, SimRealmData>;
   readonly mutes: Map<string, { sticky: boolean; ttl?: string }>;
   /** Kernel clients of the older protocol: `client.csi-rbd-node at 10.0.0.7`. */
   readonly oldClients: Set<string>;

@@ -2,7 +2,7 @@ import { copiesPerDomainOf, isErasureCoded, type PoolSpec, sizeOf, type WantedPo
 import type { Ceph } from "../ceph/ceph.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import type { CephStatus } from "../ceph/commands/cluster.ts";
-import type { CrushRule } from "../ceph/commands/crush.ts";
+import { type CrushRule, crushDump } from "../ceph/commands/crush.ts";
 import { inactivePgs, type StuckPg, undersizedPgs } from "../ceph/commands/pg.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { done, recheckDelay, type StepOutcome } from "../reconcile/outcome.ts";
@@ -34,11 +34,15 @@ export interface PoolFindings {
   readonly outcome: StepOutcome<PoolReason>;
   /** The pool, if it exists. */
   readonly pool: PoolDetail | undefined;
+  /** Whether clients can write to it, whatever else differs from the spec. */
+  readonly serves: boolean;
   /** Its actual failure domain, if known. */
   readonly failureDomain: string | undefined;
   /** Accepted differences from the spec. */
   readonly remarks: readonly string[];
 }
+
+const absent = { pool: undefined, serves: false, failureDomain: undefined, remarks: [] } as const;
 
 /** Seconds for which PGs may be inactive before the operator reports it. An OSD restart takes less. */
 const inactiveSeconds = 10;
@@ -53,14 +57,12 @@ export async function ensurePool(pass: PoolPass, wanted: WantedPool): Promise<Po
   let view = await lookAtPool(ceph, wanted);
   if (view.pool === undefined) {
     const creation = planCreation(view, wanted, pass.isForming);
-    if (creation.state === "obstacle")
-      return { outcome: outcomeOfObstacle(wanted.name, creation.obstacle), pool: undefined, failureDomain: undefined, remarks: [] };
+    if (creation.state === "obstacle") return { outcome: outcomeOfObstacle(wanted.name, creation.obstacle), ...absent };
     for (const action of creation.actions) await perform(ceph, wanted.name, action);
     view = await lookAtPool(ceph, wanted);
   }
   const before = view.pool;
-  if (before === undefined)
-    return { outcome: outcomeOfTrouble(wanted.name, { type: "notListed" }), pool: undefined, failureDomain: undefined, remarks: [] };
+  if (before === undefined) return { outcome: outcomeOfTrouble(wanted.name, { type: "notListed" }), ...absent };
   const plan = planSettings(view, before, wanted);
   const rejected = await performAll(ceph, wanted.name, plan.actions);
   // the findings describe the state after the changes
@@ -77,13 +79,27 @@ export async function ensurePool(pass: PoolPass, wanted: WantedPool): Promise<Po
   ];
   const lacking = isCountable(rule) ? shortage(pass, view, pool, wanted) : await unplaced(pass, pool, rule);
   const explained = (trouble: PoolTrouble | undefined) => trouble && outcomeOfTrouble(wanted.name, trouble, remarks);
-  const outcomes = [explained(rejected), obstacle, explained(lacking), explained(await service(pass, pool))];
+  const idle = await service(pass, pool);
+  const outcomes = [explained(rejected), obstacle, explained(lacking), explained(idle)];
   return {
     outcome: outcomes.find((outcome) => outcome !== undefined) ?? done,
     pool,
+    serves: idle === undefined && plan.obstacle?.type !== "poolOfAnother" && (lacking?.type !== "tooFewDomains" || lacking.canWrite),
     failureDomain: rule && failureDomainOf(rule),
     remarks,
   };
+}
+
+/** Whether a pool that the caller does not manage serves clients. */
+export async function isServing(pass: PoolPass, pool: PoolDetail): Promise<boolean> {
+  return (await service(pass, pool)) === undefined;
+}
+
+/** The spec for a new pool with as many copies as this replicated one, in the same type of failure domain. */
+export async function specOfCopies(ceph: Ceph, pool: PoolDetail): Promise<PoolSpec> {
+  const rule = ruleOf(await crushDump(ceph), pool);
+  const { root, failureDomain } = (rule && placesOf(rule)) ?? {};
+  return { replicated: { size: pool.size }, crushRoot: root, failureDomain };
 }
 
 /** Performs all actions, and reports those that Ceph rejected. */

@@ -61,10 +61,11 @@ function planErasureCoded(view: PoolView, wanted: WantedPool, places: Places): C
   return { state: "plan", actions };
 }
 
-function newPool({ name, spec }: WantedPool): Pick<NewPool, "name" | "pgNum" | "pgNumMin"> {
+function newPool({ name, spec, initialPgs }: WantedPool): Pick<NewPool, "name" | "pgNum" | "pgNumMin"> {
   const [least, asked] = [spec.parameters?.["pg_num_min"], spec.parameters?.["pg_num"]].map(
     (value) => Math.max(0, Number(value ?? 0)) || 0,
   );
+  if (initialPgs !== undefined && !least && !asked) return { name, pgNum: initialPgs, pgNumMin: initialPgs };
   return { name, pgNum: asked ?? 0, ...(least === undefined || least === 0 ? {} : { pgNumMin: least }) };
 }
 

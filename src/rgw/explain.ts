@@ -1,0 +1,25 @@
+/** Facts to report about the pools of a zone. */
+export type ZonePoolFact =
+  /** `isShared`: `sharedPools` names them; else the spec has no settings from which to create them. */
+  | { readonly type: "missing"; readonly pools: readonly string[]; readonly isShared: boolean }
+  | { readonly type: "notServing"; readonly pools: readonly string[] }
+  | { readonly type: "erasureCoded"; readonly pool: string }
+  /** The zone keeps these places, although the spec names others. */
+  | { readonly type: "kept"; readonly places: readonly string[] }
+  | { readonly type: "purging"; readonly place: string };
+
+/** The sentence for a fact. */
+export function explainZonePools(zone: string, fact: ZonePoolFact): string {
+  switch (fact.type) {
+    case "missing":
+      return `Zone ${zone} needs pools that do not exist: ${fact.pools.join(", ")}; ${fact.isShared ? "create them as CephBlockPools, or correct spec.sharedPools" : "set spec.metadataPool and spec.dataPool, or spec.sharedPools"}`;
+    case "notServing":
+      return `Zone ${zone} waits for the placement groups of pools ${fact.pools.join(", ")}`;
+    case "erasureCoded":
+      return `Pool ${fact.pool} is erasure coded, and cannot store the metadata of zone ${zone}; name a replicated pool in spec.sharedPools`;
+    case "kept":
+      return `zone ${zone} keeps using ${fact.places.slice(0, 3).join(", ")}${fact.places.length > 3 ? " and more" : ""}, although spec.sharedPools names other places: RGW does not move data`;
+    case "purging":
+      return `Removing the objects of zone ${zone} from ${fact.place}`;
+  }
+}

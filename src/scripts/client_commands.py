@@ -1,13 +1,19 @@
-# Commands that no daemon has: clients run them by themselves. They are in ceph/commands: rbd.ts, crush.ts and subvolume-groups.ts.
+# Commands that no daemon has: clients run them by themselves. They are in ceph/commands: rbd.ts, object.ts, crush.ts and subvolume-groups.ts.
 import json
+from typing import TYPE_CHECKING
 
 from .two_step_rule import create_two_step_rule
+
+if TYPE_CHECKING:
+    import rados
 
 
 # Returns the answer as text. Raises an error with an errno.
 def run_in_client(cluster, command):
     if command["prefix"] == "fs pin get":
         return json.dumps(pins_of(cluster, command["vol_name"], command["path"]))
+    if command["prefix"] == "rados purge namespaces":
+        return json.dumps(purge_namespaces(cluster, command["pool"], command["namespaces"]))
     if command["prefix"] == "crush rule create-two-step":
         create_two_step_rule(cluster, command)
     else:
@@ -27,6 +33,21 @@ def pins_of(cluster, filesystem, path):
         return {pin: value if math.isfinite(value) else None for pin, value in pins.items()}
     finally:
         client.shutdown()
+
+
+# Returns False if the time has run out before all objects were removed.
+def purge_namespaces(cluster: "rados.Rados", pool_name: str, namespaces: list) -> bool:
+    import contextlib, rados, time
+    end = time.monotonic() + 8
+    with cluster.open_ioctx(pool_name) as pool:
+        for namespace in filter(None, namespaces):
+            pool.set_namespace(namespace)
+            for found in pool.list_objects():
+                if time.monotonic() > end:
+                    return False
+                with contextlib.suppress(rados.ObjectNotFound):
+                    found.remove()
+    return True
 
 
 def change_rbd(cluster, command):

@@ -14,6 +14,8 @@ export interface WantedPool {
   readonly spec: PoolSpec;
   /** The CRUSH root if the spec has none. */
   readonly crushRoot: string;
+  /** The number of PGs, and their minimum, with which it is created if the spec names neither. Without it, Ceph chooses. */
+  readonly initialPgs?: number | undefined;
   /** Defaults for new pools in the CephCluster's cephConfig. */
   readonly defaults?: PoolDefaults;
 }

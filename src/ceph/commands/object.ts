@@ -39,3 +39,8 @@ async function ask(ceph: Ceph, osd: number, pool: string, object: string): Promi
     throw error;
   }
 }
+
+/** Removes objects of RADOS namespaces for a few seconds. Returns whether the namespaces are empty. */
+export async function purgeNamespaces(ceph: Ceph, pool: string, namespaces: readonly string[]): Promise<boolean> {
+  return (await ceph.command({ prefix: "rados purge namespaces", pool, namespaces }, { target: "client" })) === true;
+}

@@ -2,14 +2,16 @@ import { CephError } from "../../ceph/ceph-error.ts";
 import { pgState } from "../state/placement-groups.ts";
 import { isServed } from "../state/sim-filesystem.ts";
 import { addReplicatedRule } from "./crush-handlers.ts";
-import { refuse, type SimCall, type SimHandler, type SimHandlers, text } from "./sim-command.ts";
+import { rgwAdminHandlers } from "./rgw-admin-handlers.ts";
+import { list, refuse, type SimCall, type SimHandler, type SimHandlers, text } from "./sim-command.ts";
 
 type Objects = Map<string, readonly string[]>;
 
 const longestNamespace = 256;
 
-/** What clients do by themselves: to the CRUSH map, to the objects of a pool, and in a file system. */
+/** What clients do by themselves: to the CRUSH map, to the objects of a pool, in a file system, and with radosgw-admin. */
 export const clientHandlers: Readonly<SimHandlers> = {
+  ...rgwAdminHandlers,
   "crush rule create-two-step": (call) =>
     addReplicatedRule(call, { within: { copies: Number(text(call, "copies")), type: text(call, "sub_type") } }),
   "rbd namespace create": served((objects, call) => {
@@ -50,6 +52,13 @@ export const clientHandlers: Readonly<SimHandlers> = {
   "rados rm": served((objects, call) => {
     if (!objects.delete(inNamespace(call, text(call, "objname")))) throw refuse(call, "ENOENT", "refused with errno 2");
     return "";
+  }),
+  "rados purge namespaces": served((objects, call) => {
+    for (const name of objects.keys()) if (list(call, "namespaces").some((each) => name.startsWith(`${each}/`))) objects.delete(name);
+    const { rgw, realmData } = call.state;
+    const zone = [...(rgw?.zones.values() ?? [])].find(({ name }) => list(call, "namespaces").includes(`${name}.meta.root`));
+    for (const { id, name } of rgw?.realms.values() ?? []) if (id === zone?.realm_id) realmData?.delete(name);
+    return true;
   }),
   "fs pin get": (call) => {
     const { state, command } = call;

@@ -190,6 +190,10 @@ function remove(call: SimCall): string {
   if (ownerOf(state, found.pool) !== undefined) throw refuse(call, "EBUSY", `pool '${name}' is in use by CephFS`);
   state.pools.splice(state.pools.indexOf(found), 1);
   state.objects.delete(found.pool);
+  if (name === ".rgw.root") state.rgw = undefined;
+  // users and buckets outlive their realm until this pool is removed
+  if (name.endsWith(".rgw.meta"))
+    for (const realm of state.realmData?.keys() ?? []) if (state.rgw?.realms.has(realm) !== true) state.realmData?.delete(realm);
   // since 20, removing an erasure-coded pool also removes its rule
   const rule = state.crushRules.findIndex(({ rule_id }) => rule_id === found.crush_rule);
   if (

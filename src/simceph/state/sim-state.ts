@@ -5,6 +5,7 @@ import type { PoolDetail } from "../../ceph/commands/pool.ts";
 import type { MonPort } from "../../ceph/mon-host.ts";
 import type { SimFsMap } from "./sim-filesystem.ts";
 import type { SimRealmData } from "./sim-realm-data.ts";
+import type { SimRgw } from "./sim-rgw.ts";
 
 /** The complete state of a simulated Ceph cluster. Times are milliseconds since 1970. */
 export interface SimState {
@@ -63,6 +64,8 @@ export interface SimState {
   readonly fsMap: SimFsMap;
   /** Users, buckets and accounts of object stores, by realm; missing until `realmData` is first called. */
   realmData?: Map<string, SimRealmData>;
+  /** Realms, zonegroups and zones; missing until `rgwOf` is first called. */
+  rgw?: SimRgw | undefined;
   readonly mutes: Map<string, { sticky: boolean; ttl?: string }>;
   /** Kernel clients of the older protocol: `client.csi-rbd-node at 10.0.0.7`. */
   readonly oldClients: Set<string>;

@@ -22,8 +22,12 @@ const word = /[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?/g;
 export const idOf = (kind: string, { namespace, name = "" }: { readonly namespace?: string | undefined; readonly name?: string }): string =>
   `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
 
-/** Must be created before the objects that it is to mask. */
-export function observe(store: KubeStore): Observer {
+/**
+ * Must be created before the objects that it is to mask. With `forgivesOrphans`, a child that is created after its owner's deletion is no
+ * effect: a process that stands still between its last check and its write cannot avoid that, and Kubernetes deletes the child at once.
+ */
+export function observe(store: KubeStore, { forgivesOrphans }: { readonly forgivesOrphans: boolean }): Observer {
+  const counted = new Set<string>();
   const masks = new Map<string, string>();
   const mask = (text: string): string => text.replace(time, "<time>").replace(word, (each) => masks.get(each) ?? each);
   let effects: Map<string, number> | undefined;
@@ -35,7 +39,11 @@ export function observe(store: KubeStore): Observer {
     masks.set(uid, `<uid of ${id}>`);
     for (const address of [fieldsOf(object["spec"])["clusterIP"], fieldsOf(object["status"])["podIP"]])
       if (typeof address === "string" && address !== "None") masks.set(address, `<address of ${id}>`);
-    if (type !== "modified") effects?.set(`${type} ${id}`, (effects.get(`${type} ${id}`) ?? 0) + 1);
+    const { ownerReferences: owners = [] } = object.metadata;
+    const isOrphan = owners.length > 0 && !owners.some((owner) => counted.has(owner.uid));
+    if (type === "added" && !(forgivesOrphans && isOrphan)) counted.add(uid);
+    const isEffect = type === "deleted" ? counted.delete(uid) : type === "added" && counted.has(uid);
+    if (isEffect) effects?.set(`${type} ${id}`, (effects.get(`${type} ${id}`) ?? 0) + 1);
   });
   return {
     begin: () => {

@@ -20,6 +20,8 @@ export interface Doers {
   readonly changes: () => number;
   /** Finishes the work that takes real time, so that no virtual time passes meanwhile. */
   readonly finishCalls?: (() => Promise<void>) | undefined;
+  /** The longest step of time while a watch is in trouble: a quiet one recovers without a timer. Up to the next timer if absent. */
+  readonly troubleStepMs?: number | undefined;
 }
 
 /** A timer that is due later than this is not waited for: a daemon that has crashed often is started again after minutes. */
@@ -36,7 +38,7 @@ const longestMs = 3_600_000;
  * one. With `restForMs`, nothing changes for so long, too. False where that does not come within an hour.
  */
 export async function settle(doers: Doers, restForMs = 0): Promise<boolean> {
-  const { clock, planned, sim, operators, serviceDueAt, changes, finishCalls } = doers;
+  const { clock, planned, sim, operators, serviceDueAt, changes, finishCalls, troubleStepMs = longestMs } = doers;
   const began = clock.now();
   let known = changes();
   let changedAt = began;
@@ -72,7 +74,8 @@ export async function settle(doers: Doers, restForMs = 0): Promise<boolean> {
         ...[sim, ...working.map((each) => each.timers)].map((each) => each.lastDueBy(now + lookAheadMs) ?? now),
       );
     if (horizon !== undefined && now >= horizon) return true;
-    const until = Math.min(horizon ?? Infinity, serviceDue ?? Infinity, now + longestMs) - now;
+    const stepMs = troubleStepMs < longestMs && working.some(({ load }) => load.isInTrouble()) ? troubleStepMs : longestMs;
+    const until = Math.min(horizon ?? Infinity, serviceDue ?? Infinity, now + stepMs) - now;
     // a pass that waits for nothing that will ever come
     if (horizon === undefined && serviceDue === undefined && clock.untilNextTimer() === undefined) return false;
     if (now - began > longestMs) return false;

@@ -1,5 +1,5 @@
 import type { Clock, CustomResourceDefinition, Kube, Logger, Pod } from "../kube/index.ts";
-import type { Manager, RuntimeMetrics } from "../runtime/index.ts";
+import type { Manager, Operator, RuntimeMetrics } from "../runtime/index.ts";
 import type { PodPlan, TypedStore } from "../simkube/index.ts";
 import type { Calls } from "./calls.ts";
 import type { FaultKind } from "./fault.ts";
@@ -29,23 +29,28 @@ export interface Workload<Service = undefined> {
   readonly underFaults?: readonly FaultKind[] | undefined;
 }
 
-/** What one process of the operator gets. It must use no other client and no other clock. */
+/** What one process gets. An `Operator` needs only the calls and `service`; one that is wired by hand must use all the rest. */
 export interface OperatorParts<Service = undefined> extends Calls {
   readonly kube: Kube;
   readonly clock: Clock;
   readonly random: () => number;
   readonly log: Logger;
+  /** Tell the test whether a pass runs, the caches have synced, and the process is the leader. */
   readonly metrics: RuntimeMetrics;
+  /** Its name in the leader election; undefined if the plan has no election. */
   readonly identity: string | undefined;
   readonly service: Service;
 }
 
 /** An operator and the workloads that it must withstand. */
 export interface Scenario<Service = undefined> {
-  /** Assembles one process. It is called again after each crash; what it closes over survives the crash, as in no real process. */
-  readonly operator: (parts: OperatorParts<Service>) => Pick<Manager, "run">;
+  /**
+   * The result of `defineOperator`, which runs with its CRDs and with exactly the rights that it declares; or a function that returns one,
+   * or a manager, for each process. A crash loses what that function and `setup` have created, but not the variables of modules.
+   */
+  readonly operator: Operator | ((parts: OperatorParts<Service>) => Operator | Pick<Manager, "run">);
   readonly workloads: readonly Workload<Service>[];
-  /** The operator's CustomResourceDefinitions. The API server validates with them, and the statuses of their objects get wiped. */
+  /** CustomResourceDefinitions besides those of `defineResource`. The statuses of all custom resources get wiped. */
   readonly crds?: readonly CustomResourceDefinition[] | undefined;
   /** Creates the state of a system outside Kubernetes, as plain data with Maps and Sets. It is part of the end that plans must share. */
   readonly service?: (() => Service) | undefined;

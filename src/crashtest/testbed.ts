@@ -5,7 +5,7 @@ import type { Fault } from "./fault.ts";
 import { createInterference, type FaultInterference } from "./interfere.ts";
 import { createJournal, type Journal } from "./journal.ts";
 import { createProcessLoad, type ProcessLoad } from "./process-load.ts";
-import { settle } from "./rest.ts";
+import { type Doers, settle } from "./rest.ts";
 import { createSimProcess, type SimProcess } from "./sim-process.ts";
 import { createTrackedClock, type TrackedClock } from "./tracked-clock.ts";
 
@@ -18,7 +18,7 @@ export interface OperatorStart {
   readonly identity: string | undefined;
 }
 
-export interface TestbedOptions {
+export interface TestbedOptions extends Pick<Doers, "finishCalls" | "troubleStepMs"> {
   readonly fault: Fault;
   readonly clock: VirtualClock;
   /** The clock of the simulated controllers and services. */
@@ -29,8 +29,6 @@ export interface TestbedOptions {
   readonly wipeStatus: () => void;
   /** When an external service next changes by itself, in milliseconds since 1970. */
   readonly serviceDueAt?: (() => number | undefined) | undefined;
-  /** Finishes the work that takes real time, so that no virtual time passes meanwhile. */
-  readonly finishCalls?: (() => Promise<void>) | undefined;
 }
 
 /** Operators that are started again whenever they are stopped, with one fault to come. `Command` is what changes an external service. */
@@ -65,7 +63,7 @@ const mostChanges = 2_000;
 
 /** A testbed without an operator. `crashTest` is built on it; use it directly for a harness with a simulation of its own. */
 export function createTestbed<Command>(options: TestbedOptions): Testbed<Command> {
-  const { fault, clock, simClock, kube, wipeStatus, serviceDueAt = () => undefined, finishCalls } = options;
+  const { fault, clock, simClock, kube, wipeStatus, serviceDueAt = () => undefined } = options;
   const [userClock, faultClock] = [createTrackedClock(clock), createTrackedClock(clock)];
   const journal = createJournal<Command>();
   const violations = new Set<string>();
@@ -116,10 +114,7 @@ export function createTestbed<Command>(options: TestbedOptions): Testbed<Command
       changesAtRest = changes;
       const operators = () => [...alive].map(([{ timers }, load]) => ({ timers, load }));
       const stirs = () => changes + interference.stirs();
-      return settle(
-        { clock, planned: [userClock, faultClock], sim: simClock, operators, serviceDueAt, finishCalls, changes: stirs },
-        restForMs,
-      );
+      return settle({ ...options, planned: [userClock, faultClock], sim: simClock, operators, serviceDueAt, changes: stirs }, restForMs);
     },
   };
 }

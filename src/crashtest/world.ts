@@ -6,6 +6,7 @@ import {
   createSimControllers,
   createVirtualClock,
   defaultTiming,
+  type FakeKube,
   fieldsOf,
   type KubeStore,
   newNode,
@@ -13,9 +14,10 @@ import {
   runningNodeStatus,
   ServiceAccount,
 } from "../simkube/index.ts";
+import { assemble } from "./assemble.ts";
 import { callsOf, createCallQueue } from "./calls.ts";
 import { createDetermined } from "./determined.ts";
-import type { Fault } from "./fault.ts";
+import { type Fault, kindOfFault } from "./fault.ts";
 import { idOf, isIgnored, jsonOf, type Observer, observe } from "./observer.ts";
 import type { Scenario, World } from "./scenario.ts";
 import { tapKube } from "./tap.ts";
@@ -45,7 +47,7 @@ export function createWorld<Service>(scenario: Omit<Scenario<Service>, "workload
   const [simClock, began] = [createTrackedClock(clock), clock.now()];
   const store = createKubeStore({ now: () => clock.now(), uid: createDetermined().uid, strict: true });
   const kube = createFakeKube({ store, share: true });
-  const observer = observe(store);
+  const observer = observe(store, { forgivesOrphans: kindOfFault(fault) === "write:pause" });
   const service = scenario.service?.() as Service;
   const timeline: Happening[] = [];
   const tell = (type: Happening["type"], text: string): void => void timeline.push({ ms: clock.now() - began, type, text });
@@ -72,14 +74,15 @@ export function createWorld<Service>(scenario: Omit<Scenario<Service>, "workload
     simClock,
     kube,
     finishCalls: calls.finish,
+    troubleStepMs: 5000,
     wipeStatus: () => wipeStatus(store),
     start: ({ process, metrics, identity }) => {
       const name = `operator ${++processes}`;
       tell("note", `${name} starts`);
       process.onKill(() => tell("note", `${name} is killed`));
-      return scenario.operator({
+      const tap = (client: FakeKube) => tapKube(client, process, testbed.interference, testbed.journal);
+      return assemble(scenario, kube, tap, {
         ...callsOf(calls, process, testbed.interference),
-        kube: tapKube(kube, process, testbed.interference, testbed.journal),
         clock: process.clock,
         random: () => 0.5,
         log: logOf((type, text) => tell(type, `${name}: ${text}`)),

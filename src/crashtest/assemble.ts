@@ -1,0 +1,43 @@
+import { CustomResourceDefinition, defineKind, type Kube } from "../kube/index.ts";
+import { type ControllerManager, createManager, type Manager } from "../runtime/index.ts";
+import { authorizedKube, type FakeKube, type SimObject, typedStore } from "../simkube/index.ts";
+import type { OperatorParts, Scenario } from "./scenario.ts";
+
+const rbac = { apiVersion: "rbac.authorization.k8s.io/v1", namespaced: false } as const;
+const ClusterRole = defineKind<SimObject>({ ...rbac, kind: "ClusterRole", plural: "clusterroles" });
+const ClusterRoleBinding = defineKind<SimObject>({ ...rbac, kind: "ClusterRoleBinding", plural: "clusterrolebindings" });
+
+/** The manager of one process. `tap` puts a client under the plan's fault. */
+export function assemble<Service>(
+  { operator }: Pick<Scenario<Service>, "operator">,
+  kube: FakeKube,
+  tap: (kube: FakeKube) => Kube,
+  parts: Omit<OperatorParts<Service>, "kube">,
+): Pick<Manager, "run"> {
+  const made = typeof operator === "function" ? operator({ ...parts, kube: tap(kube) }) : operator;
+  if ("run" in made) return made;
+  const { clock, random, log, metrics, identity } = parts;
+  const { name } = made;
+  const election = identity === undefined ? undefined : { namespace: "default", identity, kube: tap(kube) };
+  const manager = createManager({ name, kube: tap(authorizedKube(kube, name)), clock, random, log, metrics, election, freeze: true });
+  made.setup(manager);
+  install(kube, name, manager);
+  return manager;
+}
+
+/** Creates the CRDs and the rights that the operator's manifests would, unless an earlier process has. */
+function install(kube: FakeKube, name: string, manager: ControllerManager): void {
+  const store = typedStore(kube.store);
+  if (store.get(ClusterRole, { name }) !== undefined) return;
+  const known = new Set(store.list(CustomResourceDefinition).map(({ metadata }) => metadata.name));
+  for (const crd of manager.crds()) if (!known.has(crd.metadata.name)) store.create(CustomResourceDefinition, crd);
+  const [apiVersion, apiGroup, metadata] = [rbac.apiVersion, "rbac.authorization.k8s.io", { name }];
+  store.create(ClusterRole, { apiVersion, kind: ClusterRole.kind, metadata, rules: manager.rules() });
+  store.create(ClusterRoleBinding, {
+    apiVersion,
+    kind: ClusterRoleBinding.kind,
+    metadata,
+    roleRef: { apiGroup, kind: ClusterRole.kind, name },
+    subjects: [{ apiGroup, kind: "User", name }],
+  });
+}

@@ -28,6 +28,8 @@ export interface Children {
 }
 
 interface ChildrenOptions {
+  /** The owner's kind. */
+  readonly kind: Kind;
   readonly kube: StoredKube;
   readonly live: StoredKube;
   readonly owns: readonly Kind[];
@@ -39,7 +41,7 @@ interface ChildrenOptions {
 /**
  * The children of `owner`. Nothing is written after the signal has aborted.
  *
- * @example const { apply } = childrenOf(widget, { kube: asStored(cache), live: asStored(kube), owns: [Pod], fieldManager: "widgets", log, signal });
+ * @example const { apply } = childrenOf(widget, { kind: Widget, kube: asStored(cache), live: asStored(kube), owns: [Pod], fieldManager: "widgets", log, signal });
  */
 export function childrenOf(owner: Stored<KubeObject>, options: ChildrenOptions): Children {
   const { kube, live, owns, fieldManager, log, signal } = options;
@@ -62,7 +64,7 @@ export function childrenOf(owner: Stored<KubeObject>, options: ChildrenOptions):
     apply: async (given, draft) => {
       const kind = declared(given);
       const wanted = complete(kind, draft, owner);
-      checked(await kube.get(kind, keyOf(wanted)));
+      if (checked(await kube.get(kind, keyOf(wanted))) === undefined) await checkAlive(owner, options);
       const { object, changed } = await applyWhenDifferent(kube, kind, wanted, { fieldManager });
       const child = object as Stored<typeof wanted>;
       return changed ? told("Child applied", child) : child;
@@ -72,6 +74,7 @@ export function childrenOf(owner: Stored<KubeObject>, options: ChildrenOptions):
       const wanted = complete(kind, draft, owner);
       const found = checked(await kube.get(kind, keyOf(wanted)));
       if (found !== undefined) return found;
+      await checkAlive(owner, options);
       try {
         return told("Child created", await kube.create(kind, wanted));
       } catch (error) {
@@ -118,6 +121,14 @@ function complete<C extends KubeObject>(kind: Kind<C>, draft: Draft<C>, owner: S
     kind: kind.kind,
     metadata: { ...metadata, ...(kind.namespaced ? { namespace } : {}), ownerReferences: [controllerReference(owner)] },
   } as unknown as C;
+}
+
+/** A cache may show that the children of a deleted owner are gone before it shows the deletion. A new Job would then run once more. */
+async function checkAlive(owner: Stored<KubeObject>, { kind, live, signal }: ChildrenOptions): Promise<void> {
+  const { uid, deletionTimestamp } = (await live.get(kind, keyOf(owner)))?.metadata ?? {};
+  if (uid !== owner.metadata.uid || deletionTimestamp !== owner.metadata.deletionTimestamp)
+    throw new KubeError("conflict", `${owner.kind} ${owner.metadata.name} has been deleted; the cache has yet to show that.`);
+  signal.throwIfAborted();
 }
 
 /** An object without a controller counts as a child only if this operator has written it. */

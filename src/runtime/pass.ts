@@ -132,7 +132,7 @@ async function runPass<T extends KubeObject>(
   const seen = (object as { status?: Status }).status;
   let status: Status = { ...seen };
   const pass: Pass<T> = {
-    ...childrenOf(object, { ...deps, owns, log }),
+    ...childrenOf(object, { ...deps, kind, owns, log }),
     get: (of, named) => kube.get(of, { ...within(of), name: named }),
     list: (of, selection) => kube.list(of, { ...within(of), ...selection }),
     setStatus: (fields) => {

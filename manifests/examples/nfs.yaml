@@ -1,0 +1,10 @@
+# An NFS server, which the Service rook-ceph-nfs-my-nfs-a reaches. docs/nfs.md shows how to export a directory.
+apiVersion: ceph.rook.io/v1
+kind: CephNFS
+metadata:
+  name: my-nfs
+  namespace: rook-ceph
+spec:
+  server:
+    active: 1
+    logLevel: NIV_EVENT

@@ -1,0 +1,34 @@
+import { CephNFS } from "../../api/ceph-nfs/ceph-nfs.ts";
+import { nfsProblems } from "../../api/ceph-nfs/problems.ts";
+import { Deployment, Pod, Secret, Service } from "../../kube/index.ts";
+import { wantedDaemonsOf } from "../../reconcile/child-daemons.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { removeDaemons } from "../../reconcile/remove-daemons.ts";
+import { nfsServers } from "./build.ts";
+import { nfsType } from "./daemon-type.ts";
+import { nfsReasons } from "./reasons.ts";
+import { reconcileNfs } from "./reconcile.ts";
+import { forgetServer } from "./shared-objects.ts";
+
+/** CephNFS: a cluster of NFS servers. */
+export const nfsKind = defineChildKind<CephNFS>({
+  kind: CephNFS,
+  about:
+    "NFS servers (Deployments and Services `rook-ceph-nfs-<name>-a` …, as many as `server.active`), which serve the exports that `ceph nfs export` creates. Deleting it removes the servers and their keys. The pool `.nfs` and the exports stay, and a CephNFS with the same name serves them again.",
+  crd: async () => (await import("../../api/ceph-nfs/schema.ts")).nfsCrd,
+  reasons: nfsReasons,
+  isDependent: true,
+  daemonTypes: [nfsType],
+  // only the keys depend on the name
+  wantedDaemons: wantedDaemonsOf(nfsServers("")),
+  reads: [
+    { kind: Deployment, where: "homes", isLabelled: true },
+    { kind: Pod, where: "homes", isLabelled: true },
+    { kind: Service, where: "homes", isLabelled: true },
+    { kind: Secret, where: "homes" },
+  ],
+  problems: nfsProblems,
+  reconcile: reconcileNfs,
+  dependents: () => Promise.resolve([]),
+  remove: (world, act) => removeDaemons(world, act, nfsServers(world.name), (id) => forgetServer(world, act, id)),
+});

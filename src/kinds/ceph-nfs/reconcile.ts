@@ -1,0 +1,35 @@
+import { type CephNFS, serversOf } from "../../api/ceph-nfs/ceph-nfs.ts";
+import { observeDaemons } from "../../reconcile/child-daemons.ts";
+import type { OwnStatus } from "../../reconcile/child-work.ts";
+import { ensureDaemons } from "../../reconcile/ensure-daemons.ts";
+import { ensureMgrModule } from "../../reconcile/ensure-mgr-module.ts";
+import { ensureServices } from "../../reconcile/ensure-services.ts";
+import { done } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import { removeSurplusDaemons } from "../../reconcile/remove-daemons.ts";
+import { isDone, type StepResult, type Steps } from "../../reconcile/steps.ts";
+import { nfsServers, nfsService } from "./build.ts";
+import { explainNfs } from "./explain.ts";
+import { ensureSharedObjects, forgetServer, type World } from "./shared-objects.ts";
+
+/** Runs all steps in order: what the servers share in Ceph, the servers with their Services, and the mgr's module for exports. */
+export async function reconcileNfs(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephNFS>> {
+  const { object, name } = world;
+  const servers = nfsServers(name);
+  const seen = await observeDaemons(world, act, servers);
+  const services = serversOf(object).map((id) => nfsService(seen.context, object, id));
+
+  const shared = await run("sharedObjects", () => ensureSharedObjects(world, act));
+  // a server that restarts without the pool does not come back
+  if (isDone(shared)) await run("servers", () => ensureDaemons(world, act, servers, { seen }));
+  await run("services", () => ensureServices(world, act, services));
+  await run("surplusServers", () => removeSurplusDaemons(world, act, servers, (id) => forgetServer(world, act, id)));
+  await run("mgrModule", () => ensureModule(world, act));
+  return {};
+}
+
+/** Servers serve their exports without the module, so Ready does not wait for it. */
+async function ensureModule(world: World, act: Act): Promise<StepResult> {
+  const module = await ensureMgrModule(world, act, "nfs");
+  return { outcome: done, remarks: module.state === "refused" ? [explainNfs({ type: "noModule", why: module.why })] : [] };
+}

@@ -1,0 +1,49 @@
+import { CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { type CephNFS, nfsPool, nodeIdOf } from "../../api/ceph-nfs/ceph-nfs.ts";
+import { isCephError } from "../../ceph/ceph-error.ts";
+import { ensureNfsConfig, removeGraceNode, removeNfsInclude } from "../../ceph/commands/nfs.ts";
+import { createPool, enablePoolApplication, poolDetails } from "../../ceph/commands/pool.ts";
+import { hasFlag } from "../../pools/plan-settings.ts";
+import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { explainNfs } from "./explain.ts";
+import { placeOf } from "./ganesha-conf.ts";
+import type { NfsReason } from "./reasons.ts";
+
+export type World = ChildWorld<CephNFS>;
+
+const findPool = async ({ ceph }: Act) => (await poolDetails(ceph)).find(({ pool_name }) => pool_name === nfsPool);
+
+/**
+ * Creates what the servers need in Ceph to start: the pool, and the object for exports. The pool gets Ceph's defaults, unless a
+ * CephBlockPool manages it.
+ */
+export async function ensureSharedObjects({ object, namespace, now }: World, act: Act): Promise<StepOutcome<NfsReason>> {
+  const { ceph, kube } = act;
+  const later = recheckDelay(Date.parse(object.metadata.creationTimestamp ?? ""), now);
+  const unserved = waiting("PoolNotServed", explainNfs({ type: "unserved" }), later);
+  const manager = (await kube.list(CephBlockPool, { namespace })).find((each) => poolNameOf(each) === nfsPool);
+  const pool = await findPool(act);
+  if (manager === undefined) {
+    if (pool === undefined) await createPool(ceph, { name: nfsPool, type: "replicated", pgNum: 0 });
+    if (pool?.application_metadata["nfs"] === undefined) await enablePoolApplication(ceph, nfsPool, "nfs");
+  } else if (pool === undefined)
+    return waiting("PoolMissing", explainNfs({ type: "poolMissing", manager: manager.metadata.name ?? "" }), later);
+  if (pool === undefined || hasFlag(pool, "creating")) return unserved;
+  try {
+    await ensureNfsConfig(ceph, placeOf(object));
+    // Rook keeps the settings of Kerberos in this object; here they are in each server's own file, and a server refuses them twice
+    await removeNfsInclude(ceph, placeOf(object), "kerberos");
+    return done;
+  } catch (error) {
+    if (isCephError(error, "EAGAIN")) return unserved;
+    throw error;
+  }
+}
+
+/** Removes a server that has ended from the grace database. Otherwise the others would wait for it after each restart. */
+export async function forgetServer({ object }: World, act: Act, server: string): Promise<void> {
+  const pool = await findPool(act);
+  // no server has run without the pool's PGs
+  if (pool !== undefined && !hasFlag(pool, "creating")) await removeGraceNode(act.ceph, placeOf(object), nodeIdOf(server));
+}

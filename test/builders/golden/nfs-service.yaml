@@ -1,0 +1,44 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: rook-ceph-nfs-my-nfs-a
+  namespace: rook-ceph
+  labels:
+    app: rook-ceph-nfs
+    rook_cluster: rook-ceph
+    ceph_daemon_id: my-nfs-a
+    nfs: my-nfs-a
+    ceph_daemon_type: nfs
+    app.kubernetes.io/name: ceph-nfs
+    app.kubernetes.io/instance: my-nfs-a
+    app.kubernetes.io/component: cephnfses.ceph.rook.io
+    app.kubernetes.io/part-of: my-nfs
+    app.kubernetes.io/managed-by: rook-ceph-operator
+    app.kubernetes.io/created-by: rook-ceph-operator
+    rook.io/operator-namespace: rook-operator
+    ceph_nfs: my-nfs
+    instance: a
+  ownerReferences:
+    - apiVersion: ceph.rook.io/v1
+      kind: CephNFS
+      name: my-nfs
+      uid: owner-uid
+      controller: true
+      blockOwnerDeletion: true
+spec:
+  selector:
+    app: rook-ceph-nfs
+    rook_cluster: rook-ceph
+    ceph_daemon_id: my-nfs-a
+    nfs: my-nfs-a
+    ceph_nfs: my-nfs
+    instance: a
+  ports:
+    - name: nfs
+      port: 2049
+      protocol: TCP
+      targetPort: 2049
+    - name: nfs-metrics
+      port: 9587
+      protocol: TCP
+      targetPort: 9587

@@ -68,7 +68,7 @@ rules:
     verbs: [patch]
   # patch: the finalizer
   - apiGroups: [ceph.rook.io]
-    resources: [cephblockpools, cephblockpoolradosnamespaces, cephclients, cephfilesystems, cephfilesystemsubvolumegroups]
+    resources: [cephblockpools, cephblockpoolradosnamespaces, cephclients, cephfilesystems, cephfilesystemsubvolumegroups, cephnfses]
     verbs: [get, list, patch, watch]
   - apiGroups: [ceph.rook.io]
     resources:
@@ -78,6 +78,7 @@ rules:
         cephclients/status,
         cephfilesystems/status,
         cephfilesystemsubvolumegroups/status,
+        cephnfses/status,
       ]
     verbs: [patch]
   # Rook's other kinds: while a cluster that was taken over has some of these, it is not deleted
@@ -87,7 +88,6 @@ rules:
         cephbucketnotifications,
         cephbuckettopics,
         cephfilesystemmirrors,
-        cephnfses,
         cephnvmeofgateways,
         cephobjectrealms,
         cephobjectstoreaccounts,
@@ -157,6 +157,7 @@ rules:
         cephclients/finalizers,
         cephfilesystems/finalizers,
         cephfilesystemsubvolumegroups/finalizers,
+        cephnfses/finalizers,
       ]
     verbs: [update]
 ---

@@ -81,6 +81,7 @@ rules:
         cephclients/finalizers,
         cephfilesystems/finalizers,
         cephfilesystemsubvolumegroups/finalizers,
+        cephnfses/finalizers,
       ]
     verbs: [update]
 ---

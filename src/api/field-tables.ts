@@ -94,4 +94,9 @@ export const fieldTables = {
   CephFilesystemSubVolumeGroup: {
     acting: ["filesystemName", "name", "clusterID", "csiMetadataRadosNamespace", "quota", "dataPoolName", "pinning"],
   },
+  CephNFS: {
+    acting: ["server", "server.active", "server.placement", "server.resources", "server.annotations", "server.labels",
+      "server.priorityClassName", "security"],
+    dead: ["rados"],
+  },
 } as const;

@@ -11,6 +11,7 @@ import { clientKind } from "./ceph-client/kind.ts";
 import { clusterKind } from "./ceph-cluster/kind.ts";
 import { filesystemKind } from "./ceph-filesystem/kind.ts";
 import { subvolumeGroupKind } from "./ceph-filesystem-subvolume-group/kind.ts";
+import { nfsKind } from "./ceph-nfs/kind.ts";
 import { notReconciled } from "./not-reconciled.ts";
 
 /** The kinds that belong to a CephCluster. CONTRIBUTING.md describes how to add one. */
@@ -20,6 +21,7 @@ export const childKinds: readonly (KindDefinition & ChildParts<ChildObject>)[] =
   radosNamespaceKind,
   filesystemKind,
   subvolumeGroupKind,
+  nfsKind,
 ];
 
 /** Every kind that the operator reconciles. */

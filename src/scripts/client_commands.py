@@ -2,6 +2,7 @@
 import json
 from typing import TYPE_CHECKING
 
+from .nfs_objects import change_nfs
 from .two_step_rule import create_two_step_rule
 
 if TYPE_CHECKING:
@@ -16,6 +17,8 @@ def run_in_client(cluster, command):
         return json.dumps(purge_namespaces(cluster, command["pool"], command["namespaces"]))
     if command["prefix"] == "crush rule create-two-step":
         create_two_step_rule(cluster, command)
+    elif command["prefix"].startswith("nfs "):
+        change_nfs(cluster, command)
     else:
         change_rbd(cluster, command)
     return ""

@@ -3,6 +3,7 @@ import clientCommands from "./client_commands.py";
 import compareKey from "./compare_key.py";
 import devices from "./devices.py";
 import loader from "./loader.py";
+import nfsObjects from "./nfs_objects.py";
 import partitions from "./partitions.py";
 import prepareOsds from "./prepare_osds.py";
 import runCommand from "./run_command.py";
@@ -14,6 +15,7 @@ const modules = {
   client_commands: clientCommands,
   compare_key: compareKey,
   devices,
+  nfs_objects: nfsObjects,
   partitions,
   prepare_osds: prepareOsds,
   run_command: runCommand,

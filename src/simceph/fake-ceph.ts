@@ -14,6 +14,7 @@ import { dashboardHandlers } from "./handlers/dashboard-handlers.ts";
 import { fsHandlers } from "./handlers/fs-handlers.ts";
 import { mgrHandlers } from "./handlers/mgr-handlers.ts";
 import { monHandlers, monTellHandlers } from "./handlers/mon-handlers.ts";
+import { nfsHandlers } from "./handlers/nfs-handlers.ts";
 import { makeOsd, osdHandlers, osdTellHandlers } from "./handlers/osd-handlers.ts";
 import { poolHandlers } from "./handlers/pool-handlers.ts";
 import type { SimCall, SimHandlers } from "./handlers/sim-command.ts";
@@ -302,7 +303,7 @@ function handle(call: SimCall, options: CephCommandOptions, view: DaemonView): u
   // the mons' own command of this name is only for the mgr
   if (target.type === "mon" && prefix === "osd purge") throw new CephError("EINVAL", prefix, "(22) Invalid argument");
   if (target.type === "client") {
-    const handler = clientHandlers[prefix];
+    const handler = clientHandlers[prefix] ?? nfsHandlers[prefix];
     if (handler === undefined) throw new CephError("EINVAL", prefix, "command not known to the simulated clients");
     return handler(call);
   }

@@ -18,7 +18,7 @@ const modules = ["kinds", "daemons", "pools", "reconcile", "csi"].flatMap((folde
 );
 
 /** What builders make their objects of: it is seen in theirs. */
-const shared: readonly string[] = ["agentDeployment", "budgetOf", "clusterSecret", "daemonDeployment"];
+const shared: readonly string[] = ["agentDeployment", "budgetOf", "clusterSecret", "daemonDeployment", "serverService", "withContainers"];
 
 /** Types of objects that Kubernetes makes: a function that answers with one has looked it up. */
 const neverBuilt: readonly string[] = ["Pod", "Node"];
@@ -69,6 +69,7 @@ describe("an object that a builder makes", () => {
       "bind-msgr2.sh",
       "clean_host.py",
       "compare_key.py",
+      "ganesha.sh",
       "mds.sh",
       "mgr.sh",
       "mon.sh",

@@ -27,9 +27,11 @@ import type { PlacedOsd } from "../../src/kinds/ceph-cluster/storage/placed-osd.
 import { versionJob } from "../../src/kinds/ceph-cluster/version/build.ts";
 import { mdsBudget, mdsDeployment } from "../../src/kinds/ceph-filesystem/build.ts";
 import { profileSpec as groupProfile } from "../../src/kinds/ceph-filesystem-subvolume-group/profile.ts";
+import { nfsDeployment, nfsService } from "../../src/kinds/ceph-nfs/build.ts";
 import type { Node } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import { buildContexts } from "./build-contexts.ts";
+import { contextOf, nfs, richNfs } from "./server-inputs.ts";
 
 /** An object, and the function that made it. */
 export interface BuiltObject {
@@ -227,6 +229,10 @@ export const builtObjects: Readonly<Record<string, BuiltObject>> = {
   "mds-deployment-rich": built(mdsDeployment, ofFilesystem(rich), richFilesystem, "myfs-a", image),
   "mds-budget": built(mdsBudget, ofFilesystem(plain), filesystem),
   "mds-budget-without-standbys": built(mdsBudget, ofFilesystem(plain), richFilesystem),
+  "nfs-deployment": built(nfsDeployment, contextOf(plain, nfs), nfs, "my-nfs-a", image),
+  "nfs-deployment-rich": built(nfsDeployment, contextOf(plain, nfs), richNfs, "my-nfs-b", image),
+  "nfs-service": built(nfsService, contextOf(plain, nfs), nfs, "my-nfs-a"),
+  "nfs-service-rich": built(nfsService, contextOf(plain, nfs), richNfs, "my-nfs-b"),
   "client-secret": built(clientSecret, {
     namespace: "rook-ceph",
     name: "rook-ceph-client-images",

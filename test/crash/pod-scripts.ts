@@ -8,6 +8,7 @@ import osd from "../../src/kinds/ceph-cluster/osd/osd.sh";
 import restAfterFlapping from "../../src/kinds/ceph-cluster/osd/rest-after-flapping.sh";
 import version from "../../src/kinds/ceph-cluster/version/version.sh";
 import mds from "../../src/kinds/ceph-filesystem/mds.sh";
+import ganesha from "../../src/kinds/ceph-nfs/ganesha.sh";
 import { pythonProgram } from "../../src/scripts/python-program.ts";
 
 /** The programs of the Python package that are in objects, each with all its modules, by the file of the main one. */
@@ -21,6 +22,7 @@ export const podScripts: Readonly<Record<string, string>> = {
   "admin-socket.py": adminSocket,
   "bind-msgr2.sh": bindMsgr2,
   "rotate-logs.sh": rotateLogs,
+  "ganesha.sh": ganesha,
   "mds.sh": mds,
   "mgr.sh": mgr,
   "mon.sh": mon,

@@ -135,6 +135,7 @@ rules:
       - cephclients/finalizers
       - cephfilesystems/finalizers
       - cephfilesystemsubvolumegroups/finalizers
+      - cephnfses/finalizers
     verbs:
       - update
 ---

@@ -5264,3 +5264,942 @@ spec:
                       type: string
                       description: MDS pinning of the group, such as `distributed=1`.
               x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: cephnfses.ceph.rook.io
+spec:
+  group: ceph.rook.io
+  names:
+    kind: CephNFS
+    listKind: CephNFSList
+    plural: cephnfses
+    singular: cephnfs
+    shortNames:
+      - nfs
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: NFS servers that export CephFS directories and buckets.
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: ceph.rook.io/v1.
+            kind:
+              type: string
+              description: CephNFS.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state of the NFS servers.
+              required:
+                - server
+              properties:
+                server:
+                  type: object
+                  description: The NFS servers.
+                  required:
+                    - active
+                  properties:
+                    active:
+                      type: integer
+                      description: Number of NFS servers. Each has its own Service.
+                    placement:
+                      type: object
+                      description: Scheduling constraints of the NFS servers.
+                      nullable: true
+                      properties:
+                        nodeAffinity:
+                          type: object
+                          description: Nodes on which the Pods must or should run.
+                          properties:
+                            requiredDuringSchedulingIgnoredDuringExecution:
+                              type: object
+                              required:
+                                - nodeSelectorTerms
+                              properties:
+                                nodeSelectorTerms:
+                                  type: array
+                                  items:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchFields:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                            preferredDuringSchedulingIgnoredDuringExecution:
+                              type: array
+                              items:
+                                type: object
+                                required:
+                                  - weight
+                                  - preference
+                                properties:
+                                  weight:
+                                    type: integer
+                                    format: int32
+                                  preference:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchFields:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                        podAffinity:
+                          type: object
+                          description: Other Pods next to which the Pods must or should run.
+                          properties:
+                            requiredDuringSchedulingIgnoredDuringExecution:
+                              type: array
+                              items:
+                                type: object
+                                required:
+                                  - topologyKey
+                                properties:
+                                  topologyKey:
+                                    type: string
+                                  labelSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaceSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaces:
+                                    type: array
+                                    items:
+                                      type: string
+                                  matchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                                  mismatchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                            preferredDuringSchedulingIgnoredDuringExecution:
+                              type: array
+                              items:
+                                type: object
+                                required:
+                                  - weight
+                                  - podAffinityTerm
+                                properties:
+                                  weight:
+                                    type: integer
+                                    format: int32
+                                  podAffinityTerm:
+                                    type: object
+                                    required:
+                                      - topologyKey
+                                    properties:
+                                      topologyKey:
+                                        type: string
+                                      labelSelector:
+                                        type: object
+                                        properties:
+                                          matchExpressions:
+                                            type: array
+                                            items:
+                                              type: object
+                                              required:
+                                                - key
+                                                - operator
+                                              properties:
+                                                key:
+                                                  type: string
+                                                operator:
+                                                  type: string
+                                                values:
+                                                  type: array
+                                                  items:
+                                                    type: string
+                                          matchLabels:
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                      namespaceSelector:
+                                        type: object
+                                        properties:
+                                          matchExpressions:
+                                            type: array
+                                            items:
+                                              type: object
+                                              required:
+                                                - key
+                                                - operator
+                                              properties:
+                                                key:
+                                                  type: string
+                                                operator:
+                                                  type: string
+                                                values:
+                                                  type: array
+                                                  items:
+                                                    type: string
+                                          matchLabels:
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                      namespaces:
+                                        type: array
+                                        items:
+                                          type: string
+                                      matchLabelKeys:
+                                        type: array
+                                        items:
+                                          type: string
+                                      mismatchLabelKeys:
+                                        type: array
+                                        items:
+                                          type: string
+                        podAntiAffinity:
+                          type: object
+                          description: Other Pods next to which the Pods must not or should not run.
+                          properties:
+                            requiredDuringSchedulingIgnoredDuringExecution:
+                              type: array
+                              items:
+                                type: object
+                                required:
+                                  - topologyKey
+                                properties:
+                                  topologyKey:
+                                    type: string
+                                  labelSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaceSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaces:
+                                    type: array
+                                    items:
+                                      type: string
+                                  matchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                                  mismatchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                            preferredDuringSchedulingIgnoredDuringExecution:
+                              type: array
+                              items:
+                                type: object
+                                required:
+                                  - weight
+                                  - podAffinityTerm
+                                properties:
+                                  weight:
+                                    type: integer
+                                    format: int32
+                                  podAffinityTerm:
+                                    type: object
+                                    required:
+                                      - topologyKey
+                                    properties:
+                                      topologyKey:
+                                        type: string
+                                      labelSelector:
+                                        type: object
+                                        properties:
+                                          matchExpressions:
+                                            type: array
+                                            items:
+                                              type: object
+                                              required:
+                                                - key
+                                                - operator
+                                              properties:
+                                                key:
+                                                  type: string
+                                                operator:
+                                                  type: string
+                                                values:
+                                                  type: array
+                                                  items:
+                                                    type: string
+                                          matchLabels:
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                      namespaceSelector:
+                                        type: object
+                                        properties:
+                                          matchExpressions:
+                                            type: array
+                                            items:
+                                              type: object
+                                              required:
+                                                - key
+                                                - operator
+                                              properties:
+                                                key:
+                                                  type: string
+                                                operator:
+                                                  type: string
+                                                values:
+                                                  type: array
+                                                  items:
+                                                    type: string
+                                          matchLabels:
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                      namespaces:
+                                        type: array
+                                        items:
+                                          type: string
+                                      matchLabelKeys:
+                                        type: array
+                                        items:
+                                          type: string
+                                      mismatchLabelKeys:
+                                        type: array
+                                        items:
+                                          type: string
+                        tolerations:
+                          type: array
+                          description: Node taints that the Pods tolerate.
+                          items:
+                            type: object
+                            properties:
+                              key:
+                                type: string
+                              operator:
+                                type: string
+                              value:
+                                type: string
+                              effect:
+                                type: string
+                              tolerationSeconds:
+                                type: integer
+                                format: int64
+                        topologySpreadConstraints:
+                          type: array
+                          description: How evenly the Pods spread over the values of a node label.
+                          items:
+                            type: object
+                            required:
+                              - topologyKey
+                              - maxSkew
+                              - whenUnsatisfiable
+                            properties:
+                              topologyKey:
+                                type: string
+                              maxSkew:
+                                type: integer
+                                format: int32
+                              whenUnsatisfiable:
+                                type: string
+                              labelSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              matchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                              minDomains:
+                                type: integer
+                                format: int32
+                              nodeAffinityPolicy:
+                                type: string
+                              nodeTaintsPolicy:
+                                type: string
+                    resources:
+                      type: object
+                      description: Requests and limits of each of the NFS servers.
+                      nullable: true
+                      properties:
+                        limits:
+                          type: object
+                          additionalProperties:
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            x-kubernetes-int-or-string: true
+                            pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                        requests:
+                          type: object
+                          additionalProperties:
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            x-kubernetes-int-or-string: true
+                            pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                        claims:
+                          type: array
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            type: object
+                            required:
+                              - name
+                            properties:
+                              name:
+                                type: string
+                              request:
+                                type: string
+                    annotations:
+                      type: object
+                      description: Annotations of the Pods of the NFS servers.
+                      nullable: true
+                      additionalProperties:
+                        type: string
+                    labels:
+                      type: object
+                      description: Labels of the Pods of the NFS servers.
+                      nullable: true
+                      additionalProperties:
+                        type: string
+                    priorityClassName:
+                      type: string
+                      description: Priority class of the Pods of the NFS servers.
+                    logLevel:
+                      type: string
+                      description: Log level of NFS-Ganesha, such as NIV_EVENT or NIV_DEBUG. Defaults to NIV_INFO.
+                    hostNetwork:
+                      type: boolean
+                      description: Run the servers on the host network. Defaults to the CephCluster's network.
+                      nullable: true
+                    port:
+                      type: integer
+                      description: Port of the servers and their Services. Defaults to 2049.
+                      format: int32
+                      minimum: 1
+                      maximum: 65535
+                    image:
+                      type: string
+                      description: Image with NFS-Ganesha. Defaults to the CephCluster's image.
+                      minLength: 1
+                      maxLength: 1572864
+                    imagePullPolicy:
+                      type: string
+                      description: Pull policy of the image. Defaults to the CephCluster's.
+                      enum:
+                        - IfNotPresent
+                        - Always
+                        - Never
+                        - ""
+                    livenessProbe:
+                      type: object
+                      description: Liveness probe of the servers.
+                      properties:
+                        disabled:
+                          type: boolean
+                          description: Disable this probe.
+                        probe:
+                          type: object
+                          description: Timing and thresholds of the probe. The operator sets the command or request that it runs.
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              format: int32
+                            periodSeconds:
+                              type: integer
+                              format: int32
+                            timeoutSeconds:
+                              type: integer
+                              format: int32
+                            successThreshold:
+                              type: integer
+                              format: int32
+                            failureThreshold:
+                              type: integer
+                              format: int32
+                            terminationGracePeriodSeconds:
+                              type: integer
+                              format: int64
+                            exec:
+                              type: object
+                              properties:
+                                command:
+                                  type: array
+                                  items:
+                                    type: string
+                            httpGet:
+                              type: object
+                              required:
+                                - port
+                              properties:
+                                host:
+                                  type: string
+                                path:
+                                  type: string
+                                port:
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                                  x-kubernetes-int-or-string: true
+                                scheme:
+                                  type: string
+                                httpHeaders:
+                                  type: array
+                                  items:
+                                    type: object
+                                    required:
+                                      - name
+                                      - value
+                                    properties:
+                                      name:
+                                        type: string
+                                      value:
+                                        type: string
+                            tcpSocket:
+                              type: object
+                              required:
+                                - port
+                              properties:
+                                host:
+                                  type: string
+                                port:
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                                  x-kubernetes-int-or-string: true
+                            grpc:
+                              type: object
+                              required:
+                                - port
+                              properties:
+                                port:
+                                  type: integer
+                                  format: int32
+                                service:
+                                  type: string
+                security:
+                  type: object
+                  description: Identities of NFS clients.
+                  nullable: true
+                  properties:
+                    sssd:
+                      type: object
+                      description: Look up users and groups with SSSD, for example in LDAP.
+                      nullable: true
+                      properties:
+                        sidecar:
+                          type: object
+                          description: Run SSSD in a container next to each server.
+                          required:
+                            - image
+                          properties:
+                            image:
+                              type: string
+                              description: Image with SSSD.
+                              minLength: 1
+                            sssdConfigFile:
+                              type: object
+                              description: A volume with the file `sssd.conf`, which must have the mode 0600. Defaults to the image's file.
+                              properties:
+                                volumeSource:
+                                  type: object
+                                  description: A volume as in a Pod, with exactly one source.
+                                  properties:
+                                    configMap:
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    emptyDir:
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    hostPath:
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    persistentVolumeClaim:
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    projected:
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    secret:
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                            additionalFiles:
+                              type: array
+                              description: Further volumes of SSSD, such as certificates.
+                              items:
+                                type: object
+                                required:
+                                  - subPath
+                                  - volumeSource
+                                properties:
+                                  subPath:
+                                    type: string
+                                    description: Directory below /etc/sssd/rook-additional.
+                                    minLength: 1
+                                    pattern: ^[^:]+$
+                                  volumeSource:
+                                    type: object
+                                    description: A volume as in a Pod, with exactly one source.
+                                    properties:
+                                      configMap:
+                                        type: object
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      emptyDir:
+                                        type: object
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      hostPath:
+                                        type: object
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      persistentVolumeClaim:
+                                        type: object
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      projected:
+                                        type: object
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      secret:
+                                        type: object
+                                        x-kubernetes-preserve-unknown-fields: true
+                            resources:
+                              type: object
+                              description: Requests and limits of SSSD.
+                              properties:
+                                limits:
+                                  type: object
+                                  additionalProperties:
+                                    anyOf:
+                                      - type: integer
+                                      - type: string
+                                    x-kubernetes-int-or-string: true
+                                    pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                                requests:
+                                  type: object
+                                  additionalProperties:
+                                    anyOf:
+                                      - type: integer
+                                      - type: string
+                                    x-kubernetes-int-or-string: true
+                                    pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                                claims:
+                                  type: array
+                                  x-kubernetes-list-type: map
+                                  x-kubernetes-list-map-keys:
+                                    - name
+                                  items:
+                                    type: object
+                                    required:
+                                      - name
+                                    properties:
+                                      name:
+                                        type: string
+                                      request:
+                                        type: string
+                            debugLevel:
+                              type: integer
+                              description: Log level of SSSD; 0 leaves it to sssd.conf.
+                              minimum: 0
+                              maximum: 10
+                    kerberos:
+                      type: object
+                      description: Authentication of clients with Kerberos.
+                      nullable: true
+                      properties:
+                        principalName:
+                          type: string
+                          description: The service in the servers' principal, `<principalName>/<namespace>-<name>@<realm>`.
+                          default: nfs
+                        domainName:
+                          type: string
+                          description: The domain by which the servers map names to ids (idmapd.conf).
+                        configFiles:
+                          type: object
+                          description: A volume with Kerberos configuration files, all of which krb5.conf includes.
+                          properties:
+                            volumeSource:
+                              type: object
+                              description: A volume as in a Pod, with exactly one source.
+                              properties:
+                                configMap:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                emptyDir:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                hostPath:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                persistentVolumeClaim:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                projected:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                secret:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                        keytabFile:
+                          type: object
+                          description: A volume with the file `krb5.keytab`.
+                          properties:
+                            volumeSource:
+                              type: object
+                              description: A volume as in a Pod, with exactly one source.
+                              properties:
+                                configMap:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                emptyDir:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                hostPath:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                persistentVolumeClaim:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                projected:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                secret:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                rados:
+                  type: object
+                  description: No effect; accepted for compatibility with Rook.
+                  nullable: true
+                  properties:
+                    pool:
+                      type: string
+                      description: The pool is always `.nfs`.
+                    namespace:
+                      type: string
+                      description: The RADOS namespace always has the name of the CephNFS.
+            status:
+              type: object
+              description: Observed state of the NFS servers. Only the operator writes it.
+              properties:
+                phase:
+                  type: string
+                  description: "Summary of the conditions: Ready, Progressing, Failure or Deleting."
+                observedGeneration:
+                  type: integer
+                  description: Generation of the spec that this status describes.
+                  format: int64
+                conditions:
+                  type: array
+                  description: "Ready: the object matches its spec. Progressing: the operator is still working towards it."
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: "Machine-readable reason: one word."
+                      message:
+                        type: string
+                        description: Human-readable explanation.
+                      observedGeneration:
+                        type: integer
+                        description: Generation of the spec that the condition describes.
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: Time when the status last changed.
+                        format: date-time
+                      lastHeartbeatTime:
+                        type: string
+                        description: Time when the operator last checked the condition.
+                        format: date-time
+                cephx:
+                  type: object
+                  description: Key generations, as last written by Rook. This operator does not update them.
+                  x-kubernetes-preserve-unknown-fields: true
+                  properties: {}
+              x-kubernetes-preserve-unknown-fields: true

@@ -24,9 +24,10 @@ const leftovers: readonly string[] = [
   ...["csi.volumes.default", "csi.snaps.default", "csi.groups.default"],
 ];
 
-async function inClient(ceph: Ceph, command: CephCommand): Promise<void> {
+/** Runs a command as a client of a pool. */
+export async function inClient<T = void>(ceph: Ceph, command: CephCommand): Promise<T> {
   try {
-    await ceph.command(command, { target: "client" });
+    return await ceph.command<T>(command, { target: "client" });
   } catch (error) {
     // the mons have answered before; clients wait for OSDs without a message
     if (isCephError(error, "timedOut")) throw new CephError("EAGAIN", command.prefix, "no OSD serves the pool", { cause: error });

@@ -103,7 +103,8 @@ function taskFor(argument: string, handle: (objects: Objects, call: SimCall, ima
   };
 }
 
-function inNamespace(call: SimCall, object: string): string {
+/** The key of an object in the RADOS namespace of the command. */
+export function inNamespace(call: SimCall, object: string): string {
   return `${text(call, "namespace")}/${object}`;
 }
 
@@ -120,7 +121,7 @@ function drop(objects: Objects, call: SimCall, name: string, keys: readonly stri
 }
 
 /** A client waits without a limit for the OSDs of a pool. An erasure coded pool has no omaps. */
-function served(handle: (objects: Objects, call: SimCall) => unknown): SimHandler {
+export function served(handle: (objects: Objects, call: SimCall) => unknown): SimHandler {
   return (call) => {
     const { state, command } = call;
     const name = text(call, "pool");

@@ -8,6 +8,7 @@ import { promises as ofCephBlockPool } from "../ceph-block-pool/ready-promises.t
 import { promises as ofCephBlockPoolRadosNamespace } from "../ceph-block-pool-rados-namespace/ready-promises.ts";
 import { promises as ofCephFilesystem } from "../ceph-filesystem/ready-promises.ts";
 import { promises as ofCephFilesystemSubVolumeGroup } from "../ceph-filesystem-subvolume-group/ready-promises.ts";
+import { promises as ofCephNFS } from "../ceph-nfs/ready-promises.ts";
 
 export const all = [
   ofCephCluster,
@@ -16,4 +17,5 @@ export const all = [
   ofCephBlockPoolRadosNamespace,
   ofCephFilesystem,
   ofCephFilesystemSubVolumeGroup,
+  ofCephNFS,
 ] as const;

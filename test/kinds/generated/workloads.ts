@@ -7,6 +7,7 @@ import { workloads as ofCephBlockPool } from "../ceph-block-pool/workloads.ts";
 import { workloads as ofCephBlockPoolRadosNamespace } from "../ceph-block-pool-rados-namespace/workloads.ts";
 import { workloads as ofCephFilesystem } from "../ceph-filesystem/workloads.ts";
 import { workloads as ofCephFilesystemSubVolumeGroup } from "../ceph-filesystem-subvolume-group/workloads.ts";
+import { workloads as ofCephNFS } from "../ceph-nfs/workloads.ts";
 
 export const all = [
   ofCephClient,
@@ -14,4 +15,5 @@ export const all = [
   ofCephBlockPoolRadosNamespace,
   ofCephFilesystem,
   ofCephFilesystemSubVolumeGroup,
+  ofCephNFS,
 ] as const;

@@ -18,6 +18,8 @@ declare module "ws" {
     );
     readonly protocol: string;
     send(data: Buffer): void;
+    /** Closes the connection after the messages that were sent. */
+    close(code: number): void;
     /** Drops the connection at once. */
     terminate(): void;
   }

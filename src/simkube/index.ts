@@ -19,5 +19,6 @@ export { createSimFaults, type SimFaults } from "./controllers/sim-faults.ts";
 export { ServiceAccount, type TypedStore, typedStore } from "./controllers/sim-kinds.ts";
 export { type ApiServer, type ApiServerOptions, startApiServer } from "./http/api-server.ts";
 export { type Certificate, makeCertificate } from "./http/certificate.ts";
+export type { SimCommand, SimExec } from "./http/exec.ts";
 export { kubeconfigFor } from "./http/kubeconfig.ts";
 export { createVirtualClock, type VirtualClock } from "./virtual-clock.ts";

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { inlineCommands } from "../support/inline-commands.ts";
@@ -7,6 +8,8 @@ import { serviceMonitorDefinition } from "../support/service-monitor-definition.
 import { Demo } from "./support/demo.ts";
 import { eventually } from "./support/eventually.ts";
 import { commandsOf, filledIn, Reader } from "./support/reader.ts";
+import { run } from "./support/run.ts";
+import { top } from "./support/test-cluster.ts";
 
 describe("the embedded cluster, with kubectl", () => {
   let demo: Demo;
@@ -41,6 +44,39 @@ describe("the embedded cluster, with kubectl", () => {
     const told = await demo.kubectl(["describe", "cephcluster", "rook-ceph"]);
     expect(told).toMatch(/Conditions:[\s\S]*Reason: +ClusterCreated/);
     expect(told).toMatch(/Normal +ReconcileSucceeded/);
+  });
+
+  test("exec answers ceph in the toolbox, and plan has nothing to do", async () => {
+    const ceph = (words: string) => demo.kubectl(["exec", "deploy/rook-ceph-tools", "--", "ceph", ...words.split(" ")]);
+    expect(await ceph("status")).toMatch(/health: HEALTH_OK\n[^]*mon: 3 daemons, quorum a,b,c [^]*osd: 6 osds: 6 up, 6 in/);
+    expect(await ceph("osd tree")).toMatch(/host node1\n +\d +hdd +\S+ +osd\.\d +up/);
+    expect(await ceph("osd df")).toMatch(/TOTAL +48 GiB/);
+    await expect(ceph("osd pool get none size")).rejects.toThrow(/ended with 2: Error ENOENT/);
+    const plan = await run(process.execPath, [join(top, "dist/main.mjs"), "plan", "--kubeconfig", demo.kubeconfig]);
+    expect(plan).toContain("The operator would change nothing.");
+  });
+
+  test("create and auth can-i work, and an unknown kind is named", async () => {
+    const kubectl = (line: string) => demo.kubectl(line.split(" "));
+    await kubectl("create namespace team");
+    await kubectl("-n team create configmap settings --from-literal=size=½ --from-literal=empty=");
+    await kubectl("-n team create secret generic login --from-literal=password=hidden");
+    await kubectl("-n team create serviceaccount reader");
+    await kubectl("-n team create role reader --verb=get --resource=secrets");
+    await kubectl("-n team create rolebinding reader --role=reader --serviceaccount=team:reader");
+    expect(await kubectl("-n team get configmap settings -o jsonpath={.data}")).toBe('{"empty":"","size":"½"}');
+    expect(await kubectl("-n team get secret login -o jsonpath={.data.password}")).toBe(btoa("hidden"));
+    expect(await kubectl("get namespace team -o jsonpath={.status.phase}")).toBe("Active");
+
+    const asReader = "-n team --as=system:serviceaccount:team:reader auth can-i";
+    expect([await kubectl("auth can-i delete nodes"), await kubectl(`${asReader} get secrets`)]).toEqual(["yes\n", "yes\n"]);
+    await expect(kubectl(`${asReader} list secrets`)).rejects.toThrow("ended with 1: no");
+    expect(await kubectl(`${asReader} --list`)).toMatch(/secrets +\[\] +\[\] +\[get\]/);
+    expect(await kubectl("auth whoami")).toContain("system:masters");
+
+    await expect(kubectl("create deployment web --image=web")).rejects.toThrow("--dry-run=client -o yaml | kubectl apply -f -");
+    const input = JSON.stringify({ apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "one" } });
+    await expect(demo.kubectl(["apply", "-f", "-"], { input })).rejects.toThrow('no matches for kind "Widget" in version "example.com/v1"');
   });
 
   test("apply makes and changes, of built-in kinds and of CephClusters", async () => {
@@ -166,9 +202,10 @@ describe("the embedded cluster, with kubectl", () => {
     });
   });
 
-  test("logs and exec say that they are not available", async () => {
+  test("logs and other programs than ceph say that they are not available", async () => {
     expect(await demo.kubectl(["logs", "deployment/rook-ceph-mon-a"])).toContain("This Pod is simulated");
-    await expect(demo.kubectl(["exec", "deploy/rook-ceph-mon-a", "--", "ls"])).rejects.toThrow("run no processes");
+    await expect(demo.kubectl(["exec", "deploy/rook-ceph-mon-a", "--", "ls"])).rejects.toThrow(/ended with 127: .*run no processes/);
+    await expect(demo.kubectl(["port-forward", "deploy/rook-ceph-mon-a", ":3300"])).rejects.toThrow("run no processes");
   });
 
   test("Ctrl-C ends it and leaves nothing behind", async () => {

@@ -1,4 +1,5 @@
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import type { Deployment } from "../../kube/index.ts";
 
 export const demoKey = { namespace: "rook-ceph", name: "rook-ceph" } as const;
 
@@ -19,6 +20,21 @@ export function demoCluster(nodes: number, image: string): CephCluster {
       dashboard: { enabled: true, ssl: true },
       disruptionManagement: { managePodBudgets: true },
       storage: { useAllNodes: true, useAllDevices: true },
+    },
+  };
+}
+
+/** The toolbox, for `kubectl exec`; manifests/toolbox.yaml can be applied over it. */
+export function demoToolbox(): Deployment {
+  const name = "rook-ceph-tools";
+  const labels = { app: name };
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { namespace: demoKey.namespace, name, labels },
+    spec: {
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec: { containers: [{ name, image: demoImages.new }] } },
     },
   };
 }

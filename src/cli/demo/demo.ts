@@ -133,6 +133,7 @@ Watch it in another terminal:
   export KUBECONFIG=${kubeconfig}
   kubectl get cephcluster,pods -o wide
   kubectl describe cephcluster rook-ceph
+  kubectl exec deploy/rook-ceph-tools -- ceph status                           # or: osd tree, osd df, health detail
 
 Try:
   kubectl delete pod -l mon=a                                                  # delete a Pod

@@ -4,9 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crdOf } from "../../api/crd/crd.ts";
 import { loadCrds } from "../../kinds/index.ts";
-import { type Clock, CustomResourceDefinition } from "../../kube/index.ts";
+import { type Clock, CustomResourceDefinition, Deployment } from "../../kube/index.ts";
+import { cephPrograms } from "../../simceph/programs/ceph-programs.ts";
 import { createSimCluster, type SimCluster, type SimClusterOptions } from "../../simceph/sim-cluster.ts";
 import { type ApiServer, kubeconfigFor, makeCertificate, startApiServer, typedStore } from "../../simkube/index.ts";
+import { demoToolbox } from "./demo-cluster.ts";
 
 export interface EmbeddedClusterOptions {
   readonly clock: Clock;
@@ -15,7 +17,7 @@ export interface EmbeddedClusterOptions {
   readonly timing?: SimClusterOptions["timing"];
 }
 
-/** A simulated cluster that listens on the loopback interface, with the operator's CRDs installed. */
+/** A simulated cluster that listens on the loopback interface, with the operator's CRDs and a toolbox. */
 export interface EmbeddedCluster {
   readonly sim: SimCluster;
   readonly server: ApiServer;
@@ -36,9 +38,10 @@ export async function startEmbeddedCluster({ clock, nodes, disks, timing }: Embe
     ...(timing === undefined ? {} : { timing }),
   });
   for (const definition of await loadCrds()) typedStore(sim.store).create(CustomResourceDefinition, crdOf(definition));
+  typedStore(sim.store).create(Deployment, demoToolbox());
   const tls = await makeCertificate(clock.now());
   const token = randomBytes(24).toString("base64url");
-  const server = await startApiServer({ store: sim.store, clock, tls, token });
+  const server = await startApiServer({ store: sim.store, clock, tls, token, exec: cephPrograms(sim.ceph, clock) });
   const folder = await mkdtemp(join(tmpdir(), "jackdaw-"));
   const kubeconfig = join(folder, "kubeconfig");
   await writeFile(kubeconfig, kubeconfigFor({ url: server.url, cert: tls.cert, token, namespace: "rook-ceph" }), { mode: 0o600 });

@@ -29,9 +29,7 @@ export function authorize(store: KubeStore, user: string, request: AccessRequest
   const { verb, kind, subresource, name } = request;
   // a namespace counts as an object in itself: a Role there can allow to read it, and the message names it as the place
   const namespace = kind.plural === "namespaces" && groupOf(kind) === "" && verb !== "create" ? name : request.namespace;
-  const allows = (binding: SimObject) => isFor(binding, user) && rulesOf(store, binding).some((rule) => gives(rule, request));
-  if (namespace !== undefined && store.list(store.resource(kinds.RoleBinding), namespace).some(allows)) return;
-  if (store.list(store.resource(kinds.ClusterRoleBinding)).some(allows)) return;
+  if (isAllowed(store, user, { verb, group: groupOf(kind), resource: kind.plural, subresource, namespace, name })) return;
   const where = namespace === undefined ? "at the cluster scope" : `in the namespace "${namespace}"`;
   const resource = `${kind.plural}${subresource === undefined ? "" : `/${subresource}`}`;
   const message = `${qualified(kind)}${name === undefined ? "" : ` "${name}"`} is forbidden: User "${user}" cannot ${verb} resource "${resource}" in API group "${groupOf(kind)}" ${where}`;
@@ -40,6 +38,25 @@ export function authorize(store: KubeStore, user: string, request: AccessRequest
     httpStatus: 403,
     status: { kind: "Status", code: 403, reason: "Forbidden", message, details },
   });
+}
+
+/** A request in the words of a Role's rule. */
+interface Attributes extends Pick<AccessRequest, "subresource" | "namespace" | "name"> {
+  readonly verb: string;
+  readonly group: string;
+  readonly resource: string;
+}
+
+/** Whether a rule that is bound to `user` allows the request; see `authorize`. */
+export function isAllowed(store: KubeStore, user: string, request: Attributes): boolean {
+  return rulesFor(store, user, request.namespace).some((rule) => gives(rule, request));
+}
+
+/** The rules that are bound to `user` in a namespace, and in the whole cluster. */
+export function rulesFor(store: KubeStore, user: string, namespace: string | undefined): readonly unknown[] {
+  const inNamespace = namespace === undefined ? [] : store.list(store.resource(kinds.RoleBinding), namespace);
+  const bindings = [...inNamespace, ...store.list(store.resource(kinds.ClusterRoleBinding))];
+  return bindings.filter((binding) => isFor(binding, user)).flatMap((binding) => rulesOf(store, binding));
 }
 
 const role = { apiVersion: "rbac.authorization.k8s.io/v1", namespaced: true } as const;
@@ -66,13 +83,13 @@ function rulesOf(store: KubeStore, { metadata, roleRef }: SimObject): readonly u
   return listOf(found?.["rules"]);
 }
 
-function gives(rule: unknown, { verb, kind, subresource, name }: AccessRequest): boolean {
+function gives(rule: unknown, { verb, group, resource, subresource, name }: Attributes): boolean {
   const { apiGroups, resources, verbs, resourceNames } = fieldsOf(rule);
   const has = (list: unknown, wanted: string): boolean => listOf(list).some((each) => each === "*" || each === wanted);
   const names = listOf(resourceNames);
   return (
-    has(resources, subresource === undefined ? kind.plural : `${kind.plural}/${subresource}`) &&
-    has(apiGroups, groupOf(kind)) &&
+    has(resources, subresource === undefined ? resource : `${resource}/${subresource}`) &&
+    has(apiGroups, group) &&
     has(verbs, verb) &&
     (names.length === 0 || names.includes(name))
   );

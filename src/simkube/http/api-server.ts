@@ -1,7 +1,8 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
-import { text } from "node:stream/consumers";
+import type { Duplex } from "node:stream";
+import { buffer } from "node:stream/consumers";
 import { parse } from "yaml";
 import type { Clock } from "../../kube/clock.ts";
 import { KubeError } from "../../kube/kube-error.ts";
@@ -11,8 +12,11 @@ import type { SimResource } from "../api/resources.ts";
 import type { SimObject } from "../api/sim-object.ts";
 import type { KubeStore } from "../api/store.ts";
 import { apiGroup, groupList, resourceList, serverVersion } from "./discovery.ts";
-import { openApiDocument, openApiIndex } from "./openapi.ts";
-import { answerResource, type ResourceAnswer, selectorOf } from "./resource-requests.ts";
+import { containerOf, refuseUpgrade, type SimExec, serveExec } from "./exec.ts";
+import { openApiDocument, openApiIndex, openApiV2 } from "./openapi.ts";
+import { decodeProtobuf } from "./protobuf.ts";
+import { answerResource, noProcesses, type ResourceAnswer, selectorOf } from "./resource-requests.ts";
+import { reviewerAt } from "./reviews.ts";
 import { type ResourceRoute, routeOf } from "./route.ts";
 import { statusOf } from "./status.ts";
 import { tableOf } from "./table.ts";
@@ -27,6 +31,8 @@ export interface ApiServerOptions {
   readonly token?: string;
   /** 0 by default: any free port. */
   readonly port?: number;
+  /** Answers `kubectl exec`; without it, the server refuses that. */
+  readonly exec?: SimExec;
 }
 
 /** An API server on loopback. */
@@ -40,54 +46,35 @@ export interface ApiServer {
 
 /**
  * Serves a store as the Kubernetes API: discovery, the OpenAPI parts that kubectl reads, lists with pages and selectors, Tables, watches
- * with bookmarks and 410, patches of all four types, dry runs, and the subresources status, scale, log and eviction. A client with the
- * token is the admin; when it impersonates another user, that user's Roles apply. Not supported: protobuf, admission webhooks, conversion
- * between versions, `exec`, `attach`, `port-forward`, metrics, and managed fields. Each page of a list has the newest version.
+ * with bookmarks and 410, patches of all four types, dry runs, the subresources status, scale, log, eviction and exec, and the reviews of
+ * `kubectl auth`. A client with the token is the admin; when it impersonates another user, that user's Roles apply. Not supported: protobuf,
+ * except in requests for ConfigMaps, Secrets, Namespaces, ServiceAccounts and RBAC; admission webhooks, conversion between versions,
+ * `attach`, `port-forward`, and metrics. Each page of a list has the newest version.
  */
 export async function startApiServer(options: ApiServerOptions): Promise<ApiServer> {
-  const { store, clock, tls, token } = options;
-  const watches = new Set<{ end: () => void }>();
-
-  const handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const url = new URL(request.url ?? "/", "http://server");
-    if (/^\/(healthz|livez|readyz)/.test(url.pathname)) return void response.end("ok");
-    if (token !== undefined && request.headers.authorization !== `Bearer ${token}`)
-      throw new KubeError("unauthorized", "Unauthorized", { httpStatus: 401 });
-    const document = documentAt(url.pathname, store.resources());
-    if (document !== undefined) return sendJson(response, 200, document);
-    const route = routeOf(url.pathname, store.resources());
-    if (route === undefined) throw new KubeError("notFound", "the server could not find the requested resource", { httpStatus: 404 });
-    const accept = request.headers.accept ?? "";
-    const isWatch = request.method === "GET" && ["true", "1"].includes(url.searchParams.get("watch") ?? "");
-    const user = request.headers["impersonate-user"];
-    if (typeof user === "string") authorize(store, user, accessOf(request.method ?? "GET", route, isWatch));
-    if (isWatch) {
-      const watch = openWatch(options, route, url.searchParams, accept, response);
-      watches.add(watch);
-      response.once("close", () => watches.delete(watch));
-      return;
-    }
-    const { type: bodyType, value: body } = await readBody(request);
-    const answer = answerResource(store, {
-      method: request.method ?? "GET",
-      route,
-      query: url.searchParams,
-      body,
-      bodyType,
-      now: clock.now(),
-      userAgent: request.headers["user-agent"] ?? "",
-    });
-    send(options, response, route.resource, answer, accept);
+  const { tls, exec } = options;
+  // watches and `exec` sessions
+  const streams = new Set<{ end: () => void }>();
+  const keep = (stream: { end: () => void }, on: ServerResponse | Duplex): void => {
+    streams.add(stream);
+    on.once("close", () => streams.delete(stream));
   };
-
   const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
-    handle(request, response).catch((error: unknown) => {
+    handle(options, request, response, keep).catch((error: unknown) => {
       if (response.headersSent) return void response.destroy();
       const { code, body } = statusOf(error);
       sendJson(response, code, body);
     });
   };
-  const server = tls === undefined ? createServer(onRequest) : createTlsServer(tls, onRequest);
+  // as in Go: the path of `exec` can contain a whole script
+  const limits = { maxHeaderSize: 2 ** 20 };
+  const server = tls === undefined ? createServer(limits, onRequest) : createTlsServer({ ...tls, ...limits }, onRequest);
+  if (exec !== undefined)
+    server.on("upgrade", (request: IncomingMessage, connection: Duplex, head: Buffer) => {
+      connection.on("error", () => connection.destroy());
+      keep({ end: () => connection.destroy() }, connection);
+      upgrade({ ...options, exec }, request, connection, head).catch((error: unknown) => refuseUpgrade(connection, error));
+    });
   server.keepAliveTimeout = 90_000;
   server.requestTimeout = 0;
   await new Promise<void>((resolve, reject) => {
@@ -100,11 +87,68 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     dropConnections: () => server.closeAllConnections(),
     close: () =>
       new Promise((resolve) => {
-        for (const watch of watches) watch.end();
+        for (const stream of streams) stream.end();
         server.close(() => resolve());
         server.closeAllConnections();
       }),
   };
+}
+
+async function handle(
+  options: ApiServerOptions,
+  request: IncomingMessage,
+  response: ServerResponse,
+  keep: (watch: { end: () => void }, on: ServerResponse) => void,
+): Promise<void> {
+  const { store, clock } = options;
+  const { pathname, searchParams: query } = new URL(request.url ?? "/", "http://server");
+  const { method = "GET" } = request;
+  if (/^\/(healthz|livez|readyz)/.test(pathname)) return void response.end("ok");
+  const user = userOf(options, request);
+  if (pathname === "/openapi/v2") return void response.writeHead(200, { "content-type": openApiV2.type }).end(openApiV2.body);
+  const document = documentAt(pathname, store.resources());
+  if (document !== undefined) return sendJson(response, 200, document);
+  const review = method === "POST" ? reviewerAt(pathname) : undefined;
+  if (review !== undefined) return sendJson(response, 201, review(store, user, (await readBody(request)).value));
+  const route = knownRoute(store, pathname);
+  const accept = request.headers.accept ?? "";
+  const isWatch = method === "GET" && ["true", "1"].includes(query.get("watch") ?? "");
+  if (user !== undefined) authorize(store, user, accessOf(method, route, isWatch));
+  if (isWatch) return keep(openWatch(options, route, query, accept, response), response);
+  const { type: bodyType, value: body } = await readBody(request);
+  const userAgent = request.headers["user-agent"] ?? "";
+  const answer = answerResource(store, { method, route, query, body, bodyType, now: clock.now(), userAgent });
+  send(options, response, route.resource, answer, accept);
+}
+
+/** Serves a request for another protocol, which only `exec` may ask for. */
+async function upgrade(
+  options: ApiServerOptions & { readonly exec: SimExec },
+  request: IncomingMessage,
+  connection: Duplex,
+  head: Buffer,
+): Promise<void> {
+  const { store, exec } = options;
+  const { pathname, searchParams: query } = new URL(request.url ?? "/", "http://server");
+  const user = userOf(options, request);
+  const route = knownRoute(store, pathname);
+  if (user !== undefined) authorize(store, user, accessOf(request.method ?? "GET", route, false));
+  if (route.resource.kind !== "Pod" || route.subresource !== "exec") throw noProcesses(route.subresource ?? "other protocols");
+  await serveExec(exec, containerOf(store, route, query), query, { request, connection, head });
+}
+
+/** The user that a request impersonates; undefined for the admin. @throws KubeError `unauthorized` */
+function userOf({ token }: ApiServerOptions, { headers }: IncomingMessage): string | undefined {
+  if (token !== undefined && headers.authorization !== `Bearer ${token}`)
+    throw new KubeError("unauthorized", "Unauthorized", { httpStatus: 401 });
+  const user = headers["impersonate-user"];
+  return typeof user === "string" ? user : undefined;
+}
+
+function knownRoute(store: KubeStore, path: string): ResourceRoute {
+  const route = routeOf(path, store.resources());
+  if (route === undefined) throw new KubeError("notFound", "the server could not find the requested resource", { httpStatus: 404 });
+  return route;
 }
 
 /** Starts to stream changes; throws if the requested version is too old. */
@@ -221,13 +265,13 @@ export function accessOf(method: string, { resource, namespace, name, subresourc
   return { verb, kind: resource, subresource, namespace, name };
 }
 
-/** A request's body: its media type and its parsed JSON or YAML; undefined without a body. @throws KubeError `invalid` */
+/** A request's body: its media type and its parsed JSON, YAML or protobuf; undefined without a body. @throws KubeError `invalid` */
 export async function readBody(request: IncomingMessage): Promise<{ readonly type: string; readonly value: unknown }> {
   const type = (request.headers["content-type"] ?? "application/json").split(";")[0]?.trim() ?? "";
-  const said = await text(request);
-  if (said === "") return { type, value: undefined };
-  if (type.includes("protobuf"))
-    throw new KubeError("invalid", "the simulated API server speaks JSON and YAML only, not protobuf", { httpStatus: 415 });
+  const bytes = await buffer(request);
+  if (bytes.length === 0) return { type, value: undefined };
+  if (type.includes("protobuf")) return { type, value: decodeProtobuf(bytes) };
+  const said = bytes.toString();
   try {
     // JSON is also valid YAML, but its own parser is much faster
     return { type, value: type.endsWith("yaml") && !said.startsWith("{") ? (parse(said) as unknown) : (JSON.parse(said) as unknown) };

@@ -1,5 +1,11 @@
 import { groupOf, type SimResource } from "../api/resources.ts";
 
+/**
+ * `/openapi/v2`, as protobuf: a document with only its version. kubectl reads it for a kind that version 3 lacks, and then says that the
+ * kind is unknown.
+ */
+export const openApiV2 = { type: "application/com.github.proto-openapi.spec.v2.v1.0+protobuf", body: "\x0a\x032.0" } as const;
+
 /** `/openapi/v3`: the paths of the groups' documents. */
 export function openApiIndex(resources: readonly SimResource[]): object {
   const roots = [...new Set(resources.map(rootOf))];

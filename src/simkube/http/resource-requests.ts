@@ -56,8 +56,13 @@ export function answerResource(store: KubeStore, request: ResourceRequest): Reso
     case "eviction":
       return evict(store, request, { ...route, name: route.name });
     default:
-      throw new KubeError("invalid", `the simulated cluster has no ${route.subresource}: its Pods run no processes`, { httpStatus: 501 });
+      throw noProcesses(route.subresource);
   }
+}
+
+/** The error for a subresource such as `portforward`. */
+export function noProcesses(subresource: string): KubeError {
+  return new KubeError("invalid", `the simulated cluster has no ${subresource}: its Pods run no processes`, { httpStatus: 501 });
 }
 
 type Named = ResourceRoute & { readonly name: string };

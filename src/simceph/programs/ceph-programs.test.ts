@@ -1,0 +1,93 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "@jest/globals";
+import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
+import type { CephIdentity } from "../../ceph/ceph.ts";
+import { createSessionConnector } from "../../ceph/exec/session-connector.ts";
+import { type ClusterCredentials, createPodExec, createPodSessions, loadCredentials, Pod, systemClock } from "../../kube/index.ts";
+import { type ApiServer, startApiServer } from "../../simkube/index.ts";
+import { cephPrograms } from "./ceph-programs.ts";
+
+const namespace = "rook-ceph";
+let world: TestWorld;
+let server: ApiServer;
+let credentials: ClusterCredentials;
+let pod: string;
+
+beforeEach(async () => {
+  world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  server = await startApiServer({ store: world.sim.store, clock: systemClock, exec: cephPrograms(world.ceph, world.clock) });
+  const folder = await mkdtemp(join(tmpdir(), "jackdaw-programs-"));
+  const kubeconfig = join(folder, "kubeconfig");
+  const cluster = `{ server: "${server.url}", insecure-skip-tls-verify: true }`;
+  await writeFile(kubeconfig, `{ clusters: [{ name: a, cluster: ${cluster} }], contexts: [{ name: a, context: { cluster: a } }] }`);
+  credentials = await loadCredentials({ kubeconfig, context: "a", env: {}, clock: systemClock });
+  await rm(folder, { recursive: true });
+  const pods = await world.kube.list(Pod, { labels: { mon: "a" } });
+  pod = pods[0]?.metadata.name ?? "";
+});
+afterEach(() => server.close());
+
+const exec = (line: string, where = {}) =>
+  createPodExec(credentials)({ namespace, pod, container: "mon", command: line.split(" "), ...where }, {});
+const printed = async (line: string) => (await exec(line)).stdout;
+
+test("ceph prints the state of the cluster, and changes it", async () => {
+  expect(await exec("ceph osd out osd.1 2")).toMatchObject({ exitCode: 0 });
+  await exec("ceph osd set noout");
+
+  expect(await printed("ceph -s")).toMatch(/health: HEALTH_WARN\n[^]*osd: 3 osds: 3 up, 1 in\n +flags noout\n/);
+  expect(await printed("ceph health detail")).toContain("\n[WRN] OSDMAP_FLAGS: noout flag(s) set\n");
+  expect(await printed("ceph osd tree")).toContain(
+    [
+      "ID  CLASS  WEIGHT   TYPE NAME       STATUS  REWEIGHT  PRI-AFF",
+      "-1         0.02340  root default",
+      "-2         0.00780      host node1",
+      " 0    hdd  0.00780          osd.0       up   1.00000  1.00000",
+      "-3         0.00780      host node2",
+      " 1    hdd  0.00780          osd.1       up         0  1.00000",
+    ].join("\n"),
+  );
+  expect((await printed("ceph osd df")).match(/\d+ +up$|TOTAL +\d+ GiB/gm)?.map((text) => text.split(/ +/).join(" "))).toEqual([
+    "1 up",
+    "0 up",
+    "0 up",
+    "TOTAL 24 GiB",
+  ]);
+  expect(JSON.parse(await printed("ceph --connect-timeout 5 status -f json"))).toMatchObject({ osdmap: { num_in_osds: 1 } });
+});
+
+test.each([
+  ["ceph osd pool get none size", 2, "Error ENOENT: unrecognized pool 'none'"],
+  ["ceph osd set everything", 22, "missing or invalid parameter key"],
+  ["ceph status now --loud", 22, "unused arguments: now --loud"],
+  ["ceph status --format=xml", 22, 'the format "xml"'],
+  ["ceph", 22, "no valid command found"],
+  ["bash", 127, "bash: not found"],
+])("%s exits with %d", async (line, exitCode, words) => {
+  expect(await exec(line)).toEqual({ exitCode, stdout: "", stderr: expect.stringContaining(words) });
+});
+
+test.each([
+  [{ pod: "none" }, 'pods "none" not found'],
+  [{ container: "none" }, "container none is not valid for pod"],
+])("exec in %j is refused", async (where, words) => {
+  await expect(exec("ceph status", where)).rejects.toThrow(words);
+});
+
+test("an operator outside the cluster gets the answers and the refusals of Ceph", async () => {
+  const state = world.ceph.state();
+  const [user, monHost] = ["client.admin", state?.mons[0]?.host ?? ""];
+  const identity: CephIdentity = { namespace, fsid: state?.fsid ?? "", monHost, user, key: state?.entities.get(user)?.key ?? "" };
+  const connector = createSessionConnector({ open: createPodSessions(credentials), kube: world.kube, clock: systemClock });
+  try {
+    const ceph = connector.connect(identity);
+    expect(await ceph.command({ prefix: "osd ls" })).toEqual([0, 1, 2]);
+    expect(await ceph.command({ prefix: "version" }, { target: "osd.1" })).toMatchObject({ version: "20.2.4" });
+    await expect(ceph.command({ prefix: "auth get", entity: "client.none" })).rejects.toMatchObject({ code: "ENOENT" });
+    await expect(connector.connect({ ...identity, key: "wrong" }).command({ prefix: "status" })).rejects.toMatchObject({ code: "EACCES" });
+  } finally {
+    await connector.close();
+  }
+});

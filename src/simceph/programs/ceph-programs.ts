@@ -1,0 +1,85 @@
+import { createInterface } from "node:readline";
+import type { CephAnswer } from "../../ceph/answer.ts";
+import type { Ceph, CephCommand, CephCommandOptions, CephIdentity } from "../../ceph/ceph.ts";
+import { errnoName, isCephError } from "../../ceph/ceph-error.ts";
+import { scriptProgram } from "../../ceph/exec/script-call.ts";
+import type { Clock } from "../../kube/index.ts";
+import type { SimCommand, SimExec } from "../../simkube/index.ts";
+import type { FakeCeph } from "../fake-ceph.ts";
+import { parseCommandLine } from "./command-line.ts";
+import { textOf } from "./text-answers.ts";
+
+/** The programs in containers with a Ceph image: `ceph`, and the script with which an operator outside the cluster sends its commands. */
+export function cephPrograms(ceph: FakeCeph, clock: Clock): SimExec {
+  return async (call) => {
+    const { pod, container, command, stderr } = call;
+    const hasCeph = pod.spec?.containers.find(({ name }) => name === container)?.image?.includes("ceph") === true;
+    if (hasCeph && command[0] === "ceph") return runCeph(ceph, clock, call);
+    if (hasCeph && command.length === scriptProgram.length && command.every((word, index) => word === scriptProgram[index]))
+      return runScript(ceph, call);
+    stderr(`${command[0] ?? ""}: not found: simulated Pods run no processes; those with a Ceph image answer "ceph status" and the like\n`);
+    return 127;
+  };
+}
+
+async function runCeph(ceph: FakeCeph, clock: Clock, { pod, command: [, ...words], stdout, stderr }: SimCommand): Promise<number> {
+  const { namespace = "" } = pod.metadata;
+  try {
+    const { command, format } = parseCommandLine(words, ceph.state(namespace)?.mons[0]?.version ?? "20");
+    // the mons pass on what the mgr answers
+    const target = ["osd purge", "osd df"].includes(command.prefix) ? "mgr" : "mon";
+    const answer = await ceph.admin(namespace).command<unknown>(command, { target });
+    const state = ceph.state(namespace);
+    const text = format === "plain" && state !== undefined ? textOf(command, state, clock.now()) : undefined;
+    const printed = text ?? (typeof answer === "string" ? answer : JSON.stringify(answer, undefined, format === "json" ? 0 : 4));
+    if (printed !== "") stdout(`${printed}\n`);
+    return 0;
+  } catch (error) {
+    if (!isCephError(error)) throw error;
+    stderr(error.unanswered ? `[errno 110] RADOS timed out (${error.words})\n` : `Error ${error.code}: ${error.words}\n`);
+    return error.unanswered ? 1 : -refusalOf(error).ret;
+  }
+}
+
+/** A line of the script's input; see `scriptRequest`. */
+interface ScriptRequest extends Pick<CephIdentity, "user" | "key" | "monHost"> {
+  readonly id?: number;
+  readonly command: string;
+  readonly input: string;
+  readonly target: { readonly type: string; readonly name?: string; readonly id?: number };
+}
+
+async function runScript(ceph: FakeCeph, { pod, stdin, stdout }: SimCommand): Promise<number> {
+  const { namespace = "" } = pod.metadata;
+  for await (const line of createInterface({ input: stdin })) {
+    const { id, user, key, monHost, command, input, target } = JSON.parse(line) as ScriptRequest;
+    const connection = ceph.connect({ namespace, fsid: ceph.state(namespace)?.fsid ?? "", user, key, monHost });
+    const answer = await answerOf(connection, JSON.parse(command) as CephCommand, { input, target: targetOf(target) });
+    stdout(`${JSON.stringify({ id, connected: true, ...answer })}\n`);
+    if (id === undefined) break;
+  }
+  return 0;
+}
+
+function targetOf({ type, name = "", id = 0 }: ScriptRequest["target"]): NonNullable<CephCommandOptions["target"]> {
+  if (type === "namedMon") return `mon.${name}`;
+  if (type === "osd") return `osd.${id}`;
+  if (type === "mgr" || type === "mgrItself") return "mgr";
+  return type === "mon" ? "mon" : "client";
+}
+
+async function answerOf(connection: Ceph, command: CephCommand, options: CephCommandOptions): Promise<CephAnswer> {
+  try {
+    const answer = await connection.command<unknown>(command, options);
+    return { ret: 0, out: typeof answer === "string" ? answer : JSON.stringify(answer), outs: "" };
+  } catch (error) {
+    return refusalOf(error);
+  }
+}
+
+/** The answer that a `CephError` was made from. Throws any other error again. */
+function refusalOf(error: unknown): CephAnswer {
+  if (!isCephError(error)) throw error;
+  const errno = Array.from({ length: 133 }, (_, index) => index + 1).find((each) => errnoName(each) === error.code);
+  return { ret: -(error.unanswered ? 110 : (errno ?? 95)), out: JSON.stringify(error.answer) ?? "", outs: error.words };
+}

@@ -4,7 +4,8 @@ FROM node:24-bookworm-slim AS build
 ARG TARGETARCH
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
-RUN npm ci
+COPY tools tools
+RUN npm ci --ignore-scripts
 COPY . .
 RUN npm run build && rm -f dist/*.map dist/chunks/*.map \
  && mkdir -p /koffi/build/koffi \

@@ -1,26 +1,59 @@
-// Bundles the operator into dist/main.mjs. koffi stays outside: it is a native module, and only the in-cluster Ceph transport loads it.
-import { rm } from "node:fs/promises";
+// Bundles the command into dist/main.mjs. With --library, also writes the subpaths of the package and their types to lib/.
+import { execFileSync } from "node:child_process";
+import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { build } from "esbuild";
+import manifest from "./package.json" with { type: "json" };
 
-// chunks are named after their content: those of earlier builds would stay
-await rm("dist", { recursive: true, force: true });
+const ownRequire = 'import { createRequire as jackdawRequire } from "node:module"; const require = jackdawRequire(import.meta.url);';
 
-await build({
-  entryPoints: ["src/main.ts"],
-  outdir: "dist",
-  entryNames: "[name]",
-  outExtension: { ".js": ".mjs" },
-  chunkNames: "chunks/[name]-[hash]",
-  bundle: true,
-  splitting: true,
-  platform: "node",
-  format: "esm",
-  target: "node24",
+/** Bundles into a folder, next to the licenses of the packages that the bundle contains. */
+async function bundle(outdir, options) {
+  // chunks are named after their content: those of earlier builds would stay
+  await rm(outdir, { recursive: true, force: true });
+  const { metafile } = await build({
+    outdir,
+    outExtension: { ".js": ".mjs" },
+    chunkNames: "chunks/[name]-[hash]",
+    bundle: true,
+    splitting: true,
+    platform: "node",
+    format: "esm",
+    target: "node22",
+    legalComments: "none",
+    metafile: true,
+    logLevel: "warning",
+    ...options,
+  });
+  const folders = new Set(Object.keys(metafile.inputs).flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []));
+  await writeFile(`${outdir}/licenses.txt`, (await Promise.all([...folders].sort().map(licenseOf))).join("\n\n"));
+}
+
+async function licenseOf(folder) {
+  const { name, version, license } = JSON.parse(await readFile(`${folder}/package.json`, "utf8"));
+  const files = (await readdir(folder)).filter((file) => /^(?:licen[sc]e|notice)/i.test(file));
+  const texts = await Promise.all(files.map((file) => readFile(`${folder}/${file}`, "utf8")));
+  return [`${name} ${version} (${license})`, ...texts].join("\n\n");
+}
+
+await bundle("dist", {
+  entryPoints: { main: "src/bin.ts" },
   minifySyntax: true,
   sourcemap: "external",
-  legalComments: "none",
   loader: { ".py": "text", ".sh": "text", ".txt": "text" },
+  // a native module, which only the in-cluster Ceph transport loads
   external: ["koffi"],
-  banner: { js: 'import { createRequire as jackdawRequire } from "node:module"; const require = jackdawRequire(import.meta.url);' },
-  logLevel: "warning",
+  banner: { js: ownRequire },
 });
+
+if (process.argv.includes("--library")) {
+  const subpaths = Object.keys(manifest.exports).flatMap((path) => /^\.\/(\w+)$/.exec(path)?.[1] ?? []);
+  const tooOld = `if (!Promise.withResolvers) throw new Error("jackdaw requires Node 22.21, 24.5 or later, but this is Node " + process.versions.node);`;
+  // one build for all subpaths, so that they share their classes
+  await bundle("lib", {
+    entryPoints: Object.fromEntries(subpaths.map((name) => [name, `src/${name}/index.ts`])),
+    // a program shares zod and prom-client with the library; Kubernetes' client loads much faster without its unused parts
+    external: Object.keys(manifest.dependencies).filter((name) => name !== "@kubernetes/client-node"),
+    banner: { js: `${ownRequire}\n${tooOld}` },
+  });
+  execFileSync(process.execPath, ["node_modules/typescript/bin/tsc", "--project", "tsconfig.lib.json"], { stdio: "inherit" });
+}

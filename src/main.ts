@@ -4,9 +4,6 @@ import { namespaceOf, readSettings, type Setting, settings } from "./cli/setting
 import { ConfigurationError, isKubeError } from "./kube/index.ts";
 import { version } from "./version.ts";
 
-/** Same as in package.json: the libraries require features of this version. */
-const oldestNode = [24, 5] as const;
-
 const usage = `usage: jackdaw operator [--kubeconfig FILE] [--context NAME] [--log-level debug] …   runs the operator (docs/reference/settings.md has every flag)
        jackdaw plan [--kubeconfig FILE] [--watch-namespace NAME] [--output json]     prints what the operator would do, and does nothing; exits with 2 if there is something to do
        jackdaw demo [--nodes 3] [--osds-per-node 2] [--once]                         starts a simulated cluster and shows what the operator does
@@ -23,11 +20,6 @@ function help(): string {
 
 /** Runs the command line; resolves to the exit code. */
 async function main(args: readonly string[]): Promise<number> {
-  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-  if (major < oldestNode[0] || (major === oldestNode[0] && minor < oldestNode[1]))
-    throw new SettingsError(
-      `this is Node ${process.version}, but ${oldestNode.join(".")} or later is required; \`npm ci\` installs it in node_modules/.bin, where make uses it`,
-    );
   if (asksForHelp(args)) return print(help());
   // Rook's own Deployment starts the operator with `rook ceph operator`
   const [command, ...rest] = args[0] === "ceph" ? args.slice(1) : args;

@@ -21,8 +21,13 @@ export class Demo {
   }
 
   static start(args = ""): Demo {
+    return Demo.by("make", ["--silent", "demo", `ARGS=${args}`]);
+  }
+
+  /** The demo that another command starts. */
+  static by(command: string, args: readonly string[]): Demo {
     // a process group of its own, so that all of it can be ended
-    return new Demo(spawn("make", ["--silent", "demo", `ARGS=${args}`], { cwd: top, detached: true, stdio: ["ignore", "pipe", "pipe"] }));
+    return new Demo(spawn(command, args, { cwd: top, detached: true, stdio: ["ignore", "pipe", "pipe"] }));
   }
 
   get printed(): string {

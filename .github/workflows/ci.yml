@@ -3,6 +3,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 permissions:
   contents: read
 jobs:
@@ -27,5 +28,6 @@ jobs:
       - uses: astral-sh/ruff-action@v3
         with:
           args: --version
+      - run: GOBIN=/usr/local/bin go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run

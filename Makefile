@@ -30,7 +30,7 @@ node_modules/.package-lock.json: package-lock.json package.json
 test: install ## runs lint, types, unused code, spelling, unit and contract tests; ends with "N passed, N failed"
 	npm run --silent lint
 	npm run --silent unused & npm run --silent spelling; spelling=$$?; wait $$! && exit $$spelling
-	@missing=$$(for each in promtool ruff mypy shellcheck; do command -v $$each >/dev/null || printf ' %s' $$each; done); \
+	@missing=$$(for each in promtool ruff mypy shellcheck actionlint; do command -v $$each >/dev/null || printf ' %s' $$each; done); \
 	  [ -z "$$missing" ] || echo "make test: skips the checks that need these programs, which are not installed:$$missing"
 	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit
 

@@ -43,7 +43,7 @@ describe("what a visitor and a tool read of the repository", () => {
   test(".node-version names a Node that the packages run on", () => {
     const { engines } = JSON.parse(textOf("package.json")) as { engines: { node: string } };
 
-    expect(engines.node.replace(">=", "").split(".")[0]).toBe(textOf(".node-version").trim());
+    expect(/>=(\d+)/.exec(engines.node)?.[1]).toBe(textOf(".node-version").trim());
   });
 
   test("the workflow runs what has to pass, and nothing in its place", () => {

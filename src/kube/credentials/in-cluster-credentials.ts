@@ -57,7 +57,7 @@ export async function inClusterCredentials(options: {
       readAt = Number.NEGATIVE_INFINITY;
     },
     kubeConfig: async () => {
-      const { KubeConfig } = await import("@kubernetes/client-node");
+      const { KubeConfig } = await import("./client-library.ts");
       await read();
       const config = new KubeConfig();
       config.loadFromClusterAndUser(

@@ -182,7 +182,7 @@ async function contentOf(file: string, field: string): Promise<string> {
 }
 
 async function loadClientNode({ merged }: Kubeconfig): Promise<KubeConfig> {
-  const { KubeConfig } = await import("@kubernetes/client-node");
+  const { KubeConfig } = await import("./client-library.ts");
   const config = new KubeConfig();
   config.loadFromString(merged, { onInvalidEntry: "filter" });
   return config;

@@ -2,11 +2,10 @@ import { z } from "zod";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts } from "../shared/fields.ts";
-import { fixed } from "../shared/fixed.ts";
 
 /** The spec of a CephObjectZoneGroup, with Rook's field names. */
 export const zoneGroupSpec = z
-  .object({ realm: fixed("realm").describe("Name of the CephObjectRealm in the same namespace.").meta(acts("fixed")) })
+  .object({ realm: z.string().describe("Name of the CephObjectRealm in the same namespace.").meta(acts("fixed")) })
   .describe("Desired state of the zonegroup.");
 
 /** The status of a CephObjectZoneGroup; only the operator writes it. */

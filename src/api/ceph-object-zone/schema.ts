@@ -2,7 +2,6 @@ import { z } from "zod";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, texts } from "../shared/fields.ts";
-import { fixed } from "../shared/fixed.ts";
 import { poolFields } from "../shared/pool-schema.ts";
 import { sharedPools } from "../shared/shared-pools-schema.ts";
 
@@ -16,7 +15,7 @@ const pool = (description: string) =>
 /** The spec of a CephObjectZone, with Rook's field names. */
 export const zoneSpec = z
   .object({
-    zoneGroup: fixed("zoneGroup").describe("Name of the CephObjectZoneGroup in the same namespace.").meta(acts("fixed")),
+    zoneGroup: z.string().describe("Name of the CephObjectZoneGroup in the same namespace.").meta(acts("fixed")),
     metadataPool: pool("Settings of the pools for metadata and the indexes of buckets. They must be replicated."),
     dataPool: pool("Settings of the pool for the objects."),
     sharedPools,

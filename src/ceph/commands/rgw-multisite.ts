@@ -1,0 +1,40 @@
+import type { Ceph } from "../ceph.ts";
+import { type RgwZone, type RgwZoneGroup, radosgwAdmin, unlessAbsent } from "./rgw.ts";
+
+// The commands of radosgw-admin for realms with several zones. Names of zonegroups and zones are unique in a cluster, not in a realm.
+
+/** The keys of a realm's system user, with which its zones sign their requests to each other. */
+export type SystemKeys = RgwZone["system_key"];
+
+/** Keys as options of radosgw-admin. */
+export const keyOptions = ({ access_key, secret_key }: SystemKeys) => ({ "access-key": access_key, "secret-key": secret_key });
+
+/**
+ * Copies a realm with its current period from a gateway. It replaces the zonegroups of this cluster with those of the period, so their
+ * uncommitted changes are lost.
+ *
+ * @throws CephError EACCES for wrong keys, ENOENT if the gateway's cluster has no such realm
+ */
+export async function pullRealm(ceph: Ceph, realm: string, url: string, keys: SystemKeys): Promise<void> {
+  await radosgwAdmin(ceph, "realm pull", { realm }, { url, ...keyOptions(keys) });
+}
+
+/** The zonegroups of the realm with this id, including uncommitted ones. */
+export function zoneGroupsOf(ceph: Ceph, realmId: string): Promise<RgwZoneGroup[]> {
+  return ofRealm(ceph, "zonegroup", realmId);
+}
+
+/** The zones of the realm with this id that are in this cluster. */
+export function localZonesOf(ceph: Ceph, realmId: string): Promise<RgwZone[]> {
+  return ofRealm(ceph, "zone", realmId);
+}
+
+async function ofRealm<T extends { readonly realm_id: string }>(ceph: Ceph, what: "zone" | "zonegroup", realmId: string): Promise<T[]> {
+  const listed = await radosgwAdmin<Readonly<Record<`${typeof what}s`, readonly string[]>>>(ceph, `${what} list`, {});
+  const found: T[] = [];
+  for (const name of listed[`${what}s`]) {
+    const each = await unlessAbsent(radosgwAdmin<T>(ceph, `${what} get`, { [what]: name }));
+    if (each?.realm_id === realmId) found.push(each);
+  }
+  return found;
+}

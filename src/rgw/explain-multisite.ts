@@ -1,0 +1,33 @@
+import type { CephError } from "../ceph/ceph-error.ts";
+
+/** Facts that realms, zonegroups, zones and their stores report. */
+export type MultisiteFact =
+  | { readonly type: "objectMissing"; readonly kind: string; readonly name: string }
+  | { readonly type: "notInCeph"; readonly kind: string; readonly name: string }
+  | { readonly type: "secretMissing"; readonly secret: string }
+  | { readonly type: "keyUnusable"; readonly secret: string; readonly key: string; readonly isEmpty: boolean }
+  | { readonly type: "pullFailed"; readonly realm: string; readonly url: string; readonly error: CephError };
+
+/** The sentence for a fact. */
+export function explainMultisite(fact: MultisiteFact): string {
+  switch (fact.type) {
+    case "objectMissing":
+      return `There is no ${fact.kind} ${fact.name} in this namespace; create it, or correct the name`;
+    case "notInCeph":
+      return `Waiting for ${fact.kind} ${fact.name}; its status says why`;
+    case "secretMissing":
+      return `There is no Secret ${fact.secret}; for a pulled realm, copy it from the namespace of the master zone`;
+    case "keyUnusable":
+      return fact.isEmpty
+        ? `Secret ${fact.secret} has no ${fact.key}; it needs the keys of the realm's system user in access-key and secret-key`
+        : `The ${fact.key} in Secret ${fact.secret} contains a space or a line break; remove it, as with echo -n`;
+    case "pullFailed":
+      return `Ceph cannot pull realm ${fact.realm} from ${fact.url}: ${explainPullError(fact.error)}`;
+  }
+}
+
+function explainPullError({ code, words }: CephError): string {
+  if (code === "EACCES") return "the gateway refuses the keys; they must be those of the realm's system user in the master zone";
+  if (code === "ENOENT") return "the gateway knows no realm of this name; the CephObjectRealm must have the same name in all clusters";
+  return `no gateway answers there (${words}); Pods of this cluster must be able to reach the URL`;
+}

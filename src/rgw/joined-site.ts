@@ -1,0 +1,113 @@
+import { CephObjectRealm } from "../api/ceph-object-realm/ceph-object-realm.ts";
+import { CephObjectStore, isExternal, joinedZoneOf, nameOf } from "../api/ceph-object-store/ceph-object-store.ts";
+import { CephObjectZone } from "../api/ceph-object-zone/ceph-object-zone.ts";
+import { CephObjectZoneGroup } from "../api/ceph-object-zone-group/ceph-object-zone-group.ts";
+import type { Ceph } from "../ceph/ceph.ts";
+import { getPeriod, getZone, type RgwPeriod, type RgwSite, type RgwZoneGroup } from "../ceph/commands/rgw.ts";
+import type { Kind, KubeObject, KubeReader } from "../kube/index.ts";
+import type { Dependents } from "../reconcile/dependents.ts";
+import { isForced } from "../reconcile/is-forced.ts";
+import type { TriggerContext } from "../reconcile/kind-definition.ts";
+import { type Trigger, triggerViewed } from "../runtime/index.ts";
+import { explainMultisite } from "./explain-multisite.ts";
+import { hasRootPool, listed } from "./zone-pools.ts";
+
+/** Why a site cannot be used yet, as a sentence. */
+export interface MissingSite {
+  readonly missing: string;
+}
+
+const missing = (type: "objectMissing" | "notInCeph", { kind }: Kind, name: string): MissingSite => ({
+  missing: explainMultisite({ type, kind, name }),
+});
+
+/** The object of a kind with this name; undefined also if the kind's CRD is not installed. */
+export async function named<T extends KubeObject>(
+  kube: KubeReader,
+  kind: Kind<T>,
+  namespace: string,
+  name: string,
+): Promise<T | undefined> {
+  return (await listed(kube, kind, namespace)).find(({ metadata }) => metadata.name === name);
+}
+
+/** The names of a CephObjectZone's site, and the object of its realm. Asks only Kubernetes. */
+export async function findSite(
+  kube: KubeReader,
+  { metadata: { namespace = "", name = "" }, spec }: CephObjectZone,
+): Promise<{ readonly site: RgwSite; readonly realm: CephObjectRealm } | MissingSite> {
+  const group = await named(kube, CephObjectZoneGroup, namespace, spec.zoneGroup);
+  if (group === undefined) return missing("objectMissing", CephObjectZoneGroup, spec.zoneGroup);
+  const realm = await named(kube, CephObjectRealm, namespace, group.spec.realm);
+  if (realm === undefined) return missing("objectMissing", CephObjectRealm, group.spec.realm);
+  return { site: { realm: group.spec.realm, zonegroup: spec.zoneGroup, zone: name }, realm };
+}
+
+/** A zone that RGWs can serve. */
+export interface JoinedSite {
+  readonly site: RgwSite;
+  /** Whether it is the master zone of the realm, where users are created. */
+  readonly isMaster: boolean;
+  /** The names of the zones that depend on its gateways, because it is their master. */
+  readonly followers: readonly string[];
+}
+
+/** The site of the CephObjectZone with this name, once the realm's period contains the zone. Changes nothing. */
+export async function findJoinedSite(kube: KubeReader, ceph: Ceph, namespace: string, name: string): Promise<JoinedSite | MissingSite> {
+  const object = await named(kube, CephObjectZone, namespace, name);
+  if (object === undefined) return missing("objectMissing", CephObjectZone, name);
+  const found = await findSite(kube, object);
+  if ("missing" in found) return found;
+  const { site } = found;
+  const zone = (await hasRootPool(ceph)) ? await getZone(ceph, site) : undefined;
+  const period = zone && (await getPeriod(ceph, site.realm));
+  const group = zone && committedGroupOf(period, zone.id);
+  if (zone === undefined || period === undefined || group?.name !== site.zonegroup) return missing("notInCeph", CephObjectZone, name);
+  return { site, isMaster: period.master_zone === zone.id, followers: followersOf(zone.id, group, period) };
+}
+
+/** The zonegroup in which the period has the zone with this id. */
+export function committedGroupOf(period: RgwPeriod | undefined, zoneId: string): RgwZoneGroup | undefined {
+  return period?.period_map.zonegroups.find(({ zones }) => zones.some(({ id }) => id === zoneId));
+}
+
+/** The names of the zones whose master has this id, sorted. The master zone of the master zonegroup leads the whole realm. */
+export function followersOf(zoneId: string, group: RgwZoneGroup, period: RgwPeriod): string[] {
+  if (group.master_zone !== zoneId) return [];
+  const others = group.is_master ? period.period_map.zonegroups.filter(({ id, is_master }) => id !== group.id && !is_master) : [];
+  return [group, ...others].flatMap(({ zones }) => zones.flatMap(({ id, name }) => (id === zoneId ? [] : [name]))).sort();
+}
+
+/** The stores whose RGWs serve a zone. One without `zone.name` serves the zone of its own name, which a CephObjectZone may adopt. */
+export async function storesOfZone(kube: KubeReader, namespace: string, zone: string): Promise<CephObjectStore[]> {
+  const stores = await listed(kube, CephObjectStore, namespace);
+  return stores.filter((store) => !isExternal(store) && (joinedZoneOf(store) ?? nameOf(store)) === zone);
+}
+
+/** The zones that depend on a master zone, as dependents of the object that they need. */
+export function followerDependents(followers: readonly string[]): Dependents[] {
+  return followers.length === 0 ? [] : [{ what: "other zones of the realm", count: followers.length, names: followers }];
+}
+
+/** What keeps a store with `zone.name` from being removed: other zones can leave the realm only through a gateway of their master. */
+export async function peersOfLastGateway(live: KubeReader, ceph: Ceph, store: CephObjectStore): Promise<Dependents[]> {
+  const [namespace, zone] = [store.metadata.namespace ?? "", joinedZoneOf(store)];
+  if (zone === undefined || isForced(store)) return [];
+  const stores = await storesOfZone(live, namespace, zone);
+  if (stores.some(({ metadata }) => metadata.deletionTimestamp === undefined)) return [];
+  const joined = await findJoinedSite(live, ceph, namespace, zone);
+  return "missing" in joined ? [] : followerDependents(joined.followers);
+}
+
+/** An object of `kind` triggers all objects in its namespace when it comes, goes, or changes its spec or a condition. */
+export function triggerNeighbors(kind: Kind, { triggerNamespace }: TriggerContext): Trigger {
+  return triggerViewed(kind, progressOf, ({ metadata }) => {
+    triggerNamespace(metadata.namespace ?? "");
+    return [];
+  });
+}
+
+function progressOf({ metadata, status }: KubeObject & { status?: CephObjectZone["status"] }): unknown {
+  const conditions = (status?.conditions ?? []).map((each) => [each.type, each.status, each.reason, each.observedGeneration]);
+  return [metadata.uid, metadata.generation, conditions];
+}

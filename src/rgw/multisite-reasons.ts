@@ -1,0 +1,23 @@
+import type { Meanings } from "../reconcile/meanings.ts";
+
+/** Condition reasons of the kinds that copy a realm from its master zone. */
+export const pullReasons = {
+  RealmKeysMissing: {
+    meaning: "the Secret `<realm>-keys` is missing, or lacks a usable `access-key` or `secret-key`",
+    helps: "for a pulled realm, copy the Secret from the namespace of the master zone",
+  },
+  MasterUnreachable: {
+    meaning: "the gateway of the realm's master zone does not answer, or refuses the request; the message says which",
+    helps: "check the URL in the message and the keys; the operator retries every 10 s",
+  },
+} as const satisfies Meanings;
+
+export type PullReason = keyof typeof pullReasons;
+
+/** Condition reasons of the kinds that belong to a realm. */
+export const siteReasons = {
+  SiteMissing: {
+    meaning: "the realm, zonegroup or zone to which the object belongs does not exist yet, in Kubernetes or in Ceph",
+    helps: "create the object that the message names, or see its status",
+  },
+} as const satisfies Meanings;

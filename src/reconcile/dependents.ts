@@ -1,3 +1,5 @@
+import type { KubeObject } from "../kube/index.ts";
+
 /** What keeps an object from being removed. */
 export interface Dependents {
   /** Their kind, or a plural noun for objects in Ceph: `CephFilesystemSubVolumeGroup`, `images`. */
@@ -10,4 +12,13 @@ export interface Dependents {
 /** `CephBlockPool: [a b] (2)`, `images: 3`. */
 export function sayDependents({ what, count, names }: Dependents): string {
   return names.length === 0 ? `${what}: ${count}` : `${what}: [${names.slice(0, 10).join(" ")}${names.length > 10 ? " …" : ""}] (${count})`;
+}
+
+/** Objects of Kubernetes as dependents, one entry for each kind. */
+export function objectDependents(objects: readonly KubeObject[]): Dependents[] {
+  return [...Map.groupBy(objects, ({ kind }) => kind)].map(([what, all]) => ({
+    what,
+    count: all.length,
+    names: all.map(({ metadata }) => metadata.name ?? "").sort(),
+  }));
 }

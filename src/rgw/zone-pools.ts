@@ -155,7 +155,11 @@ export async function removeZonePools({ name, namespace, object }: ChildWorld<Zo
     own.filter((pool) => ofOthers.every((each) => each.pool_name !== pool)).map((pool) => removePool(ceph, pool)),
   );
   const open = outcomes.find(({ state }) => state !== "done");
-  if (open !== undefined) return open;
+  return open ?? removeRootPool(namespace, { ceph, live });
+}
+
+/** Removes `.rgw.root` if no realm, zone or other object needs it. */
+export async function removeRootPool(namespace: string, { ceph, live }: Pick<Act, "ceph" | "live">): Promise<Outcome> {
   const users = [...(await listed(live, CephObjectStore, namespace)), ...(await listed(live, CephObjectZone, namespace))];
   if (users.some(({ metadata }) => metadata.deletionTimestamp === undefined) || (await hasRootObject(live, namespace))) return done;
   if (await hasRootPool(ceph)) {

@@ -22,6 +22,7 @@ import { subvolumeHandlers } from "./handlers/subvolume-handlers.ts";
 import type { DaemonView } from "./pods/daemon-view.ts";
 import { dueAt } from "./state/due-at.ts";
 import { observe, wasRemoved } from "./state/observe.ts";
+import { gatewayAt } from "./state/realm-gateways.ts";
 import { createSimClusters, type SimClusters } from "./state/sim-clusters.ts";
 import { majority, type SimHealthCheck, type SimState } from "./state/sim-state.ts";
 
@@ -159,7 +160,7 @@ export function createFakeCeph(options: FakeCephOptions): FakeCeph {
   const run = (command: CephCommand, given: CephCommandOptions, caller?: CephIdentity | string): unknown => {
     const known = clusters.answering(command.prefix, caller);
     const monsBefore = known.mons.map(({ name }) => name);
-    const result = handle({ state: known, command, input: given.input ?? "", now: clock.now(), random, version }, given, view);
+    const result = handle({ state: known, command, input: given.input ?? "", now: clock.now(), random, version }, given, view, clusters);
     for (const name of monsBefore) if (!known.mons.some((mon) => mon.name === name)) options.onMonRemoved?.(known.namespace, name);
     return decodeAnswer(command, { ret: 0, out: typeof result === "string" ? result : JSON.stringify(result), outs: "" });
   };
@@ -295,7 +296,7 @@ function ownDoors(
   };
 }
 
-function handle(call: SimCall, options: CephCommandOptions, view: DaemonView): unknown {
+function handle(call: SimCall, options: CephCommandOptions, view: DaemonView, clusters: SimClusters): unknown {
   if (options.gateway !== undefined) return answerRequest(call, options.gateway, view);
   const { prefix } = call.command;
   const target = parseTarget(options.target);
@@ -305,7 +306,7 @@ function handle(call: SimCall, options: CephCommandOptions, view: DaemonView): u
   if (target.type === "client") {
     const handler = clientHandlers[prefix] ?? nfsHandlers[prefix];
     if (handler === undefined) throw new CephError("EINVAL", prefix, "command not known to the simulated clients");
-    return handler(call);
+    return handler({ ...call, gatewayAt: (url) => gatewayAt(url, clusters.all(), view) });
   }
   if (target.type !== "osd") {
     const handler = handlers[prefix] ?? (target.type === "namedMon" ? monTellHandlers[prefix] : undefined);

@@ -122,7 +122,7 @@ export function getZoneGroup(ceph: Ceph, { realm, zonegroup }: Omit<RgwSite, "zo
 }
 
 /** The zone; undefined if it does not exist. */
-export function getZone(ceph: Ceph, site: RgwSite): Promise<RgwZone | undefined> {
+export function getZone(ceph: Ceph, site: RgwSite | Pick<RgwSite, "zone">): Promise<RgwZone | undefined> {
   return unlessAbsent(radosgwAdmin(ceph, "zone get", site));
 }
 

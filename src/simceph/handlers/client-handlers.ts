@@ -3,6 +3,7 @@ import { pgState } from "../state/placement-groups.ts";
 import { isServed } from "../state/sim-filesystem.ts";
 import { addReplicatedRule } from "./crush-handlers.ts";
 import { rgwAdminHandlers } from "./rgw-admin-handlers.ts";
+import { rgwPeriodHandlers } from "./rgw-period-handlers.ts";
 import { list, refuse, type SimCall, type SimHandler, type SimHandlers, text } from "./sim-command.ts";
 
 type Objects = Map<string, readonly string[]>;
@@ -12,6 +13,7 @@ const longestNamespace = 256;
 /** What clients do by themselves: to the CRUSH map, to the objects of a pool, in a file system, and with radosgw-admin. */
 export const clientHandlers: Readonly<SimHandlers> = {
   ...rgwAdminHandlers,
+  ...rgwPeriodHandlers,
   "crush rule create-two-step": (call) =>
     addReplicatedRule(call, { within: { copies: Number(text(call, "copies")), type: text(call, "sub_type") } }),
   "rbd namespace create": served((objects, call) => {

@@ -20,7 +20,7 @@ export const rgwAdminHandlers: Readonly<SimHandlers> = adminHandlers({
     return removed(call.rgw.realms, name);
   },
   "period get": (call) => call.rgw.periods.get(realmIn(call).name),
-  "period update": commit,
+  "zonegroup list": ({ rgw }) => ({ default_info: "", zonegroups: [...rgw.zonegroups.keys()] }),
   "zonegroup get": zoneGroupIn,
   "zonegroup create": createZoneGroup,
   "zonegroup modify": (call) => {
@@ -113,23 +113,8 @@ function join(call: AdminCall, { id, name }: RgwZone): RgwZoneGroup {
 }
 
 function leave(call: AdminCall, group: RgwZoneGroup, { id }: RgwZone): RgwZoneGroup {
-  return stored(call.rgw.zonegroups, { ...group, zones: group.zones.filter((each) => each.id !== id) });
-}
-
-/** Commits in the cluster of the master zone. */
-function commit(call: AdminCall): unknown {
-  const { rgw } = call;
-  openZone(call);
-  const realm = realmIn(call);
-  const zonegroups = [...rgw.zonegroups.values()].filter(({ realm_id }) => realm_id === realm.id);
-  const master = zonegroups.find(({ is_master }) => is_master);
-  if (master === undefined || master.zones.every(({ id }) => id !== master.master_zone))
-    throw refuse(call, "EINVAL", "cannot commit period: period does not have a master zone of a master zonegroup");
-  const epoch = (rgw.periods.get(realm.name)?.epoch ?? 0) + 1;
-  const masters = { master_zonegroup: master.id, master_zone: master.master_zone };
-  const period = { id: realm.current_period, epoch, realm_id: realm.id, ...masters, period_map: { zonegroups } };
-  if (call.command["commit"] === true) rgw.periods.set(realm.name, period);
-  return period;
+  const zones = group.zones.filter((each) => each.id !== id);
+  return stored(call.rgw.zonegroups, { ...group, zones, master_zone: group.master_zone === id ? (zones[0]?.id ?? "") : group.master_zone });
 }
 
 function dataOf(call: AdminCall): SimRealmData {
@@ -138,7 +123,9 @@ function dataOf(call: AdminCall): SimRealmData {
 }
 
 function userIn(call: AdminCall): RgwUser {
-  const user = dataOf(call).users.get(text(call, "uid"));
+  const { users } = dataOf(call);
+  const hasKey = ({ keys }: RgwUser) => keys.some(({ access_key }) => access_key === call.command["access-key"]);
+  const user = call.command["uid"] === undefined ? [...users.values()].find(hasKey) : users.get(text(call, "uid"));
   if (user === undefined) throw refuse(call, "EINVAL", "could not fetch user info: no user info saved");
   return user;
 }
@@ -150,6 +137,9 @@ function storeUser(call: AdminCall, user: RgwUser): RgwUser {
 
 function createUser(call: AdminCall): RgwUser {
   const uid = text(call, "uid");
+  const group = zoneGroupIn(call);
+  if (!(group.is_master && group.master_zone === zoneIn(call).id) && call.command["yes-i-really-mean-it"] !== true)
+    throw refuse(call, "EINVAL", "Are you sure you want to go ahead? (requires --yes-i-really-mean-it)");
   if (dataOf(call).users.has(uid)) throw refuse(call, "EEXIST", `could not create user: unable to parse parameters, user: ${uid} exists`);
   const user = {
     ...newUser(uid, text(call, "display-name")),

@@ -1,5 +1,6 @@
 import type { CephCommand } from "../../ceph/ceph.ts";
 import { type CephErrno, CephError } from "../../ceph/ceph-error.ts";
+import type { SimGateway } from "../state/realm-gateways.ts";
 import type { SimState } from "../state/sim-state.ts";
 
 /** The input of a command's handler. */
@@ -11,6 +12,8 @@ export interface SimCall {
   readonly random: (n: number) => Uint8Array;
   /** The version of a daemon if it is unknown. */
   readonly version: string;
+  /** Finds the RGW of any cluster that answers at a URL. */
+  readonly gatewayAt?: (url: string) => SimGateway | undefined;
 }
 
 /** Executes a command and returns the answer, as JSON or text. Throws a `CephError` if Ceph rejects the command. */

@@ -5,6 +5,8 @@ export interface SimRgw {
   readonly realms: Map<string, RgwRealm>;
   /** The current period of each realm, by the realm's name. */
   readonly periods: Map<string, RgwPeriod>;
+  /** The period that `period commit` would commit, by the realm's name. */
+  staged?: ReadonlyMap<string, RgwPeriod>;
   readonly zonegroups: Map<string, RgwZoneGroup>;
   readonly zones: Map<string, RgwZone>;
   /** The id of the default realm; empty without one. */

@@ -2705,10 +2705,10 @@ spec:
               properties:
                 phase:
                   type: string
-                  description: "Summary of the conditions: Progressing, Ready or Deleting."
+                  description: "Summary of the conditions: Progressing, Ready or Deleting; Connecting or Connected for an external cluster."
                 state:
                   type: string
-                  description: Creating, Created, Error or Deleting. Older than the conditions; kept for existing clients.
+                  description: Creating, Created, Connecting, Connected, Error or Deleting. Older than the conditions; kept for existing clients.
                 message:
                   type: string
                   description: What the operator is waiting for, or that the cluster matches the spec.

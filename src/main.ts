@@ -9,6 +9,7 @@ const usage = `usage: jackdaw operator [--kubeconfig FILE] [--context NAME] [--l
        jackdaw demo [--nodes 3] [--osds-per-node 2] [--once]                         starts a simulated cluster and shows what the operator does
        jackdaw crds [--write FILE]                                                   prints the CustomResourceDefinitions
        jackdaw rights NAMESPACE                                                      prints the objects that a namespace needs for a CephCluster, for kubectl apply
+       jackdaw export-external [--namespace NAME] [--pools a,b] [--conf FILE] …      creates users in a Ceph cluster, and prints the objects with which another Kubernetes uses it
        jackdaw ceph osd remove --osd-ids 0,3 [--force-osd-removal true]              removes OSDs that are down; Rook's Job and kubectl plugin call it
        jackdaw version                                                               prints the version; the same as --version`;
 
@@ -48,6 +49,10 @@ async function main(args: readonly string[]): Promise<number> {
       const { loadCrds } = await import("./kinds/index.ts");
       const text = renderCrds(await loadCrds());
       return file === undefined ? print(text) : save(file, text);
+    }
+    case "export-external": {
+      const { runExport } = await import("./cli/export-external/run.ts");
+      return print(await runExport(rest, process.env));
     }
     case "rights": {
       const [namespace, ...more] = rest;

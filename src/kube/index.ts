@@ -32,6 +32,7 @@ export {
   type Container,
   CustomResourceDefinition,
   Deployment,
+  EndpointSlice,
   type EnvVar,
   Event,
   Job,

@@ -19,6 +19,7 @@ export type Node = Typed<k8s.V1Node>;
 export type Secret = Typed<k8s.V1Secret>;
 export type ConfigMap = Typed<k8s.V1ConfigMap>;
 export type Service = Typed<k8s.V1Service>;
+export type EndpointSlice = Typed<k8s.V1EndpointSlice>;
 export type Deployment = Typed<k8s.V1Deployment>;
 export type ReplicaSet = Typed<k8s.V1ReplicaSet>;
 export type Job = Typed<k8s.V1Job>;
@@ -77,6 +78,13 @@ export const PodDisruptionBudget = defineKind<PodDisruptionBudget>({
   apiVersion: "policy/v1",
   kind: "PodDisruptionBudget",
   plural: "poddisruptionbudgets",
+  namespaced: true,
+  keepsManagers: true,
+});
+export const EndpointSlice = defineKind<EndpointSlice>({
+  apiVersion: "discovery.k8s.io/v1",
+  kind: "EndpointSlice",
+  plural: "endpointslices",
   namespaced: true,
   keepsManagers: true,
 });

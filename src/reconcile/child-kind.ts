@@ -79,7 +79,7 @@ function childTraits<T extends ChildObject>({ deletionCondition }: ChildParts<T>
     ...(deletionCondition === undefined ? [] : [deletionCondition]),
   ];
   return {
-    done: { reason: "ReconcileSucceeded", message: "Everything matches the spec" },
+    done: () => ({ reason: "ReconcileSucceeded", message: "Everything matches the spec" }),
     unsaid: (who, isDeleting) =>
       isDeleting ? { reason: "Deleting", message: `Removing ${who}` } : { reason: "CephUnreachable", message: "Configuring" },
     blockedPhase: "Failure",

@@ -1,4 +1,4 @@
-import type { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
+import { type CephCluster, isExternal } from "../api/ceph-cluster/ceph-cluster.ts";
 import type { SpecProblem } from "../api/shared/spec-problem.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
@@ -21,7 +21,7 @@ import { tenantOf } from "./tenant.ts";
 export type OwnStatus<T extends ManagedObject> = Omit<NonNullable<T["status"]>, keyof ManagedStatus>;
 
 /** What a kind that belongs to a CephCluster does in a pass. All functions are idempotent and write only differences. */
-export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition<T>, "kind"> {
+export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition<T>, "kind" | "daemonTypes"> {
   /** Problems that the schema cannot catch; empty for a valid spec. */
   problems(object: T): readonly SpecProblem[];
   /** Runs the steps that make Ceph and Kubernetes match the spec, as far as possible now. */
@@ -30,6 +30,10 @@ export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition
   dependents(world: ChildWorld<T>, act: Act): Promise<readonly Dependents[]>;
   /** Removes what was created in Ceph; done when nothing is left. Kubernetes deletes objects with an owner reference. */
   remove(world: ChildWorld<T>, act: Act): Promise<StepOutcome<string>>;
+  /** Replaces these steps in an external cluster, for a kind that there only refers to what the cluster's admin has made. */
+  readonly external?: Pick<ChildSteps<T>, "reconcile" | "dependents" | "remove">;
+  /** Whether this object of a kind with `daemonTypes` runs daemons; true by default. The operator runs none for an external cluster. */
+  hasDaemons?(object: T): boolean;
 }
 
 /** Milliseconds between two checks of dependents, at least: the object is reconciled completely each time, and Ceph may respond slowly. */
@@ -59,10 +63,12 @@ export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, 
     return stop(blocked("DaemonsNotSupported", ofUnsupportedCluster(cluster)));
   if (isDeleting && object.metadata.finalizers?.includes("foregroundDeletion") === true)
     return stop(waiting("Deleting", "Foreground deletion: Kubernetes first deletes what the operator created for this object"));
+  if (isExternal(cluster) && (kind.hasDaemons?.(object) ?? kind.daemonTypes !== undefined))
+    return isDeleting ? letGo(holding) : stop(blocked("ClusterIsExternal", withoutDaemons(cluster)));
   const problems = isDeleting ? [] : kind.problems(object);
   if (problems.length > 0) return stop(blocked("InvalidSpec", sayProblems(problems)));
 
-  const reached = await reachCeph(deps, namespace, signal);
+  const reached = await reachCeph(deps, cluster, signal);
   if (reached.state === "unreachable") return stop(waiting("CephUnreachable", reached.message, reached.recheckAfterMs));
   const guard = guarded(kind.kind, object, deps);
   const world: ChildWorld<T> = {
@@ -78,7 +84,8 @@ export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, 
     daemonTypes: deps.daemonTypes,
     hostAccess: deps.hostAccess,
   };
-  return runSteps(kind, holding, world, actOf(deps, cluster, { kube: guard.kube, ceph: guard.ceph(reached.connection), signal }));
+  const steps = isExternal(cluster) ? { ...kind, ...kind.external } : kind;
+  return runSteps(steps, holding, world, actOf(deps, cluster, { kube: guard.kube, ceph: guard.ceph(reached.connection), signal }));
 }
 
 const going = { state: "going" } as const;
@@ -138,6 +145,9 @@ function withoutCluster(cluster: "none" | "doomed", namespace: string): StepOutc
 
 const ofUnsupportedCluster = ({ metadata: { name = "" } }: CephCluster) =>
   `The operator cannot take over CephCluster ${name} from Rook, so it changes nothing there; the status of the CephCluster says why`;
+
+const withoutDaemons = ({ metadata: { name = "" } }: CephCluster) =>
+  `CephCluster ${name} is external, and the operator runs no daemons for it; create them in that cluster itself`;
 
 function heldUp(object: ManagedObject, dependents: readonly Dependents[]): DeletionState {
   const message = `${whoIs(object)} will not be deleted until all dependents are removed: ${dependents.map(sayDependents).join(", ")}`;

@@ -17,6 +17,10 @@ export const commonReasons = {
       "the CephCluster is being deleted with all its data (`cleanupPolicy.confirmation`), and the operator no longer reconciles the objects that belong to it",
     helps: "delete the object, which takes effect at once; or remove the confirmation",
   },
+  ClusterIsExternal: {
+    meaning: "the object needs daemons, but its CephCluster is [external](../external-clusters.md); the operator changes nothing",
+    helps: "create the file system or gateway in that cluster itself",
+  },
   DaemonsNotSupported: {
     meaning:
       "Rook created daemons of the CephCluster that this operator cannot run yet (OSDs on volume claims, encrypted, with a metadata device or on LVM volumes; daemons placed by a custom hostname label, or on the host network against the spec), or a Rook older than 1.20 runs the CSI drivers; the operator changes nothing in the cluster, and all daemons keep running",

@@ -70,15 +70,15 @@ export type Worked<T extends ManagedObject, Own extends string = never> =
 /** How a kind fills the common parts of the status; `Own` are its specific event reasons. */
 export interface StatusTraits<T extends ManagedObject, Own extends string = never> {
   /** For a Ready object. */
-  readonly done: { readonly reason: string; readonly message: string };
+  done(object: T): { readonly reason: string; readonly message: string };
   /** While no step has a message. `who` looks like `CephClient "rook-ceph/a"`. */
   readonly unsaid: (who: string, isDeleting: boolean) => { readonly reason: string; readonly message: string };
   /** The phase while a step is blocked. */
   readonly blockedPhase: "Failure" | "Progressing";
   /** Its conditions while it is being deleted. */
   deletionConditions(who: string, deletion: DeletionState<Own>): readonly Pick<Condition, "type" | "status" | "reason" | "message">[];
-  /** Rook's status fields that derive from the verdict. */
-  fieldsOf?(verdict: Verdict, deletion: DeletionState<Own> | undefined): Partial<NonNullable<T["status"]>>;
+  /** Rook's status fields that derive from the verdict; they may replace the phase. */
+  fieldsOf?(verdict: Verdict, deletion: DeletionState<Own> | undefined, object: T): Partial<NonNullable<T["status"]>>;
   /** Status fields that repeat the message of the conditions. */
   readonly messageFields?: readonly string[];
   /** Whether two statuses are equivalent except for the times of conditions. Defaults to strict equality. */

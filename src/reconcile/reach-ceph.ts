@@ -1,3 +1,4 @@
+import { type CephCluster, isExternal } from "../api/ceph-cluster/ceph-cluster.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import { type CephStatus, clusterStatus } from "../ceph/commands/cluster.ts";
@@ -6,6 +7,7 @@ import { runningSince } from "../daemons/pod/pods.ts";
 import { Deployment, Pod } from "../kube/index.ts";
 import { cephIdentity } from "./ceph-identity.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
+import { reachExternal, sayExternalObstacle } from "./reach-external.ts";
 
 /** The connection to a cluster, or why Ceph is unreachable. */
 export type Reached =
@@ -16,8 +18,14 @@ export type Reached =
 /** Milliseconds until the next attempt if Ceph does not respond. */
 const againMs = 5_000;
 
-/** Checks whether the Ceph cluster of a namespace responds, with a short timeout. Only Ceph itself can show that. */
-export async function reachCeph(deps: OperatorDependencies, namespace: string, signal: AbortSignal): Promise<Reached> {
+/** Checks whether the Ceph cluster of a CephCluster responds, with a short timeout. Only Ceph itself can show that. */
+export async function reachCeph(deps: OperatorDependencies, cluster: CephCluster, signal: AbortSignal): Promise<Reached> {
+  const { namespace = "" } = cluster.metadata;
+  if (isExternal(cluster)) {
+    const reached = await reachExternal(deps, namespace, signal);
+    if (reached.type === "reached") return { state: "reached", connection: reached.connection, status: reached.status };
+    return { state: "unreachable", message: sayExternalObstacle(reached), recheckAfterMs: againMs };
+  }
   const labels = { rook_cluster: namespace };
   const pods = await deps.kube.list(Pod, { namespace, labels: { ...labels, app: apps.mon } });
   if (!pods.some((pod) => runningSince(pod) !== undefined))

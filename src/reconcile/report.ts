@@ -22,8 +22,8 @@ export async function report<T extends ManagedObject, Own extends string>(
   const wanted = {
     ...kept,
     ...(result.status ?? object.status),
-    ...kind.traits.fieldsOf?.(verdict, result.deletion),
     ...commonStatus(kind, object, told, { verdict, now: deps.clock.now() }),
+    ...kind.traits.fieldsOf?.(verdict, result.deletion, object),
   };
   if (tellsTheSame(kind, object.status, wanted as NonNullable<T["status"]>)) return;
   const { isReady, reason, message } = verdict;
@@ -53,7 +53,7 @@ function verdictFor<T extends ManagedObject, Own extends string>(
   result: PassResult<Own>,
 ): Verdict {
   const unsaid = traits.unsaid(whoIs(object), result.deletion !== undefined);
-  return verdictOf(result, { done: traits.done, unsaid });
+  return verdictOf(result, { done: traits.done(object), unsaid });
 }
 
 /** The phase and the conditions. Only the times of earlier conditions are preserved. */

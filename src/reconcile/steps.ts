@@ -1,3 +1,4 @@
+import { isExternal } from "../api/ceph-cluster/ceph-cluster.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import { clusterStatus } from "../ceph/commands/cluster.ts";
 import { orUndefined } from "../ceph/or-undefined.ts";
@@ -118,9 +119,11 @@ export function failed(name: string, world: World, { signal, log }: Act, error: 
   log.warn("step failed", { kind, namespace: metadata.namespace, name: metadata.name, step: name, error });
   const right = missingRight(error);
   if (right !== undefined) return withoutRight(right, world.operatorNamespace);
+  const isKeyTooWeak = isExternal(world.cluster) && isCephError(error, "EACCES");
+  const help = isKeyTooWeak ? "; the imported key does not allow this: do it in the external cluster, or import its admin's key" : "";
   return blocked(
     "StepFailed",
-    `${name}: ${error instanceof Error ? error.message : String(error)}`,
+    `${name}: ${error instanceof Error ? error.message : String(error)}${help}`,
     Math.max(3000, requestedDelayMs(error)),
   );
 }

@@ -1,5 +1,6 @@
-import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { CephCluster, isExternal } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { Clock } from "../../src/kube/clock.ts";
+import type { KubeObject } from "../../src/kube/index.ts";
 import { Deployment, Job } from "../../src/kube/kinds.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import type { Change } from "../../src/simkube/api/change-log.ts";
@@ -17,6 +18,8 @@ export function watchClusters(sim: SimCluster, clock: Clock, isUsersDoing: () =>
       for (const disk of leftovers(sim, object)) say(`the CephCluster is gone, and ${disk} still holds an OSD of it`);
     if (type === "deleted" || readyOf(object) !== "True" || readyOf(before) === "True") return;
     if (clock.now() - lastTrouble < seenWithinMs) return;
+    // Ready of an external cluster promises only that it answers
+    if (isExternal(object as KubeObject as CephCluster)) return;
     const state = sim.ceph.state(object.metadata.namespace);
     const untrue = [
       ...(state === undefined ? ["there is no Ceph"] : []),

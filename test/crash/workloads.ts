@@ -12,6 +12,7 @@ import { clusterWorkloads } from "./workloads/cluster.ts";
 import { csiWorkloads } from "./workloads/csi.ts";
 import { deletionWorkloads } from "./workloads/deletion.ts";
 import { exporterWorkloads } from "./workloads/exporters.ts";
+import { externalWorkloads } from "./workloads/external.ts";
 import { fieldWorkloads } from "./workloads/fields.ts";
 import { foreignHandsWorkloads } from "./workloads/foreign-hands.ts";
 import { fromRookWorkloads } from "./workloads/from-rook.ts";
@@ -65,6 +66,7 @@ const ordered: readonly Workload[] = [
   ...takenOverWorkloads,
   ...fromRookWorkloads,
   ...scaleWorkloads,
+  ...externalWorkloads,
 ];
 
 /** All of them. Those in a kind's folder that have no place above come last. */

@@ -42,7 +42,7 @@ export const ends: Readonly<Record<string, readonly string[]>> = {
   "055": [],
   "057": [],
   // a cluster outside Kubernetes
-  "059": ["CephCluster InvalidSpec"],
+  "059": ["CephCluster ClusterConnecting"],
   "061": [],
   "063": [],
   "065": [],
@@ -94,7 +94,6 @@ export const ends: Readonly<Record<string, readonly string[]>> = {
 
 /** Fields that the operator reports as without effect, each with the specs that set it. */
 export const withoutEffect: Readonly<Record<string, string>> = {
-  "CephCluster external": "059",
   "CephCluster mgr.modules[rook]": "005 007 013 019 021 023 025 027 031 035 051 057 059 061 067",
   "CephCluster resources.api": "047",
   "CephCluster resources.logCollector": "075",

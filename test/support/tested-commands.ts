@@ -19,6 +19,9 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Helm charts": "test/e2e/charts.test.ts",
     Uninstall: "test/e2e/charts.test.ts",
   },
+  "docs/external-clusters.md": {
+    Connect: "test/e2e/long/external.test.ts",
+  },
   "docs/troubleshooting.md": {
     "All nodes have new addresses": "test/e2e/long/node-addresses.test.ts",
   },

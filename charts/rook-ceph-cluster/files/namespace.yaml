@@ -106,6 +106,15 @@ rules:
       - patch
       - watch
   - apiGroups:
+      - discovery.k8s.io
+    resources:
+      - endpointslices
+    verbs:
+      - create
+      - delete
+      - get
+      - patch
+  - apiGroups:
       - policy
     resources:
       - poddisruptionbudgets

@@ -20,3 +20,8 @@ export const CephCluster = defineKind<CephCluster>({
   plural: "cephclusters",
   namespaced: true,
 });
+
+/** Whether the Ceph cluster is managed elsewhere: the operator then only connects to it. */
+export function isExternal({ spec }: Pick<CephCluster, "spec">): boolean {
+  return spec.external?.enable === true;
+}

@@ -13,7 +13,12 @@ describe("problems that the schema cannot catch", () => {
     ["no image", { cephVersion: {} }, "cephVersion.image", "it must be a Ceph image"],
     ["no host directory", { dataDirHostPath: "" }, "dataDirHostPath", "it must be a host directory"],
     ["a host directory that containers need", { dataDirHostPath: "/etc/ceph" }, "dataDirHostPath", "it must not be one of"],
-    ["an external cluster", { external: { enable: true } }, "external.enable", "not supported yet"],
+    [
+      "an external mgr with a port",
+      { external: { enable: true }, monitoring: { externalMgrEndpoints: [{ ip: "192.0.2.1:9283" }] } },
+      "monitoring.externalMgrEndpoints[0].ip",
+      "without a port",
+    ],
     [
       "mons that share a host's ports",
       { network: { hostNetwork: true }, mon: { count: 3, allowMultiplePerNode: true } },

@@ -4,7 +4,7 @@ import { type IpFamily, isLabelValue, type ResourceRequirements } from "../../ku
 import { parseDuration } from "../shared/duration.ts";
 import { goRegex } from "../shared/go-regex.ts";
 import { memoryProblems } from "../shared/memory-problems.ts";
-import type { CephClusterSpec } from "./ceph-cluster.ts";
+import { type CephClusterSpec, isExternal } from "./ceph-cluster.ts";
 import { type ClusterProblem, type ProblemScope, type ResourcesKey } from "./cluster-problem.ts";
 import type { Device } from "./defaults.ts";
 import { type NormalizedClusterSpec, withDefaults } from "./defaults.ts";
@@ -26,6 +26,11 @@ export function validateCluster(spec: CephClusterSpec): ClusterProblem[] {
   const normal = withDefaults(spec);
   const problems: ClusterProblem[] = [];
   const within: Within = (scope) => (field, value, message) => problems.push({ field, value, message, scope });
+  if (isExternal({ spec })) {
+    checkTimes(spec, within);
+    checkExternalMgrs(spec, within({ type: "default" }));
+    return problems;
+  }
   checkCluster(spec, normal, within);
   checkAddressRanges(normal.network, within);
   checkTimes(spec, within);
@@ -41,7 +46,6 @@ export function validateCluster(spec: CephClusterSpec): ClusterProblem[] {
 
 function checkCluster(spec: CephClusterSpec, normal: NormalizedClusterSpec, within: Within): void {
   const add = within({ type: "cluster" });
-  if (spec.external?.enable === true) add("external.enable", true, "external clusters are not supported yet; set it to false");
   if (normal.image === "") add("cephVersion.image", spec.cephVersion?.image, "it must be a Ceph image, such as quay.io/ceph/ceph:v20.2.4");
   if (!/^\/\S/.test(normal.dataDirHostPath))
     add("dataDirHostPath", spec.dataDirHostPath, "it must be a host directory for the mons' data, such as /var/lib/rook");
@@ -59,6 +63,12 @@ function checkCluster(spec: CephClusterSpec, normal: NormalizedClusterSpec, with
     );
   if (spec.network?.provider === "multus")
     add("network.provider", "multus", "multus is not supported yet, and the network is hard to change later; use host, or the Pod network");
+}
+
+function checkExternalMgrs({ monitoring }: CephClusterSpec, add: Add): void {
+  for (const [index, { ip }] of (monitoring?.externalMgrEndpoints ?? []).entries())
+    if (isIP(ip) === 0)
+      add(`monitoring.externalMgrEndpoints[${index}].ip`, ip, "it must be an IP address without a port, such as 192.0.2.1");
 }
 
 /** The settings of the operator's own checks and waits. */

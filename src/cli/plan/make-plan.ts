@@ -148,10 +148,10 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
  */
 async function reachClusters(deps: OperatorDependencies, onProgress: (progress: Progress) => void): Promise<string[]> {
   const running: string[] = [];
-  for (const namespace of new Set((await deps.kube.list(CephCluster)).map(({ metadata }) => metadata.namespace ?? ""))) {
+  for (const [namespace, cluster] of new Map((await deps.kube.list(CephCluster)).map((each) => [each.metadata.namespace ?? "", each]))) {
     if (!(await deps.kube.list(Deployment, { namespace })).some(isMonDeployment)) continue;
     onProgress({ type: "connecting", namespace });
-    const reached = await reachCeph(deps, namespace, new AbortController().signal);
+    const reached = await reachCeph(deps, cluster, new AbortController().signal);
     if (reached.state === "unreachable")
       throw new ConfigurationError(
         `Cannot make a plan without Ceph in namespace ${namespace}: ${reached.message}. Check its mons with "kubectl -n ${namespace} get pods -l app=rook-ceph-mon", or choose another cluster with --watch-namespace.`,

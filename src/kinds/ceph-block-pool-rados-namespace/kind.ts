@@ -1,8 +1,10 @@
 import { namespaceProblems } from "../../api/ceph-block-pool-rados-namespace/problems.ts";
 import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { done } from "../../reconcile/outcome.ts";
+import { removeProfile } from "./profile.ts";
 import { namespaceReasons } from "./reasons.ts";
-import { reconcileNamespace } from "./reconcile.ts";
+import { reconcileNamespace, referToNamespace } from "./reconcile.ts";
 import { namespaceDependents, removeNamespace } from "./remove.ts";
 
 /** CephBlockPoolRadosNamespace: a RADOS namespace for RBD images. */
@@ -21,4 +23,5 @@ export const radosNamespaceKind = defineChildKind<CephBlockPoolRadosNamespace>({
   reconcile: reconcileNamespace,
   dependents: namespaceDependents,
   remove: removeNamespace,
+  external: { reconcile: referToNamespace, dependents: async () => [], remove: (world, act) => removeProfile(world, act).then(() => done) },
 });

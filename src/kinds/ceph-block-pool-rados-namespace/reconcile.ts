@@ -20,6 +20,12 @@ export async function reconcileNamespace(world: World, act: Act, { run }: Steps)
   return { info: { clusterID: clusterIdOf(world.object) } };
 }
 
+/** In an external cluster the namespace is its admin's, and the imported key may not even read it: only the ClientProfile is left. */
+export async function referToNamespace(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephBlockPoolRadosNamespace>> {
+  await run("clientProfile", () => ensureProfile(world, act));
+  return { info: { clusterID: clusterIdOf(world.object) } };
+}
+
 async function ensureNamespace(world: World, act: Act): Promise<StepOutcome<NamespaceReason>> {
   const { object, now } = world;
   const { ceph } = act;

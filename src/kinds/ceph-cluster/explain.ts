@@ -98,3 +98,10 @@ function sayDemands(demands: readonly UnmetDemand[]): string {
   });
   return sentences.join("; ");
 }
+
+/** For a CephCluster whose `external.enable` does not fit the objects in its namespace. */
+export function sayModeChanged(isExternal: boolean): string {
+  return isExternal
+    ? "spec.external.enable is true, but the mons of this cluster run here; set it to false, and use another namespace for an external cluster"
+    : "spec.external.enable is not true, but Secret rook-ceph-mon was imported from an external cluster; set it to true, or use another namespace for a new cluster";
+}

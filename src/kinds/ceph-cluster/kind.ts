@@ -1,7 +1,18 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { unsupportedFields } from "../../api/ceph-cluster/unsupported.ts";
-import { ConfigMap, Deployment, Job, Node, PersistentVolumeClaim, Pod, PodDisruptionBudget, Secret, Service } from "../../kube/index.ts";
+import {
+  ConfigMap,
+  Deployment,
+  EndpointSlice,
+  Job,
+  Node,
+  PersistentVolumeClaim,
+  Pod,
+  PodDisruptionBudget,
+  Secret,
+  Service,
+} from "../../kube/index.ts";
 import type { KindDefinition } from "../../reconcile/kind-definition.ts";
 import { triggerMapped, triggerOwner, triggerSelf, triggerViewed } from "../../runtime/index.ts";
 import { ServiceMonitor } from "./metrics/service-monitor.ts";
@@ -33,7 +44,7 @@ export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
     { kind: Job, where: "homes", isLabelled: true },
     { kind: PodDisruptionBudget, where: "homes" },
   ],
-  uncached: [PersistentVolumeClaim, ServiceMonitor],
+  uncached: [EndpointSlice, PersistentVolumeClaim, ServiceMonitor],
   triggers: ({ triggerNamespace }) => [
     triggerSelf(CephCluster),
     ...[Secret, ConfigMap, Service, Deployment, Job, PodDisruptionBudget].map((kind) =>
@@ -61,6 +72,6 @@ export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
     const { healthCheck, storage } = withDefaults(spec);
     const forOsds = storage.removesDeadOsds ? healthCheck.osdIntervalMs : undefined;
     const often = Math.min(healthCheck.statusIntervalMs, forOsds ?? Number.POSITIVE_INFINITY);
-    return status?.phase === "Ready" ? often : Math.min(often, 10_000);
+    return status?.phase === "Ready" || status?.phase === "Connected" ? often : Math.min(often, 10_000);
   },
 };

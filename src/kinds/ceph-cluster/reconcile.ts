@@ -34,7 +34,7 @@ export interface ClusterFindings {
   readonly seen: World;
   /** Every step of the pass, in the order of reporting. */
   readonly steps: readonly StepResult<unknown, string, EventReason>[];
-  readonly identity?: ClusterIdentity | undefined;
+  readonly identity?: Pick<ClusterIdentity, "fsid"> | undefined;
   readonly versions?: Versions | undefined;
   readonly osds?: { readonly wanted: number; readonly up: number } | undefined;
   /** The progress of the deletion, if the cluster is being deleted. */

@@ -1,4 +1,4 @@
-import type { CephClusterStatus } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { type CephCluster, type CephClusterStatus, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { CephStatus, CephVersions } from "../../ceph/commands/cluster.ts";
 import { oldestImage } from "../../daemons/image/plan-versions.ts";
 import { appOf } from "../../daemons/labels.ts";
@@ -10,11 +10,16 @@ import type { EventReason } from "./pass/reasons.ts";
 import type { World } from "./pass/world.ts";
 import type { ClusterFindings } from "./reconcile.ts";
 
-/** Rook's fields `state` and `message` for a verdict. */
+/** Rook's fields `state` and `message` for a verdict, and its `phase` for an external cluster. */
 export function stateOf(
   { isReady, isBlocked, message }: Verdict,
   deletion: DeletionState<EventReason> | undefined,
-): Pick<CephClusterStatus, "state" | "message"> {
+  cluster: CephCluster,
+): Pick<CephClusterStatus, "phase" | "state" | "message"> {
+  if (isExternal(cluster) && deletion === undefined) {
+    const phase = isReady ? "Connected" : "Connecting";
+    return { phase, state: isBlocked ? "Error" : phase, message };
+  }
   const open = isBlocked ? "Error" : "Creating";
   return {
     state: deletion !== undefined ? "Deleting" : isReady ? "Created" : open,
@@ -31,7 +36,15 @@ export function statusFields(
   const time = new Date(seen.now).toISOString().replace(/\.\d+Z$/, "Z");
   return {
     ...(runs === undefined ? {} : { version: { image: runs.image, version: runs.label } }),
-    ...cephOf({ fsid: identity?.fsid, ceph: seen.ceph?.status, versions: seen.ceph?.versions, hasRun: hasRun(seen) }, time),
+    ...cephOf(
+      {
+        fsid: identity?.fsid,
+        ceph: seen.ceph?.status,
+        versions: seen.ceph?.versions,
+        hasRun: isExternal(seen.cluster) ? identity !== undefined : hasRun(seen),
+      },
+      time,
+    ),
     ...(osds === undefined || osds.wanted === 0
       ? {}
       : {

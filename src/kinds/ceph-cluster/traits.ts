@@ -1,4 +1,4 @@
-import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { type CephCluster, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { StatusTraits } from "../../reconcile/kind-definition.ts";
 import type { DeletionState } from "../../reconcile/pass-result.ts";
 import type { Condition } from "../../runtime/index.ts";
@@ -11,11 +11,12 @@ interface Reason {
 }
 
 const done = { reason: "ClusterCreated", message: "Cluster created successfully" } as const satisfies Reason;
+const connected = { reason: "ClusterConnected", message: "Cluster connected successfully" } as const satisfies Reason;
 const unsaid = { reason: "StartingMons", message: "Configuring the Ceph cluster" } as const satisfies Reason;
 
 /** How a CephCluster reports the common conditions and events. */
 export const clusterTraits: Readonly<StatusTraits<CephCluster, EventReason>> = {
-  done,
+  done: (cluster) => (isExternal(cluster) ? connected : done),
   unsaid: () => unsaid,
   blockedPhase: "Progressing",
   deletionConditions: (who, deletion) => [

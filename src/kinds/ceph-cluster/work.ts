@@ -1,10 +1,11 @@
-import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { type CephCluster, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { unmetClusterDemands } from "../../api/ceph-cluster/unmet-demands.ts";
 import { obsoleteFields } from "../../api/ceph-cluster/unsupported.ts";
 import { validateCluster } from "../../api/ceph-cluster/validate-cluster.ts";
 import { crushClasses } from "../../ceph/commands/crush.ts";
 import { orUndefined, unansweredAgainMs } from "../../ceph/or-undefined.ts";
 import { harmfulFields, sayHarmfulField } from "../../daemons/diagnosis/harmful-fields.ts";
+import { isImported } from "../../daemons/external-import.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { missingRight, Secret } from "../../kube/index.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
@@ -15,7 +16,7 @@ import { combine, failed } from "../../reconcile/steps.ts";
 import { takeOverRefusal } from "../../reconcile/take-over-refusal.ts";
 import { removeCsi } from "./csi/remove.ts";
 import { deletion, deletionHeld } from "./deletion/step.ts";
-import { foregroundDeletion, sayClusterDemands, sayObsolete, sayRefusal, sayUnmanaged } from "./explain.ts";
+import { foregroundDeletion, sayClusterDemands, sayModeChanged, sayObsolete, sayRefusal, sayUnmanaged } from "./explain.ts";
 import { inputRemarks } from "./input-remarks.ts";
 import { judgeSpec } from "./judge-spec.ts";
 import { type Observed, observe } from "./observe.ts";
@@ -26,6 +27,7 @@ import { blocked, done, type Outcome, waiting } from "./pass/outcome.ts";
 import type { EventReason } from "./pass/reasons.ts";
 import type { World } from "./pass/world.ts";
 import { type ClusterFindings, reconcileCluster } from "./reconcile.ts";
+import { reconcileExternal } from "./reconcile-external.ts";
 import { statusFields } from "./status.ts";
 import { reportForeignObjects } from "./takeover/report-foreign-objects.ts";
 import { formerOf } from "./tenancy/former.ts";
@@ -115,6 +117,7 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Fin
   // Kubernetes has deleted the daemons, and refuses new ones
   if (deletion !== undefined && (await isNamespaceGoing(deps.live, world.context.namespace))) return { seen: world, steps: [], deletion };
   if (isDeleting && metadata.finalizers?.includes("foregroundDeletion") === true) return stop(waiting("Deleting", foregroundDeletion));
+  if (await hasChangedMode(observed)) return stop(blocked("InvalidSpec", sayModeChanged(isExternal(world.cluster))));
   const problems = validateCluster(spec);
   const {
     refusal,
@@ -126,6 +129,11 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Fin
     const isSilent = world.ceph === undefined && world.deployments.some(isMonDeployment);
     return stop(blocked("InvalidSpec", refusal, isSilent ? unansweredAgainMs : undefined));
   }
+  const unmetSteps = wrong === undefined ? [] : [{ outcome: blocked("InvalidSpec", wrong) }];
+  if (isExternal(world.cluster)) {
+    const findings = await reconcileExternal(deps, observed);
+    return { ...findings, steps: [...unmetSteps, ...findings.steps], invalid, ...(deletion === undefined ? {} : { deletion }) };
+  }
   const unsupported = await takeOverRefusal(deps, world.cluster, world.deployments);
   if (unsupported !== undefined) return stop(blocked("DaemonsNotSupported", sayRefusal(unsupported)));
   const demands = unmetClusterDemands(spec);
@@ -134,12 +142,19 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Fin
   if (!isDeleting) await reportForeignObjects(deps, world);
   const findings = await reconcileCluster(observed, { patienceMs: deps.cephPatienceMs, isDeleting });
   const steps = [
-    ...(wrong === undefined ? [] : [{ outcome: blocked("InvalidSpec", wrong) }]),
+    ...unmetSteps,
     ...findings.steps,
     { outcome: done, remarks: await inputRemarks(act.kube, world.context, world.deployments) },
     ...(demands.length === 0 ? [] : [{ outcome: unmet(true) }]),
   ];
   return { ...findings, steps, invalid, ...(deletion === undefined ? {} : { deletion }) };
+}
+
+/** Whether `external.enable` contradicts the namespace: its mons would go unmanaged, or new ones would start with another cluster's fsid. */
+async function hasChangedMode({ world: { cluster, context, deployments }, act }: Observed): Promise<boolean> {
+  if (isExternal(cluster)) return deployments.some(isMonDeployment);
+  const secret = await act.kube.get(Secret, { namespace: context.namespace, name: names.identity });
+  return secret !== undefined && isImported(secret);
 }
 
 /** Whether the cluster has its fsid and keys: then it already existed and has data. */

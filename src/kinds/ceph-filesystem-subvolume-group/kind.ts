@@ -1,8 +1,10 @@
 import { groupProblems } from "../../api/ceph-filesystem-subvolume-group/problems.ts";
 import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { done } from "../../reconcile/outcome.ts";
+import { removeProfile } from "./profile.ts";
 import { groupReasons } from "./reasons.ts";
-import { reconcileGroup } from "./reconcile.ts";
+import { reconcileGroup, referToGroup } from "./reconcile.ts";
 import { groupDependents, removeGroup } from "./remove.ts";
 
 /** CephFilesystemSubVolumeGroup: a group of CephFS subvolumes. */
@@ -18,4 +20,5 @@ export const subvolumeGroupKind = defineChildKind<CephFilesystemSubVolumeGroup>(
   reconcile: reconcileGroup,
   dependents: groupDependents,
   remove: removeGroup,
+  external: { reconcile: referToGroup, dependents: async () => [], remove: (world, act) => removeProfile(world, act).then(() => done) },
 });

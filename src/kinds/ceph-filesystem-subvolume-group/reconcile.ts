@@ -43,6 +43,12 @@ export async function reconcileGroup(world: World, act: Act, { run, report }: St
   return { info: { clusterID, ...(group.found === undefined ? {} : { pinning: group.found }) } };
 }
 
+/** In an external cluster the group is its admin's, and the imported key may not even read it: only the ClientProfile is left. */
+export async function referToGroup(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephFilesystemSubVolumeGroup>> {
+  await run("clientProfile", () => ensureProfile(world, act));
+  return { info: { clusterID: clusterIdOf(world.object) } };
+}
+
 const fullNameOf = (object: CephFilesystemSubVolumeGroup) => `${object.spec.filesystemName}/${groupNameOf(object)}`;
 
 /** Two objects for one group would overwrite each other's quota and pinning again and again. */

@@ -59,10 +59,11 @@ export function createSimClusters(options: {
       if (made !== undefined) clusters.set(made.fsid, made);
     }
     const state = identity === undefined ? newest(where) : clusters.get(identity.fsid);
-    if (state !== undefined) observe(state, from);
+    // an external cluster is asked from another namespace
+    if (state !== undefined) observe(state, { ...from, namespace: state.namespace });
     if (state === undefined || !hasQuorum(state)) throw new CephError("timedOut", prefix, "no quorum of mons");
     if (identity === undefined) return state;
-    if (identity.namespace !== state.namespace || !state.mons.some(({ host }) => identity.monHost.includes(host)))
+    if (!state.mons.some(({ host }) => identity.monHost.includes(host)))
       throw new CephError("timedOut", prefix, "no mon answers at mon_host");
     if (state.entities.get(identity.user)?.key !== identity.key) throw connectError(prefix, -13);
     return state;

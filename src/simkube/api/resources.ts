@@ -79,6 +79,7 @@ export const builtInResources: readonly SimResource[] = [
   builtIn("batch/v1", "CronJob", "cronjobs", { ...workload, shortNames: ["cj"] }),
   builtIn("batch/v1", "Job", "jobs", workload),
   builtIn("coordination.k8s.io/v1", "Lease", "leases"),
+  builtIn("discovery.k8s.io/v1", "EndpointSlice", "endpointslices", { hasGeneration: true }),
   builtIn("policy/v1", "PodDisruptionBudget", "poddisruptionbudgets", { shortNames: ["pdb"], hasStatus: true, hasGeneration: true }),
   builtIn("rbac.authorization.k8s.io/v1", "ClusterRole", "clusterroles", clusterWide),
   builtIn("rbac.authorization.k8s.io/v1", "ClusterRoleBinding", "clusterrolebindings", clusterWide),

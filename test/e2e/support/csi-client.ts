@@ -1,5 +1,5 @@
 import { applyObjects, execInPod, kubectl } from "./kubectl.ts";
-import { namespace } from "./operator.ts";
+import { namespace as usualNamespace } from "./operator.ts";
 import { testCluster } from "./test-cluster.ts";
 
 const users = ["rbd-provisioner", "rbd-node", "cephfs-provisioner", "cephfs-node"] as const;
@@ -17,7 +17,7 @@ as() {
 }`;
 
 /** A Pod on a node that has only what a CSI driver has: the Secrets, and the addresses in the CephConnection. */
-export function csiClientOn(node: string, monitors: readonly string[]) {
+export function csiClientOn(node: string, monitors: readonly string[], namespace = usualNamespace) {
   const name = `csi-client-${node}`;
   const secretOf = (user: CsiUserName) => ({ name: user, secret: { secretName: `rook-csi-${user}` } });
   const client = {

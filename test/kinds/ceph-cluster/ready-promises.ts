@@ -1,4 +1,4 @@
-import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
+import { CephCluster, isExternal } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { doNotReconcileLabel } from "../../../src/daemons/labels.ts";
 import { Deployment } from "../../../src/kube/kinds.ts";
 import { typedStore } from "../../../src/simkube/controllers/sim-kinds.ts";
@@ -8,6 +8,8 @@ import { type Broken, deploymentsOf, type Look, promisesOf } from "../../crash/k
 export const promises = promisesOf(CephCluster, ofCluster);
 
 function ofCluster(cluster: CephCluster, look: Look): Broken {
+  if (isExternal(cluster))
+    return look.sim.ceph.states().some(({ fsid }) => fsid === cluster.status?.ceph?.fsid) ? [] : [["no Ceph has its fsid", "ceph"]];
   const { state, live } = look;
   if (state === undefined) return [["there is no Ceph", "kubernetes"]];
   const mons = live.of("mon");

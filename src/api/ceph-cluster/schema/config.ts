@@ -46,12 +46,11 @@ export const configFields = {
     .describe("Settings for the CSI drivers of this cluster.")
     .optional(),
   external: z
-    .object({ enable: flag("Connect to a Ceph cluster that is managed elsewhere, and create no daemons.") })
+    .object({ enable: flag("Connect to a Ceph cluster that is managed elsewhere, and create no daemons.").meta(acts("reset")) })
     .meta(keepsUnknown)
     .describe("A Ceph cluster outside this Kubernetes cluster.")
     .nullable()
-    .optional()
-    .meta({ reportedAsOne: true }),
+    .optional(),
   cleanupPolicy: z
     .object({
       allowUninstallWithVolumes: flag("Delete the CephCluster even while PersistentVolumes still use it.").meta(acts("reset")),

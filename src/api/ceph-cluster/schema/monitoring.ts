@@ -39,16 +39,15 @@ export const monitoringFields = {
         .array(
           z.object({
             hostname: text("Host name of the mgr."),
-            ip: z.string().describe("IP address of the mgr."),
+            ip: z.string().describe("IP address of the mgr.").meta(acts("reset")),
             nodeName: text("Node of the mgr."),
             targetRef: objectReference.describe("Object that the address belongs to.").optional(),
           }),
         )
         .describe("Addresses of mgrs outside this Kubernetes cluster.")
         .nullable()
-        .optional()
-        .meta({ reportedAsOne: true }),
-      externalMgrPrometheusPort: port("Metrics port of those mgrs. Defaults to 9283.").meta({ usual: 9283 }),
+        .optional(),
+      externalMgrPrometheusPort: port("Metrics port of those mgrs. Defaults to 9283.").meta(acts("reset")),
       interval: text("Interval between metric collections, such as 10s.").meta(acts("reported")),
       metricsDisabled: flag("Disable the metrics of mgrs and exporters.").meta(acts("reset")),
       port: port("Metrics port of the mgrs. Defaults to 9283.").meta(acts("reset")),

@@ -25,8 +25,8 @@ const keys = (description: string) =>
 /** The status of a CephCluster; only the operator writes it. */
 export const clusterStatus = z
   .object({
-    phase: text("Summary of the conditions: Progressing, Ready or Deleting."),
-    state: text("Creating, Created, Error or Deleting. Older than the conditions; kept for existing clients."),
+    phase: text("Summary of the conditions: Progressing, Ready or Deleting; Connecting or Connected for an external cluster."),
+    state: text("Creating, Created, Connecting, Connected, Error or Deleting. Older than the conditions; kept for existing clients."),
     message: text("What the operator is waiting for, or that the cluster matches the spec."),
     observedGeneration: z.int().meta({ format: "int64" }).describe("Generation of the spec that this status describes.").optional(),
     conditions,

@@ -1,6 +1,6 @@
 import type { CephVersion } from "../../../ceph/ceph-version.ts";
 import { faultsOf } from "../../../ceph/known-faults.ts";
-import { hostPort, msgr2Port } from "../../../ceph/mon-host.ts";
+import { hostPort, msgr1Port, msgr2Port } from "../../../ceph/mon-host.ts";
 import type { CephConnection } from "../../../csi/ceph-connection.ts";
 import { csiSecrets } from "../../../csi/chosen-secret.ts";
 import type { ClientProfile } from "../../../csi/client-profile.ts";
@@ -8,15 +8,20 @@ import { type MountOptions, mountOptionsOf } from "../../../csi/mount-options.ts
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import type { Secret } from "../../../kube/index.ts";
-import type { PlacedMon } from "../pass/placed-mon.ts";
 import { topologyTypes } from "../storage/topology.ts";
 
 /** Node labels by which volumes find the nearest OSD, unless the spec names others. */
 const locationLabels: readonly string[] = ["kubernetes.io/hostname", ...topologyTypes.map(([, label]) => label)];
 
+/** Where clients find a mon. */
+export interface ListedMon {
+  readonly address: string;
+  readonly port: number;
+}
+
 /** What determines the CephConnection of a cluster. */
 export interface ConnectionFacts {
-  readonly mons: readonly PlacedMon[];
+  readonly mons: readonly ListedMon[];
   /** The versions that daemons run or will run; undefined if unknown. */
   readonly versions: readonly CephVersion[] | undefined;
   /** The existing object. */
@@ -26,7 +31,7 @@ export interface ConnectionFacts {
 /** The spec of the cluster's CephConnection. It keeps the number of mirror daemons, which depends on a kind that Rook reconciles. */
 export function connectionSpec({ spec }: BuildContext, { mons, versions, found }: ConnectionFacts): CephConnection["spec"] {
   // while old clients remain, mons also listen on the older port, but new volumes are mounted with msgr2
-  const monitors = mons.map(({ address, port }) => hostPort(address, spec.network.requiresMsgr2 ? msgr2Port : port));
+  const monitors = mons.map(({ address, port }) => hostPort(address, spec.network.requiresMsgr2 && port === msgr1Port ? msgr2Port : port));
   const known = found?.spec;
   const { enabled, labels } = spec.csi.readAffinity;
   const wanted = enabled ? { crushLocationLabels: labels.length === 0 ? locationLabels : labels } : undefined;

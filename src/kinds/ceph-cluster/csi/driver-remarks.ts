@@ -4,8 +4,8 @@ import { Secret } from "../../../kube/index.ts";
 import { driversIn } from "../../../reconcile/csi-drivers.ts";
 import { monsInCsiConfig } from "../../../reconcile/rooks-csi-config.ts";
 import type { Act } from "../pass/act.ts";
-import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { World } from "../pass/world.ts";
+import type { ListedMon } from "./build.ts";
 import { explainCsi } from "./explain.ts";
 
 /**
@@ -15,7 +15,7 @@ import { explainCsi } from "./explain.ts";
 export async function driverRemarks(
   world: World,
   act: Act,
-  { mons, hasKinds }: { readonly mons: readonly PlacedMon[]; readonly hasKinds: boolean },
+  { mons, hasKinds }: { readonly mons: readonly ListedMon[]; readonly hasKinds: boolean },
 ): Promise<string[]> {
   const { operatorNamespace: namespace } = world.context;
   const drivers = hasKinds ? await driversIn(act.live, namespace) : [];

@@ -1,10 +1,14 @@
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import type { CephVersion } from "../../../ceph/ceph-version.ts";
+import { versionsOf } from "../../../ceph/daemons-at-version.ts";
 import { applyOwn } from "../../../csi/apply-own.ts";
 import { cephConnection } from "../../../csi/build.ts";
 import { CephConnection } from "../../../csi/ceph-connection.ts";
+import { chosenSecret } from "../../../csi/chosen-secret.ts";
 import { ensureClientProfile } from "../../../csi/ensure-client-profile.ts";
 import { driverMountOptions } from "../../../csi/mount-options.ts";
 import { appOf } from "../../../daemons/labels.ts";
+import { isOwnedBy, Secret } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
@@ -12,7 +16,7 @@ import { done, notYet } from "../pass/outcome.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { Versions } from "../pass/versions.ts";
 import type { World } from "../pass/world.ts";
-import { connectionSpec, defaultProfile, hasSame } from "./build.ts";
+import { connectionSpec, defaultProfile, hasSame, type ListedMon } from "./build.ts";
 import { driverRemarks } from "./driver-remarks.ts";
 import { ensureCsiUsers } from "./ensure-users.ts";
 
@@ -33,7 +37,8 @@ export async function ensureCsi(world: World, act: Act, { mons, versions }: CsiI
   if (!world.deployments.some((deployment) => appOf(deployment) === apps.osd)) return { outcome: done };
   const { namespace, clusterName: name, operatorNamespace } = world.context;
   const owner = { kind: CephCluster, namespace, name };
-  const hasKinds = await ensureConnection(world, act, { mons, versions });
+  const known = versions && [versions.plan.target, ...versions.plan.daemons].flatMap((image) => image?.version ?? []);
+  const hasKinds = await ensureConnection(world, act, { mons, versions: known });
   if (!hasKinds) return { outcome: done, remarks: await driverRemarks(world, act, { mons, hasKinds }) };
   const notes = await ensureCsiUsers(world, act);
   const spec = defaultProfile(world.context, await driverMountOptions(act, world.context.spec, operatorNamespace));
@@ -41,16 +46,43 @@ export async function ensureCsi(world: World, act: Act, { mons, versions }: CsiI
   return { outcome, remarks: [...notes, ...remarks, ...(await driverRemarks(world, act, { mons, hasKinds }))] };
 }
 
+/**
+ * The same for an external cluster, whose CSI users come with the import, under any name. Only with the admin's key and without imported
+ * users does the operator create them.
+ */
+export async function ensureExternalCsi(
+  world: World,
+  act: Act,
+  { mons, isAdmin }: { readonly mons: readonly ListedMon[] | undefined; readonly isAdmin: boolean },
+): Promise<StepResult<never>> {
+  if (mons === undefined || mons.length === 0) return { outcome: notYet };
+  const { context, ceph } = world;
+  const { namespace, clusterName: name, operatorNamespace } = context;
+  const versions = ceph?.versions && versionsOf(ceph.versions, "overall").map(({ version }) => version);
+  if (!(await ensureConnection(world, act, { mons, versions }))) return { outcome: done };
+  const [rbd, cephFs] = [
+    await chosenSecret(act.kube, namespace, "rbdProvisioner"),
+    await chosenSecret(act.kube, namespace, "cephfsProvisioner"),
+  ];
+  const secrets = await act.kube.list(Secret, { namespace });
+  const hasImported = secrets.some((each) => each.metadata.name?.startsWith("rook-csi-") && !isOwnedBy(each, context.owner.uid));
+  const notes = isAdmin && !hasImported ? await ensureCsiUsers(world, act) : [];
+  const usual = defaultProfile(context, await driverMountOptions(act, context.spec, operatorNamespace));
+  const spec = { cephFs: { ...usual.cephFs, cephCsiSecrets: cephFs }, rbd: { cephCsiSecrets: rbd } };
+  const owner = { kind: CephCluster, namespace, name };
+  const { outcome, remarks } = await ensureClientProfile(act, { owner, operatorNamespace, clusterId: namespace, spec });
+  return { outcome, remarks: [...notes, ...remarks, ...(await driverRemarks(world, act, { mons, hasKinds: true }))] };
+}
+
 /** Ensures the CephConnection. Of one that a user created it updates only the addresses. False if Kubernetes does not have that kind. */
 async function ensureConnection(
   { context }: World,
   act: Act,
-  { mons, versions }: { readonly mons: readonly PlacedMon[]; readonly versions: Versions | undefined },
+  { mons, versions }: { readonly mons: readonly ListedMon[]; readonly versions: readonly CephVersion[] | undefined },
 ): Promise<boolean> {
   const { namespace, clusterName, operatorNamespace } = context;
   const place = { owner: { kind: CephCluster, namespace, name: clusterName }, namespace: operatorNamespace, name: namespace };
-  const known = versions && [versions.plan.target, ...versions.plan.daemons].flatMap((image) => image?.version ?? []);
-  const specOf = (found: CephConnection | undefined) => connectionSpec(context, { mons, versions: known, found });
+  const specOf = (found: CephConnection | undefined) => connectionSpec(context, { mons, versions, found });
   const applied = await applyOwn(act, CephConnection, place, (found) => cephConnection(place, specOf(found)));
   if ("found" in applied) {
     const { uid, resourceVersion } = applied.found.metadata;

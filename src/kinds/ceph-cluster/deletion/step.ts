@@ -1,4 +1,4 @@
-import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { CephCluster, isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { ConfigMap, isKubeError, Job, type Kind, type KubeObject, missingRight, type ObjectKey, Secret } from "../../../kube/index.ts";
 import { hasFinalizer, isHeldBy, releasedBy } from "../../../reconcile/finalizer.ts";
 import { tenantOf } from "../../../reconcile/tenant.ts";
@@ -44,7 +44,8 @@ export async function deletionHeld(world: World, act: Act, dependentKinds: reado
 /** Deletes a CephCluster that nothing depends on, as far as possible in this pass. */
 export async function deletion(world: World, act: Act): Promise<Deletion> {
   const { spec } = world.context;
-  if (spec.cleanupPolicy.confirmed) {
+  // the nodes have no data of an external cluster, and its folder may be that of another
+  if (spec.cleanupPolicy.confirmed && !isExternal(world.cluster)) {
     const { outcome, notes = [] } = await cleanup(world, act);
     if (outcome.state !== "done") return { state: "going", outcome, notes };
   }

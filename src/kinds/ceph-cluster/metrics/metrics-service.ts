@@ -10,6 +10,8 @@ export interface MetricsSource {
   readonly app: string;
   /** Labels that the Pods need in addition. */
   readonly podLabels?: Readonly<Record<string, string>>;
+  /** The source has no Pods: an EndpointSlice lists its addresses. */
+  readonly isExternal?: boolean;
   readonly portName: string;
   readonly port: number;
   /** The user's labels for the ServiceMonitor. */
@@ -25,7 +27,7 @@ export function isMonitored(service: Service | undefined): boolean {
 }
 
 /** The Service through which Prometheus scrapes the source. */
-export function metricsService(context: BuildContext, { app, podLabels, portName, port }: MetricsSource): Service {
+export function metricsService(context: BuildContext, { app, podLabels, isExternal, portName, port }: MetricsSource): Service {
   const { enabled, metricsDisabled } = context.spec.monitoring;
   const labels = appLabels(app, context.namespace);
   return {
@@ -34,7 +36,7 @@ export function metricsService(context: BuildContext, { app, podLabels, portName
     metadata: ownedBy(context, app, { ...labels, ...(enabled && !metricsDisabled ? { [monitoredLabel]: "true" } : {}) }),
     spec: {
       ...anyFamily,
-      selector: { ...labels, ...podLabels },
+      ...(isExternal ? {} : { selector: { ...labels, ...podLabels } }),
       ports: [{ name: portName, port, protocol: "TCP", targetPort: port }],
     },
   };

@@ -6,6 +6,15 @@ import type { EventNote } from "../../../runtime/index.ts";
 /** Reasons of the conditions `Ready` and `Progressing`. */
 export const clusterReasons = {
   ClusterCreated: { meaning: "the cluster matches the spec", helps: "–" },
+  ClusterConnected: { meaning: "the external cluster answers", helps: "–" },
+  ClusterConnecting: {
+    meaning: "the objects of an [external cluster](../external-clusters.md) are not imported yet, or its mons do not answer",
+    helps: "import them, or restore the network path to the mons that the message names",
+  },
+  ImportInvalid: {
+    meaning: "an imported object of an external cluster has an invalid entry, or the cluster refuses the key, or it has another fsid",
+    helps: "correct the entry that the message names, or export and apply the objects again",
+  },
   InvalidSpec: commonReasons.InvalidSpec,
   MissingRights: commonReasons.MissingRights,
   SpecNotSupported: {

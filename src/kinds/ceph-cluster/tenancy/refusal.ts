@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { CephCluster, isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
 import { type KubeReader, missingRight, Secret } from "../../../kube/index.ts";
 import { hasFinalizer } from "../../../reconcile/finalizer.ts";
@@ -37,9 +37,9 @@ export async function refusalOf(kube: KubeReader, cluster: CephCluster): Promise
   );
 }
 
-/** The normalized path on the nodes: `/var/lib//rook/` is `/var/lib/rook`. */
+/** The normalized path on the nodes: `/var/lib//rook/` is `/var/lib/rook`. Empty for an external cluster, which has none. */
 function folderOf({ spec }: CephCluster): string {
-  const path = withDefaults(spec).dataDirHostPath;
+  const path = isExternal({ spec }) ? "" : withDefaults(spec).dataDirHostPath;
   return path === "" ? "" : posix.normalize(path).replace(/(.)\/$/, "$1");
 }
 

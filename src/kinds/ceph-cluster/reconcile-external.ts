@@ -1,0 +1,41 @@
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { daemonVersions } from "../../ceph/commands/cluster.ts";
+import { orUndefined } from "../../ceph/or-undefined.ts";
+import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
+import { guarded } from "../../reconcile/guarded.ts";
+import { type ExternalObstacle, reachExternal, sayExternalObstacle } from "../../reconcile/reach-external.ts";
+import { stepsOf } from "../../reconcile/steps.ts";
+import { ensureExternalCsi } from "./csi/step.ts";
+import { followMons } from "./external/follow-mons.ts";
+import { ensureExternalMetrics } from "./external/metrics.ts";
+import type { Observed } from "./observe.ts";
+import { blocked, type Outcome, waiting } from "./pass/outcome.ts";
+import type { EventReason } from "./pass/reasons.ts";
+import type { World } from "./pass/world.ts";
+import type { ClusterFindings } from "./reconcile.ts";
+
+/** Runs every step for a cluster that is managed elsewhere (`external.enable`). The operator starts no daemon for it. */
+export async function reconcileExternal(deps: OperatorDependencies, observed: Observed): Promise<ClusterFindings> {
+  const { cluster, context } = observed.world;
+  const reached = await reachExternal(deps, context.namespace, observed.act.signal);
+  const identity = "imported" in reached ? reached.imported.identity : undefined;
+  if (reached.type !== "reached") return { seen: observed.world, steps: [{ outcome: outcomeOf(reached) }], identity };
+  const { imported, status } = reached;
+  const act = { ...observed.act, ceph: guarded(CephCluster, cluster, deps).ceph(reached.connection) };
+  const versions = await orUndefined(daemonVersions(act.ceph));
+  const begun: World = { ...observed.world, ceph: versions === undefined ? { status } : { status, versions } };
+  const { run, seen, results } = stepsOf<World, EventReason>(begun, act, { patienceMs: deps.cephPatienceMs });
+
+  const mons = await run("mons", (world) => followMons(world, act, imported));
+  await run("csi", (world) => ensureExternalCsi(world, act, { mons: mons.found, isAdmin: imported.identity.user === "client.admin" }));
+  await run("monitoring", (world) => ensureExternalMetrics(world, act, status));
+
+  return { seen: seen(), steps: results(), identity };
+}
+
+/** The imported objects have no owner, so that no watch reports their changes. */
+function outcomeOf(obstacle: ExternalObstacle): Outcome {
+  const message = sayExternalObstacle(obstacle);
+  if (obstacle.type === "missing") return waiting("ClusterConnecting", message, 2000);
+  return obstacle.type === "silent" ? waiting("ClusterConnecting", message, 5000) : blocked("ImportInvalid", message, 5000);
+}

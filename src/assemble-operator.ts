@@ -8,22 +8,18 @@ import { createReconciler } from "./reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "./reconcile/dependencies.ts";
 import { heldKinds } from "./reconcile/held-kinds.ts";
 import type { KindDefinition } from "./reconcile/kind-definition.ts";
-import { readReadiness } from "./reconcile/read-readiness.ts";
 import {
-  type Controller,
-  createController,
-  createKubeEventRecorder,
-  createLeaderElection,
+  type ControllerHandle,
+  type ControllerManager,
   createManager,
-  type LeaderElection,
   type Manager,
   type ManagerOptions,
-  type Request,
   type RuntimeMetrics,
+  readReadiness,
 } from "./runtime/index.ts";
 
-/** The Lease for leader election among several operators. */
-const lease = "rook-ceph-operator";
+/** The name of the Lease, and the source of events. */
+const name = "rook-ceph-operator";
 
 /**
  * Milliseconds for which changes are batched. Users do not notice the delay, and it covers most changes that follow a new Pod of a
@@ -72,87 +68,56 @@ export interface Operator {
   close(): Promise<void>;
 }
 
-/** Assembles the operator: caches, a controller for each kind, leader election and events. Nothing runs before `manager.run`. */
+/** Assembles the operator: a cache, a controller for each kind, leader election and events. Nothing runs before `manager.run`. */
 export function assembleOperator(parts: OperatorParts): Operator {
-  const { kube, clock, random, log, metrics, watchNamespace } = parts;
-  const controllers = new Map<KindDefinition, Controller>();
-  const cache = createScopedKube({
-    ...{ kube, clock, log, random },
-    ...heldKinds(operatorKinds, watchNamespace),
+  const { kube, clock, random, log, metrics, namespace, watchNamespace, identity } = parts;
+  const controllers: ControllerHandle[] = [];
+  const triggerAll = (only?: string): void => controllers.forEach(({ enqueueAll }) => enqueueAll(only));
+  const manager = createManager({
+    name,
+    kube,
+    clock,
+    random,
+    log,
+    metrics,
+    namespace: watchNamespace,
     freeze: parts.freeze === true,
-    home: CephCluster,
-    onRecovered: (namespace) => triggerAll(namespace),
-    onChange: (kind, change) => {
-      for (const controller of controllers.values()) controller.onChange(kind, change);
+    health: parts.health,
+    election: identity === undefined ? undefined : { namespace, identity, kube: parts.electionKube },
+    // most kinds are cached only in namespaces with a CephCluster
+    cache: (options) => {
+      const cache = createScopedKube({
+        ...options,
+        ...heldKinds(operatorKinds, watchNamespace),
+        home: CephCluster,
+        onRecovered: triggerAll,
+      });
+      const ownKinds = operatorKinds.map(({ kind }) => kind);
+      metrics.objects(() => readReadiness(cache, ownKinds, { namespace: watchNamespace, now: clock.now() }));
+      return cache;
     },
   });
-  metrics.caches(() => cache.health());
-  const ownKinds = operatorKinds.map(({ kind }) => kind);
-  metrics.objects(() => readReadiness(cache, ownKinds, { namespace: watchNamespace, now: clock.now() }));
-
-  const { enqueue, triggerKind, triggerAll } = triggersOf(controllers, cache, parts);
-  const connector = parts.connect(cache, triggerAll);
-  const events = createKubeEventRecorder({ kube, clock, log, metrics, component: "rook-ceph-operator" });
+  const connector = parts.connect(manager.kube, triggerAll);
   const looksAgain = parts.intervals !== "off";
-  const csi = createCsiProbe({ kube, clock, log, namespace: parts.namespace, looksAgain, onInstalled: () => triggerAll() });
-  const dependencies = dependenciesOf(parts, { kube: cache, connector, events, hasCsi: () => csi.hasCsi() });
-  for (const operatorKind of operatorKinds)
-    controllers.set(
-      operatorKind,
-      createController({
-        name: operatorKind.kind.kind.toLowerCase(),
-        reconciler: createReconciler(operatorKind, dependencies),
-        triggers: operatorKind.triggers({
-          reader: cache,
-          enqueue: (request) => enqueue(operatorKind, request),
-          triggerNamespace: (namespace) => triggerKind(operatorKind, namespace),
-        }),
-        ...(looksAgain ? { intervalFor: intervalOf(cache, operatorKind) } : {}),
-        gatherMs,
-        clock,
-        random,
-        log,
-        metrics,
-      }),
-    );
-  const election = electionOf(parts);
-  const manager = createManager({
-    clock,
-    log,
-    caches: [cache],
-    controllers: [...controllers.values(), csi],
-    events,
-    ...(parts.health ? { health: parts.health } : {}),
-    ...(election ? { election } : {}),
-  });
+  const csi = createCsiProbe({ kube, clock, log, namespace, looksAgain, onInstalled: () => triggerAll() });
+  const dependencies = dependenciesOf(parts, { kube: manager.kube, connector, events: manager.events, hasCsi: () => csi.hasCsi() });
+  controllers.push(...operatorKinds.map((definition) => addController(manager, definition, dependencies, looksAgain)));
+  manager.add(csi);
   return { manager, triggerAll: () => triggerAll(), close: () => connector.close() };
 }
 
-/** Functions that enqueue objects. Without a namespace they enqueue those of all namespaces that the operator watches. */
-interface Triggers {
-  readonly enqueue: (operatorKind: KindDefinition, request: Request) => void;
-  readonly triggerKind: (operatorKind: KindDefinition, namespace?: string) => void;
-  readonly triggerAll: (namespace?: string) => void;
-}
-
-/** They ignore namespaces that the operator does not watch: the cache would read those from the API server, and a pass would change them. */
-function triggersOf(
-  controllers: ReadonlyMap<KindDefinition, Controller>,
-  cache: KubeReader,
-  { watchNamespace, log }: OperatorParts,
-): Triggers {
-  const isWatched = (namespace: string | undefined): boolean => watchNamespace === undefined || namespace === watchNamespace;
-  const enqueue: Triggers["enqueue"] = (operatorKind, request) => {
-    if (isWatched(request.namespace)) controllers.get(operatorKind)?.enqueue(request);
-  };
-  const triggerKind: Triggers["triggerKind"] = (operatorKind, namespace = watchNamespace) => {
-    if (!isWatched(namespace)) return;
-    void requestsFor(cache, operatorKind, namespace).then(
-      (requests) => requests.forEach((request) => enqueue(operatorKind, request)),
-      (error: unknown) => log.warn("Failed to enqueue objects", { kind: operatorKind.kind.kind, namespace, error }),
-    );
-  };
-  return { enqueue, triggerKind, triggerAll: (namespace) => operatorKinds.forEach((operatorKind) => triggerKind(operatorKind, namespace)) };
+/** The reconciler gets requests and not objects, because it keeps Rook's finalizers, conditions and `do-not-reconcile` itself. */
+function addController(manager: ControllerManager, definition: KindDefinition, dependencies: OperatorDependencies, looksAgain: boolean) {
+  const triggers = definition.triggers({
+    reader: manager.kube,
+    enqueue: (request) => handle.enqueue(request),
+    triggerNamespace: (namespace) => handle.enqueueAll(namespace),
+  });
+  const handle: ControllerHandle = manager
+    .controller(definition.kind, { gatherMs, intervalMs: looksAgain ? (object) => definition.intervalFor(object) : undefined })
+    .triggeredBy(...triggers)
+    .reconcileRequests(createReconciler(definition, dependencies));
+  return handle;
 }
 
 /** The dependencies of the reconcilers. */
@@ -181,33 +146,3 @@ function dependenciesOf(
     },
   };
 }
-
-/** The leader election of this process; undefined if it has no identity. */
-function electionOf({
-  kube,
-  electionKube = kube,
-  clock,
-  random,
-  log,
-  metrics,
-  namespace,
-  identity,
-}: OperatorParts): LeaderElection | undefined {
-  if (identity === undefined) return undefined;
-  const onChange = (isLeader: boolean): void => metrics.leading(lease, isLeader);
-  return createLeaderElection({ kube: electionKube, clock, random, log, namespace, name: lease, identity, onChange });
-}
-
-/**
- * Requests for all cached objects of a kind, in one namespace or in all. The cache answers at once as long as the operator may read them.
- */
-async function requestsFor(cache: KubeReader, { kind }: KindDefinition, namespace: string | undefined): Promise<Request[]> {
-  const objects = await cache.list(kind, namespace === undefined ? {} : { namespace });
-  return objects.map(({ metadata }) => ({ namespace: metadata.namespace ?? "", name: metadata.name ?? "" }));
-}
-
-/** The interval between passes over a cached object. */
-const intervalOf = (cache: KubeReader, operatorKind: KindDefinition) => async (request: Request) => {
-  const object = await cache.get(operatorKind.kind, request);
-  return object === undefined ? undefined : operatorKind.intervalFor(object);
-};

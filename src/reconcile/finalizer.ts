@@ -1,4 +1,7 @@
 import type { Kind, KubeObject, MergePatch } from "../kube/index.ts";
+import { withFinalizer as heldBy, hasFinalizer as isHeldBy, withoutFinalizer as releasedBy } from "../runtime/index.ts";
+
+export { heldBy, isHeldBy, releasedBy };
 
 /** The finalizer of a kind, equal to Rook's: `cephblockpool.ceph.rook.io`. */
 export function finalizerOf(kind: Kind): string {
@@ -25,25 +28,4 @@ export function withoutFinalizer(kind: Kind, object: KubeObject): MergePatch {
 export function heldByOthers(kind: Kind, { metadata: { deletionTimestamp, finalizers = [] } }: KubeObject): string | undefined {
   if (deletionTimestamp === undefined || finalizers.length === 0 || finalizers.includes(finalizerOf(kind))) return undefined;
   return `The operator has finished; Kubernetes deletes the object once these finalizers are removed: ${finalizers.join(", ")}`;
-}
-
-export function isHeldBy(object: KubeObject, finalizer: string): boolean {
-  return object.metadata.finalizers?.includes(finalizer) === true;
-}
-
-/** A patch that adds this finalizer; fails with a conflict if the object has changed. */
-export function heldBy(object: KubeObject, finalizer: string): MergePatch {
-  return patch(object, [...(object.metadata.finalizers ?? []), finalizer]);
-}
-
-/** A patch that removes this finalizer; fails with a conflict if the object has changed. */
-export function releasedBy(object: KubeObject, finalizer: string): MergePatch {
-  return patch(
-    object,
-    (object.metadata.finalizers ?? []).filter((each) => each !== finalizer),
-  );
-}
-
-function patch({ metadata: { uid, resourceVersion } }: KubeObject, finalizers: readonly string[]): MergePatch {
-  return { metadata: { uid, resourceVersion, finalizers } };
 }

@@ -152,6 +152,7 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
   const cacheOptions = { kube: live, clock, log, random, freeze, onChange };
   let cache = options.cache?.(cacheOptions);
   const kube = asStored(cache ?? forwardTo(() => cache ?? live));
+  metrics.caches(() => cache?.health() ?? { synced: false, details: [], kinds: [] });
   const events = createKubeEventRecorder({ kube: live, clock, log, metrics, component: name });
   declarations.allow(Event, ["get", "create", "patch"]);
   const register = (each: Registered): void => {
@@ -180,7 +181,6 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
       const cached = declarations.kinds().map((each) => ({ ...within(each.kind), ...each }));
       const running = (cache ??= createCachedKube({ ...cacheOptions, kinds: cached }));
       const reported = [...new Set(registered.map(({ kind }) => kind))].filter(isResource);
-      metrics.caches(() => running.health());
       if (reported.length > 0) metrics.objects(() => readReadiness(running, reported, { namespace, now: clock.now() }));
       const controllers = [...registered.map(({ controller }) => controller), ...tasks];
       const surroundings = surroundingsOf({ ...options, clock, random, log, metrics, registry });

@@ -25,7 +25,7 @@ export interface ControllerOptions {
   intervalFor?: (request: Request) => number | undefined | Promise<number | undefined>;
   /**
    * Milliseconds that a trigger waits for further triggers of the same object, so that a burst of changes causes one pass. Kubernetes'
-   * controllers react to a write within milliseconds, and each pass queries Ceph and Kubernetes. Counts from the first trigger, so no
+   * controllers react to a write within milliseconds, and a pass may be expensive. Counts from the first trigger, so no
    * trigger waits longer. 0 if absent.
    */
   gatherMs?: number;

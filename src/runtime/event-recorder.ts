@@ -1,6 +1,6 @@
 import type { KubeObject } from "../kube/object.ts";
 
-/** An event about an object. `reason` is UpperCamelCase and listed in docs/reference/reasons.md. */
+/** An event about an object. `reason` is UpperCamelCase. */
 export interface EventNote {
   type: "Normal" | "Warning";
   reason: string;

@@ -7,8 +7,8 @@ const mostItems = 100;
 const secretName = /(?:^|[_.-])(?:key|keyring|secret|token|password|passphrase|authorization)$/;
 
 const secrets: readonly (readonly [pattern: RegExp, instead: string])[] = [
-  // cephx keys in base64, which start with their type, 1 or 2, as a little-endian number
-  [/(?<![A-Za-z0-9+/])A[Qg][A-D][A-Za-z0-9+/]{35,}={0,2}/g, redacted],
+  // a key or a Secret's value in base64
+  [/(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{38,}={1,2}/g, redacted],
   [/\b(Bearer|Basic)\s+[\w.~+/=-]+/gi, `$1 ${redacted}`],
   // the user and the password in a URL
   [/(?<=:\/\/)[^/\s@]+@/g, `${redacted}@`],
@@ -25,6 +25,18 @@ export function redactText(text: string): string {
   let told = text;
   for (const [pattern, instead] of secrets) told = told.replaceAll(pattern, instead);
   return told;
+}
+
+/**
+ * Redacts the matches of further patterns, which must be global, in each string of a result of `logValue` or `redactText`.
+ *
+ * @example redactMatches({ url: "/hooks/pk_123" }, [/pk_\d+/g]) // { url: "/hooks/[redacted]" }
+ */
+export function redactMatches<T>(value: T, patterns: readonly RegExp[]): T {
+  if (patterns.length === 0) return value;
+  const hide = (_name: string, each: unknown) =>
+    typeof each === "string" ? patterns.reduce((text, pattern) => text.replaceAll(pattern, redacted), each) : each;
+  return JSON.parse(JSON.stringify(value, hide)) as T;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { Writable } from "node:stream";
+import { PassThrough, Writable } from "node:stream";
 import { describe, expect, test } from "@jest/globals";
 import { KubeError } from "../kube/kube-error.ts";
 import type { Logger } from "../kube/logger.ts";
@@ -161,5 +161,16 @@ describe("the text log", () => {
     log.error("Failed", { error: new KubeError("unreachable", "Cannot list pods", { cause: new Error("gone") }) });
     expect(lines()[0]).toBe('2026-01-01T12:00:00.005Z error Failed error="KubeError unreachable: Cannot list pods; caused by Error: gone"');
     expect(lines()[1]).toMatch(/^ {4}at /);
+  });
+});
+
+test("further patterns are redacted in the message, in fields and in errors", () => {
+  const stream = new PassThrough();
+  const log = createWinstonLogger({ level: "info", format: "json", stream, secrets: [/\bpk_\d+/] });
+  log.info("Refused pk_1 and pk_2", { lines: ["one\npk_3"], error: new Error("Bad pk_4") });
+  expect(JSON.parse(String(stream.read()))).toMatchObject({
+    message: "Refused [redacted] and [redacted]",
+    lines: ["one\n[redacted]"],
+    error: { message: "Bad [redacted]" },
   });
 });

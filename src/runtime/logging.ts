@@ -1,7 +1,7 @@
 import winston from "winston";
 import { type Clock, systemClock } from "../kube/clock.ts";
 import type { LogFields, Logger } from "../kube/logger.ts";
-import { logValue, redactText } from "./log-value.ts";
+import { logValue, redactMatches, redactText } from "./log-value.ts";
 
 export type LogLevel = "error" | "warn" | "info" | "debug";
 
@@ -14,6 +14,8 @@ export interface WinstonLoggerOptions {
   format: "json" | "text";
   /** Standard output if absent. */
   stream?: NodeJS.WritableStream;
+  /** Patterns of secrets in your own formats, which are redacted too. */
+  secrets?: readonly RegExp[];
   /** The system clock if absent. */
   clock?: Pick<Clock, "now">;
 }
@@ -27,6 +29,7 @@ export interface WinstonLoggerOptions {
  */
 export function createWinstonLogger(options: WinstonLoggerOptions): Logger {
   const { format, stream, clock = systemClock } = options;
+  const secrets = (options.secrets ?? []).map(({ source, flags }) => new RegExp(source, `${flags.replace("g", "")}g`));
   const isWanted = (level: LogLevel): boolean => {
     const least = typeof options.level === "function" ? options.level() : options.level;
     return ranks[level] <= ranks[least];
@@ -43,7 +46,8 @@ export function createWinstonLogger(options: WinstonLoggerOptions): Logger {
     // fields have a key of their own, because winston appends a field named `message` to the message
     const write = (entryLevel: LogLevel, message: string, fields: LogFields = {}): void => {
       if (!isWanted(entryLevel)) return;
-      logger.log({ level: entryLevel, message: redactText(message), fields: logValue({ ...bound, ...fields }) });
+      const entry = redactMatches({ message: redactText(message), fields: logValue({ ...bound, ...fields }) }, secrets);
+      logger.log({ level: entryLevel, ...entry });
     };
     return {
       debug: (message, fields) => write("debug", message, fields),

@@ -49,6 +49,7 @@ export function toStructural(schema: Structural, path: string): Structural {
 
 /** Replaces the two unions that Kubernetes can express: one of several constants, and a string or an integer. */
 function simplified(schema: Structural, path: string): Structural {
+  if (schema["x-kubernetes-int-or-string"] === true) return schema;
   const { anyOf, oneOf, ...rest } = schema;
   const refuse = (what: string, remedy: string) => new ConfigurationError(`${path} is ${what}, which a CRD cannot describe; ${remedy}.`);
   if (schema["$ref"] !== undefined || schema["allOf"] !== undefined)

@@ -64,7 +64,7 @@ export function childrenOf(owner: Stored<KubeObject>, options: ChildrenOptions):
     apply: async (given, draft) => {
       const kind = declared(given);
       const wanted = complete(kind, draft, owner);
-      if (checked(await kube.get(kind, keyOf(wanted))) === undefined) await checkAlive(owner, options);
+      if (checked(await kube.get(kind, keyOf(wanted))) === undefined) await checkCurrent(owner, options);
       const { object, changed } = await applyWhenDifferent(kube, kind, wanted, { fieldManager });
       const child = object as Stored<typeof wanted>;
       return changed ? told("Child applied", child) : child;
@@ -74,7 +74,7 @@ export function childrenOf(owner: Stored<KubeObject>, options: ChildrenOptions):
       const wanted = complete(kind, draft, owner);
       const found = checked(await kube.get(kind, keyOf(wanted)));
       if (found !== undefined) return found;
-      await checkAlive(owner, options);
+      await checkCurrent(owner, options);
       try {
         return told("Child created", await kube.create(kind, wanted));
       } catch (error) {
@@ -123,11 +123,15 @@ function complete<C extends KubeObject>(kind: Kind<C>, draft: Draft<C>, owner: S
   } as unknown as C;
 }
 
-/** A cache may show that the children of a deleted owner are gone before it shows the deletion. A new Job would then run once more. */
-async function checkAlive(owner: Stored<KubeObject>, { kind, live, signal }: ChildrenOptions): Promise<void> {
-  const { uid, deletionTimestamp } = (await live.get(kind, keyOf(owner)))?.metadata ?? {};
-  if (uid !== owner.metadata.uid || deletionTimestamp !== owner.metadata.deletionTimestamp)
-    throw new KubeError("conflict", `${owner.kind} ${owner.metadata.name} has been deleted; the cache has yet to show that.`);
+/**
+ * The cache may show that a child is gone before it shows why: the owner was deleted, or its new spec has no such child. A Job would then
+ * run once more.
+ */
+async function checkCurrent(owner: Stored<KubeObject>, { kind, live, signal }: ChildrenOptions): Promise<void> {
+  const { uid, generation, deletionTimestamp } = (await live.get(kind, keyOf(owner)))?.metadata ?? {};
+  const { metadata } = owner;
+  if (uid !== metadata.uid || generation !== metadata.generation || deletionTimestamp !== metadata.deletionTimestamp)
+    throw new KubeError("conflict", `${owner.kind} ${metadata.name} was changed or deleted; the cache has yet to show that.`);
   signal.throwIfAborted();
 }
 

@@ -144,6 +144,7 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
   const { registry = new Registry(), metrics = createRuntimeMetrics(registry, { prefix: metricsPrefixOf(name) }) } = options;
   const declarations = createDeclarations();
   const registered: Registered[] = [];
+  const begun: Kind[] = [];
   const tasks: ManagerOptions["controllers"][number][] = [];
   const onChange: CachedKubeOptions["onChange"] = (kind, change) => {
     declarations.note(kind, change);
@@ -155,15 +156,14 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
   metrics.caches(() => cache?.health() ?? { synced: false, details: [], kinds: [] });
   const events = createKubeEventRecorder({ kube: live, clock, log, metrics, component: name });
   declarations.allow(Event, ["get", "create", "patch"]);
-  const register = (each: Registered): void => {
-    if (registered.some(({ controller }) => controller.name === each.controller.name))
-      throw new ConfigurationError(`Two controllers are called ${each.controller.name}; give one of them the option name.`);
-    registered.push(each);
-  };
+  const register = (each: Registered) => void registered.push(withOwnName(each, registered));
   const deps = { kube, live: asStored(live), events, clock, log, random, metrics, declarations, namespace, register, fieldManager: name };
   const kinds = () => declarations.kinds().map(({ kind }) => kind);
   return {
-    controller: (kind, settings = {}) => createControllerBuilder(kind, settings, deps),
+    controller: (kind, settings = {}) => {
+      begun.push(kind);
+      return createControllerBuilder(kind, settings, deps);
+    },
     cache: (kind, settings) => declarations.watch(kind, settings),
     index: (kind, valuesOf) => declarations.index(kind, valuesOf),
     allow: (kind, ...verbs) => declarations.allow(kind, verbs),
@@ -175,7 +175,8 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
     kube,
     events,
     registry,
-    run: (stop) => {
+    run: async (stop) => {
+      checkComplete(begun, registered);
       declarations.close();
       const within = (kind: Kind) => (kind.namespaced && namespace !== undefined ? { namespace } : {});
       const cached = declarations.kinds().map((each) => ({ ...within(each.kind), ...each }));
@@ -187,6 +188,20 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
       return manageParts({ clock, log, caches: [running], controllers, events, ...surroundings }).run(stop);
     },
   };
+}
+
+function withOwnName(added: Registered, registered: readonly Registered[]): Registered {
+  const { name } = added.controller;
+  if (!registered.some(({ controller }) => controller.name === name)) return added;
+  throw new ConfigurationError(`Two controllers are called ${name}; give one of them the option name.`);
+}
+
+/** A declaration that does not end with a reconciler would silently do nothing. */
+function checkComplete(begun: readonly Kind[], registered: readonly Registered[]): void {
+  const count = (kinds: readonly Kind[], kind: Kind) => kinds.filter((each) => each === kind).length;
+  const ended = registered.map(({ kind }) => kind);
+  const open = begun.find((kind) => count(begun, kind) > count(ended, kind));
+  if (open !== undefined) throw new ConfigurationError(`The controller of ${open.kind} has no reconciler; end it with .reconcile(fn).`);
 }
 
 /** The election and the health server that the options ask for. */

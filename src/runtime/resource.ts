@@ -10,9 +10,14 @@ export interface Schema<Input = unknown, Output = Input> {
   readonly "~standard": {
     readonly types?: { readonly input: Input; readonly output: Output } | undefined;
     readonly validate: (value: unknown) => Validated<Output> | Promise<Validated<Output>>;
-    readonly jsonSchema: { readonly input: (options: { readonly target: "openapi-3.0" }) => Record<string, unknown> };
+    readonly jsonSchema: { readonly input: ToJsonSchema; readonly output: ToJsonSchema };
   };
 }
+
+type ToJsonSchema = (options: {
+  readonly target: "openapi-3.0";
+  readonly libraryOptions?: Record<string, unknown>;
+}) => Record<string, unknown>;
 
 type Validated<Output> = { readonly value: Output; readonly issues?: undefined } | { readonly issues: readonly Issue[] };
 
@@ -94,6 +99,8 @@ export function defineResource<Input, Spec, Status = unknown>(
   check("version", version, /^[a-z][a-z0-9]*$/, "a name such as v1 or v1alpha1");
   check("kind", kind, /^[A-Z][A-Za-z0-9]*$/, "UpperCamelCase, such as MailQueue");
   check("plural", plural, /^[a-z][a-z0-9-]*$/, "lower case, such as widgets");
+  if ((options.spec as Partial<Schema> | undefined)?.["~standard"]?.jsonSchema === undefined)
+    throw new ConfigurationError(`The spec of ${kind} has no JSON Schema; use z.object(…) of zod 4.2 or later, not of zod/mini.`);
   const apiVersion = `${group}/${version}`;
   const namespaced = scope === "Namespaced";
   const parse = (spec: unknown): Spec => {
@@ -152,11 +159,9 @@ type CompleteOptions = ResourceOptions<unknown, unknown, unknown> & { version: s
 
 function crdOf(options: CompleteOptions): CustomResourceDefinition {
   const { group, version, kind, plural, scope, shortNames = [], description, columns = [] } = options;
-  const structural = (schema: Schema, field: string) =>
-    toStructural(schema["~standard"].jsonSchema.input({ target: "openapi-3.0" }), `${kind}.${field}`);
-  const spec = structural(options.spec, "spec");
+  const spec = structuralOf(options.spec, `${kind}.spec`);
   const mayBeAbsent = (spec.required ?? []).length === 0;
-  const fields = options.status && structural(options.status, "status").properties;
+  const fields = options.status && structuralOf(options.status, `${kind}.status`).properties;
   const ready = '.status.conditions[?(@.type=="Ready")]';
   const openAPIV3Schema = {
     type: "object",
@@ -196,6 +201,28 @@ function crdOf(options: CompleteOptions): CustomResourceDefinition {
       ],
     },
   };
+}
+
+function structuralOf(schema: Schema, path: string): Structural {
+  const { input, output } = schema["~standard"].jsonSchema;
+  const options = { target: "openapi-3.0", libraryOptions: { override: withoutFlaggedPattern } } as const;
+  try {
+    // fails for a transform, whose result would be stored
+    output(options);
+  } catch (error) {
+    throw new ConfigurationError(`${path} cannot be described in a CRD: ${(error as Error).message}.`, { cause: error });
+  }
+  return toStructural(input(options), path);
+}
+
+/** zod drops the flags of a pattern, so the API server would reject `WEB` for `/^web$/i`. */
+function withoutFlaggedPattern({ zodSchema, jsonSchema }: { zodSchema: ZodString; jsonSchema: Structural }): void {
+  if (zodSchema["_zod"]?.def?.checks?.some((each) => /[imsuv]/.test(each["_zod"]?.def?.pattern?.flags ?? ""))) delete jsonSchema["pattern"];
+}
+
+/** The part of zod's definition of a string that has its patterns. */
+interface ZodString {
+  readonly _zod?: { readonly def?: { readonly pattern?: RegExp; readonly checks?: readonly ZodString[] } };
 }
 
 function conditionsSchema(): Structural {

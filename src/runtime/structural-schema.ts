@@ -18,7 +18,7 @@ const unknownKeywords: ReadonlySet<string> = new Set(["$schema", "propertyNames"
  * left out.
  *
  * @param path The field, for messages.
- * @throws ConfigurationError for a union, a tuple or a recursive type
+ * @throws ConfigurationError for a union or a recursive type
  * @example toStructural({ anyOf: [{ type: "string" }, { type: "integer" }] }, "spec.port") // { "x-kubernetes-int-or-string": true }
  */
 export function toStructural(schema: Structural, path: string): Structural {
@@ -54,7 +54,6 @@ function simplified(schema: Structural, path: string): Structural {
   const refuse = (what: string, remedy: string) => new ConfigurationError(`${path} is ${what}, which a CRD cannot describe; ${remedy}.`);
   if (schema["$ref"] !== undefined || schema["allOf"] !== undefined)
     throw refuse("a recursive type, an intersection or a schema with an id", "use a plain object");
-  if (Array.isArray(schema.items)) throw refuse("a tuple", "use an array or an object");
   const options = (anyOf ?? oneOf) as Structural[] | undefined;
   if (options === undefined) return rest;
   const [type, ...others] = [...new Set(options.map((option) => option.type ?? "any"))].sort();

@@ -4,7 +4,7 @@ import type { FieldMarks } from "../shared/fields.ts";
 
 export type { Structural };
 
-/** Converts a zod type into a structural schema, without the marks of its fields. @throws ConfigurationError for a union or a tuple */
+/** Converts a zod type into a structural schema, without the marks of its fields. @throws ConfigurationError for a union */
 export function structuralSchema(type: z.ZodType): Structural {
   const schema = z.toJSONSchema(type, { target: "openapi-3.0", io: "input", unrepresentable: "any" }) as Structural;
   return toStructural(withoutMarks(schema), "schema");

@@ -1,0 +1,4 @@
+import { runOperator } from "jackdaw/runtime";
+import { rollout } from "./rollout.ts";
+
+await runOperator(rollout);

@@ -33,6 +33,9 @@ import type { Settings } from "./settings.ts";
 /** Where Rook's kubectl plugin looks for the configuration of Ceph's tools in the operator's Pod. */
 const configFolder = "/var/lib/rook";
 
+/** A key of Ceph in base64, even without its padding. It starts with its type, 1 or 2, as a little-endian number. */
+const cephxKey = /(?<![A-Za-z0-9+/])A[Qg][A-D][A-Za-z0-9+/]{35,}={0,2}/;
+
 /** Milliseconds after which a renewal of the Lease tries another connection: the server behind the last one may have lost its power. */
 const electionPatienceMs = 4_000;
 
@@ -50,7 +53,7 @@ export async function runOperator(
 ): Promise<number> {
   let config: OperatorConfig | undefined;
   const given = read({});
-  const log = createWinstonLogger({ level: () => (config?.current() ?? given).logLevel, format: given.logFormat });
+  const log = createWinstonLogger({ level: () => (config?.current() ?? given).logLevel, format: given.logFormat, secrets: [cephxKey] });
   const clock = systemClock;
   const registry = new Registry();
   const metrics = createRuntimeMetrics(registry);

@@ -1,7 +1,7 @@
 import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import { fieldsWithoutEffect, fieldTable } from "../api/shared/field-table.ts";
 import { ConfigMap, Deployment, Pod, Secret, Service } from "../kube/index.ts";
-import { triggerOwner, triggerSelf, triggerViewed } from "../runtime/index.ts";
+import { triggerOwner, triggerViewed } from "../runtime/index.ts";
 import { type ChildSteps, workOnChild } from "./child-work.ts";
 import type { CommonReason } from "./common-reasons.ts";
 import type { KindDefinition, ManagedObject, ReadKind, StatusTraits } from "./kind-definition.ts";
@@ -48,7 +48,6 @@ export function defineChildKind<T extends ChildObject>(child: ChildParts<T>): Re
     ...child,
     reads: [...cluster, ...reads],
     triggers: ({ triggerNamespace }) => [
-      triggerSelf(kind),
       ...reads.map((read) => triggerOwner(read.kind, kind)),
       triggerViewed(CephCluster, clusterView, ({ metadata }) => {
         triggerNamespace(metadata.namespace ?? "");

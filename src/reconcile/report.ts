@@ -1,9 +1,8 @@
 import { isSameJson, type KubeObject } from "../kube/index.ts";
-import { type ConditionUpdate, setCondition } from "../runtime/index.ts";
+import { type ConditionUpdate, patchStatus, setCondition } from "../runtime/index.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 import type { KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
 import type { KindEvent, PassResult } from "./pass-result.ts";
-import { patchStatus } from "./patch-status.ts";
 import { cut, type Verdict, verdictOf } from "./verdict.ts";
 
 /** Reports the result of a pass: writes the status if it changed, and then the events. */

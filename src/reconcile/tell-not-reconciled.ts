@@ -1,10 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { doNotReconcileLabel } from "../daemons/labels.ts";
 import type { Kind, KubeObject } from "../kube/index.ts";
-import { type Condition, setCondition } from "../runtime/index.ts";
+import { type Condition, patchStatus, setCondition } from "../runtime/index.ts";
 import type { CommonEvent, CommonReason } from "./common-reasons.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
-import { patchStatus } from "./patch-status.ts";
 
 const reason = "NotReconciled" satisfies CommonReason;
 

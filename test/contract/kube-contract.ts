@@ -9,6 +9,7 @@ import { ownershipContract } from "./ownership-contract.ts";
 import { readsContract } from "./reads-contract.ts";
 import { refusalsContract } from "./refusals-contract.ts";
 import { rightsContract } from "./rights-contract.ts";
+import { selectorsContract } from "./selectors-contract.ts";
 import { servicesContract } from "./services-contract.ts";
 import { unknownFieldsContract } from "./unknown-fields-contract.ts";
 import { updatesContract } from "./updates-contract.ts";
@@ -24,6 +25,7 @@ export function kubeContract(name: string, open: () => Promise<ContractSubject>)
 
     const objects = contractObjects(() => subject);
     readsContract(objects);
+    selectorsContract(() => subject);
     creationContract(objects);
     updatesContract(objects);
     applyContract(objects);

@@ -14,7 +14,7 @@ import {
   Service,
 } from "../../kube/index.ts";
 import type { KindDefinition } from "../../reconcile/kind-definition.ts";
-import { triggerMapped, triggerOwner, triggerSelf, triggerViewed } from "../../runtime/index.ts";
+import { triggerMapped, triggerOwner, triggerViewed } from "../../runtime/index.ts";
 import { ServiceMonitor } from "./metrics/service-monitor.ts";
 import { nodeView } from "./node-view.ts";
 import { clusterEvents, clusterReasons, deletionReasons, type EventReason } from "./pass/reasons.ts";
@@ -46,7 +46,6 @@ export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
   ],
   uncached: [EndpointSlice, PersistentVolumeClaim, ServiceMonitor],
   triggers: ({ triggerNamespace }) => [
-    triggerSelf(CephCluster),
     ...[Secret, ConfigMap, Service, Deployment, Job, PodDisruptionBudget].map((kind) =>
       triggerOwner(kind as typeof Deployment, CephCluster),
     ),

@@ -1,9 +1,11 @@
 import { deepFreeze } from "../../kube/cache/deep-freeze.ts";
 import type { Kube, ListSelection, WatchEvent, WatchOptions } from "../../kube/kube.ts";
 import type { Kind, KubeObject } from "../../kube/object.ts";
+import { isSelected } from "../../kube/objects/selection.ts";
 import { asSelected } from "./as-selected.ts";
 import { createFakeWrites, type FakeWrites } from "./fake-writes.ts";
-import { fieldsOf, type SimObject, wireCopy } from "./sim-object.ts";
+import { checkFields } from "./selectors.ts";
+import { type SimObject, wireCopy } from "./sim-object.ts";
 import { createKubeStore, type KubeStore, type KubeStoreOptions } from "./store.ts";
 
 /** A `Kube` with an in-memory store: an API server for unit tests, without HTTP. */
@@ -44,8 +46,8 @@ export function createFakeKube(options: FakeKubeOptions = {}): FakeKube {
       return found === undefined ? undefined : own(found);
     },
     list: async (kind, selection) => select(store, kind, selection).map((object) => own(object)),
-    listForWatch: async (kind, { namespace, labels = {} } = {}) => ({
-      items: select(store, kind, { ...(namespace === undefined ? {} : { namespace }), labels }).map((object) => own(object)),
+    listForWatch: async (kind, selection) => ({
+      items: select(store, kind, selection).map((object) => own(object)),
       resourceVersion: String(store.version()),
     }),
     ...writes,
@@ -61,30 +63,22 @@ export function createFakeKube(options: FakeKubeOptions = {}): FakeKube {
 }
 
 function select(store: KubeStore, kind: Kind, selection: ListSelection = {}): readonly SimObject[] {
-  const labels = Object.entries(selection.labels ?? {});
-  return store
-    .list(store.resource(kind), selection.namespace)
-    .filter(
-      ({ metadata }) =>
-        labels.every(([name, value]) => metadata.labels?.[name] === value) &&
-        (selection.ownerUid === undefined || metadata.ownerReferences?.some((owner) => owner.uid === selection.ownerUid) === true),
-    )
-    .filter((object) => selection.about === undefined || fieldsOf(object["involvedObject"])["uid"] === selection.about);
+  checkFields(kind, selection.fields);
+  return store.list(store.resource(kind), selection.namespace).filter((object) => isSelected(object, selection));
 }
 
 /** Yields changes of a kind until the signal aborts or the epoch changes. Calling `endings` makes watches check the epoch. */
 async function* follow<T extends KubeObject>(
   store: KubeStore,
   kind: Kind<T>,
-  { namespace, labels = {}, resourceVersion, signal }: WatchOptions,
+  { resourceVersion, signal, ...selection }: WatchOptions,
   { endings, epoch, own }: { endings: Set<() => void>; epoch: () => number; own: (object: SimObject) => T },
 ): AsyncGenerator<WatchEvent<T>, void, undefined> {
   const resource = store.resource(kind);
   const began = epoch();
   const isOver = () => signal?.aborted === true || epoch() !== began;
-  const wanted = Object.entries(labels);
-  const selects = ({ metadata }: SimObject) =>
-    (namespace === undefined || metadata.namespace === namespace) && wanted.every(([name, value]) => metadata.labels?.[name] === value);
+  checkFields(kind, selection.fields);
+  const selects = (object: SimObject) => isSelected(object, selection);
   let from = Number(resourceVersion);
   // one listener for the whole watch: adding one to a signal is slow, and the watch waits after every change of any object
   let wake = (): void => {};

@@ -1,4 +1,5 @@
 import { KubeError } from "../../kube/kube-error.ts";
+import type { Kind } from "../../kube/object.ts";
 import { fieldsOf, type SimObject } from "./sim-object.ts";
 
 /** Whether an object is selected. */
@@ -63,13 +64,14 @@ function expression(given: unknown): (labels: Labels) => boolean {
   }
 }
 
-/** `metadata.name=a,spec.nodeName!=b`: any field with a plain value. @throws KubeError `invalid` */
-export function fieldSelector(text: string | undefined): Selector {
+/** `metadata.name=a,spec.nodeName!=b`: any field with a plain value, or only those that the API server knows of `kind`. @throws KubeError `invalid` */
+export function fieldSelector(text: string | undefined, kind?: Kind): Selector {
   if (text === undefined || text.trim() === "") return everything;
-  const requirements = text.split(",").map((part) => {
-    const [, path, operator, value] = /^([^=!]+)(==|=|!=)(.*)$/.exec(part) ?? [];
+  const requirements = text.split(/(?<=(?<!\\)(?:\\\\)*),/).map((part) => {
+    const [, path, operator, escaped = ""] = /^([^=!]+)(==|=|!=)(.*)$/.exec(part) ?? [];
     if (path === undefined) throw new KubeError("invalid", `"${part}" is no field selector`, { httpStatus: 400 });
-    const names = path.split(".");
+    if (kind !== undefined) checkFields(kind, { [path]: escaped });
+    const [names, value] = [path.split("."), escaped.replaceAll(/\\(.)/g, "$1")];
     return (object: SimObject) => {
       const found = names.reduce<unknown>((at, name) => fieldsOf(at)[name], object);
       const said = typeof found === "string" || typeof found === "number" || typeof found === "boolean" ? String(found) : "";
@@ -77,4 +79,21 @@ export function fieldSelector(text: string | undefined): Selector {
     };
   });
   return (object) => requirements.every((matches) => matches(object));
+}
+
+/** The fields by which the API server selects, besides the name and the namespace. */
+const selectable: Readonly<Record<string, RegExp>> = {
+  Pod: /^(spec\.(nodeName|restartPolicy|schedulerName|serviceAccountName|hostNetwork)|status\.(phase|podIP|nominatedNodeName))$/,
+  Event: /^(involvedObject\.(kind|namespace|name|uid|apiVersion|resourceVersion|fieldPath)|reason|reportingComponent|type)$/,
+  Secret: /^type$/,
+  Service: /^spec\.(clusterIP|type)$/,
+  Namespace: /^status\.phase$/,
+  ReplicaSet: /^status\.replicas$/,
+  Node: /^spec\.unschedulable$/,
+};
+
+/** @throws KubeError `invalid` for a field by which the API server cannot select objects of this kind */
+export function checkFields({ kind }: Kind, fields: object = {}): void {
+  const unknown = Object.keys(fields).find((path) => !/^metadata\.(name|namespace)$/.test(path) && selectable[kind]?.test(path) !== true);
+  if (unknown !== undefined) throw new KubeError("invalid", `field label not supported: ${unknown}`, { httpStatus: 400 });
 }

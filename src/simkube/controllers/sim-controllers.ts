@@ -107,6 +107,7 @@ function react(parts: Parts, resource: SimResource, { type, object, before }: Ch
     case "ReplicaSet":
       sets.keep(controllerOf(object), object as unknown as ReplicaSet, isThere);
       if (isThere) workloads.markSet(object as unknown as ReplicaSet);
+      else markGarbage();
       return workloads.markOwner(object);
     case "Deployment":
       return isThere ? workloads.markDeployment(object) : markGarbage();

@@ -158,7 +158,7 @@ const idOf = ({ metadata }: SimObject) => `${metadata.namespace ?? ""}/${metadat
 /** The namespace, label selector and field selector of a list or watch. */
 export function selectorOf(route: ResourceRoute, query: URLSearchParams): Selector {
   const byLabel = labelSelector(query.get("labelSelector") ?? undefined);
-  const byField = fieldSelector(query.get("fieldSelector") ?? undefined);
+  const byField = fieldSelector(query.get("fieldSelector") ?? undefined, route.resource);
   return (object) =>
     (route.namespace === undefined || object.metadata.namespace === route.namespace) &&
     (route.name === undefined || object.metadata.name === route.name) &&

@@ -148,7 +148,7 @@ export const mutants = [
   {
     name: "writes-finalizers-over-others",
     what: "finalizers are patched without the resourceVersion",
-    file: "src/reconcile/finalizer.ts",
+    file: "src/runtime/finalizers.ts",
     find: "return { metadata: { uid, resourceVersion, finalizers } };",
     put: "return { metadata: { uid, ...(resourceVersion === undefined ? {} : {}), finalizers } };",
     workload: "hold-client-while-it-is-taken",

@@ -1,0 +1,94 @@
+import {
+  type ConfigMap,
+  createOnce,
+  isOwnedBy,
+  type Kind,
+  type KubeObject,
+  mergePatchTo,
+  missingRight,
+  type Secret,
+} from "../kube/index.ts";
+import type { Meanings } from "./meanings.ts";
+import { blocked, done, type StepOutcome, waiting } from "./outcome.ts";
+import type { Act, ChildWorld } from "./pass.ts";
+
+/** Reasons of the kinds that call `handOut`. */
+export const handOutReasons = {
+  NameTaken: {
+    meaning: "a Secret or ConfigMap with the name that the operator needs belongs to something else",
+    helps: "delete it, or create the object under another name",
+  },
+} as const satisfies Meanings;
+
+/** A Secret or ConfigMap for an application. Values are plain text; an undefined one is removed. */
+export interface Handout {
+  readonly name: string;
+  readonly type?: string;
+  /** They also identify one that has lost its owner, as after a restore from a backup. */
+  readonly labels: Readonly<Record<string, string>>;
+  /** Gets what it contains now. */
+  readonly data: (current: Texts) => Texts;
+}
+
+type Texts = Readonly<Record<string, string | undefined>>;
+
+/**
+ * Creates or updates a Secret or ConfigMap that the object owns, in the object's namespace. Outside the namespaces of clusters nothing is
+ * cached, and only `get`, `create` and `patch` are needed. Never changes an object of another owner; keys and labels of others stay.
+ */
+export async function handOut(
+  world: ChildWorld,
+  { kube }: Act,
+  kind: Kind<Secret> | Kind<ConfigMap>,
+  { name, type, labels, data: textsOf }: Handout,
+): Promise<StepOutcome<"NameTaken" | "MissingRights">> {
+  const of = kind as Kind<KubeObject & { data?: Record<string, string> }>;
+  const key = { namespace: world.namespace, name };
+  const recode = (texts: Texts, from: BufferEncoding, to: BufferEncoding): Texts =>
+    kind.kind === "Secret"
+      ? Object.fromEntries(Object.entries(texts).map(([field, text]) => [field, text && Buffer.from(text, from).toString(to)]))
+      : texts;
+  // a reference that blocks its owner's deletion needs one more right
+  const owner = { ...world.owner, blockOwnerDeletion: false };
+  try {
+    const found = await kube.get(of, key);
+    const data = recode(textsOf(recode(found?.data ?? {}, "base64", "utf8")), "utf8", "base64");
+    if (found === undefined) {
+      const metadata = { ...key, labels, ownerReferences: [owner] };
+      const made = { apiVersion: "v1", kind: kind.kind, metadata, ...mergePatchTo({}, { type }), data: { ...mergePatchTo({}, data) } };
+      const isCreated = await createOnce(() => kube.create<KubeObject>(of, made));
+      return isCreated ? done : waiting("NameTaken", `Another client has just created ${kind.kind} ${name}`, 500);
+    }
+    const isOwn = isOwnedBy(found, owner.uid);
+    if (!isOwn && !isAbandoned(found, world, labels))
+      return blocked("NameTaken", `${kind.kind} ${name} exists and does not belong to this ${owner.kind}`, 10_000);
+    const { uid, resourceVersion } = found.metadata;
+    const patch = mergePatchTo(
+      { data: found.data, metadata: { labels: found.metadata.labels } },
+      {
+        data: { ...found.data, ...data },
+        metadata: { labels: { ...found.metadata.labels, ...labels }, ownerReferences: isOwn ? undefined : [owner] },
+      },
+    );
+    if (patch !== undefined)
+      await kube.mergePatch(of, key, { ...patch, metadata: { ...(patch["metadata"] as object), uid, resourceVersion } });
+    return done;
+  } catch (error) {
+    if (missingRight(error) === undefined) throw error;
+    return blocked("MissingRights", explainMissingRole(world), 10_000);
+  }
+}
+
+/** Whether it was made for an earlier object of this kind and name. */
+function isAbandoned({ metadata }: KubeObject, { owner }: ChildWorld, labels: Handout["labels"]): boolean {
+  const owners = metadata.ownerReferences ?? [];
+  if (owners.length === 0) return Object.entries(labels).every(([label, value]) => metadata.labels?.[label] === value);
+  return owners.every(({ kind, name }) => kind === owner.kind && name === owner.name);
+}
+
+/** The message for an operator that may not use Secrets in the object's namespace. */
+export function explainMissingRole({ namespace, operatorNamespace }: ChildWorld): string {
+  const role = "rook-ceph-object-bucket";
+  const command = `kubectl -n ${namespace} create rolebinding ${role} --clusterrole=${role} --serviceaccount=${operatorNamespace}:rook-ceph-system`;
+  return `The operator is not allowed to use Secrets and ConfigMaps in namespace ${namespace}: run "${command}"`;
+}

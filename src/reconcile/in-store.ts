@@ -1,0 +1,58 @@
+import { CephObjectStore } from "../api/ceph-object-store/ceph-object-store.ts";
+import type { Gateway } from "../ceph/gateway/gateway.ts";
+import { type KubeReader, type ObjectKey, Secret } from "../kube/index.ts";
+import { type Trigger, triggerViewed } from "../runtime/index.ts";
+import { findGateway } from "./find-gateway.ts";
+import type { TriggerContext } from "./kind-definition.ts";
+import { done, waiting } from "./outcome.ts";
+import type { Act } from "./pass.ts";
+import type { StepResult } from "./steps.ts";
+
+/** A store, and the way to its gateways. */
+export interface ReachedStore {
+  readonly store: CephObjectStore;
+  readonly gateway: Gateway;
+}
+
+/** Finds the store in which an object lives; sends nothing to it. */
+export async function reachStore(
+  kube: KubeReader,
+  key: Required<ObjectKey>,
+): Promise<StepResult<ReachedStore, "StoreMissing" | "StoreNotReady">> {
+  const store = await kube.get(CephObjectStore, key);
+  if (store === undefined)
+    return { outcome: waiting("StoreMissing", `There is no CephObjectStore ${key.name} in namespace ${key.namespace}`) };
+  const { outcome, found: gateway } = await findGateway(kube, store);
+  return { outcome, found: gateway && { store, gateway } };
+}
+
+/**
+ * Like `reachStore`, for a deletion: done, and nothing found, if the API server confirms that the store is gone. Nothing can be removed from
+ * it then.
+ */
+export async function reachStoreIfAny({ kube, live }: Act, key: Required<ObjectKey>): ReturnType<typeof reachStore> {
+  const reached = key.name === "" ? undefined : await reachStore(kube, key);
+  const isMissing = reached?.outcome.state === "waiting" && reached.outcome.reason === "StoreMissing";
+  return reached === undefined || (isMissing && (await live.get(CephObjectStore, key)) === undefined) ? { outcome: done } : reached;
+}
+
+/** Triggers passes over all objects of a kind, in any namespace, when a store or the operator's keys for it change. */
+export function storeTriggers({ triggerNamespace }: TriggerContext): Trigger[] {
+  const all = (): [] => {
+    triggerNamespace();
+    return [];
+  };
+  const storeView = ({ metadata: { uid, generation, deletionTimestamp }, status }: CephObjectStore) => {
+    const conditions = status?.conditions?.map(({ type, status: value, reason }) => [type, value, reason]);
+    return { uid, generation, deletionTimestamp, conditions };
+  };
+  const hasKeys = ({ data }: Secret) => data?.["accessKey"] !== undefined;
+  return [
+    triggerViewed(CephObjectStore, storeView, all),
+    triggerViewed(
+      Secret,
+      ({ data }) => data,
+      (secret) => (hasKeys(secret) ? all() : []),
+    ),
+  ];
+}

@@ -20,12 +20,19 @@ import { tenantOf } from "./tenant.ts";
 /** The status fields that are specific to a kind. Missing or undefined ones are removed from the status, except `keptFields`. */
 export type OwnStatus<T extends ManagedObject> = Omit<NonNullable<T["status"]>, keyof ManagedStatus>;
 
+/** The steps of a pass. `hold` adds the finalizer; it throws on a conflict, so call it outside `run`. */
+export type HoldingSteps<T = unknown> = Steps & { readonly hold: () => Promise<T> };
+
 /** What a kind that belongs to a CephCluster does in a pass. All functions are idempotent and write only differences. */
 export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition<T>, "kind" | "daemonTypes"> {
+  /** The namespace of the object's CephCluster; its own by default. `namespace` in its world is always its own. */
+  clusterNamespace?(object: T): string;
+  /** Whether `reconcile` adds the finalizer itself, with `hold`. Without the finalizer, a deletion removes nothing from Ceph. */
+  readonly holdsItself?: true;
   /** Problems that the schema cannot catch; empty for a valid spec. */
   problems(object: T): readonly SpecProblem[];
   /** Runs the steps that make Ceph and Kubernetes match the spec, as far as possible now. */
-  reconcile(world: ChildWorld<T>, act: Act, steps: Steps): Promise<OwnStatus<T>>;
+  reconcile(world: ChildWorld<T>, act: Act, steps: HoldingSteps<T>): Promise<OwnStatus<T>>;
   /** What still uses the object. It is removed only once this list is empty. */
   dependents(world: ChildWorld<T>, act: Act): Promise<readonly Dependents[]>;
   /** Removes what was created in Ceph; done when nothing is left. Kubernetes deletes objects with an owner reference. */
@@ -45,7 +52,8 @@ const dependentsAgainMs = 1000;
  */
 export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, holding: Holding<T>): Promise<PassResult | "released"> {
   const { deps, object, signal } = holding;
-  const { namespace = "", name = "", deletionTimestamp } = object.metadata;
+  const { namespace: ownNamespace = "", name = "", deletionTimestamp } = object.metadata;
+  const namespace = kind.clusterNamespace?.(object) ?? ownNamespace;
   const isDeleting = deletionTimestamp !== undefined;
   const stop = (outcome: StepOutcome<string>): PassResult => ({ outcomes: [outcome], deletion: isDeleting ? going : undefined });
 
@@ -74,7 +82,7 @@ export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, 
   const world: ChildWorld<T> = {
     now: deps.clock.now(),
     object,
-    namespace,
+    namespace: ownNamespace,
     name,
     owner: { ...ownerReference(object), controller: true, blockOwnerDeletion: true },
     cluster,
@@ -101,14 +109,14 @@ async function runSteps<T extends ManagedObject>(
   const { deletionTimestamp } = object.metadata;
   const steps = stepsOf(world, act, { patienceMs: holding.deps.cephPatienceMs, needsCeph: true });
   const reconcile = async (): Promise<PassResult> => {
-    const status = await kind.reconcile(world, act, steps);
+    const status = await kind.reconcile(world, act, { ...steps, hold: holding.hold });
     // a failed step has found nothing, which does not mean that what the status names is gone
     return { ...combine(steps.results()), status: steps.hasFailed() ? undefined : status };
   };
   let deletion: DeletionState | undefined = deletionTimestamp === undefined ? undefined : going;
   try {
     if (deletionTimestamp === undefined) {
-      await holding.hold();
+      if (kind.holdsItself !== true) await holding.hold();
       return await reconcile();
     }
     const dependents = await kind.dependents(world, act);

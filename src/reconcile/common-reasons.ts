@@ -27,7 +27,7 @@ export const commonReasons = {
     helps: "follow the message of the CephCluster, or install Rook's operator again ([moving from Rook](../moving-from-rook.md#go-back))",
   },
   CephUnreachable: {
-    meaning: "the Ceph cluster does not respond: it has no mons yet, or no quorum",
+    meaning: "the Ceph cluster does not respond: it has no mons yet, or no quorum; or the gateways of an object store do not respond",
     helps: "see `kubectl describe cephcluster` for what the cluster waits for; the operator then continues by itself",
   },
   MissingRights: {

@@ -13,7 +13,7 @@ export const storeReasons = {
     helps: "create it, or correct its name",
   },
   StoreNotReady: {
-    meaning: "the operator has no keys for the CephObjectStore yet, or its gateways do not answer",
+    meaning: "the operator has no keys for the CephObjectStore yet",
     helps: "see `kubectl describe cephobjectstore`; the operator then continues by itself",
   },
 } as const satisfies Meanings;

@@ -9,6 +9,8 @@ export interface HeldKinds {
   readonly inHomes: (namespace: string) => readonly CachedKind[];
 }
 
+const required: readonly string[] = ["CephCluster", "Node"];
+
 /** All kinds that the reconcilers of these kinds read, each one once. `watchNamespace` is the only namespace to watch, if set. */
 export function heldKinds(operatorKinds: readonly KindDefinition[], watchNamespace: string | undefined): HeldKinds {
   const own = new Set(operatorKinds.map(({ kind }) => idOf(kind)));
@@ -18,7 +20,8 @@ export function heldKinds(operatorKinds: readonly KindDefinition[], watchNamespa
     kinds: [
       ...operatorKinds.map(({ kind }) => ({ kind, ...(watchNamespace === undefined ? {} : { namespace: watchNamespace }) })),
       ...merged(reads.filter(({ where }) => where === "everywhere")).map(({ kind }) => ({ kind })),
-    ],
+      // an operator that is newer than its CRDs or rights goes on managing the other kinds
+    ].map((each) => ({ ...each, isOptional: !required.includes(each.kind.kind) })),
     inHomes: (namespace) =>
       inHomes.map(({ kind, isLabelled }) => ({
         kind,

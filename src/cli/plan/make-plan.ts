@@ -177,8 +177,10 @@ async function copyOf({ kube, namespace, operatorNamespace }: PlanOptions): Prom
     ...[...homes].flatMap((home) => everywhere.inHomes(home).map((each) => ({ ...each, namespace: home }))),
   ];
   const found = await Promise.all(
-    wanted.map(async ({ kind, namespace: of, labels }) => {
-      const objects = await kube.list(kind, { ...(of === undefined ? {} : { namespace: of }), ...(labels ? { labels } : {}) });
+    wanted.map(async ({ kind, namespace: of, labels, isOptional }) => {
+      const objects = await kube
+        .list(kind, { ...(of === undefined ? {} : { namespace: of }), ...(labels ? { labels } : {}) })
+        .catch((error: unknown) => (isOptional === true && isKubeError(error, "notFound", "forbidden") ? [] : Promise.reject(error)));
       return [kind, objects as SimObject[]] as const;
     }),
   );

@@ -1,5 +1,6 @@
 import type { Clock } from "../clock.ts";
 import type { Kube, ListSelection, Selector } from "../kube.ts";
+import { isKubeError } from "../kube-error.ts";
 import type { Logger } from "../logger.ts";
 import type { Kind, KubeObject } from "../object.ts";
 import { isSelected, isWithin, selectorOf } from "../objects/selection.ts";
@@ -17,6 +18,11 @@ export interface CachedKind<T extends KubeObject = KubeObject> extends Selector 
   labelKeys?: readonly string[];
   /** Removes unused fields in place, to save memory. `get` and `list` do not return them. */
   trim?: (object: T) => void;
+  /**
+   * The cache does not wait for it if the server lacks the kind, which then reads as empty, or forbids listing it. It is watched as soon as
+   * that changes.
+   */
+  isOptional?: boolean;
 }
 
 export interface KindHealth {
@@ -42,7 +48,7 @@ export interface HeldKind {
   /** Adds the result of this process's own write. The object is copied, because the caller owns it. */
   wrote(object: KubeObject): void;
   readonly removed: KindCache<KubeObject>["removed"];
-  /** Whether it has synced. */
+  /** Whether it has synced, or is optional and was refused. */
   isSynced(): boolean;
   /** Whether the first list has succeeded or failed. */
   hasLooked(): boolean;
@@ -74,6 +80,8 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
   const store = createObjectStore<KubeObject>(spec.labelKeys);
   let synced = false;
   let looked = false;
+  /** Why the last list of an optional kind was refused. */
+  let refusal: "notFound" | "forbidden" | undefined;
   const cache = createKindCache<KubeObject>({
     store,
     onChange: (change) => onChange(kind, change),
@@ -88,8 +96,9 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
     synced = looked = true;
     onProgress();
   };
-  const failed = (): void => {
-    if (looked) return;
+  const failed = (error: unknown): void => {
+    if (spec.isOptional === true && isKubeError(error, "notFound", "forbidden")) refusal = error.code as typeof refusal;
+    else if (looked) return;
     looked = true;
     onProgress();
   };
@@ -113,12 +122,12 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
     reader: (selection) => {
       const isCovered = selection === undefined || isWithin(selection, selector);
       // without permission to read the kind, the cache may be long out of date
-      return synced && isCovered && reflector.trouble()?.isForbidden !== true ? store : undefined;
+      return (synced || refusal === "notFound") && isCovered && reflector.trouble()?.isForbidden !== true ? store : undefined;
     },
     // the watch never reports the deletion of an object that it does not select
     wrote: (object) => (isSelected(object, selector) ? cache.wrote(copyOf(object)) : undefined),
     removed: (key, uid) => cache.removed(key, uid),
-    isSynced: () => synced,
+    isSynced: () => synced || refusal !== undefined,
     hasLooked: () => looked,
     health: () => {
       const trouble = reflector.trouble();
@@ -129,14 +138,14 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
 }
 
 /** Wraps `kube` to call `failed` before the error of a list is thrown. */
-function tellingOfFailures(kube: HeldKindOptions["kube"], failed: () => void): HeldKindOptions["kube"] {
+function tellingOfFailures(kube: HeldKindOptions["kube"], failed: (error: unknown) => void): HeldKindOptions["kube"] {
   return {
     watch: (kind, options) => kube.watch(kind, options),
     listForWatch: async (kind, options) => {
       try {
         return await kube.listForWatch(kind, options);
       } catch (error) {
-        failed();
+        failed(error);
         throw error;
       }
     },

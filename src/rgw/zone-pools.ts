@@ -143,7 +143,9 @@ export async function purgeSharedPools(ceph: Ceph, zone: RgwZone): Promise<StepO
  * Removes the pools that the object's spec has created, after its zone was deleted. `.rgw.root` goes last, if no realm, zone or other object
  * needs it.
  */
-export async function removeZonePools({ name, namespace, object }: ChildWorld<ZoneOwner>, { ceph, live }: Act): Promise<Outcome> {
+export async function removeZonePools(world: ChildWorld<ZoneOwner>, act: Act): Promise<Outcome> {
+  const { name, namespace, object } = world;
+  const { ceph, live } = act;
   const { spec } = object;
   // Ceph creates the last one on demand
   const metadata = givenPool(spec.metadataPool) ? [...metadataPoolsOf(name), `${name}.rgw.dedup`] : [];
@@ -162,7 +164,11 @@ export async function removeZonePools({ name, namespace, object }: ChildWorld<Zo
 export async function removeRootPool(namespace: string, { ceph, live }: Pick<Act, "ceph" | "live">): Promise<Outcome> {
   const users = [...(await listed(live, CephObjectStore, namespace)), ...(await listed(live, CephObjectZone, namespace))];
   if (users.some(({ metadata }) => metadata.deletionTimestamp === undefined) || (await hasRootObject(live, namespace))) return done;
-  if (await hasRootPool(ceph)) {
+  const root = (await poolDetails(ceph)).find(({ pool_name }) => pool_name === rootPool);
+  if (root !== undefined && !(await isServing(poolPassOf(world, act), root))) {
+    // nobody can read it; if it is older than the object, it may have the realms of others
+    if (Date.parse(root.create_time.replace(/\+0000$/, "Z")) < Date.parse(object.metadata.creationTimestamp ?? "")) return done;
+  } else if (root !== undefined) {
     const [{ realms }, { zones }] = await Promise.all([
       listRealms(ceph),
       radosgwAdmin<{ zones: readonly string[] }>(ceph, "zone list", {}),

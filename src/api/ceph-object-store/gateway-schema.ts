@@ -44,8 +44,15 @@ export const gateway = z
       .describe("RGWs that run elsewhere. The operator then creates neither pools nor Pods, and uses the first endpoint.")
       .nullable()
       .optional(),
-    rgwConfig: textMap("Ceph options of the RGWs, stored in Ceph's configuration."),
-    rgwConfigFromSecret: z.record(z.string(), secretKey).describe("Like rgwConfig, with values from Secrets.").nullable().optional(),
+    rgwConfig: textMap("Ceph options of the RGWs, stored in Ceph's configuration. Most take effect without a restart.").meta({
+      onRemoval: "reported",
+    }),
+    rgwConfigFromSecret: z
+      .record(z.string(), secretKey)
+      .describe("Like rgwConfig, with values from Secrets.")
+      .nullable()
+      .optional()
+      .meta({ onRemoval: "reported" }),
     rgwCommandFlags: textMap("Ceph options on the command line of the RGWs. A change restarts them."),
     additionalVolumeMounts: z.array(volumeMount).describe("Volumes with files that options of the RGWs name.").optional(),
     opsLogSidecar: z

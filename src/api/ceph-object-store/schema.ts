@@ -119,7 +119,7 @@ export const objectStoreSpec = z
       .describe("The multisite zone that the RGWs serve. The zone then has the pools.")
       .nullable()
       .optional()
-      .meta(acts("fixed")),
+      .meta(acts("reset")),
     healthCheck: z
       .object({
         startupProbe: probeSettings.describe("Startup probe of the RGWs.").optional().meta(acts("reset")),

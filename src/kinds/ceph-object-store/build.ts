@@ -1,0 +1,237 @@
+import {
+  adminOpsSecretOf,
+  CephObjectStore,
+  gatewayOf,
+  instancesOf,
+  nameOf,
+  names,
+  storeLabel,
+} from "../../api/ceph-object-store/ceph-object-store.ts";
+import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
+import { vaultsOf } from "../../api/ceph-object-store/vault.ts";
+import type { S3Keys } from "../../ceph/ceph.ts";
+import type { BuiltImage } from "../../daemons/image/daemon-images.ts";
+import { daemonLabels, daemonSelector } from "../../daemons/labels.ts";
+import { budgetOf } from "../../daemons/pod/budget.ts";
+import type { DaemonContext } from "../../daemons/pod/context.ts";
+import { daemonDeployment } from "../../daemons/pod/daemon-deployment.ts";
+import { ownedBy } from "../../daemons/pod/metadata.ts";
+import { movablePod, withHostNetwork } from "../../daemons/pod/movable-pod.ts";
+import { withContainers } from "../../daemons/pod/other-program.ts";
+import { spreadOverNodes } from "../../daemons/pod/placement.ts";
+import { changedProbe, daemonFlags, daemonSecurity, imageOf, keyringVolume, lastMessage } from "../../daemons/pod/pod-parts.ts";
+import {
+  type Container,
+  type Deployment,
+  escapeReferences,
+  type PodDisruptionBudget,
+  type Secret,
+  type Service,
+  type Volume,
+} from "../../kube/index.ts";
+import type { ChildDaemons } from "../../reconcile/child-daemons.ts";
+import { rgwType } from "./daemon-type.ts";
+import drainScript from "./drain.sh";
+import { flagsOf, frontendsOf, listenPorts, opsLogFile, protocolOptionsOf, type ServedZone } from "./flags.ts";
+import { hashOf, vaultFilesOf } from "./inputs.ts";
+import opsLogScript from "./ops-log.sh";
+import type { StoreReason } from "./reasons.ts";
+import rgwScript from "./rgw.sh";
+
+/** What the RGWs' Deployment needs besides the spec. */
+export interface GatewayInputs extends ServedZone {
+  /** See `SecretInputs`. */
+  readonly filesHash: string;
+}
+
+/** How the frame finds the RGWs of each CephObjectStore; `rgwDeployment` builds them. */
+export const rgwDaemons: Readonly<Omit<ChildDaemons<CephObjectStore, StoreReason>, "deployment">> = {
+  kind: CephObjectStore,
+  type: rgwType,
+  plural: "RGWs",
+  reasons: { noImage: "WaitingForDaemons", starting: "StartingRGWs", updating: "UpdatingRGWs" },
+  ids: (store) => [nameOf(store)],
+  labels: (store) => ({ [storeLabel]: nameOf(store) }),
+  keyring: names.keyring,
+};
+
+/** The major version of an image. */
+export const majorOf = ({ label }: BuiltImage): number => Number.parseInt(label, 10);
+
+function labelsOf({ namespace, operatorNamespace }: DaemonContext, id: string): Record<string, string> {
+  return daemonLabels({ namespace, clusterName: id, plural: "cephobjectstores", operatorNamespace, type: rgwType, id });
+}
+
+/** The Deployment of all RGWs of a store. The context's owner is the CephObjectStore. */
+export function rgwDeployment(given: DaemonContext, store: CephObjectStore, inputs: GatewayInputs, image: BuiltImage): Deployment {
+  const id = nameOf(store);
+  const gateway = gatewayOf(store);
+  const context = withHostNetwork(given, gateway.hostNetwork);
+  const { hostNetwork } = context.spec.network;
+  const peers = daemonSelector(rgwType, context.namespace, id);
+  const { settings, pod } = movablePod(gateway, peers);
+  const mounted = volumesOf(store);
+  // Vault's injector needs the token of a service account, and Vault's roles for RGW name Rook's
+  const hasVaultAgent = Object.keys(settings.annotations).some((name) => name.startsWith("vault.hashicorp.com/"));
+  const deployment = daemonDeployment(context, {
+    type: rgwType,
+    id,
+    name: names.deployment(id),
+    image,
+    instances: instancesOf(store),
+    labels: labelsOf(context, id),
+    annotations: { "ceph.rook.io/settings-hash": hashOf([inputs.filesHash, protocolOptionsOf(store, majorOf(image))]) },
+    settings,
+    probes: {},
+    pod: {
+      ...pod,
+      affinity: spreadOverNodes(pod.affinity, peers, hostNetwork),
+      ...(hasVaultAgent && { serviceAccountName: "rook-ceph-rgw", automountServiceAccountToken: true }),
+      terminationGracePeriodSeconds: 40,
+    },
+    script: rgwScript,
+    container: {
+      ...commandOf(context, store, inputs, majorOf(image)),
+      volumeMounts: mounted.map(({ volume, mountPath }) => ({ name: volume.name, mountPath })),
+    },
+    volumes: mounted.map(({ volume }) => volume),
+  });
+  const sidecars = gateway.opsLogSidecar ? [opsLog(context, image, gateway.opsLogSidecar)] : [];
+  return withContainers(deployment, (usual) => ({ containers: [{ ...usual, ...servingOf(store, hostNetwork) }, ...sidecars] }));
+}
+
+function commandOf(context: DaemonContext, store: CephObjectStore, zone: ServedZone, major: number): Pick<Container, "args" | "env"> {
+  const isLocal = major >= 20 && gatewayOf(store).readAffinity?.type === "localize";
+  const flags = Object.entries(flagsOf(store, zone, major)).map(([name, value]) => `--${name.replaceAll("_", "-")}=${value}`);
+  return {
+    args: [
+      ...daemonFlags(context, names.entity(nameOf(store)).replace(/^client\./, "")),
+      "--foreground",
+      // tells the RGWs apart in Ceph's dashboard
+      "--host=$(POD_NAME)",
+      ...flags.map(escapeReferences),
+    ],
+    env: [
+      { name: "RGW_FRONTENDS", value: escapeReferences(frontendsOf(store, context.spec.network.hostNetwork)) },
+      ...(isLocal ? [{ name: "RGW_IS_LOCAL", value: "true" }] : []),
+    ],
+  };
+}
+
+/**
+ * An RGW listens once it has opened its zone, and is ready while it answers. Any status counts: an RGW that throttles or reports an error of
+ * Ceph would otherwise leave its clients to the others. There is no liveness probe, because a restart does not help an RGW that waits for OSDs.
+ */
+function servingOf(store: CephObjectStore, hostNetwork: boolean): Pick<Container, "startupProbe" | "readinessProbe" | "lifecycle"> {
+  const { http, https } = listenPorts(store, hostNetwork);
+  const url = http === undefined ? `https://localhost:${https}/` : `http://localhost:${http}/`;
+  const given = store.spec.healthCheck;
+  const times = { timeoutSeconds: 5, successThreshold: 1 };
+  const startupProbe = changedProbe(given?.startupProbe, {
+    ...times,
+    periodSeconds: 1,
+    failureThreshold: rgwType.startupFailures * 5,
+    tcpSocket: { port: http ?? https ?? 0 },
+  });
+  const readinessProbe = changedProbe(given?.readinessProbe, {
+    ...times,
+    periodSeconds: 5,
+    failureThreshold: 3,
+    exec: { command: ["curl", "--silent", "--show-error", "--insecure", "--noproxy", "*", "--output", "/dev/null", url] },
+  });
+  const ports = [http, https].flatMap((port) => port?.toString(16).toUpperCase().padStart(4, "0") ?? []);
+  return {
+    ...(startupProbe && { startupProbe }),
+    ...(readinessProbe && { readinessProbe }),
+    lifecycle: { preStop: { exec: { command: ["/bin/bash", "-c", drainScript, "drain", ports.join("|")] } } },
+  };
+}
+
+const opsLogMount = { name: "ops-log", mountPath: "/var/log/rgw" } as const;
+
+function opsLog(context: DaemonContext, { image }: BuiltImage, { resources }: { readonly resources?: Container["resources"] }): Container {
+  return {
+    name: "ops-log",
+    ...imageOf(context, image),
+    command: ["/bin/bash", "-c", opsLogScript, "ops-log", opsLogFile],
+    ...lastMessage,
+    securityContext: daemonSecurity,
+    volumeMounts: [opsLogMount],
+    ...(resources && Object.keys(resources).length > 0 ? { resources } : {}),
+  };
+}
+
+function volumesOf(store: CephObjectStore): { readonly volume: Volume; readonly mountPath: string }[] {
+  const id = nameOf(store);
+  const { caBundleRef, opsLogSidecar, additionalVolumeMounts = [] } = gatewayOf(store);
+  const keyring = keyringVolume(names.keyring(id));
+  const secret = (name: string, secretName: string | null | undefined, mountPath: string) =>
+    secretName ? [{ volume: { name, secret: { secretName, defaultMode: 0o444 } }, mountPath }] : [];
+  const vaults = vaultsOf(store).flatMap((vault) => {
+    const sources = vaultFilesOf(vault).map(({ secret: name, key, file }) => ({ secret: { name, items: [{ key, path: file }] } }));
+    const volume = { name: `vault-${vault.use}`, projected: { defaultMode: 0o400, sources } };
+    return sources.length === 0 ? [] : [{ volume, mountPath: `/etc/vault/given/${vault.use}` }];
+  });
+  return [
+    { volume: keyring.volume, mountPath: keyring.mount.mountPath },
+    {
+      volume: { name: "mime-types", configMap: { name: names.mimeTypes(id), optional: true, defaultMode: 0o444 } },
+      mountPath: "/etc/ceph/rgw",
+    },
+    ...secret("rook-ceph-rgw-cert", tlsSecretOf(store), "/etc/ceph/private"),
+    ...secret("ca-bundle", caBundleRef, "/etc/ceph/rgw-ca-bundle"),
+    ...vaults,
+    ...(vaults.length > 0 ? [{ volume: { name: "vault", emptyDir: { medium: "Memory" } }, mountPath: "/etc/vault/rgw" }] : []),
+    ...(opsLogSidecar ? [{ volume: { name: opsLogMount.name, emptyDir: {} }, mountPath: opsLogMount.mountPath }] : []),
+    ...additionalVolumeMounts.map(({ subPath, volumeSource }, index) => ({
+      volume: { ...volumeSource, name: `additional-${index}` },
+      mountPath: `/var/rgw/${subPath}`,
+    })),
+  ];
+}
+
+/** The Service in front of a store's RGWs. */
+export function rgwService(context: DaemonContext, store: CephObjectStore): Service {
+  const id = nameOf(store);
+  const { port, securePort, service, hostNetwork } = gatewayOf(store);
+  const { http, https } = listenPorts(store, hostNetwork ?? context.spec.network.hostNetwork);
+  const portOf = (name: string, outer: number | null | undefined, targetPort: number | undefined) =>
+    outer && targetPort ? [{ name, port: outer, protocol: "TCP", targetPort }] : [];
+  const annotations = service?.annotations ?? {};
+  return {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: {
+      ...ownedBy(context, names.service(id), { ...service?.labels, ...labelsOf(context, id) }),
+      ...(Object.keys(annotations).length > 0 ? { annotations } : {}),
+    },
+    spec: {
+      selector: daemonSelector(rgwType, context.namespace, id),
+      ports: [...portOf("http", port, http), ...portOf("https", securePort, https)],
+    },
+  };
+}
+
+/** Evictions take one RGW at a time. Like Rook, undefined for a single one. */
+export function rgwBudget(context: DaemonContext, store: CephObjectStore): PodDisruptionBudget | undefined {
+  const minAvailable = instancesOf(store) - 1;
+  if (minAvailable < 1) return undefined;
+  const selected = { rgw: nameOf(store) };
+  return budgetOf(context, {
+    name: names.budget(nameOf(store)),
+    labels: { app: rgwType.app, rook_cluster: context.namespace, ...selected },
+    selected,
+    allowed: { minAvailable },
+  });
+}
+
+/** The Secret with the keys of the operator's user. */
+export function adminOpsSecret(context: DaemonContext, store: CephObjectStore, { accessKey, secretKey }: S3Keys): Secret {
+  return {
+    apiVersion: "v1",
+    kind: "Secret",
+    type: "kubernetes.io/rook",
+    metadata: ownedBy(context, adminOpsSecretOf(store), { app: rgwType.app, rook_cluster: context.namespace, [storeLabel]: nameOf(store) }),
+    data: { accessKey: Buffer.from(accessKey).toString("base64"), secretKey: Buffer.from(secretKey).toString("base64") },
+  };
+}

@@ -1,0 +1,50 @@
+import { type CephObjectStore, nameOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { forceDeletion } from "../../reconcile/is-forced.ts";
+import type { SecretProblem } from "./inputs.ts";
+
+/** Facts to report about a store. `words` is the error of Ceph or of RGW. */
+export type StoreFact =
+  | { readonly type: "zoneTaken"; readonly what: "zone" | "zonegroup" }
+  | { readonly type: "secrets"; readonly problems: readonly SecretProblem[] }
+  | { readonly type: "optionRefused"; readonly option: string; readonly words: string }
+  /** Options in Ceph's configuration that the spec does not ask for. */
+  | { readonly type: "optionsLeft"; readonly options: readonly string[] }
+  | { readonly type: "noAnswer"; readonly url: string; readonly words: string }
+  | { readonly type: "noAdminOps"; readonly url: string; readonly words: string }
+  | { readonly type: "noCertificate" | "noReadAffinity" | "noAdminApi" }
+  /** The pools with the list of buckets do not serve. */
+  | { readonly type: "contentsUnknown" }
+  | { readonly type: "endingGateways" };
+
+/** The sentence for a fact. */
+export function explainStore(store: CephObjectStore, fact: StoreFact): string {
+  const name = nameOf(store);
+  switch (fact.type) {
+    case "zoneTaken":
+      return `The ${fact.what} ${name} already exists and belongs to another realm; choose another name for the store, or set spec.zone.name`;
+    case "secrets":
+      return fact.problems.map(explainSecret).join("; ");
+    case "optionRefused":
+      return `Ceph refuses option ${fact.option} of the RGWs: ${fact.words}`;
+    case "optionsLeft":
+      return `options of the RGWs that are not in spec.gateway.rgwConfig stay in Ceph: ${fact.options.join(", ")}; to clear one, run ceph config rm ${names.entity(name)} ${fact.options[0]}`;
+    case "noAnswer":
+      return `Waiting for object store ${name} to answer an S3 request at ${fact.url}: ${fact.words}`;
+    case "noAdminOps":
+      return `the operator cannot manage users and claims at ${fact.url}: ${fact.words}`;
+    case "noCertificate":
+      return "spec.gateway.securePort has no effect without spec.gateway.sslCertificateRef";
+    case "noReadAffinity":
+      return "spec.gateway.readAffinity has no effect before Ceph 20";
+    case "noAdminApi":
+      return "the operator cannot manage users and claims, because spec.protocols.enableAPIs lacks admin";
+    case "contentsUnknown":
+      return `Cannot check object store ${name} for buckets, because placement groups of its pools are inactive; bring back their OSDs, or delete it with all its data by the annotation ${forceDeletion}: "true"`;
+    case "endingGateways":
+      return `Removing the RGWs of ${name}`;
+  }
+}
+
+function explainSecret({ field, secret, lacks }: SecretProblem): string {
+  return `Secret ${secret}, which spec.${field} names, ${lacks === undefined ? "does not exist" : `needs ${lacks}`}`;
+}

@@ -1,0 +1,47 @@
+import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { objectStoreProblems } from "../../api/ceph-object-store/problems.ts";
+import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
+import { Deployment, Pod, PodDisruptionBudget, Secret, Service } from "../../kube/index.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { triggerNeighbors } from "../../rgw/joined-site.ts";
+import { triggerViewed } from "../../runtime/index.ts";
+import { rgwType } from "./daemon-type.ts";
+import { wantedRgws } from "./observe.ts";
+import { objectStoreReasons } from "./reasons.ts";
+import { reconcileStore } from "./reconcile.ts";
+import { removeStore, storeDependents } from "./remove.ts";
+
+/** CephObjectStore: an object store for S3 and Swift, with its pools and RGWs. */
+export const objectStoreKind = defineChildKind<CephObjectStore>({
+  kind: CephObjectStore,
+  about:
+    'An object store with its pools `<name>.rgw.…`, a realm, zonegroup and zone of its name, its RGWs (Deployment `rook-ceph-rgw-<name>-a`) and their Service `rook-ceph-rgw-<name>`. It is Ready once the RGWs have answered an S3 request through the Service. Deleting it removes all of that from Ceph, except what the `preserve…OnDelete` fields keep. The deletion waits while the store has CephObjectStoreUsers, CephObjectStoreAccounts or buckets; with the annotation `rook.io/force-deletion: "true"` buckets do not block it.',
+  crd: async () => (await import("../../api/ceph-object-store/schema.ts")).objectStoreCrd,
+  reasons: objectStoreReasons,
+  isDependent: true,
+  daemonTypes: [rgwType],
+  wantedDaemons: wantedRgws,
+  reads: [
+    { kind: Deployment, where: "homes", isLabelled: true },
+    { kind: Pod, where: "homes", isLabelled: true },
+    { kind: Service, where: "homes", isLabelled: true },
+    { kind: Secret, where: "homes" },
+    { kind: PodDisruptionBudget, where: "homes" },
+  ],
+  moreTriggers: (context) => [
+    triggerNeighbors(CephObjectZone, context),
+    // a spec may name any Secret of a user, such as a certificate that is renewed
+    triggerViewed(
+      Secret,
+      ({ data }) => data,
+      ({ metadata, type }) => {
+        if (type !== "kubernetes.io/rook") context.triggerNamespace(metadata.namespace ?? "");
+        return [];
+      },
+    ),
+  ],
+  problems: objectStoreProblems,
+  reconcile: reconcileStore,
+  dependents: storeDependents,
+  remove: removeStore,
+});

@@ -1,0 +1,71 @@
+import { gatewayOf, nameOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
+import type { Ceph } from "../../ceph/ceph.ts";
+import { isCephError } from "../../ceph/ceph-error.ts";
+import { type ConfigSetting, configDump, configRemove, configSet, settingOwner } from "../../ceph/commands/config.ts";
+import { optionType } from "../../ceph/commands/config-help.ts";
+import { isStoredAs } from "../../ceph/stored-value.ts";
+import { blocked, done } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import type { StepResult } from "../../reconcile/steps.ts";
+import { explainStore } from "./explain.ts";
+import { defaultOptionsOf, normalized, protocolOptionsOf } from "./flags.ts";
+import type { SecretInputs } from "./inputs.ts";
+import type { World } from "./observe.ts";
+import type { StoreReason } from "./reasons.ts";
+
+/** Options that follow from fields other than `rgwConfig`. The operator removes them once no field asks for them. */
+const ofFields =
+  /^rgw_(keystone_(url|accepted_roles|implicit_tenants|token_cache_size|admin_(user|password|project|domain))|s3_auth_use_keystone|swift_(account_in_url|url_prefix|versioning_enabled)|run_sync_thread)$/;
+
+/** Options that Rook sets, and that change nothing here. */
+const ofRook = /^rgw_(zone|zonegroup|keystone_api_version)$/;
+
+/** The options of the store's RGWs in Ceph's configuration, except those that the CephCluster sets. */
+export async function ownOptions({ cluster, object }: World, ceph: Ceph): Promise<ConfigSetting[]> {
+  const section = names.entity(nameOf(object));
+  const { cephConfig, cephConfigFromSecret } = cluster.spec;
+  const ofCluster = normalized({ ...cephConfig?.[section], ...cephConfigFromSecret?.[section] });
+  return (await configDump(ceph)).filter((each) => settingOwner(each) === section && !(each.name in ofCluster));
+}
+
+/**
+ * Sets the RGWs' options in Ceph's configuration; running RGWs get most of them at once. `major` is their version of Ceph. The CephCluster's
+ * cephConfig takes precedence for the same section.
+ */
+export async function ensureOptions(
+  world: World,
+  { ceph }: Act,
+  secrets: SecretInputs,
+  major: number,
+): Promise<StepResult<never, StoreReason>> {
+  const { object, cluster } = world;
+  const section = names.entity(nameOf(object));
+  const fromSecrets = normalized(secrets.options);
+  const ofCluster = normalized({ ...cluster.spec.cephConfig?.[section], ...cluster.spec.cephConfigFromSecret?.[section] });
+  const wanted = { ...protocolOptionsOf(object, major), ...normalized(gatewayOf(object).rgwConfig), ...fromSecrets };
+  const current = await ownOptions(world, ceph);
+  const set = async ([name, value]: readonly [string, string]): Promise<string[]> => {
+    const stored = current.find((each) => each.name === name)?.value;
+    if (name in ofCluster || (stored !== undefined && (await isStoredAs({ name, value }, stored, () => optionType(ceph, name))))) return [];
+    try {
+      await configSet(ceph, section, name, value, { isSecret: name in fromSecrets });
+      return [];
+    } catch (error) {
+      if (!isCephError(error, "EINVAL", "ENOENT", "EPERM")) throw error;
+      // Ceph's error may repeat the value
+      return [explainStore(object, { type: "optionRefused", option: name, words: name in fromSecrets ? error.code : error.words })];
+    }
+  };
+  // in parallel, because all of them wait for the same Paxos round of the mons
+  const refused = (await Promise.all(Object.entries(wanted).map(set))).flat();
+  const defaults = defaultOptionsOf(object);
+  const others = current
+    .filter(({ name, value }) => !(name in wanted) && defaults[name] !== value && !ofRook.test(name))
+    .map(({ name }) => name);
+  await Promise.all(others.filter((name) => ofFields.test(name)).map((name) => configRemove(ceph, section, name)));
+  const options = others.filter((name) => !ofFields.test(name));
+  return {
+    outcome: refused.length === 0 ? done : blocked("OptionRefused", refused.join("; "), 30_000),
+    remarks: options.length === 0 ? [] : [explainStore(object, { type: "optionsLeft", options })],
+  };
+}

@@ -1,0 +1,45 @@
+import type { Meanings } from "../../reconcile/meanings.ts";
+import { zonePoolReasons } from "../../rgw/reasons.ts";
+
+/** Reasons of a CephObjectStore's conditions, in addition to those of every kind. */
+export const objectStoreReasons = {
+  WaitingForDaemons: {
+    meaning: "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create RGWs",
+    helps: "see `kubectl describe cephcluster` for what the cluster waits for",
+  },
+  WaitingForZone: {
+    meaning: "the CephObjectZone in `zone.name`, its zonegroup or its realm does not exist yet",
+    helps: "create what the message names, or see `kubectl describe cephobjectzone`",
+  },
+  ZoneTaken: {
+    meaning: "a zone or zonegroup with the store's name belongs to another realm; the operator does not touch it",
+    helps: "choose another name for the store, or serve that zone with `zone.name`",
+  },
+  SecretUnusable: {
+    meaning: "a Secret that the spec names is missing or lacks a key; RGWs that run stay as they are",
+    helps: "create or correct the Secret; the operator then continues by itself",
+  },
+  OptionRefused: {
+    meaning: "Ceph refuses an option of `gateway.rgwConfig`, or one that follows from another field",
+    helps: "correct or remove the option; the operator sets the others",
+  },
+  StartingRGWs: {
+    meaning: "RGWs are starting, or one has not come back; the message names its problem",
+    helps: "fix the problem in the message",
+  },
+  UpdatingRGWs: {
+    meaning: "Kubernetes is replacing the RGWs one at a time, or they wait for the OSDs to update first",
+    helps: "fix the problem in the message, if there is one",
+  },
+  GatewayUnreachable: {
+    meaning: "the operator's S3 request through the Service, or to an external endpoint, got no answer or was refused",
+    helps: "check NetworkPolicies between the operator and the RGWs, and the RGWs' logs",
+  },
+  StoreNotReady: {
+    meaning: "the keys of `rgw-admin-ops-user` are not in their Secret; for an external store, an administrator provides them",
+    helps: "for an external store, create the Secret `rgw-admin-ops-user` with `accessKey` and `secretKey`",
+  },
+  ...zonePoolReasons,
+} as const satisfies Meanings;
+
+export type StoreReason = keyof typeof objectStoreReasons;

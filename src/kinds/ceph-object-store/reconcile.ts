@@ -1,0 +1,103 @@
+import { type CephObjectStore, gatewayOf, isExternal, joinedZoneOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
+import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
+import { youngest } from "../../daemons/pod/pods.ts";
+import { Service } from "../../kube/index.ts";
+import { type DaemonsSeen, observeDaemons } from "../../reconcile/child-daemons.ts";
+import type { OwnStatus } from "../../reconcile/child-work.ts";
+import { ensureDaemons } from "../../reconcile/ensure-daemons.ts";
+import { blocked, done, notYet, recheckDelay, waiting } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import type { StepResult, Steps } from "../../reconcile/steps.ts";
+import { findJoinedSite } from "../../rgw/joined-site.ts";
+import { ensureZonePools } from "../../rgw/zone-pools.ts";
+import { majorOf, rgwBudget, rgwDaemons, rgwService } from "./build.ts";
+import { explainStore, type StoreFact } from "./explain.ts";
+import { readSecrets } from "./inputs.ts";
+import { type AdminOps, type Answers, adminOpsOf, askGateways, rgwsWith, servedZoneOf, type World } from "./observe.ts";
+import { ensureOptions } from "./options.ts";
+import type { StoreReason } from "./reasons.ts";
+import { ensureOwnSite, type ReadySite } from "./site.ts";
+import { statusOf } from "./status.ts";
+import { ensureAdminUser, ensureDashboardUser } from "./users.ts";
+
+/**
+ * Runs all steps in order: the Service, the pools and the zone, the RGWs, the operator's user, and the request that proves that they serve.
+ * RGWs start only once their zone exists; those that exist are managed whatever the state of their pools.
+ */
+export async function reconcileStore(world: World, act: Act, steps: Steps): Promise<OwnStatus<CephObjectStore>> {
+  const { object, namespace, name } = world;
+  const { run, report } = steps;
+  if (isExternal(object)) {
+    report(judge(world, await askGateways(world, act), undefined));
+    return statusOf(object, undefined);
+  }
+  const [seen, secrets, zone] = await Promise.all([
+    observeDaemons(world, act, rgwDaemons),
+    readSecrets(act.kube, object),
+    servedZoneOf(act.kube, object),
+  ]);
+  const deployment = seen.own.find(({ metadata }) => metadata.name === names.deployment(name));
+  const answers = (deployment?.status?.readyReplicas ?? 0) > 0 ? await askGateways(world, act) : undefined;
+  const admin = adminOpsOf(answers);
+
+  const { problems, filesHash } = secrets;
+  if (problems.length > 0) report(blocked("SecretUnusable", explainStore(object, { type: "secrets", problems })));
+  // OpenShift issues a certificate for the Service; otherwise the Service keeps the ports of the RGWs that run
+  if (
+    problems.length === 0 ||
+    deployment === undefined ||
+    (await act.kube.get(Service, { namespace, name: names.service(name) })) === undefined
+  )
+    await run("service", () => act.apply(Service, rgwService(seen.context, object)).then(() => done));
+  const site = await ensureZone(world, act, steps, admin);
+
+  const image = (deployment && imageOfDeployment(deployment)) ?? seen.oldest;
+  if (zone !== undefined && problems.length === 0 && (site ?? deployment) !== undefined) {
+    if (image !== undefined) await run("options", () => ensureOptions(world, act, secrets, majorOf(image)));
+    const budget = ({ context }: DaemonsSeen) => ({ name: names.budget(name), wanted: rgwBudget(context, object) });
+    await run("rgws", () => ensureDaemons(world, act, rgwsWith({ ...zone, filesHash }), { seen, budget }));
+  }
+  if (site !== undefined) await run("adminUser", () => ensureAdminUser(world, act, site, { ...seen, answers }));
+  report(judge(world, answers, seen, image && majorOf(image)));
+  if (site !== undefined && admin !== undefined) await run("dashboardUser", () => ensureDashboardUser(world, act, site, admin));
+  return statusOf(object, deployment);
+}
+
+/** The store's own pools and zone, or the zone that a CephObjectZone has made; undefined until RGWs can start in it. */
+async function ensureZone(world: World, act: Act, { run }: Steps, admin: AdminOps | undefined): Promise<ReadySite | undefined> {
+  const joined = joinedZoneOf(world.object);
+  if (joined === undefined) {
+    const pools = await run("pools", () => ensureZonePools(world, act));
+    return pools.found && (await run("zone", () => ensureOwnSite(world, act, admin))).found;
+  }
+  const zone = await run("zone", async (): Promise<StepResult<ReadySite, StoreReason>> => {
+    const found = await findJoinedSite(act.kube, act.ceph, world.namespace, joined);
+    return "missing" in found ? { outcome: waiting("WaitingForZone", found.missing, 2000) } : { outcome: done, found };
+  });
+  return zone.found;
+}
+
+/** Done if the RGWs have answered. Without `answers` none is ready, and an earlier step says why. */
+function judge(
+  { object, now }: World,
+  answers: Answers | undefined,
+  seen: DaemonsSeen | undefined,
+  major = 20,
+): StepResult<never, StoreReason> {
+  if (answers === undefined) return { outcome: notYet };
+  if (answers.type === "noKeys") return { outcome: answers.outcome };
+  if (answers.type === "failed") {
+    const since = seen && youngest(seen.pods.filter(({ metadata }) => metadata.labels?.["rgw"] === object.metadata.name));
+    const message = explainStore(object, { type: "noAnswer", url: answers.url, words: answers.error.words });
+    return { outcome: waiting("GatewayUnreachable", message, recheckDelay(since ?? 0, now)) };
+  }
+  const { admin } = answers;
+  const { securePort, readAffinity } = gatewayOf(object);
+  const facts: StoreFact[] = [];
+  if (admin === undefined) facts.push({ type: "noAdminApi" });
+  else if ("error" in admin) facts.push({ type: "noAdminOps", url: admin.url, words: admin.error.words });
+  if (securePort && !isExternal(object) && tlsSecretOf(object) === undefined) facts.push({ type: "noCertificate" });
+  if (readAffinity !== undefined && major < 20) facts.push({ type: "noReadAffinity" });
+  return { outcome: done, remarks: facts.map((fact) => explainStore(object, fact)) };
+}

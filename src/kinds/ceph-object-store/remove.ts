@@ -1,0 +1,174 @@
+import { CephObjectRealm } from "../../api/ceph-object-realm/ceph-object-realm.ts";
+import {
+  allowsUsersIn,
+  CephObjectStore,
+  isExternal,
+  joinedZoneOf,
+  names,
+  ownSiteOf,
+} from "../../api/ceph-object-store/ceph-object-store.ts";
+import { CephObjectStoreAccount } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
+import { CephObjectStoreUser, storeOfUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
+import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
+import { givenPool, sharesPools } from "../../api/shared/zone-pools.ts";
+import type { Ceph } from "../../ceph/ceph.ts";
+import { authGet, authRemove } from "../../ceph/commands/auth.ts";
+import { configDump, configRemove } from "../../ceph/commands/config.ts";
+import { poolDetails } from "../../ceph/commands/pool.ts";
+import { getPeriod, getRealm, getZone, getZoneGroup, type RgwSite, type RgwZone, radosgwAdmin, rootPool } from "../../ceph/commands/rgw.ts";
+import { listBuckets } from "../../ceph/gateway/buckets.ts";
+import { Deployment, type KubeObject, Pod } from "../../kube/index.ts";
+import { isServing } from "../../pools/ensure-pool.ts";
+import { poolPassOf } from "../../pools/pool-pass.ts";
+import type { ChildReason } from "../../reconcile/child-kind.ts";
+import type { Dependents } from "../../reconcile/dependents.ts";
+import { findGateway } from "../../reconcile/find-gateway.ts";
+import { isForced } from "../../reconcile/is-forced.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import { committedGroupOf, followerDependents, followersOf, named, peersOfLastGateway, storesOfZone } from "../../rgw/joined-site.ts";
+import { poolOf } from "../../rgw/placements.ts";
+import { listed, purgeSharedPools, removeZonePools } from "../../rgw/zone-pools.ts";
+import { rgwType } from "./daemon-type.ts";
+import { explainStore } from "./explain.ts";
+import { attempt, servedZoneOf, type World } from "./observe.ts";
+import { ownOptions } from "./options.ts";
+import type { StoreReason } from "./reasons.ts";
+import { dashboardOptions, isByRealm } from "./users.ts";
+
+type Outcome = StepOutcome<ChildReason<StoreReason>>;
+
+/** The zone of a store in Ceph. `unreadable`: pools that radosgw-admin needs do not serve. */
+type ZoneState = { readonly type: "absent" | "unreadable" } | { readonly type: "there"; readonly site: RgwSite; readonly zone: RgwZone };
+
+async function zoneStateOf(world: World, act: Act): Promise<ZoneState> {
+  const site = (await servedZoneOf(act.live, world.object))?.site;
+  const pools = await poolDetails(act.ceph);
+  const poolNamed = (name: string) => pools.find(({ pool_name }) => pool_name === name);
+  const root = poolNamed(rootPool);
+  if (site === undefined || root === undefined) return { type: "absent" };
+  const pass = poolPassOf(world, act);
+  if (!(await isServing(pass, root))) return { type: "unreadable" };
+  const zone = await getZone(act.ceph, site);
+  // without its pool the zone has no buckets, and asking for them would create the pool
+  const metadata = zone && poolNamed(poolOf(zone.domain_root));
+  if (zone === undefined || metadata === undefined || zone.realm_id !== (await getRealm(act.ceph, site.realm))?.id)
+    return { type: "absent" };
+  return (await isServing(pass, metadata)) ? { type: "there", site, zone } : { type: "unreadable" };
+}
+
+/** What still uses the store: its users and accounts, other zones that follow it, and its buckets unless the deletion is forced. */
+export async function storeDependents(world: World, act: Act): Promise<readonly Dependents[]> {
+  const { object, namespace, name } = world;
+  const { live, ceph } = act;
+  const users = (await listed(act.kube, CephObjectStoreUser)).filter((user) => {
+    const store = storeOfUser(user);
+    return store.namespace === namespace && store.name === name && allowsUsersIn(object, user.metadata.namespace ?? "");
+  });
+  const accounts = (await listed(live, CephObjectStoreAccount, namespace)).filter(({ spec }) => spec.store === name);
+  const shown = ({ metadata }: KubeObject) => (metadata.namespace === namespace ? "" : `${metadata.namespace}/`) + metadata.name;
+  const objects = [
+    ...dependents(CephObjectStoreUser.kind, users.map(shown)),
+    ...dependents(CephObjectStoreAccount.kind, accounts.map(shown)),
+  ];
+  const state = isExternal(object) || isForced(object) ? undefined : await zoneStateOf(world, act);
+  if (state?.type !== "there") return objects;
+
+  const period = await getPeriod(ceph, state.site.realm);
+  const group = committedGroupOf(period, state.zone.id);
+  // no RGW can have served a zone that was never committed
+  if (period === undefined || group === undefined) return objects;
+  const isJoined = joinedZoneOf(object) !== undefined;
+  const others = (await storesOfZone(live, namespace, state.site.zone)).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const peers = isJoined ? await peersOfLastGateway(live, ceph, object) : followerDependents(followersOf(state.zone.id, group, period));
+  // the buckets of a multisite zone stay within reach through its other stores, or through the master zone
+  const areReachable = isJoined && (others.length > 0 || period.master_zone !== state.zone.id);
+  return [...objects, ...peers, ...dependents("buckets", areReachable ? [] : await bucketsOf(world, act, state.site))];
+}
+
+function dependents(what: string, all: readonly string[]): Dependents[] {
+  return all.length === 0 ? [] : [{ what, count: all.length, names: all.toSorted() }];
+}
+
+/** Asks the RGWs, or radosgw-admin if none answers. */
+async function bucketsOf({ object, deployments, name }: World, { kube, ceph }: Act, site: RgwSite): Promise<readonly string[]> {
+  const runs = deployments.some(({ metadata, status }) => metadata.name === names.deployment(name) && (status?.readyReplicas ?? 0) > 0);
+  const gateway = runs ? (await findGateway(kube, object)).found : undefined;
+  const result = gateway && (await attempt(listBuckets(ceph, gateway)));
+  return result !== undefined && "answer" in result ? result.answer : radosgwAdmin(ceph, "bucket list", site);
+}
+
+/**
+ * Removes the RGWs, and then the store's zone, zonegroup, realm and pools, unless they are to stay. The RGWs' key goes last: while it exists,
+ * the store may have served clients.
+ */
+export async function removeStore(world: World, act: Act): Promise<Outcome> {
+  const { object, namespace, name } = world;
+  const { ceph, live, kube } = act;
+  if (isExternal(object)) return done;
+  const entity = names.entity(name);
+  const hasServed = (await authGet(ceph, entity)) !== undefined;
+  const state = (await outlives(world, act)) ? undefined : await zoneStateOf(world, act);
+  if (state?.type === "unreadable" && hasServed && !isForced(object))
+    return blocked("PlacementGroupsInactive", explainStore(object, { type: "contentsUnknown" }), 10_000);
+
+  const key = { namespace, name: names.deployment(name) };
+  const uid = (await live.get(Deployment, key))?.metadata.uid;
+  if (uid !== undefined) await kube.delete(Deployment, key, { uid });
+  if (
+    uid !== undefined ||
+    (await live.list(Pod, { namespace, labels: { rook_cluster: namespace, app: rgwType.app, rgw: name } })).length > 0
+  )
+    return waiting("Deleting", explainStore(object, { type: "endingGateways" }), 1000);
+
+  if (state !== undefined) {
+    const outcome = await removeData(world, act, state);
+    if (outcome.state !== "done") return outcome;
+  }
+  await Promise.all((await ownOptions(world, ceph)).map((option) => configRemove(ceph, entity, option.name)));
+  if ((await live.list(CephObjectStore, { namespace })).every(({ metadata }) => metadata.deletionTimestamp !== undefined))
+    await removeDashboardKeys(ceph);
+  if (hasServed) await authRemove(ceph, entity);
+  return done;
+}
+
+/**
+ * Whether the zone stays with all its data: other objects manage it, the spec preserves it, or its pools existed before. Its realm stays too,
+ * because buckets belong to their zonegroup by its id.
+ */
+async function outlives({ object, namespace, name }: World, { live }: Act): Promise<boolean> {
+  const { spec } = object;
+  if (joinedZoneOf(object) !== undefined || spec.preservePoolsOnDelete === true) return true;
+  const isKept = sharesPools(spec)
+    ? spec.sharedPools?.preserveRadosNamespaceDataOnDelete === true
+    : !(givenPool(spec.metadataPool) ?? givenPool(spec.dataPool));
+  return (
+    isKept || ((await named(live, CephObjectZone, namespace, name)) ?? (await named(live, CephObjectRealm, namespace, name))) !== undefined
+  );
+}
+
+async function removeData(world: World, act: Act, state: ZoneState): Promise<Outcome> {
+  const { object } = world;
+  const { ceph } = act;
+  const site = ownSiteOf(object);
+  if (state.type === "there" && object.spec.sharedPools?.preserveRadosNamespaceDataOnDelete !== true) {
+    const outcome = await purgeSharedPools(ceph, state.zone);
+    if (outcome.state !== "done") return outcome;
+  }
+  const root = (await poolDetails(ceph)).find(({ pool_name }) => pool_name === rootPool);
+  if (root !== undefined && (await isServing(poolPassOf(world, act), root))) {
+    const [realm, group, zone] = await Promise.all([getRealm(ceph, site.realm), getZoneGroup(ceph, site), getZone(ceph, site)]);
+    // the pools of this name belong to that zone
+    if (zone !== undefined && zone.realm_id !== realm?.id) return done;
+    if (zone !== undefined) await radosgwAdmin(ceph, "zone delete", site);
+    if (group !== undefined && group.realm_id === realm?.id) await radosgwAdmin(ceph, "zonegroup delete", site);
+    if (realm !== undefined) await radosgwAdmin(ceph, "realm rm", { realm: site.realm });
+  }
+  return removeZonePools(world, act);
+}
+
+async function removeDashboardKeys(ceph: Ceph): Promise<void> {
+  const own: readonly string[] = Object.values(dashboardOptions);
+  const options = (await configDump(ceph)).filter((each) => each.section === "mgr" && own.includes(each.name) && !isByRealm(each));
+  await Promise.all(options.map(({ name }) => configRemove(ceph, "mgr", name)));
+}

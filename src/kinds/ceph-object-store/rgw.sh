@@ -1,0 +1,30 @@
+# Gives the RGW its folders and files, then becomes it. Environment: RGW_FRONTENDS, NODE_NAME, and RGW_IS_LOCAL if it reads from the nearest
+# OSD. Arguments: those of radosgw.
+set -eu
+denied=$(install -d -o ceph -g ceph /var/lib/ceph/radosgw /var/log/ceph /var/lib/ceph/crash /var/lib/ceph/crash/posted /run/ceph 2>&1) || { echo "$denied" | tee /tmp/termination-log >&2; exit 1; }
+
+if [ -e /etc/ceph/private/tls.crt ]; then
+  RGW_FRONTENDS+=" ssl_certificate=/etc/ceph/private/tls.crt ssl_private_key=/etc/ceph/private/tls.key"
+elif [ -e /etc/ceph/private/cert ]; then
+  RGW_FRONTENDS+=" ssl_certificate=/etc/ceph/private/cert"
+fi
+set -- "--rgw-frontends=$RGW_FRONTENDS" "$@"
+
+# Rook copies the image's list of types into a ConfigMap, which users may have edited
+[ ! -e /etc/ceph/rgw/mime.types ] || set -- --rgw-mime-types-file=/etc/ceph/rgw/mime.types "$@"
+[ -z "${RGW_IS_LOCAL:-}" ] || set -- "--crush-location=host=${NODE_NAME//./-}" "$@"
+
+bundle=/etc/ceph/rgw-ca-bundle/cabundle
+if [ -e $bundle ] && command -v update-ca-trust >/dev/null; then
+  cp $bundle /etc/pki/ca-trust/source/anchors/rgw.crt
+  update-ca-trust extract
+elif [ -e $bundle ]; then
+  mkdir -p /etc/ssl/certs
+  cat $bundle >>/etc/ssl/certs/ca-certificates.crt
+fi
+
+# RGW refuses a token that others can read
+for file in /etc/vault/given/*/*; do
+  [ ! -f "$file" ] || install -D -o ceph -g ceph -m 0400 "$file" "/etc/vault/rgw/${file#/etc/vault/given/}"
+done
+exec radosgw "$@"

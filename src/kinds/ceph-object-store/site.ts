@@ -1,0 +1,104 @@
+import { isDeepStrictEqual } from "node:util";
+import { type CephObjectStore, gatewayOf, ownSiteOf } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { advertisedEndpointOf, urlOf } from "../../api/ceph-object-store/endpoints.ts";
+import type { Ceph } from "../../ceph/ceph.ts";
+import {
+  getPeriod,
+  getRealm,
+  getZone,
+  getZoneGroup,
+  listRealms,
+  type RgwPeriod,
+  type RgwSite,
+  type RgwZone,
+  type RgwZoneGroup,
+  radosgwAdmin,
+  setZoneGroup,
+} from "../../ceph/commands/rgw.ts";
+import { askGateway } from "../../ceph/gateway/gateway.ts";
+import { blocked, done, notYet } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import type { StepResult } from "../../reconcile/steps.ts";
+import { commitIfDifferent, ensurePlacements } from "../../rgw/period.ts";
+import { namedPools } from "../../rgw/placements.ts";
+import { explainStore } from "./explain.ts";
+import { type AdminOps, attempt, patienceMs, type World } from "./observe.ts";
+import type { StoreReason } from "./reasons.ts";
+
+/** A zone in which RGWs can start. `isMaster`: it has the realm's users and buckets, which other zones copy. */
+export interface ReadySite {
+  readonly site: RgwSite;
+  readonly isMaster: boolean;
+}
+
+/**
+ * Reconciles the realm, zonegroup and zone of a store without `zone.name`, and commits the period if it differs. The pools must serve. A
+ * settled store with its own pools costs one request to its RGWs, and no run of radosgw-admin.
+ */
+export async function ensureOwnSite(
+  { object }: World,
+  { ceph }: Act,
+  admin: AdminOps | undefined,
+): Promise<StepResult<ReadySite, StoreReason>> {
+  const site = ownSiteOf(object);
+  const { sharedPools, defaultRealm } = object.spec;
+  const period = (await periodByGateway(ceph, site, admin)) ?? (await getPeriod(ceph, site.realm));
+  const committed = period?.period_map.zonegroups.find(({ name }) => name === site.zonegroup);
+  const found = {
+    site,
+    isMaster: committed === undefined || committed.zones.some(({ id, name }) => name === site.zone && id === period?.master_zone),
+  };
+  if (defaultRealm === true && period !== undefined && (await listRealms(ceph)).default_info !== period.realm_id)
+    await radosgwAdmin(ceph, "realm default", { realm: site.realm });
+  const isSettled = committed !== undefined && isDeepStrictEqual(withEndpoints(committed, object, period), committed);
+  if (isSettled && namedPools(sharedPools ?? {}).all.length === 0) return { outcome: done, found };
+
+  const [oldGroup, oldZone] = await Promise.all([getZoneGroup(ceph, site), getZone(ceph, site)]);
+  const realmId = period?.realm_id ?? (await getRealm(ceph, site.realm))?.id;
+  const taken = oldGroup && oldGroup.realm_id !== realmId ? "zonegroup" : oldZone && oldZone.realm_id !== realmId ? "zone" : undefined;
+  if (taken !== undefined) return { outcome: blocked("ZoneTaken", explainStore(object, { type: "zoneTaken", what: taken }), 30_000) };
+  const made = await createMissing(ceph, object, { hasRealm: realmId !== undefined, group: oldGroup, zone: oldZone });
+  if (made === undefined) return { outcome: notYet };
+  const { group, remarks } = await ensurePlacements(ceph, site, made, sharedPools);
+  const wanted = withEndpoints(group, object, period);
+  if (!isDeepStrictEqual(wanted, group)) await setZoneGroup(ceph, site, wanted);
+  await commitIfDifferent(ceph, site, period, wanted);
+  return { outcome: done, found, remarks };
+}
+
+async function periodByGateway(ceph: Ceph, { realm }: RgwSite, admin: AdminOps | undefined): Promise<RgwPeriod | undefined> {
+  if (admin === undefined) return undefined;
+  const request = { prefix: "rgw period get", method: "GET", path: "/admin/realm/period", parameters: { realm_name: realm } } as const;
+  const result = await attempt(askGateway<RgwPeriod>(ceph, admin.gateway, { ...request, timeoutMs: patienceMs }));
+  return "answer" in result ? result.answer : undefined;
+}
+
+/** Returns the zonegroup and the zone; undefined in a plan, which creates nothing. */
+async function createMissing(
+  ceph: Ceph,
+  store: CephObjectStore,
+  old: { readonly hasRealm: boolean; readonly group: RgwZoneGroup | undefined; readonly zone: RgwZone | undefined },
+): Promise<{ readonly group: RgwZoneGroup; readonly zone: RgwZone } | undefined> {
+  const site = ownSiteOf(store);
+  const { realm, zonegroup } = site;
+  const options = { master: true, endpoints: endpointsOf(store).join(",") || undefined };
+  if (old.group !== undefined && old.zone !== undefined && old.group.zones.some(({ name }) => name === site.zone))
+    return { group: old.group, zone: old.zone };
+  if (!old.hasRealm) await radosgwAdmin(ceph, "realm create", { realm }, { default: store.spec.defaultRealm });
+  if (old.group === undefined) await radosgwAdmin(ceph, "zonegroup create", { realm, zonegroup }, options);
+  // `zone modify` adds a zone to its zonegroup, which `zone create` does last
+  await radosgwAdmin(ceph, old.zone === undefined ? "zone create" : "zone modify", site, options);
+  const [group, zone] = await Promise.all([getZoneGroup(ceph, site), getZone(ceph, site)]);
+  return group && zone && { group, zone };
+}
+
+function endpointsOf(store: CephObjectStore): string[] {
+  return gatewayOf(store).disableMultisiteSyncTraffic === true ? [] : [urlOf(advertisedEndpointOf(store))];
+}
+
+/** The zonegroup with the store's endpoint. Once an administrator has added zones by hand, their replication relies on the present ones. */
+function withEndpoints(group: RgwZoneGroup, store: CephObjectStore, period: RgwPeriod | undefined): RgwZoneGroup {
+  if (group.zones.length > 1 || (period?.period_map.zonegroups.length ?? 0) > 1) return group;
+  const endpoints = endpointsOf(store);
+  return { ...group, endpoints, zones: group.zones.map((zone) => ({ ...zone, endpoints })) };
+}

@@ -1,0 +1,114 @@
+import { isDeepStrictEqual } from "node:util";
+import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
+import { adminOpsSecretOf, adminOpsUser, gatewayOf, joinedZoneOf } from "../../api/ceph-object-store/ceph-object-store.ts";
+import type { Ceph, S3Keys } from "../../ceph/ceph.ts";
+import { type ConfigSetting, configDump, configSet } from "../../ceph/commands/config.ts";
+import { findUser, radosgwAdmin } from "../../ceph/commands/rgw.ts";
+import { getUser, keysOf, putKey, type RgwUser, removeUser } from "../../ceph/gateway/users.ts";
+import { Secret } from "../../kube/index.ts";
+import type { DaemonsSeen } from "../../reconcile/child-daemons.ts";
+import { secretText } from "../../reconcile/find-gateway.ts";
+import { done, notYet, type StepOutcome } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import { adminOpsSecret, majorOf } from "./build.ts";
+import { type AdminOps, type Answers, adminOpsOf, type World } from "./observe.ts";
+import type { ReadySite } from "./site.ts";
+
+/** The capabilities of the operator's user; accounts exist from Ceph 19 on. */
+function capsFor(major: number): Readonly<Record<string, string>> {
+  return { ...(major >= 19 && { accounts: "*" }), buckets: "*", users: "*", usage: "read", metadata: "read", zone: "read" };
+}
+
+/**
+ * Ensures the operator's user in the zone, and its keys in the store's Secret. The zone is authoritative for the keys. radosgw-admin runs
+ * only if the Secret has no keys, the RGWs refuse them, or capabilities are missing.
+ */
+export async function ensureAdminUser(
+  { object, namespace }: World,
+  { ceph, kube, apply }: Act,
+  { site, isMaster }: ReadySite,
+  { context, oldest, answers }: Pick<DaemonsSeen, "context" | "oldest"> & { readonly answers: Answers | undefined },
+): Promise<StepOutcome<never>> {
+  if (oldest === undefined) return notYet;
+  const caps = Object.entries(capsFor(majorOf(oldest)));
+  const hasCaps = (user: RgwUser) =>
+    caps.every(([type, perm]) => user.caps.some((cap) => cap.type === type && ["*", perm].includes(cap.perm)));
+  const secret = await kube.get(Secret, { namespace, name: adminOpsSecretOf(object) });
+  const [accessKey, secretKey] = [secretText(secret, "accessKey"), secretText(secret, "secretKey")];
+  const known = adminOpsOf(answers)?.user;
+  const failure = answers?.type === "answered" ? answers.admin : answers;
+  const isRefused = failure !== undefined && "error" in failure && failure.error.code === "EACCES";
+  if (accessKey !== undefined && secretKey !== undefined && !isRefused && (known === undefined || hasCaps(known))) {
+    await apply(Secret, adminOpsSecret(context, object, { accessKey, secretKey }));
+    return done;
+  }
+
+  // another zone copies the master's user over this one later
+  const who = { uid: adminOpsUser, "yes-i-really-mean-it": !isMaster };
+  const withCaps = { ...who, caps: caps.map((cap) => cap.join("=")).join(";") };
+  let user: RgwUser | "" | undefined = await findUser(ceph, site, adminOpsUser);
+  user ??= await radosgwAdmin<RgwUser | "">(ceph, "user create", site, { ...withCaps, "display-name": "RGW Admin Ops User" });
+  if (user !== "" && !hasCaps(user)) user = await radosgwAdmin<RgwUser | "">(ceph, "caps add", site, withCaps);
+  if (user !== "" && keysOf(user).length === 0)
+    user = await radosgwAdmin<RgwUser | "">(ceph, "key create", site, {
+      ...who,
+      "key-type": "s3",
+      "gen-access-key": true,
+      "gen-secret": true,
+    });
+  // a plan answers each change with ""
+  const [keys] = user === "" ? [] : keysOf(user);
+  if (keys === undefined) return notYet;
+  await apply(Secret, adminOpsSecret(context, object, keys));
+  return done;
+}
+
+/** The user as which Ceph's dashboard calls RGW; the same as Rook's. */
+const dashboardUser = "dashboard-admin";
+
+/** The options of the mgr with the keys of that user, which are the same in all stores. */
+export const dashboardOptions = { accessKey: "mgr/dashboard/RGW_API_ACCESS_KEY", secretKey: "mgr/dashboard/RGW_API_SECRET_KEY" } as const;
+
+/** Whether an option has keys for each realm: the dashboard has then created users of its own. */
+export const isByRealm = ({ value }: Pick<ConfigSetting, "value">): boolean => value.startsWith("{");
+
+/** Gives Ceph's dashboard a system user in the store, or removes that user if the spec disables it. */
+export async function ensureDashboardUser(
+  world: World,
+  act: Act,
+  { site, isMaster }: ReadySite,
+  admin: AdminOps,
+): Promise<StepOutcome<never>> {
+  const { object, cluster } = world;
+  const { ceph } = act;
+  const isDisabled = gatewayOf(object).dashboardEnabled === false;
+  // other stores of a zone may want the user
+  if (!isMaster || (isDisabled ? joinedZoneOf(object) !== undefined : !withDefaults(cluster.spec).dashboard.enabled)) return done;
+  const user = await getUser(ceph, admin.gateway, dashboardUser);
+  if (isDisabled) {
+    if (user !== undefined) await removeUser(ceph, admin.gateway, dashboardUser);
+    return done;
+  }
+  const keys = await dashboardKeys(ceph, act.random);
+  if (keys === undefined || (user !== undefined && keysOf(user).some((each) => isDeepStrictEqual(each, keys)))) return done;
+  // only a system user can create another one over HTTP
+  const options = { uid: dashboardUser, "access-key": keys.accessKey, "secret-key": keys.secretKey };
+  if (user === undefined) await radosgwAdmin(ceph, "user create", site, { ...options, "display-name": dashboardUser, system: true });
+  else await putKey(ceph, admin.gateway, dashboardUser, keys);
+  return done;
+}
+
+/** The keys in the dashboard's options, which get new ones if they have none; undefined if the dashboard has its own users. */
+async function dashboardKeys(ceph: Ceph, random: Act["random"]): Promise<S3Keys | undefined> {
+  const config = (await configDump(ceph)).filter(({ section }) => section === "mgr");
+  const keyOf = async (name: string, bytes: number): Promise<string> => {
+    const value = config.find((each) => each.name === name)?.value;
+    if (value) return value;
+    const made = Buffer.from(random(bytes)).toString("hex").toUpperCase();
+    // the mons know the option only while a mgr with the dashboard is active
+    await configSet(ceph, "mgr", name, made, { force: true, isSecret: true });
+    return made;
+  };
+  const [accessKey, secretKey] = await Promise.all([keyOf(dashboardOptions.accessKey, 10), keyOf(dashboardOptions.secretKey, 20)]);
+  return isByRealm({ value: accessKey }) ? undefined : { accessKey, secretKey };
+}

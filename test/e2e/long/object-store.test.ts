@@ -1,0 +1,143 @@
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "@jest/globals";
+import type { Pod } from "../../../src/kube/index.ts";
+import { ceph, createCephCluster, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";
+import { applyCeph, deleteCeph, whenReady } from "../support/child-objects.ts";
+import { eventually } from "../support/eventually.ts";
+import { applyObjects, kubectl, listObjects } from "../support/kubectl.ts";
+import { namespace, operator } from "../support/operator.ts";
+import { createS3User, hostOf, radosgwAdmin, withS3 } from "../support/s3-client.ts";
+import { testCluster } from "../support/test-cluster.ts";
+
+const pool = { replicated: { size: 1 } };
+const shell = (script: string) => toolbox(["bash", "-ec", `cd /tmp; ${script}`]);
+const rgwPools = async () => (await ceph<string[]>("osd", "pool", "ls")).filter((name) => name.includes("rgw")).sort();
+
+async function setStore(name: string, spec: object): Promise<void> {
+  await applyCeph(namespace, "CephObjectStore", name, { gateway: { port: 80 }, ...spec });
+  await whenReady(namespace, "cephobjectstore", name, 90);
+}
+
+const setOwnStore = (spec: object) => setStore("my-store", { metadataPool: pool, dataPool: pool, ...spec });
+
+function applySecret(name: string, stringData: Record<string, string>): Promise<void> {
+  const secret = { apiVersion: "v1", kind: "Secret", metadata: { namespace, name }, stringData };
+  return applyObjects(secret);
+}
+
+/** A new key and certificate for the store's Service; the toolbox keeps the certificate as /tmp/crt. */
+async function issueCertificate(): Promise<{ readonly key: string; readonly crt: string }> {
+  const names = `DNS:${hostOf("my-store")},DNS:*.s3.example.com`;
+  const key = await shell(`openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=rgw -addext 'subjectAltName=${names}' -keyout - -out crt`);
+  return { key, crt: await shell("cat crt") };
+}
+
+/** A stand-in for Vault's engine kv in the toolbox, which answers only requests with the token. Returns its URL. */
+async function startVault(token: string): Promise<string> {
+  const server = `
+import http.server, json
+class Vault(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(200 if self.headers["X-Vault-Token"] == "${token}" and self.path == "/v1/rgw/data/one" else 403)
+        self.end_headers()
+        self.wfile.write(json.dumps({"data": {"data": {"key": "A" * 43 + "="}}}).encode())
+http.server.HTTPServer(("", 8200), Vault).serve_forever()`;
+  await toolbox(["bash", "-c", 'python3 -c "$0" >/dev/null 2>&1 </dev/null &', server]);
+  const [tools] = await listObjects<Pod>(namespace, "pods", "app=rook-ceph-tools");
+  return `http://${tools?.status?.podIP}:8200`;
+}
+
+describe("a CephObjectStore on one node", () => {
+  beforeAll(async () => {
+    await testCluster.up(1);
+    const devices = { node1: [await testCluster.addDisk(1)] };
+    await operator.deploy();
+    await createCephCluster({ mons: 1, mgrs: 1, devices, config: { osd_pool_default_size: "1" } });
+    await waitForReady(300);
+    await deployToolbox();
+  }, 600_000);
+
+  afterEach(async () => console.info(await kubectl(["get", "-n", namespace, "cephobjectstores"])));
+
+  afterAll(() => testCluster.down());
+
+  test("serves S3, and gives the dashboard its user", async () => {
+    await setOwnStore({});
+    await createS3User("my-store");
+
+    await withS3("my-store", "head -c 3000000 /dev/urandom >sent; s3 mb s3://photos; s3 put -P sent s3://photos/one");
+    await withS3("my-store", "s3 get s3://photos/one - | cmp - sent");
+    expect(await rgwPools()).toHaveLength(8);
+    const accessKey = (await toolbox(["ceph", "dashboard", "get-rgw-api-access-key"])).trim();
+    expect(JSON.parse(await radosgwAdmin("my-store", "user info --uid=dashboard-admin"))).toMatchObject({
+      system: true,
+      keys: [{ access_key: accessKey }],
+    });
+  });
+
+  test("serves HTTPS under its DNS names with either form of Secret, and takes a renewed certificate", async () => {
+    const first = await issueCertificate();
+    await applySecret("tls", { "tls.crt": first.crt, "tls.key": first.key });
+    const security = { sslOptions: { noCompression: true }, ciphers: ["ECDHE-RSA-AES256-GCM-SHA384"] };
+    await setOwnStore({ gateway: { port: 80, securePort: 443, sslCertificateRef: "tls" }, hosting: { dnsNames: ["s3.example.com"] }, security });
+    const read = `curl -fsS --cacert crt --connect-to ::${hostOf("my-store")}: https://photos.s3.example.com/one | cmp - sent`;
+    await shell(read);
+
+    const second = await issueCertificate();
+    await applySecret("tls", { cert: second.key + second.crt, "tls.crt": "", "tls.key": "" });
+    await eventually("the RGW has the new certificate", () => shell(read), { everyMs: 2000 });
+  });
+
+  test("encrypts with a key of Vault, logs each request, and takes options, on the host network", async () => {
+    await applySecret("vault", { token: "sesame" });
+    await applySecret("ca", { cabundle: (await issueCertificate()).crt });
+    await applySecret("keystone", { OS_USERNAME: "rgw", OS_PASSWORD: "a b#c", OS_PROJECT_NAME: "service", OS_PROJECT_DOMAIN_NAME: "Default" });
+    const VAULT_ADDR = await startVault("sesame");
+    const connectionDetails = { KMS_PROVIDER: "vault", VAULT_ADDR, VAULT_SECRET_ENGINE: "kv", VAULT_BACKEND_PATH: "rgw" };
+    const rgwConfig = { rgw_crypt_require_ssl: "false" };
+    await setOwnStore({
+      gateway: { port: 81, hostNetwork: true, opsLogSidecar: {}, caBundleRef: "ca", readAffinity: { type: "localize" }, rgwConfig },
+      security: { kms: { connectionDetails, tokenSecretName: "vault" } },
+      auth: { keystone: { url: VAULT_ADDR, serviceUserSecretName: "keystone", acceptedRoles: ["member"] } },
+    });
+
+    const headers = "--add-header=x-amz-server-side-encryption:aws:kms --add-header=x-amz-server-side-encryption-aws-kms-key-id:one";
+    await withS3("my-store", `echo confidential >plain; s3 put ${headers} plain s3://photos/secret; s3 get s3://photos/secret - | cmp - plain`, 81);
+    const stored = await shell('in="rados -p my-store.rgw.buckets.data"; $in get "$($in ls | grep _secret$)" - | base64');
+    expect(Buffer.from(stored, "base64")).toHaveLength("confidential\n".length);
+    expect(Buffer.from(stored, "base64").toString()).not.toContain("confidential");
+    await eventually("the request is logged", async () =>
+      expect(await kubectl(["logs", "-n", namespace, "deploy/rook-ceph-rgw-my-store-a", "-c", "ops-log"])).toContain('"operation":"put_obj"'),
+    );
+    expect(await toolbox(["ceph", "config", "get", "client.rgw.my.store.a", "rgw_keystone_admin_password"])).toBe("a b#c\n");
+  });
+
+  test("keeps a second store in RADOS namespaces of shared pools, and leaves nothing there", async () => {
+    for (const name of ["shared", "cold"]) await applyCeph(namespace, "CephBlockPool", name, { ...pool, application: "rgw" });
+    const storageClasses = [{ name: "COLD", dataPoolName: "cold" }];
+    const poolPlacements = [{ name: "tiered", metadataPoolName: "shared", dataPoolName: "shared", storageClasses }];
+    await setStore("guest", { sharedPools: { metadataPoolName: "shared", dataPoolName: "shared", poolPlacements } });
+    await createS3User("guest");
+    await withS3("guest", "s3 mb --bucket-location=:tiered s3://tiers; s3 put --storage-class=COLD /etc/hostname s3://tiers/one");
+    expect(await shell("rados -p cold --all ls")).toMatch(/^guest\.COLD\t/);
+    expect(await rgwPools()).toHaveLength(8);
+    const epoch = () => radosgwAdmin("guest", "period get | jq .epoch");
+    expect(await epoch()).toBe("1\n");
+
+    await kubectl(["annotate", "-n", namespace, "cephobjectstore", "guest", "rook.io/force-deletion=true"]);
+    await deleteCeph(namespace, "cephobjectstore", "guest");
+    expect(await shell("rados -p shared --all ls; rados -p cold --all ls")).toBe("");
+  });
+
+  test("is not deleted while it has a bucket, and then leaves nothing", async () => {
+    await setOwnStore({});
+    await kubectl(["delete", "-n", namespace, "cephobjectstore", "my-store", "--wait=false"]);
+    await eventually("the bucket blocks it", async () =>
+      expect(await kubectl(["get", "-n", namespace, "cephobjectstore", "my-store"])).toContain("buckets: [photos] (1)"),
+    );
+
+    await withS3("my-store", "s3 rb --recursive --force s3://photos");
+    await kubectl(["wait", "-n", namespace, "cephobjectstore/my-store", "--for=delete", "--timeout=100s"], { seconds: 110 });
+    expect(await rgwPools()).toEqual([]);
+    expect(await shell("ceph auth ls 2>&1 | grep ^client; ceph config dump")).not.toMatch(/rgw\.|RGW/);
+  });
+});

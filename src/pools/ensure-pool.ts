@@ -11,7 +11,7 @@ import { ruleOf, wantedPlaces } from "./crush-rules.ts";
 import { outcomeOfObstacle, outcomeOfTrouble } from "./decide-outcome.ts";
 import { sayLeftovers, sayRemark } from "./explain.ts";
 import { leftoversOf } from "./leftovers.ts";
-import { lookAtPool, type PoolView } from "./look-at-pool.ts";
+import { lookAtPool, type PoolMaps, type PoolView } from "./look-at-pool.ts";
 import { planCreation } from "./plan-creation.ts";
 import { hasFlag, planSettings } from "./plan-settings.ts";
 import { type PoolAction, perform } from "./pool-action.ts";
@@ -50,11 +50,11 @@ const inactiveSeconds = 10;
 /**
  * Reconciles one pool with its CRUSH rule or erasure code profile, its settings, quotas and application, as far as possible now.
  * Idempotent, and writes only differences. `done` means that the pool exists, matches its spec and serves clients. Throws Ceph's errors,
- * except for rejected settings, which it reports.
+ * except for rejected settings, which it reports. A caller with many pools passes the `maps` that it has just read.
  */
-export async function ensurePool(pass: PoolPass, wanted: WantedPool): Promise<PoolFindings> {
+export async function ensurePool(pass: PoolPass, wanted: WantedPool, maps?: PoolMaps): Promise<PoolFindings> {
   const { ceph } = pass;
-  let view = await lookAtPool(ceph, wanted);
+  let view = await lookAtPool(ceph, wanted, maps);
   if (view.pool === undefined) {
     const creation = planCreation(view, wanted, pass.isForming);
     if (creation.state === "obstacle") return { outcome: outcomeOfObstacle(wanted.name, creation.obstacle), ...absent };

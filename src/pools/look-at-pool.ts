@@ -1,5 +1,5 @@
 import { isErasureCoded, type WantedPool } from "../api/shared/pool-spec.ts";
-import type { Ceph, CephCommandOptions } from "../ceph/ceph.ts";
+import type { Ceph } from "../ceph/ceph.ts";
 import { type CrushMap, crushDump } from "../ceph/commands/crush.ts";
 import { type ErasureCodeProfile, erasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import { type PoolDetail, type PoolSettings, poolDetails, poolSettings } from "../ceph/commands/pool.ts";
@@ -23,16 +23,25 @@ export function profileNameOf(pool: string): string {
   return `${pool}_ecprofile`;
 }
 
-/** Queries Ceph: two commands, and one more if the spec has parameters or an erasure code. */
-export async function lookAtPool(ceph: Ceph, { name, spec }: WantedPool, options?: CephCommandOptions): Promise<PoolView> {
-  const [pools, crush] = await Promise.all([poolDetails(ceph, options), crushDump(ceph, options)]);
+/** Ceph's maps, which are the same for all pools. */
+export type PoolMaps = Pick<PoolView, "pools" | "crush">;
+
+/** Reads the maps. */
+export async function lookAtMaps(ceph: Ceph): Promise<PoolMaps> {
+  const [pools, crush] = await Promise.all([poolDetails(ceph), crushDump(ceph)]);
+  return { pools, crush };
+}
+
+/** Queries Ceph: for the maps unless they are given, and once more if the spec has parameters or an erasure code. */
+export async function lookAtPool(ceph: Ceph, { name, spec }: WantedPool, maps?: PoolMaps): Promise<PoolView> {
+  const { pools, crush } = maps ?? (await lookAtMaps(ceph));
   const pool = pools.find(({ pool_name }) => pool_name === name);
   const profile = pool?.erasure_code_profile || profileNameOf(name);
   return {
     pools,
     crush,
     pool,
-    settings: pool === undefined || wantedSettings(spec).size === 0 ? {} : ((await poolSettings(ceph, name, options)) ?? {}),
-    profile: isErasureCoded(spec) ? await erasureCodeProfile(ceph, profile, options) : undefined,
+    settings: pool === undefined || wantedSettings(spec).size === 0 ? {} : ((await poolSettings(ceph, name)) ?? {}),
+    profile: isErasureCoded(spec) ? await erasureCodeProfile(ceph, profile) : undefined,
   };
 }

@@ -9,6 +9,7 @@ import { type PoolDetail, poolDetails } from "../ceph/commands/pool.ts";
 import { listRealms, type RgwZone, radosgwAdmin, rootPool } from "../ceph/commands/rgw.ts";
 import { isKubeError, type Kind, type KubeObject, type KubeReader } from "../kube/index.ts";
 import { ensurePool, isServing, specOfCopies } from "../pools/ensure-pool.ts";
+import { lookAtMaps } from "../pools/look-at-pool.ts";
 import { otherService } from "../pools/plan-settings.ts";
 import { poolPassOf } from "../pools/pool-pass.ts";
 import { removePool } from "../pools/remove-pool.ts";
@@ -40,7 +41,8 @@ export async function ensureZonePools(world: ChildWorld<ZoneOwner>, act: Act): P
   const { name, object, cluster } = world;
   const { spec } = object;
   const pass = poolPassOf(world, act);
-  const there = await poolDetails(act.ceph);
+  const maps = await lookAtMaps(act.ceph);
+  const there = maps.pools;
   const shared = namedPools(spec.sharedPools ?? {});
   const coded = there.find(({ pool_name, type }) => type === 3 && shared.replicated.includes(pool_name));
   if (coded !== undefined)
@@ -58,7 +60,7 @@ export async function ensureZonePools(world: ChildWorld<ZoneOwner>, act: Act): P
     const given = pool === rootPool ? root : givenPool(isData ? spec.dataPool : spec.metadataPool);
     return given === undefined ? [] : [{ ...common, name: pool, spec: given, initialPgs: isData ? undefined : metadataPgs }];
   });
-  const found = await Promise.all(wanted.map((pool) => ensurePool(pass, pool)));
+  const found = await Promise.all(wanted.map((pool) => ensurePool(pass, pool, maps)));
   const used = [...shared.all, ...own, rootPool].filter((pool) => wanted.every((each) => each.name !== pool));
   const lack = await lackOf(used, there, (pool) => isServing(pass, pool), shared.all.length > 0);
   const ofUsed: Outcome = lack === undefined ? done : waiting("PoolsMissing", explainZonePools(name, lack), 2000);
@@ -157,18 +159,23 @@ export async function removeZonePools(world: ChildWorld<ZoneOwner>, act: Act): P
     own.filter((pool) => ofOthers.every((each) => each.pool_name !== pool)).map((pool) => removePool(ceph, pool)),
   );
   const open = outcomes.find(({ state }) => state !== "done");
-  return open ?? removeRootPool(namespace, { ceph, live });
+  if (open !== undefined) return open;
+  const root = (await poolDetails(ceph)).find(({ pool_name }) => pool_name === rootPool);
+  if (root === undefined || (await isServing(poolPassOf(world, act), root))) return removeRootPool(namespace, { ceph, live });
+  // nobody can read it; if it is older than the object, it may have the realms of others
+  const isOlder = Date.parse(root.create_time.replace(/\+0000$/, "Z")) < Date.parse(object.metadata.creationTimestamp ?? "");
+  return isOlder || (await isRootNeeded(live, namespace)) ? done : removePool(ceph, rootPool);
+}
+
+async function isRootNeeded(live: KubeReader, namespace: string): Promise<boolean> {
+  const users = [...(await listed(live, CephObjectStore, namespace)), ...(await listed(live, CephObjectZone, namespace))];
+  return users.some(({ metadata }) => metadata.deletionTimestamp === undefined) || hasRootObject(live, namespace);
 }
 
 /** Removes `.rgw.root` if no realm, zone or other object needs it. */
 export async function removeRootPool(namespace: string, { ceph, live }: Pick<Act, "ceph" | "live">): Promise<Outcome> {
-  const users = [...(await listed(live, CephObjectStore, namespace)), ...(await listed(live, CephObjectZone, namespace))];
-  if (users.some(({ metadata }) => metadata.deletionTimestamp === undefined) || (await hasRootObject(live, namespace))) return done;
-  const root = (await poolDetails(ceph)).find(({ pool_name }) => pool_name === rootPool);
-  if (root !== undefined && !(await isServing(poolPassOf(world, act), root))) {
-    // nobody can read it; if it is older than the object, it may have the realms of others
-    if (Date.parse(root.create_time.replace(/\+0000$/, "Z")) < Date.parse(object.metadata.creationTimestamp ?? "")) return done;
-  } else if (root !== undefined) {
+  if (await isRootNeeded(live, namespace)) return done;
+  if (await hasRootPool(ceph)) {
     const [{ realms }, { zones }] = await Promise.all([
       listRealms(ceph),
       radosgwAdmin<{ zones: readonly string[] }>(ceph, "zone list", {}),

@@ -78,7 +78,11 @@ describe("a CephObjectStore on one node", () => {
     const first = await issueCertificate();
     await applySecret("tls", { "tls.crt": first.crt, "tls.key": first.key });
     const security = { sslOptions: { noCompression: true }, ciphers: ["ECDHE-RSA-AES256-GCM-SHA384"] };
-    await setOwnStore({ gateway: { port: 80, securePort: 443, sslCertificateRef: "tls" }, hosting: { dnsNames: ["s3.example.com"] }, security });
+    await setOwnStore({
+      gateway: { port: 80, securePort: 443, sslCertificateRef: "tls" },
+      hosting: { dnsNames: ["s3.example.com"] },
+      security,
+    });
     const read = `curl -fsS --cacert crt --connect-to ::${hostOf("my-store")}: https://photos.s3.example.com/one | cmp - sent`;
     await shell(read);
 
@@ -90,7 +94,12 @@ describe("a CephObjectStore on one node", () => {
   test("encrypts with a key of Vault, logs each request, and takes options, on the host network", async () => {
     await applySecret("vault", { token: "sesame" });
     await applySecret("ca", { cabundle: (await issueCertificate()).crt });
-    await applySecret("keystone", { OS_USERNAME: "rgw", OS_PASSWORD: "a b#c", OS_PROJECT_NAME: "service", OS_PROJECT_DOMAIN_NAME: "Default" });
+    await applySecret("keystone", {
+      OS_USERNAME: "rgw",
+      OS_PASSWORD: "a b#c",
+      OS_PROJECT_NAME: "service",
+      OS_PROJECT_DOMAIN_NAME: "Default",
+    });
     const VAULT_ADDR = await startVault("sesame");
     const connectionDetails = { KMS_PROVIDER: "vault", VAULT_ADDR, VAULT_SECRET_ENGINE: "kv", VAULT_BACKEND_PATH: "rgw" };
     const rgwConfig = { rgw_crypt_require_ssl: "false" };
@@ -101,12 +110,18 @@ describe("a CephObjectStore on one node", () => {
     });
 
     const headers = "--add-header=x-amz-server-side-encryption:aws:kms --add-header=x-amz-server-side-encryption-aws-kms-key-id:one";
-    await withS3("my-store", `echo confidential >plain; s3 put ${headers} plain s3://photos/secret; s3 get s3://photos/secret - | cmp - plain`, 81);
+    await withS3(
+      "my-store",
+      `echo confidential >plain; s3 put ${headers} plain s3://photos/secret; s3 get s3://photos/secret - | cmp - plain`,
+      81,
+    );
     const stored = await shell('in="rados -p my-store.rgw.buckets.data"; $in get "$($in ls | grep _secret$)" - | base64');
     expect(Buffer.from(stored, "base64")).toHaveLength("confidential\n".length);
     expect(Buffer.from(stored, "base64").toString()).not.toContain("confidential");
     await eventually("the request is logged", async () =>
-      expect(await kubectl(["logs", "-n", namespace, "deploy/rook-ceph-rgw-my-store-a", "-c", "ops-log"])).toContain('"operation":"put_obj"'),
+      expect(await kubectl(["logs", "-n", namespace, "deploy/rook-ceph-rgw-my-store-a", "-c", "ops-log"])).toContain(
+        '"operation":"put_obj"',
+      ),
     );
     expect(await toolbox(["ceph", "config", "get", "client.rgw.my.store.a", "rgw_keystone_admin_password"])).toBe("a b#c\n");
   });

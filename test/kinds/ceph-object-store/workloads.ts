@@ -42,10 +42,16 @@ const change = (world: CrashWorld, spec: Spec) =>
 const remove = (world: CrashWorld) => removeObject(world, CephObjectStore, name);
 
 function addBucket(world: CrashWorld): void {
-  realmData(world.sim.ceph.state() ?? {}, name).buckets.set("photos", { bucket: "photos", owner: "a", bucket_quota: quotaOf(), objects: 1 });
+  realmData(world.sim.ceph.state() ?? {}, name).buckets.set("photos", {
+    bucket: "photos",
+    owner: "a",
+    bucket_quota: quotaOf(),
+    objects: 1,
+  });
 }
 
-const poolsOf = (world: CrashWorld) => (world.sim.ceph.state()?.pools ?? []).map(({ pool_name }) => pool_name).filter((each) => each.includes("rgw"));
+const poolsOf = (world: CrashWorld) =>
+  (world.sim.ceph.state()?.pools ?? []).map(({ pool_name }) => pool_name).filter((each) => each.includes("rgw"));
 
 /** It is Ready with this many pools of RGW, so radosgw-admin has created none. */
 const serves = (pools: number) => (world: CrashWorld) =>
@@ -56,7 +62,9 @@ const isGone = (pools: number) => (world: CrashWorld) => {
   const state = world.sim.ceph.state();
   const left = [
     ...(world.user.get(CephObjectStore, key) === undefined ? [] : ["the CephObjectStore"]),
-    ...(poolsOf(world).length === pools && (state?.rgw?.realms.size ?? 0) === Math.sign(pools) ? [] : [`pools [${poolsOf(world).join(" ")}]`]),
+    ...(poolsOf(world).length === pools && (state?.rgw?.realms.size ?? 0) === Math.sign(pools)
+      ? []
+      : [`pools [${poolsOf(world).join(" ")}]`]),
     ...[...(state?.entities.keys() ?? []), ...(state?.config.keys() ?? [])].filter((each) => /rgw/i.test(each)),
   ];
   return left.length === 0 ? undefined : `${left.join(", ")} still there`;
@@ -89,7 +97,13 @@ export const workloads: readonly Workload[] = [
     wants: serves(8),
   },
   { name: "delete-object-store", from, before: create(), act: remove, wants: isGone(0) },
-  { name: "delete-object-store-keeping-pools", from, before: create({ ...ownPools, preservePoolsOnDelete: true }), act: remove, wants: isGone(8) },
+  {
+    name: "delete-object-store-keeping-pools",
+    from,
+    before: create({ ...ownPools, preservePoolsOnDelete: true }),
+    act: remove,
+    wants: isGone(8),
+  },
   {
     name: "delete-object-store-in-shared-pools",
     from,
@@ -110,7 +124,9 @@ export const workloads: readonly Workload[] = [
     },
     wants: (world) => {
       const blocked = world.user.get(CephObjectStore, key)?.status?.conditions?.find(({ type }) => type === "DeletionIsBlocked");
-      return blocked?.message?.includes("buckets: [photos]") === true && poolsOf(world).length === 8 ? undefined : "the bucket does not block it";
+      return blocked?.message?.includes("buckets: [photos]") === true && poolsOf(world).length === 8
+        ? undefined
+        : "the bucket does not block it";
     },
   },
   {
@@ -119,7 +135,10 @@ export const workloads: readonly Workload[] = [
     before: create(),
     act: (world) => {
       addBucket(world);
-      editObject(world, CephObjectStore, name, (store) => ({ ...store, metadata: { ...store.metadata, annotations: { [forceDeletion]: "true" } } }));
+      editObject(world, CephObjectStore, name, (store) => ({
+        ...store,
+        metadata: { ...store.metadata, annotations: { [forceDeletion]: "true" } },
+      }));
       remove(world);
     },
     wants: isGone(0),

@@ -68,7 +68,16 @@ rules:
     verbs: [patch]
   # patch: the finalizer
   - apiGroups: [ceph.rook.io]
-    resources: [cephblockpools, cephblockpoolradosnamespaces, cephclients, cephfilesystems, cephfilesystemsubvolumegroups, cephnfses]
+    resources:
+      [
+        cephblockpools,
+        cephblockpoolradosnamespaces,
+        cephclients,
+        cephfilesystems,
+        cephfilesystemsubvolumegroups,
+        cephnfses,
+        cephobjectstores,
+      ]
     verbs: [get, list, patch, watch]
   - apiGroups: [ceph.rook.io]
     resources:
@@ -79,6 +88,7 @@ rules:
         cephfilesystems/status,
         cephfilesystemsubvolumegroups/status,
         cephnfses/status,
+        cephobjectstores/status,
       ]
     verbs: [patch]
   # Rook's other kinds: while a cluster that was taken over has some of these, it is not deleted
@@ -91,7 +101,6 @@ rules:
         cephnvmeofgateways,
         cephobjectrealms,
         cephobjectstoreaccounts,
-        cephobjectstores,
         cephobjectstoreusers,
         cephobjectzonegroups,
         cephobjectzones,
@@ -158,6 +167,7 @@ rules:
         cephfilesystems/finalizers,
         cephfilesystemsubvolumegroups/finalizers,
         cephnfses/finalizers,
+        cephobjectstores/finalizers,
       ]
     verbs: [update]
 ---

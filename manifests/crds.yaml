@@ -5268,6 +5268,1720 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  name: cephobjectstores.ceph.rook.io
+spec:
+  group: ceph.rook.io
+  names:
+    kind: CephObjectStore
+    listKind: CephObjectStoreList
+    plural: cephobjectstores
+    singular: cephobjectstore
+    shortNames:
+      - cephos
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+        scale:
+          specReplicasPath: .spec.gateway.instances
+          statusReplicasPath: .status.replicas
+          labelSelectorPath: .status.selector
+      additionalPrinterColumns:
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Endpoint
+          type: string
+          jsonPath: .status.info.endpoint
+        - name: SecureEndpoint
+          type: string
+          jsonPath: .status.info.secureEndpoint
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: An object store for S3 and Swift, with its pools and RGWs.
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: ceph.rook.io/v1.
+            kind:
+              type: string
+              description: CephObjectStore.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state of the object store.
+              x-kubernetes-validations:
+                - rule: "!(has(self.defaultRealm) && self.defaultRealm && has(self.zone) && size(self.zone.name) > 0)"
+                  message: defaultRealm cannot be used with zone.name; set it in the CephObjectRealm
+              properties:
+                metadataPool:
+                  type: object
+                  description: Settings of the pools for metadata and indexes. They must be replicated.
+                  nullable: true
+                  properties:
+                    failureDomain:
+                      type: string
+                      description: "CRUSH bucket type over which copies or chunks are spread: osd, host, rack, zone … Defaults to host."
+                    crushRoot:
+                      type: string
+                      description: CRUSH root of the pool. Defaults to the CephCluster's.
+                      nullable: true
+                    deviceClass:
+                      type: string
+                      description: "Device class of the pool: hdd, ssd or nvme. Defaults to any."
+                      nullable: true
+                    enableCrushUpdates:
+                      type: boolean
+                      description: Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.
+                      nullable: true
+                    replicated:
+                      type: object
+                      description: "Replication: store full copies of each object."
+                      required:
+                        - size
+                      properties:
+                        size:
+                          type: integer
+                          description: Number of copies of each object. With 1, the loss of one device loses data.
+                          minimum: 0
+                        requireSafeReplicaSize:
+                          type: boolean
+                          description: Reject a size of 1.
+                        targetSizeRatio:
+                          type: number
+                          description: Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                          minimum: 0
+                        replicasPerFailureDomain:
+                          type: integer
+                          description: Number of copies in each failure domain.
+                          minimum: 1
+                        subFailureDomain:
+                          type: string
+                          description: Failure domain for the copies within one failure domain. Defaults to host.
+                        hybridStorage:
+                          type: object
+                          description: Store the first copy on a different device class than the others.
+                          nullable: true
+                          required:
+                            - primaryDeviceClass
+                            - secondaryDeviceClass
+                          properties:
+                            primaryDeviceClass:
+                              type: string
+                              description: Device class of the first copies.
+                              minLength: 1
+                            secondaryDeviceClass:
+                              type: string
+                              description: Device class of the other copies.
+                              minLength: 1
+                    erasureCoded:
+                      type: object
+                      description: "Erasure coding: store data and coding chunks, which needs less space than replication."
+                      required:
+                        - dataChunks
+                        - codingChunks
+                      x-kubernetes-validations:
+                        - rule: has(self.crushNumFailureDomains) == has(self.crushOSDsPerFailureDomain)
+                          message: crushNumFailureDomains and crushOSDsPerFailureDomain must be specified together
+                      properties:
+                        dataChunks:
+                          type: integer
+                          description: Number of chunks into which an object is split.
+                          minimum: 0
+                        codingChunks:
+                          type: integer
+                          description: "Number of additional chunks: as many chunks may be lost without data loss."
+                          minimum: 0
+                        algorithm:
+                          type: string
+                          description: Erasure code plugin. Defaults to Ceph's default.
+                          enum:
+                            - isa
+                            - jerasure
+                        stripeUnit:
+                          type: string
+                          description: "Size of the stripe unit: the consecutive data of an object in one chunk."
+                          enum:
+                            - 4Ki
+                            - 16Ki
+                            - 64Ki
+                            - 256Ki
+                            - 1Mi
+                        crushNumFailureDomains:
+                          type: integer
+                          description: Number of failure domains over which the chunks are spread.
+                          format: int32
+                          minimum: 1
+                        crushOSDsPerFailureDomain:
+                          type: integer
+                          description: Number of chunks in each failure domain.
+                          format: int32
+                          minimum: 1
+                    compressionMode:
+                      type: string
+                      description: Deprecated; use the parameter compression_mode instead.
+                      nullable: true
+                      enum:
+                        - none
+                        - passive
+                        - aggressive
+                        - force
+                        - ""
+                    parameters:
+                      type: object
+                      description: Pool settings by name, as for `ceph osd pool set`. Removing one here leaves it set in Ceph; the status reports how to clear it.
+                      nullable: true
+                      additionalProperties:
+                        type: string
+                    quotas:
+                      type: object
+                      description: Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.
+                      nullable: true
+                      properties:
+                        maxBytes:
+                          type: integer
+                          description: Maximum size in bytes; 0 means no limit. maxSize takes precedence.
+                          format: int64
+                          minimum: 0
+                        maxSize:
+                          type: string
+                          description: Maximum size, such as `10Gi`; 0 means no limit.
+                          pattern: ^[0-9]+[\.]?[0-9]*([KMGTPE]i|[kMGTPE])?$
+                        maxObjects:
+                          type: integer
+                          description: Maximum number of objects; 0 means no limit.
+                          format: int64
+                          minimum: 0
+                    application:
+                      type: string
+                      description: "Application that uses the pool: rbd, cephfs, rgw …"
+                    enableRBDStats:
+                      type: boolean
+                      description: Export per-image metrics of this pool to Prometheus.
+                    mirroring:
+                      type: object
+                      description: Mirroring to another Ceph cluster.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: Mirror the pool to another cluster.
+                        mode:
+                          type: string
+                          description: "What to mirror: every image of the pool (pool) or only selected images (image)."
+                          enum:
+                            - pool
+                            - image
+                            - init-only
+                        peers:
+                          type: object
+                          description: The peer clusters.
+                          nullable: true
+                          properties:
+                            secretNames:
+                              type: array
+                              description: Names of the Secrets with the peers' bootstrap tokens.
+                              items:
+                                type: string
+                        snapshotSchedules:
+                          type: array
+                          description: Schedules for mirroring snapshots.
+                          items:
+                            type: object
+                            properties:
+                              path:
+                                type: string
+                                description: Images to which the schedule applies. Defaults to all images.
+                              interval:
+                                type: string
+                                description: Interval between snapshots, such as `24h`.
+                              startTime:
+                                type: string
+                                description: Start time of the schedule (ISO 8601).
+                    statusCheck:
+                      type: object
+                      description: Periodic checks.
+                      nullable: true
+                      properties:
+                        mirror:
+                          type: object
+                          description: Check of the mirroring status.
+                          nullable: true
+                          properties:
+                            disabled:
+                              type: boolean
+                              description: Disable the mirroring check.
+                            interval:
+                              type: string
+                              description: Interval between checks.
+                            timeout:
+                              type: string
+                              description: No effect; accepted for compatibility with Rook.
+                dataPool:
+                  type: object
+                  description: Settings of the pool for the objects.
+                  nullable: true
+                  properties:
+                    failureDomain:
+                      type: string
+                      description: "CRUSH bucket type over which copies or chunks are spread: osd, host, rack, zone … Defaults to host."
+                    crushRoot:
+                      type: string
+                      description: CRUSH root of the pool. Defaults to the CephCluster's.
+                      nullable: true
+                    deviceClass:
+                      type: string
+                      description: "Device class of the pool: hdd, ssd or nvme. Defaults to any."
+                      nullable: true
+                    enableCrushUpdates:
+                      type: boolean
+                      description: Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.
+                      nullable: true
+                    replicated:
+                      type: object
+                      description: "Replication: store full copies of each object."
+                      required:
+                        - size
+                      properties:
+                        size:
+                          type: integer
+                          description: Number of copies of each object. With 1, the loss of one device loses data.
+                          minimum: 0
+                        requireSafeReplicaSize:
+                          type: boolean
+                          description: Reject a size of 1.
+                        targetSizeRatio:
+                          type: number
+                          description: Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                          minimum: 0
+                        replicasPerFailureDomain:
+                          type: integer
+                          description: Number of copies in each failure domain.
+                          minimum: 1
+                        subFailureDomain:
+                          type: string
+                          description: Failure domain for the copies within one failure domain. Defaults to host.
+                        hybridStorage:
+                          type: object
+                          description: Store the first copy on a different device class than the others.
+                          nullable: true
+                          required:
+                            - primaryDeviceClass
+                            - secondaryDeviceClass
+                          properties:
+                            primaryDeviceClass:
+                              type: string
+                              description: Device class of the first copies.
+                              minLength: 1
+                            secondaryDeviceClass:
+                              type: string
+                              description: Device class of the other copies.
+                              minLength: 1
+                    erasureCoded:
+                      type: object
+                      description: "Erasure coding: store data and coding chunks, which needs less space than replication."
+                      required:
+                        - dataChunks
+                        - codingChunks
+                      x-kubernetes-validations:
+                        - rule: has(self.crushNumFailureDomains) == has(self.crushOSDsPerFailureDomain)
+                          message: crushNumFailureDomains and crushOSDsPerFailureDomain must be specified together
+                      properties:
+                        dataChunks:
+                          type: integer
+                          description: Number of chunks into which an object is split.
+                          minimum: 0
+                        codingChunks:
+                          type: integer
+                          description: "Number of additional chunks: as many chunks may be lost without data loss."
+                          minimum: 0
+                        algorithm:
+                          type: string
+                          description: Erasure code plugin. Defaults to Ceph's default.
+                          enum:
+                            - isa
+                            - jerasure
+                        stripeUnit:
+                          type: string
+                          description: "Size of the stripe unit: the consecutive data of an object in one chunk."
+                          enum:
+                            - 4Ki
+                            - 16Ki
+                            - 64Ki
+                            - 256Ki
+                            - 1Mi
+                        crushNumFailureDomains:
+                          type: integer
+                          description: Number of failure domains over which the chunks are spread.
+                          format: int32
+                          minimum: 1
+                        crushOSDsPerFailureDomain:
+                          type: integer
+                          description: Number of chunks in each failure domain.
+                          format: int32
+                          minimum: 1
+                    compressionMode:
+                      type: string
+                      description: Deprecated; use the parameter compression_mode instead.
+                      nullable: true
+                      enum:
+                        - none
+                        - passive
+                        - aggressive
+                        - force
+                        - ""
+                    parameters:
+                      type: object
+                      description: Pool settings by name, as for `ceph osd pool set`. Removing one here leaves it set in Ceph; the status reports how to clear it.
+                      nullable: true
+                      additionalProperties:
+                        type: string
+                    quotas:
+                      type: object
+                      description: Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.
+                      nullable: true
+                      properties:
+                        maxBytes:
+                          type: integer
+                          description: Maximum size in bytes; 0 means no limit. maxSize takes precedence.
+                          format: int64
+                          minimum: 0
+                        maxSize:
+                          type: string
+                          description: Maximum size, such as `10Gi`; 0 means no limit.
+                          pattern: ^[0-9]+[\.]?[0-9]*([KMGTPE]i|[kMGTPE])?$
+                        maxObjects:
+                          type: integer
+                          description: Maximum number of objects; 0 means no limit.
+                          format: int64
+                          minimum: 0
+                    application:
+                      type: string
+                      description: "Application that uses the pool: rbd, cephfs, rgw …"
+                    enableRBDStats:
+                      type: boolean
+                      description: Export per-image metrics of this pool to Prometheus.
+                    mirroring:
+                      type: object
+                      description: Mirroring to another Ceph cluster.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: Mirror the pool to another cluster.
+                        mode:
+                          type: string
+                          description: "What to mirror: every image of the pool (pool) or only selected images (image)."
+                          enum:
+                            - pool
+                            - image
+                            - init-only
+                        peers:
+                          type: object
+                          description: The peer clusters.
+                          nullable: true
+                          properties:
+                            secretNames:
+                              type: array
+                              description: Names of the Secrets with the peers' bootstrap tokens.
+                              items:
+                                type: string
+                        snapshotSchedules:
+                          type: array
+                          description: Schedules for mirroring snapshots.
+                          items:
+                            type: object
+                            properties:
+                              path:
+                                type: string
+                                description: Images to which the schedule applies. Defaults to all images.
+                              interval:
+                                type: string
+                                description: Interval between snapshots, such as `24h`.
+                              startTime:
+                                type: string
+                                description: Start time of the schedule (ISO 8601).
+                    statusCheck:
+                      type: object
+                      description: Periodic checks.
+                      nullable: true
+                      properties:
+                        mirror:
+                          type: object
+                          description: Check of the mirroring status.
+                          nullable: true
+                          properties:
+                            disabled:
+                              type: boolean
+                              description: Disable the mirroring check.
+                            interval:
+                              type: string
+                              description: Interval between checks.
+                            timeout:
+                              type: string
+                              description: No effect; accepted for compatibility with Rook.
+                sharedPools:
+                  type: object
+                  description: Store the data in RADOS namespaces of existing pools, instead of in pools of its own.
+                  nullable: true
+                  properties:
+                    metadataPoolName:
+                      type: string
+                      description: Existing pool for the metadata.
+                      x-kubernetes-validations:
+                        - rule: self == oldSelf
+                          message: metadataPoolName cannot be changed
+                    dataPoolName:
+                      type: string
+                      description: Existing pool for the objects.
+                      x-kubernetes-validations:
+                        - rule: self == oldSelf
+                          message: dataPoolName cannot be changed
+                    preserveRadosNamespaceDataOnDelete:
+                      type: boolean
+                      description: Keep the data in the shared pools after the deletion.
+                    poolPlacements:
+                      type: array
+                      description: Placement targets, each with its own pools.
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - metadataPoolName
+                          - dataPoolName
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the placement target, which S3 clients give as the location of a new bucket.
+                            minLength: 1
+                            pattern: ^[a-zA-Z0-9._/-]+$
+                          default:
+                            type: boolean
+                            description: Use this placement for buckets that name none.
+                          metadataPoolName:
+                            type: string
+                            description: Pool for the indexes of buckets.
+                            minLength: 1
+                          dataPoolName:
+                            type: string
+                            description: Pool for objects of the storage class STANDARD.
+                            minLength: 1
+                          dataNonECPoolName:
+                            type: string
+                            description: Replicated pool for the state of multipart uploads. Defaults to metadataPoolName.
+                          storageClasses:
+                            type: array
+                            description: Storage classes in addition to STANDARD.
+                            maxItems: 10
+                            items:
+                              type: object
+                              required:
+                                - name
+                                - dataPoolName
+                              properties:
+                                name:
+                                  type: string
+                                  description: Name of the S3 storage class.
+                                  minLength: 1
+                                  pattern: ^[a-zA-Z0-9._/-]+$
+                                dataPoolName:
+                                  type: string
+                                  description: Pool for its objects.
+                                  minLength: 1
+                preservePoolsOnDelete:
+                  type: boolean
+                  description: Deleting the CephObjectStore keeps its pools.
+                gateway:
+                  type: object
+                  description: The RGWs (RADOS gateways).
+                  nullable: true
+                  properties:
+                    port:
+                      type: integer
+                      description: Port of the Service for HTTP; 0 disables HTTP.
+                      format: int32
+                    securePort:
+                      type: integer
+                      description: Port of the Service for HTTPS. It requires a certificate.
+                      nullable: true
+                      format: int32
+                      minimum: 0
+                      maximum: 65535
+                    sslCertificateRef:
+                      type: string
+                      description: "Secret with the certificate: of type kubernetes.io/tls, or with key, certificate and chain as PEM in its key `cert`."
+                      nullable: true
+                    caBundleRef:
+                      type: string
+                      description: Secret whose key `cabundle` has the CAs that the RGWs trust when they call other servers.
+                      nullable: true
+                    instances:
+                      type: integer
+                      description: Number of RGW Pods. Defaults to 1.
+                      nullable: true
+                      format: int32
+                    placement:
+                      type: object
+                      description: Scheduling constraints of the RGWs.
+                      nullable: true
+                      properties:
+                        nodeAffinity:
+                          type: object
+                          description: Nodes on which the Pods must or should run.
+                          properties:
+                            requiredDuringSchedulingIgnoredDuringExecution:
+                              type: object
+                              required:
+                                - nodeSelectorTerms
+                              properties:
+                                nodeSelectorTerms:
+                                  type: array
+                                  items:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchFields:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                            preferredDuringSchedulingIgnoredDuringExecution:
+                              type: array
+                              items:
+                                type: object
+                                required:
+                                  - weight
+                                  - preference
+                                properties:
+                                  weight:
+                                    type: integer
+                                    format: int32
+                                  preference:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchFields:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                        podAffinity:
+                          type: object
+                          description: Other Pods next to which the Pods must or should run.
+                          properties:
+                            requiredDuringSchedulingIgnoredDuringExecution:
+                              type: array
+                              items:
+                                type: object
+                                required:
+                                  - topologyKey
+                                properties:
+                                  topologyKey:
+                                    type: string
+                                  labelSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaceSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaces:
+                                    type: array
+                                    items:
+                                      type: string
+                                  matchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                                  mismatchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                            preferredDuringSchedulingIgnoredDuringExecution:
+                              type: array
+                              items:
+                                type: object
+                                required:
+                                  - weight
+                                  - podAffinityTerm
+                                properties:
+                                  weight:
+                                    type: integer
+                                    format: int32
+                                  podAffinityTerm:
+                                    type: object
+                                    required:
+                                      - topologyKey
+                                    properties:
+                                      topologyKey:
+                                        type: string
+                                      labelSelector:
+                                        type: object
+                                        properties:
+                                          matchExpressions:
+                                            type: array
+                                            items:
+                                              type: object
+                                              required:
+                                                - key
+                                                - operator
+                                              properties:
+                                                key:
+                                                  type: string
+                                                operator:
+                                                  type: string
+                                                values:
+                                                  type: array
+                                                  items:
+                                                    type: string
+                                          matchLabels:
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                      namespaceSelector:
+                                        type: object
+                                        properties:
+                                          matchExpressions:
+                                            type: array
+                                            items:
+                                              type: object
+                                              required:
+                                                - key
+                                                - operator
+                                              properties:
+                                                key:
+                                                  type: string
+                                                operator:
+                                                  type: string
+                                                values:
+                                                  type: array
+                                                  items:
+                                                    type: string
+                                          matchLabels:
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                      namespaces:
+                                        type: array
+                                        items:
+                                          type: string
+                                      matchLabelKeys:
+                                        type: array
+                                        items:
+                                          type: string
+                                      mismatchLabelKeys:
+                                        type: array
+                                        items:
+                                          type: string
+                        podAntiAffinity:
+                          type: object
+                          description: Other Pods next to which the Pods must not or should not run.
+                          properties:
+                            requiredDuringSchedulingIgnoredDuringExecution:
+                              type: array
+                              items:
+                                type: object
+                                required:
+                                  - topologyKey
+                                properties:
+                                  topologyKey:
+                                    type: string
+                                  labelSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaceSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaces:
+                                    type: array
+                                    items:
+                                      type: string
+                                  matchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                                  mismatchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                            preferredDuringSchedulingIgnoredDuringExecution:
+                              type: array
+                              items:
+                                type: object
+                                required:
+                                  - weight
+                                  - podAffinityTerm
+                                properties:
+                                  weight:
+                                    type: integer
+                                    format: int32
+                                  podAffinityTerm:
+                                    type: object
+                                    required:
+                                      - topologyKey
+                                    properties:
+                                      topologyKey:
+                                        type: string
+                                      labelSelector:
+                                        type: object
+                                        properties:
+                                          matchExpressions:
+                                            type: array
+                                            items:
+                                              type: object
+                                              required:
+                                                - key
+                                                - operator
+                                              properties:
+                                                key:
+                                                  type: string
+                                                operator:
+                                                  type: string
+                                                values:
+                                                  type: array
+                                                  items:
+                                                    type: string
+                                          matchLabels:
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                      namespaceSelector:
+                                        type: object
+                                        properties:
+                                          matchExpressions:
+                                            type: array
+                                            items:
+                                              type: object
+                                              required:
+                                                - key
+                                                - operator
+                                              properties:
+                                                key:
+                                                  type: string
+                                                operator:
+                                                  type: string
+                                                values:
+                                                  type: array
+                                                  items:
+                                                    type: string
+                                          matchLabels:
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                      namespaces:
+                                        type: array
+                                        items:
+                                          type: string
+                                      matchLabelKeys:
+                                        type: array
+                                        items:
+                                          type: string
+                                      mismatchLabelKeys:
+                                        type: array
+                                        items:
+                                          type: string
+                        tolerations:
+                          type: array
+                          description: Node taints that the Pods tolerate.
+                          items:
+                            type: object
+                            properties:
+                              key:
+                                type: string
+                              operator:
+                                type: string
+                              value:
+                                type: string
+                              effect:
+                                type: string
+                              tolerationSeconds:
+                                type: integer
+                                format: int64
+                        topologySpreadConstraints:
+                          type: array
+                          description: How evenly the Pods spread over the values of a node label.
+                          items:
+                            type: object
+                            required:
+                              - topologyKey
+                              - maxSkew
+                              - whenUnsatisfiable
+                            properties:
+                              topologyKey:
+                                type: string
+                              maxSkew:
+                                type: integer
+                                format: int32
+                              whenUnsatisfiable:
+                                type: string
+                              labelSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              matchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                              minDomains:
+                                type: integer
+                                format: int32
+                              nodeAffinityPolicy:
+                                type: string
+                              nodeTaintsPolicy:
+                                type: string
+                    resources:
+                      type: object
+                      description: Requests and limits of each RGW.
+                      nullable: true
+                      properties:
+                        limits:
+                          type: object
+                          additionalProperties:
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            x-kubernetes-int-or-string: true
+                            pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                        requests:
+                          type: object
+                          additionalProperties:
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            x-kubernetes-int-or-string: true
+                            pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                        claims:
+                          type: array
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            type: object
+                            required:
+                              - name
+                            properties:
+                              name:
+                                type: string
+                              request:
+                                type: string
+                    annotations:
+                      type: object
+                      description: Annotations of the RGW Pods.
+                      nullable: true
+                      additionalProperties:
+                        type: string
+                    labels:
+                      type: object
+                      description: Labels of the RGW Pods.
+                      nullable: true
+                      additionalProperties:
+                        type: string
+                    priorityClassName:
+                      type: string
+                      description: Priority class of the RGW Pods.
+                    hostNetwork:
+                      type: boolean
+                      description: Run the RGWs on the network of their nodes. Defaults to the CephCluster's network.
+                      nullable: true
+                    service:
+                      type: object
+                      description: The Service in front of the RGWs.
+                      nullable: true
+                      properties:
+                        annotations:
+                          type: object
+                          description: Annotations of the Service.
+                          nullable: true
+                          additionalProperties:
+                            type: string
+                        labels:
+                          type: object
+                          description: Labels of the Service.
+                          nullable: true
+                          additionalProperties:
+                            type: string
+                    dashboardEnabled:
+                      type: boolean
+                      description: Let Ceph's dashboard manage this store. Defaults to true.
+                      nullable: true
+                    disableMultisiteSyncTraffic:
+                      type: boolean
+                      description: These RGWs only serve clients; those of another store replicate the zone.
+                    externalRgwEndpoints:
+                      type: array
+                      description: RGWs that run elsewhere. The operator then creates neither pools nor Pods, and uses the first endpoint.
+                      nullable: true
+                      items:
+                        type: object
+                        properties:
+                          ip:
+                            type: string
+                            description: IP address of an RGW.
+                          hostname:
+                            type: string
+                            description: DNS name of an RGW; it takes precedence over ip.
+                    rgwConfig:
+                      type: object
+                      description: Ceph options of the RGWs, stored in Ceph's configuration. Most take effect without a restart.
+                      nullable: true
+                      additionalProperties:
+                        type: string
+                    rgwConfigFromSecret:
+                      type: object
+                      description: Like rgwConfig, with values from Secrets.
+                      nullable: true
+                      additionalProperties:
+                        type: object
+                        required:
+                          - key
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the Secret.
+                            default: ""
+                          key:
+                            type: string
+                            description: Key in the Secret.
+                          optional:
+                            type: boolean
+                            description: Whether the Secret or its key may be missing.
+                    rgwCommandFlags:
+                      type: object
+                      description: Ceph options on the command line of the RGWs. A change restarts them.
+                      nullable: true
+                      additionalProperties:
+                        type: string
+                    additionalVolumeMounts:
+                      type: array
+                      description: Volumes with files that options of the RGWs name.
+                      items:
+                        type: object
+                        required:
+                          - subPath
+                          - volumeSource
+                        properties:
+                          subPath:
+                            type: string
+                            description: Folder below /var/rgw at which the volume is mounted.
+                            minLength: 1
+                            pattern: ^[^:]+$
+                          volumeSource:
+                            type: object
+                            description: "The volume, as in a Pod: secret, configMap, projected, hostPath, emptyDir or persistentVolumeClaim."
+                            x-kubernetes-preserve-unknown-fields: true
+                    opsLogSidecar:
+                      type: object
+                      description: Add a container `ops-log`, which prints a line of JSON for each request.
+                      nullable: true
+                      properties:
+                        resources:
+                          type: object
+                          description: Requests and limits of the container.
+                          properties:
+                            limits:
+                              type: object
+                              additionalProperties:
+                                anyOf:
+                                  - type: integer
+                                  - type: string
+                                x-kubernetes-int-or-string: true
+                                pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                            requests:
+                              type: object
+                              additionalProperties:
+                                anyOf:
+                                  - type: integer
+                                  - type: string
+                                x-kubernetes-int-or-string: true
+                                pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                            claims:
+                              type: array
+                              x-kubernetes-list-type: map
+                              x-kubernetes-list-map-keys:
+                                - name
+                              items:
+                                type: object
+                                required:
+                                  - name
+                                properties:
+                                  name:
+                                    type: string
+                                  request:
+                                    type: string
+                    readAffinity:
+                      type: object
+                      description: The OSD from which an RGW reads. Requires Ceph 20.
+                      required:
+                        - type
+                      properties:
+                        type:
+                          type: string
+                          description: The nearest OSD (localize), any OSD (balance), or the primary (default).
+                          enum:
+                            - localize
+                            - balance
+                            - default
+                protocols:
+                  type: object
+                  description: The APIs of the RGWs.
+                  properties:
+                    enableAPIs:
+                      type: array
+                      description: The APIs that the RGWs serve. Defaults to all. Users and claims require admin.
+                      nullable: true
+                      items:
+                        type: string
+                        enum:
+                          - s3
+                          - s3website
+                          - swift
+                          - swift_auth
+                          - admin
+                          - sts
+                          - iam
+                          - notifications
+                    s3:
+                      type: object
+                      description: Settings of S3.
+                      nullable: true
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: Deprecated; use enableAPIs instead.
+                          nullable: true
+                        authUseKeystone:
+                          type: boolean
+                          description: Keystone checks the keys of S3 requests.
+                          nullable: true
+                    swift:
+                      type: object
+                      description: Settings of Swift.
+                      nullable: true
+                      properties:
+                        accountInUrl:
+                          type: boolean
+                          description: The URLs of Swift contain the account.
+                          nullable: true
+                        urlPrefix:
+                          type: string
+                          description: First part of the path of Swift's URLs. Defaults to swift; `/` disables S3.
+                          nullable: true
+                        versioningEnabled:
+                          type: boolean
+                          description: Enable Swift's versions of objects.
+                          nullable: true
+                auth:
+                  type: object
+                  description: Authentication in addition to RGW's own users.
+                  properties:
+                    keystone:
+                      type: object
+                      description: Authentication by OpenStack Keystone.
+                      nullable: true
+                      required:
+                        - url
+                        - serviceUserSecretName
+                        - acceptedRoles
+                      properties:
+                        url:
+                          type: string
+                          description: URL of Keystone.
+                        serviceUserSecretName:
+                          type: string
+                          description: "Secret with the OpenStack variables of the user as which the RGWs call Keystone: OS_USERNAME, OS_PASSWORD …"
+                        acceptedRoles:
+                          type: array
+                          description: Roles whose users may send requests.
+                          items:
+                            type: string
+                        implicitTenants:
+                          type: string
+                          description: "Give each new user a tenant of its own: true, false, swift or s3."
+                        tokenCacheSize:
+                          type: integer
+                          description: Number of tokens that each RGW caches.
+                          nullable: true
+                        revocationInterval:
+                          type: integer
+                          description: No effect; Ceph has no such option anymore.
+                          nullable: true
+                zone:
+                  type: object
+                  description: The multisite zone that the RGWs serve. The zone then has the pools.
+                  nullable: true
+                  required:
+                    - name
+                  properties:
+                    name:
+                      type: string
+                      description: Name of a CephObjectZone in this namespace.
+                healthCheck:
+                  type: object
+                  description: Probes of the RGWs.
+                  nullable: true
+                  properties:
+                    startupProbe:
+                      type: object
+                      description: Startup probe of the RGWs.
+                      properties:
+                        disabled:
+                          type: boolean
+                          description: Disable this probe.
+                        probe:
+                          type: object
+                          description: Timing and thresholds of the probe. The operator sets the command or request that it runs.
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              format: int32
+                            periodSeconds:
+                              type: integer
+                              format: int32
+                            timeoutSeconds:
+                              type: integer
+                              format: int32
+                            successThreshold:
+                              type: integer
+                              format: int32
+                            failureThreshold:
+                              type: integer
+                              format: int32
+                            terminationGracePeriodSeconds:
+                              type: integer
+                              format: int64
+                            exec:
+                              type: object
+                              properties:
+                                command:
+                                  type: array
+                                  items:
+                                    type: string
+                            httpGet:
+                              type: object
+                              required:
+                                - port
+                              properties:
+                                host:
+                                  type: string
+                                path:
+                                  type: string
+                                port:
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                                  x-kubernetes-int-or-string: true
+                                scheme:
+                                  type: string
+                                httpHeaders:
+                                  type: array
+                                  items:
+                                    type: object
+                                    required:
+                                      - name
+                                      - value
+                                    properties:
+                                      name:
+                                        type: string
+                                      value:
+                                        type: string
+                            tcpSocket:
+                              type: object
+                              required:
+                                - port
+                              properties:
+                                host:
+                                  type: string
+                                port:
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                                  x-kubernetes-int-or-string: true
+                            grpc:
+                              type: object
+                              required:
+                                - port
+                              properties:
+                                port:
+                                  type: integer
+                                  format: int32
+                                service:
+                                  type: string
+                    readinessProbe:
+                      type: object
+                      description: Readiness probe of the RGWs.
+                      x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        disabled:
+                          type: boolean
+                          description: Disable this probe.
+                        probe:
+                          type: object
+                          description: Timing and thresholds of the probe. The operator sets the command or request that it runs.
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              format: int32
+                            periodSeconds:
+                              type: integer
+                              format: int32
+                            timeoutSeconds:
+                              type: integer
+                              format: int32
+                            successThreshold:
+                              type: integer
+                              format: int32
+                            failureThreshold:
+                              type: integer
+                              format: int32
+                            terminationGracePeriodSeconds:
+                              type: integer
+                              format: int64
+                            exec:
+                              type: object
+                              properties:
+                                command:
+                                  type: array
+                                  items:
+                                    type: string
+                            httpGet:
+                              type: object
+                              required:
+                                - port
+                              properties:
+                                host:
+                                  type: string
+                                path:
+                                  type: string
+                                port:
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                                  x-kubernetes-int-or-string: true
+                                scheme:
+                                  type: string
+                                httpHeaders:
+                                  type: array
+                                  items:
+                                    type: object
+                                    required:
+                                      - name
+                                      - value
+                                    properties:
+                                      name:
+                                        type: string
+                                      value:
+                                        type: string
+                            tcpSocket:
+                              type: object
+                              required:
+                                - port
+                              properties:
+                                host:
+                                  type: string
+                                port:
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                                  x-kubernetes-int-or-string: true
+                            grpc:
+                              type: object
+                              required:
+                                - port
+                              properties:
+                                port:
+                                  type: integer
+                                  format: int32
+                                service:
+                                  type: string
+                security:
+                  type: object
+                  description: Encryption of objects and connections.
+                  nullable: true
+                  properties:
+                    kms:
+                      type: object
+                      description: The Vault with the keys that clients name in their requests (SSE-KMS).
+                      nullable: true
+                      properties:
+                        connectionDetails:
+                          type: object
+                          description: "Connection settings: KMS_PROVIDER (vault), VAULT_ADDR, VAULT_SECRET_ENGINE, VAULT_BACKEND_PATH …"
+                          nullable: true
+                          additionalProperties:
+                            type: string
+                        tokenSecretName:
+                          type: string
+                          description: Secret whose key `token` has the token for Vault.
+                    s3:
+                      type: object
+                      description: The Vault in which the RGWs manage keys themselves (SSE-S3).
+                      nullable: true
+                      properties:
+                        connectionDetails:
+                          type: object
+                          description: "Connection settings: KMS_PROVIDER (vault), VAULT_ADDR, VAULT_SECRET_ENGINE, VAULT_BACKEND_PATH …"
+                          nullable: true
+                          additionalProperties:
+                            type: string
+                        tokenSecretName:
+                          type: string
+                          description: Secret whose key `token` has the token for Vault.
+                    keyRotation:
+                      type: object
+                      description: No effect; accepted for compatibility with Rook.
+                      nullable: true
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: No effect.
+                          default: false
+                        schedule:
+                          type: string
+                          description: No effect.
+                    sslOptions:
+                      type: object
+                      description: Options of TLS.
+                      properties:
+                        defaultWorkarounds:
+                          type: boolean
+                          description: Work around known faults of TLS clients.
+                        noCompression:
+                          type: boolean
+                          description: Disable the compression of TLS.
+                        singleDiffieHellmanUse:
+                          type: boolean
+                          description: Create a new Diffie-Hellman key for each connection.
+                        sslv2:
+                          type: boolean
+                          description: Allow SSL 2.
+                        sslv3:
+                          type: boolean
+                          description: Allow SSL 3.
+                        tlsv1_0:
+                          type: boolean
+                          description: Allow TLS 1.0.
+                        tlsv1_1:
+                          type: boolean
+                          description: Allow TLS 1.1.
+                        tlsv1_2:
+                          type: boolean
+                          description: Allow TLS 1.2. Defaults to true.
+                    ciphers:
+                      type: array
+                      description: Ciphers for TLS 1.2 and earlier, by OpenSSL's names.
+                      maxItems: 1000
+                      items:
+                        type: string
+                    cipherSuites:
+                      type: array
+                      description: Cipher suites for TLS 1.3.
+                      maxItems: 1000
+                      items:
+                        type: string
+                    tlsGroups:
+                      type: array
+                      description: Groups for the key exchange of TLS.
+                      maxItems: 1000
+                      items:
+                        type: string
+                allowUsersInNamespaces:
+                  type: array
+                  description: Other namespaces whose CephObjectStoreUsers may use this store; `*` allows all.
+                  items:
+                    type: string
+                hosting:
+                  type: object
+                  description: DNS names of the store.
+                  nullable: true
+                  properties:
+                    advertiseEndpoint:
+                      type: object
+                      description: The endpoint that users, claims and other zones get. Defaults to the Service.
+                      nullable: true
+                      required:
+                        - dnsName
+                        - port
+                        - useTls
+                      properties:
+                        dnsName:
+                          type: string
+                          description: DNS name of the endpoint.
+                          minLength: 1
+                        port:
+                          type: integer
+                          description: Port of the endpoint.
+                          format: int32
+                          minimum: 1
+                          maximum: 65535
+                        useTls:
+                          type: boolean
+                          description: Whether the endpoint uses HTTPS.
+                    dnsNames:
+                      type: array
+                      description: "Further DNS names of the store. Clients may put a bucket's name before each: `<bucket>.<name>`."
+                      items:
+                        type: string
+                defaultRealm:
+                  type: boolean
+                  description: Make the store's realm Ceph's default, which radosgw-admin uses without options.
+            status:
+              type: object
+              description: Observed state of the object store. Only the operator writes it.
+              properties:
+                phase:
+                  type: string
+                  description: "Summary of the conditions: Ready, Progressing, Failure or Deleting."
+                observedGeneration:
+                  type: integer
+                  description: Generation of the spec that this status describes.
+                  format: int64
+                conditions:
+                  type: array
+                  description: "Ready: the object matches its spec. Progressing: the operator is still working towards it."
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: "Machine-readable reason: one word."
+                      message:
+                        type: string
+                        description: Human-readable explanation.
+                      observedGeneration:
+                        type: integer
+                        description: Generation of the spec that the condition describes.
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: Time when the status last changed.
+                        format: date-time
+                      lastHeartbeatTime:
+                        type: string
+                        description: Time when the operator last checked the condition.
+                        format: date-time
+                cephx:
+                  type: object
+                  description: Key generations, as last written by Rook. This operator does not update them.
+                  x-kubernetes-preserve-unknown-fields: true
+                  properties: {}
+                message:
+                  type: string
+                  description: Not written; accepted for compatibility with Rook.
+                info:
+                  type: object
+                  description: "URLs of the store: `endpoint`, and `secureEndpoint` if it has both HTTP and HTTPS."
+                  nullable: true
+                  additionalProperties:
+                    type: string
+                endpoints:
+                  type: object
+                  description: All URLs of the store.
+                  properties:
+                    insecure:
+                      type: array
+                      description: URLs with HTTP.
+                      nullable: true
+                      items:
+                        type: string
+                    secure:
+                      type: array
+                      description: URLs with HTTPS.
+                      nullable: true
+                      items:
+                        type: string
+                replicas:
+                  type: integer
+                  description: Number of RGW Pods.
+                  format: int32
+                selector:
+                  type: string
+                  description: Label selector of the RGW Pods, for autoscalers.
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
   name: cephnfses.ceph.rook.io
 spec:
   group: ceph.rook.io

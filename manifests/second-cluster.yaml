@@ -82,6 +82,7 @@ rules:
         cephfilesystems/finalizers,
         cephfilesystemsubvolumegroups/finalizers,
         cephnfses/finalizers,
+        cephobjectstores/finalizers,
       ]
     verbs: [update]
 ---

@@ -2,7 +2,7 @@ import type { Deployment, Pod } from "../kube/index.ts";
 import type { DaemonType } from "./daemon-type.ts";
 import { deploymentTrouble } from "./diagnosis/daemon-trouble.ts";
 import { sayTrouble } from "./diagnosis/trouble.ts";
-import { hasEnded, isReady, readySince, timeOfDay } from "./pod/pods.ts";
+import { hasEnded, isReady, isRolling, readySince, timeOfDay } from "./pod/pods.ts";
 
 /** A daemon as Ceph reports it. */
 export interface InCeph {
@@ -18,6 +18,8 @@ export interface DaemonView {
   readonly found: Deployment | undefined;
   /** Its current Pod; see `currentPod`. */
   readonly pod: Pod | undefined;
+  /** For a daemon with several Pods: one that is not ready, if there is one. */
+  readonly lagging?: Pod | undefined;
   /** Undefined for a type that Ceph does not list. */
   readonly inCeph: InCeph | undefined;
   /** Whether its Pod has the newest template and is ready, and Ceph lists it without a transition. */
@@ -34,15 +36,17 @@ export function currentPod(pods: readonly Pod[]): Pod | undefined {
 /** What keeps a daemon from being back; undefined if it is back. `now` in milliseconds since 1970. */
 export function explainAway(
   { type, fields }: DaemonType,
-  { name, isBack, found, pod, inCeph }: DaemonView,
+  { name, isBack, found, pod: current, lagging, inCeph }: DaemonView,
   now: number,
 ): string | undefined {
   if (isBack) return undefined;
   if (found === undefined) return `${type} ${name} is being created`;
+  const pod = lagging ?? current;
   const it = `${type} ${name}${pod?.spec?.nodeName === undefined ? "" : ` on ${pod.spec.nodeName}`}`;
   const trouble = deploymentTrouble(found, pod === undefined ? [] : [pod], { now, fields });
   if (trouble !== undefined) return `${it} ${sayTrouble(trouble, now)}`;
   if (pod === undefined) return `${it} has no Pod`;
+  if (isRolling(found) && isReady(pod)) return undefined;
   const state = inCeph?.isListed === false ? "not registered in Ceph yet" : (inCeph?.transition ?? "not ready");
   return `${it} is ${state} (since ${timeOfDay(readySince(pod))})`;
 }

@@ -12,6 +12,7 @@ import { clusterKind } from "./ceph-cluster/kind.ts";
 import { filesystemKind } from "./ceph-filesystem/kind.ts";
 import { subvolumeGroupKind } from "./ceph-filesystem-subvolume-group/kind.ts";
 import { nfsKind } from "./ceph-nfs/kind.ts";
+import { objectStoreKind } from "./ceph-object-store/kind.ts";
 import { notReconciled } from "./not-reconciled.ts";
 
 /** The kinds that belong to a CephCluster. CONTRIBUTING.md describes how to add one. */
@@ -21,6 +22,7 @@ export const childKinds: readonly (KindDefinition & ChildParts<ChildObject>)[] =
   radosNamespaceKind,
   filesystemKind,
   subvolumeGroupKind,
+  objectStoreKind,
   nfsKind,
 ];
 

@@ -61,7 +61,7 @@ export interface DaemonsSeen extends LaterImages {
 export async function observeDaemons<T extends KubeObject>(
   world: ChildWorld<T>,
   { kube, live, ceph }: Act,
-  { kind, type, labels }: ChildDaemons<T>,
+  { kind, type, labels }: Pick<ChildDaemons<T>, "kind" | "type" | "labels">,
 ): Promise<DaemonsSeen> {
   const { namespace, name, object, cluster, now } = world;
   const ofCluster = { namespace, labels: { rook_cluster: namespace } };

@@ -27,6 +27,8 @@ export interface ChildParts<T extends ChildObject>
     Omit<KindDefinition<T>, "events" | "triggers" | "intervalFor" | "traits" | "withoutEffect" | "work" | "gone"> {
   /** Rook's equivalent of `DeletionIsBlocked` for this kind, with its two reasons. */
   readonly deletionCondition?: DeletionCondition;
+  /** Triggers for objects that it reads and does not own. */
+  readonly moreTriggers?: KindDefinition["triggers"];
 }
 
 /** Kinds that the operator reads to find the Ceph cluster of a namespace. */
@@ -47,12 +49,13 @@ export function defineChildKind<T extends ChildObject>(child: ChildParts<T>): Re
   return {
     ...child,
     reads: [...cluster, ...reads],
-    triggers: ({ triggerNamespace }) => [
+    triggers: (context) => [
       ...reads.map((read) => triggerOwner(read.kind, kind)),
       triggerViewed(CephCluster, clusterView, ({ metadata }) => {
-        triggerNamespace(metadata.namespace ?? "");
+        context.triggerNamespace(metadata.namespace ?? "");
         return [];
       }),
+      ...(child.moreTriggers?.(context) ?? []),
     ],
     intervalFor: ({ status }) => (status?.phase === "Ready" ? 30_000 : 10_000),
     traits: childTraits(child),

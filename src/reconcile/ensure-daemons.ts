@@ -6,7 +6,7 @@ import { type BuiltImage, daemonFinder, imageOfDeployment } from "../daemons/ima
 import { keyTypeOf } from "../daemons/key-type.ts";
 import { hasBudgets } from "../daemons/pod/has-budgets.ts";
 import { ownedBy } from "../daemons/pod/metadata.ts";
-import { isReady, isSettled, youngest } from "../daemons/pod/pods.ts";
+import { hasEnded, isReady, isRolling, isSettled, youngest } from "../daemons/pod/pods.ts";
 import { sayHold } from "../daemons/rollout/explain.ts";
 import { type Rollout, rollOut } from "../daemons/rollout/roll-out.ts";
 import { isOwnedBy, type KubeObject, Node, PodDisruptionBudget, rejectionOf } from "../kube/index.ts";
@@ -63,7 +63,9 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
     const found = seen.own.find((each) => find(each)?.id === name);
     const inCeph = options.inCeph?.(name);
     const isBack = found !== undefined && isSettled(found, false) && inCeph?.isListed !== false && inCeph?.transition === undefined;
-    return { name, found, pod: currentPod(seen.pods.filter((each) => find(each)?.id === name)), inCeph, isBack };
+    const pods = seen.pods.filter((each) => find(each)?.id === name);
+    const lagging = isRolling(found) ? currentPod(pods.filter((each) => !isReady(each) && !hasEnded(each))) : undefined;
+    return { name, found, pod: currentPod(pods), lagging, inCeph, isBack };
   });
   const managed = all.filter(({ name }) => !seen.unmanaged.has(name));
 
@@ -84,7 +86,7 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
   const open = managed.filter(({ name, isBack }) => !isBack || rollout.pending.includes(`${type.type}.${name}`));
   const pods = managed.flatMap(({ pod }) => pod ?? []);
   const again = rollout.held?.recheckAfterMs ?? recheckDelay(pods.length < managed.length ? undefined : youngest(pods), world.now);
-  const reason = rollout.progress === undefined ? reasons.starting : reasons.updating;
+  const reason = isUpdating(all, rollout) ? reasons.updating : reasons.starting;
   const outcome = open.length === 0 ? done : waiting(reason, explainProgress(world, daemons, { all, open, rollout }, options), again);
   const rejected = [...rejectedKeys.flat(), ...(rollout.rejected ?? [])];
   return withRejections<R | "StepFailed">(withRejections(outcome, reason, rejected), "StepFailed", rejectedBudget);
@@ -150,6 +152,20 @@ async function ensureBudget(
   return [];
 }
 
+/** Whether the operator changes a Deployment, or Kubernetes replaces the Pods of one that has several. */
+function isUpdating(all: readonly DaemonView[], { progress }: Rollout<unknown>): boolean {
+  return (
+    progress !== undefined ||
+    all.some(({ found }) => isRolling(found) && (found?.status?.updatedReplicas ?? 0) < (found?.status?.replicas ?? 0))
+  );
+}
+
+/** The ready Pods with the wanted template, of a Deployment with several. */
+function replacedPods({ found }: DaemonView, { progress }: Rollout<unknown>): number {
+  const { updatedReplicas = 0, unavailableReplicas = 0 } = found?.status ?? {};
+  return progress === undefined ? Math.max(0, updatedReplicas - unavailableReplicas) : 0;
+}
+
 /** The progress of `all` daemons, and the obstacle of each `open` one. */
 function explainProgress<T extends KubeObject, Hold>(
   { name, now }: ChildWorld<T>,
@@ -161,11 +177,14 @@ function explainProgress<T extends KubeObject, Hold>(
   }: { readonly all: readonly DaemonView[]; readonly open: readonly DaemonView[]; readonly rollout: Rollout<AnyHold<Hold>> },
   { stopping }: DaemonOptions<Hold>,
 ): string {
-  const { progress, held, rejected } = rollout;
-  const head =
-    progress === undefined
-      ? `Starting ${plural} of ${name}: ${all.filter(({ isBack }) => isBack).length} of ${all.length} running`
-      : `Updating ${plural} of ${name}: ${all.length - open.length} of ${all.length} updated`;
+  const { held, rejected } = rollout;
+  const podsOf = (views: readonly DaemonView[], count: (view: DaemonView) => number) => views.reduce((sum, each) => sum + count(each), 0);
+  const total = podsOf(all, ({ found }) => (isRolling(found) ? (found?.spec?.replicas ?? 1) : 1));
+  const running = podsOf(all, ({ found, isBack }) => (isRolling(found) ? (found?.status?.availableReplicas ?? 0) : Number(isBack)));
+  const updated = podsOf(all, (view) => (isRolling(view.found) ? replacedPods(view, rollout) : Number(!open.includes(view))));
+  const head = isUpdating(all, rollout)
+    ? `Updating ${plural} of ${name}: ${updated} of ${total} updated`
+    : `Starting ${plural} of ${name}: ${running} of ${total} running`;
   const explainHold = (hold: AnyHold<Hold>) =>
     "own" in hold ? (stopping?.explain(hold.own) ?? "") : `the ${hold.first} daemons restart first; see the CephCluster`;
   // a Deployment that the API server rejects is not being created

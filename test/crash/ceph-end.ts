@@ -5,6 +5,7 @@ import { hasQuorum } from "../../src/simceph/state/observe.ts";
 import type { SimFilesystem } from "../../src/simceph/state/sim-filesystem.ts";
 import type { SimState } from "../../src/simceph/state/sim-state.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
+import { sayS3Key } from "./key-mask.ts";
 import type { Mask } from "./mask.ts";
 
 type Shown = Readonly<Record<string, unknown>>;
@@ -14,7 +15,7 @@ type Shown = Readonly<Record<string, unknown>>;
  * asked last.
  */
 export function cephEnd(sim: SimCluster, state: SimState, mask: Mask): Readonly<Record<string, Shown>> {
-  return { ...(hasQuorum(state) ? whatRuns(state, mask) : {}), ...whatIsKept(sim, state, mask) };
+  return { ...(hasQuorum(state) ? whatRuns(state, mask) : {}), ...whatIsKept(sim, state, mask), ...objectStorage(state) };
 }
 
 function whatRuns(state: SimState, mask: Mask): Readonly<Record<string, Shown>> {
@@ -74,7 +75,10 @@ function whatIsKept(sim: SimCluster, state: SimState, mask: Mask): Readonly<Reco
       ]),
     ),
     config: Object.fromEntries(
-      [...state.config.values()].map(({ section, mask: where, name, value }) => [`${section}/${where}/${name}`, value]),
+      [...state.config.values()].map(({ section, mask: where, name, value }) => [
+        `${section}/${where}/${name}`,
+        sayS3Key(state, value) ?? value,
+      ]),
     ),
     configKeys: Object.fromEntries([...state.configKeys].map(([name, value]) => [name, value.length > 200 ? "a long value" : value])),
     flags: {
@@ -104,6 +108,28 @@ function whatIsKept(sim: SimCluster, state: SimState, mask: Mask): Readonly<Reco
     profiles: Object.fromEntries(state.erasureCodeProfiles),
     filesystems: Object.fromEntries([...state.fsMap.filesystems.values()].map((each) => [each.name, shownFilesystem(each, poolName)])),
     mutes: Object.fromEntries(state.mutes),
+  };
+}
+
+/** Realms and what is in them, without keys and without the number of commits. */
+function objectStorage(state: SimState): Readonly<Record<string, Shown>> {
+  const { rgw, realmData } = state;
+  const shown = <T>(all: ReadonlyMap<string, T> | undefined, show: (entry: T) => unknown): Shown =>
+    Object.fromEntries([...(all ?? [])].map(([name, entry]) => [name, show(entry)]));
+  const filled = new Map([...(realmData ?? [])].filter(([, { users, buckets }]) => users.size + buckets.size > 0));
+  return {
+    periods: shown(rgw?.periods, ({ period_map, realm_id }) => ({ ...period_map, isDefault: realm_id === rgw?.defaultRealm })),
+    zonegroups: shown(rgw?.zonegroups, (group) => group),
+    zones: shown(rgw?.zones, ({ domain_root, placement_pools, system_key: { access_key } }) => ({
+      domain_root,
+      placement_pools,
+      system_key: access_key && (sayS3Key(state, access_key) ?? "<a key of no user here>"),
+    })),
+    realms: shown(filled, ({ users, buckets, accounts }) => ({
+      users: shown(users, (user) => ({ ...user, keys: user.keys.length })),
+      buckets: shown(buckets, (bucket) => bucket),
+      accounts: shown(accounts, (account) => account),
+    })),
   };
 }
 

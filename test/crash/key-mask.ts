@@ -40,8 +40,16 @@ function sayValue(own: SimState | undefined, others: readonly SimState[]): (fiel
     const keyring = parseKeyring(plain);
     if (keyring.length > 0) return keyring.map(({ entity, key }) => `${entity} with ${sayKey(key, entity)}`).join(", ");
     if (cephxKeyType(plain) !== undefined) return sayKey(plain);
-    if (field !== "password") return plain;
+    if (field !== "password") return sayS3Key(own, plain) ?? plain;
     const user = [...(own?.dashboardUsers ?? [])].find(([, password]) => password === plain)?.[0];
     return user === undefined ? "<a password that the dashboard does not know>" : `<the password of ${user}>`;
   };
+}
+
+/** Shows a key of a user of an object store as whose it is; undefined for any other text. */
+export function sayS3Key(state: SimState | undefined, text: string): string | undefined {
+  for (const { users } of state?.realmData?.values() ?? [])
+    for (const { user, access_key, secret_key } of [...users.values()].flatMap(({ keys }) => keys))
+      if (text === access_key || text === secret_key) return `<the ${text === access_key ? "access" : "secret"} key of ${user}>`;
+  return undefined;
 }

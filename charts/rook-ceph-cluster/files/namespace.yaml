@@ -145,6 +145,7 @@ rules:
       - cephfilesystems/finalizers
       - cephfilesystemsubvolumegroups/finalizers
       - cephnfses/finalizers
+      - cephobjectstores/finalizers
     verbs:
       - update
 ---

@@ -33,6 +33,8 @@ export interface DaemonParts {
    * Deployment.
    */
   readonly replicas?: 0;
+  /** For a daemon whose Pods share one key and serve side by side: their number. Kubernetes then replaces them one at a time. */
+  readonly instances?: number;
   /** Labels of the Deployment and its Pods. */
   readonly labels: Readonly<Record<string, string>>;
   /** Additional labels of the Deployment alone, whose change restarts no daemon; none if absent. */
@@ -59,8 +61,11 @@ export interface DaemonParts {
   readonly volumes: readonly Volume[];
 }
 
+/** Without an additional Pod, which may find no node. */
+const oneAtATime = { type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } } as const;
+
 /**
- * A daemon's Deployment: one Pod with one container, which never runs at the same time as its successor.
+ * A daemon's Deployment: one Pod with one container, which never runs at the same time as its successor, unless it has `instances`.
  *
  * @example daemonDeployment(context, { type: mdsType, id: "myfs-a", name: "rook-ceph-mds-myfs-a", image, labels, settings, … })
  */
@@ -75,6 +80,7 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): De
     spec: {
       ...(parts.replicas === undefined ? {} : { replicas: parts.replicas }),
       strategy: { type: "Recreate" },
+      ...(parts.instances === undefined ? {} : { replicas: parts.instances, strategy: oneAtATime }),
       revisionHistoryLimit: 3,
       selector: { matchLabels: { ...daemonSelector(type, context.namespace, id), ...parts.selector } },
       template: templateOf(settings, {

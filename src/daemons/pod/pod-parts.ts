@@ -201,8 +201,7 @@ export function probesOf(
   const socket = `/run/ceph/ceph-${type}.${id}.asok`;
   const ask = ["python3", "-E", "-S", "-c", adminSocketScript, socket, question];
   const exec = { command: restFile === undefined ? ask : ["/bin/bash", "-c", `[ -e ${restFile} ] || exec "$@"`, "probe", ...ask] };
-  const make = (settings: ProbeSettings | null | undefined, base: Probe): Probe | undefined =>
-    settings?.disabled === true ? undefined : { ...base, ...withoutHandler(settings?.probe), exec };
+  const make = (settings: ProbeSettings | null | undefined, base: Probe) => changedProbe(settings, { ...base, exec });
   const livenessProbe = make(given.livenessProbe, {
     initialDelaySeconds: 10,
     periodSeconds: 10,
@@ -218,6 +217,11 @@ export function probesOf(
     failureThreshold: startupFailures,
   });
   return { ...(livenessProbe ? { livenessProbe } : {}), ...(startupProbe ? { startupProbe } : {}) };
+}
+
+/** A probe with the user's changes of its timing; undefined if the user disables it. */
+export function changedProbe(settings: ProbeSettings | null | undefined, base: Probe): Probe | undefined {
+  return settings?.disabled === true ? undefined : { ...base, ...withoutHandler(settings?.probe) };
 }
 
 function withoutHandler(probe: Probe | undefined): Probe {

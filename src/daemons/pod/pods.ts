@@ -53,6 +53,11 @@ export function isSettled(deployment: Deployment, serves: boolean): boolean {
   );
 }
 
+/** Whether the Deployment's Pods serve side by side, and Kubernetes replaces them one at a time. */
+export function isRolling(deployment: Deployment | undefined): boolean {
+  return deployment?.spec?.strategy?.type === "RollingUpdate";
+}
+
 /** `12:04:31Z`, for messages. */
 export function timeOfDay(at: number): string {
   return `${new Date(at).toISOString().slice(11, 19)}Z`;

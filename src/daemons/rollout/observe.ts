@@ -2,7 +2,7 @@ import type { Deployment, Pod } from "../../kube/index.ts";
 import type { DaemonType } from "../daemon-type.ts";
 import { deploymentTrouble } from "../diagnosis/daemon-trouble.ts";
 import { appOf } from "../labels.ts";
-import { isReady, isSettled } from "../pod/pods.ts";
+import { isReady, isRolling, isSettled } from "../pod/pods.ts";
 import type { DaemonState } from "./decide.ts";
 import { lackOf } from "./lack.ts";
 
@@ -62,8 +62,10 @@ export function statesOf(
     // a change fixes neither a lost node nor a Pod that is stuck terminating: both stay out of the diagnosis
     const staying = own.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
     // a ready Pod has no trouble, whatever terminated it before: during an election Ceph reports no mon, although each may serve
-    const isFine = isBack || (!isScaledDown && (isReplaced || staying.some(isReady)));
-    const trouble = isFine ? undefined : deploymentTrouble(found, staying, { now, fields: type.fields });
+    // of several Pods, each counts: the next change may repair a roll-out that is stuck
+    const judged = isRolling(found) ? staying.filter((pod) => !isReady(pod)) : staying;
+    const isFine = isBack || (!isScaledDown && (isReplaced || judged.some(isReady)));
+    const trouble = isFine ? undefined : deploymentTrouble(found, judged, { now, fields: type.fields });
     return {
       ...known,
       isStopped: isScaledDown,

@@ -7,7 +7,13 @@ import { bucketHandlers } from "./bucket-handlers.ts";
 import { type GatewayCall, type GatewayHandlers, isAtLeast, refusal } from "./gateway-call.ts";
 import { userHandlers } from "./user-handlers.ts";
 
-const handlers: Readonly<GatewayHandlers> = { ...userHandlers, ...bucketHandlers };
+const handlers: Readonly<GatewayHandlers> = { "rgw period get": periodOf, ...userHandlers, ...bucketHandlers };
+
+function periodOf(call: GatewayCall): unknown {
+  const period = call.state.rgw?.periods.get(String(call.command["realm_name"]));
+  if (period === undefined) throw refusal(call, 404, "NoSuchKey");
+  return period;
+}
 
 /** The capability that each part of Admin Ops requires. */
 const capabilities: Readonly<Record<string, string>> = { "/admin/user": "users", "/admin/bucket": "buckets", "/admin/account": "accounts" };

@@ -24,6 +24,10 @@ export const bucketHandlers: Readonly<GatewayHandlers> = {
     call.data.buckets.delete(bucketIn(call, parameter(call, "bucket")).bucket);
     return "";
   },
+  "s3 bucket ls": ({ data, caller }) => {
+    const buckets = bucketsOf(data, ownerFor(caller)).map((name) => `<Bucket><Name>${name}</Name></Bucket>`);
+    return `<ListAllMyBucketsResult><Buckets>${buckets.join("")}</Buckets></ListAllMyBucketsResult>`;
+  },
   "s3 bucket create": (call) => {
     const [bucket, owner, limit] = [nameInPath(call), ownerFor(call.caller), call.caller.max_buckets];
     if (!/^(?!.*(\.\.|\.-|-\.))(?!(\d+\.){3}\d+$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(bucket))

@@ -41,8 +41,8 @@ export const mutants = [
     and: [
       {
         file: "src/pools/ensure-pool.ts",
-        find: "let view = await lookAtPool(ceph, wanted);",
-        put: "let view = await lookAtPool(ceph, wanted);\n  const wasThere = view.pool !== undefined;",
+        find: "let view = await lookAtPool(ceph, wanted, maps);",
+        put: "let view = await lookAtPool(ceph, wanted, maps);\n  const wasThere = view.pool !== undefined;",
       },
     ],
     workload: "create-pool",

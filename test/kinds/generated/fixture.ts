@@ -8,6 +8,7 @@ import { fixture as ofCephBlockPool } from "../ceph-block-pool/fixture.ts";
 import { fixture as ofCephBlockPoolRadosNamespace } from "../ceph-block-pool-rados-namespace/fixture.ts";
 import { fixture as ofCephFilesystem } from "../ceph-filesystem/fixture.ts";
 import { fixture as ofCephFilesystemSubVolumeGroup } from "../ceph-filesystem-subvolume-group/fixture.ts";
+import { fixture as ofCephObjectStore } from "../ceph-object-store/fixture.ts";
 import { fixture as ofCephNFS } from "../ceph-nfs/fixture.ts";
 
 export const all = [
@@ -17,5 +18,6 @@ export const all = [
   ofCephBlockPoolRadosNamespace,
   ofCephFilesystem,
   ofCephFilesystemSubVolumeGroup,
+  ofCephObjectStore,
   ofCephNFS,
 ] as const;

@@ -8,6 +8,7 @@ import { promises as ofCephBlockPool } from "../ceph-block-pool/ready-promises.t
 import { promises as ofCephBlockPoolRadosNamespace } from "../ceph-block-pool-rados-namespace/ready-promises.ts";
 import { promises as ofCephFilesystem } from "../ceph-filesystem/ready-promises.ts";
 import { promises as ofCephFilesystemSubVolumeGroup } from "../ceph-filesystem-subvolume-group/ready-promises.ts";
+import { promises as ofCephObjectStore } from "../ceph-object-store/ready-promises.ts";
 import { promises as ofCephNFS } from "../ceph-nfs/ready-promises.ts";
 
 export const all = [
@@ -17,5 +18,6 @@ export const all = [
   ofCephBlockPoolRadosNamespace,
   ofCephFilesystem,
   ofCephFilesystemSubVolumeGroup,
+  ofCephObjectStore,
   ofCephNFS,
 ] as const;

@@ -7,6 +7,7 @@ import { workloads as ofCephBlockPool } from "../ceph-block-pool/workloads.ts";
 import { workloads as ofCephBlockPoolRadosNamespace } from "../ceph-block-pool-rados-namespace/workloads.ts";
 import { workloads as ofCephFilesystem } from "../ceph-filesystem/workloads.ts";
 import { workloads as ofCephFilesystemSubVolumeGroup } from "../ceph-filesystem-subvolume-group/workloads.ts";
+import { workloads as ofCephObjectStore } from "../ceph-object-store/workloads.ts";
 import { workloads as ofCephNFS } from "../ceph-nfs/workloads.ts";
 
 export const all = [
@@ -15,5 +16,6 @@ export const all = [
   ofCephBlockPoolRadosNamespace,
   ofCephFilesystem,
   ofCephFilesystemSubVolumeGroup,
+  ofCephObjectStore,
   ofCephNFS,
 ] as const;

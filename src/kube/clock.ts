@@ -22,7 +22,9 @@ export function monotonicMs(clock: Pick<Clock, "now" | "monotonic">): number {
 /**
  * The `sleep` that goes with an `after`.
  *
- * @example const clock: Clock = { now: () => Date.now(), after, sleep: sleepBy(after) };
+ * @example
+ * const after: Clock["after"] = (ms, fn) => systemClock.after(ms / 10, fn);
+ * const clock: Clock = { now: () => Date.now(), after, sleep: sleepBy(after) };
  */
 export function sleepBy(after: Clock["after"]): Clock["sleep"] {
   return (ms, signal) =>

@@ -66,7 +66,7 @@ export interface KubeStatus {
  *
  * @example
  * try {
- *   await kube.update(ConfigMap, changed);
+ *   await kube.update(ConfigMap, desired);
  * } catch (error) {
  *   if (!isKubeError(error, "conflict")) throw error;
  * }

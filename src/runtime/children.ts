@@ -14,7 +14,7 @@ export type Draft<T extends KubeObject> = Omit<T, "apiVersion" | "kind" | "metad
 
 /**
  * The children of the object of a pass. Their kinds must be declared with `owns`. Kubernetes deletes them with their owner, so no method
- * takes over an object of somebody else.
+ * takes over an object of another client.
  */
 export interface Children {
   /** Makes a child equal to the draft with server-side apply, and sends nothing if it is. Fields of other clients stay. */
@@ -143,6 +143,6 @@ function checkOwner(child: Stored<KubeObject>, owner: Stored<KubeObject>, fieldM
   const what = `${child.kind} ${child.metadata.name}`;
   if (controller?.kind === owner.kind && controller.name === owner.metadata.name)
     throw new KubeError("conflict", `${what} belongs to a deleted ${owner.kind} of the same name; Kubernetes has yet to delete it.`);
-  const whose = controller === undefined ? "was created by somebody else" : `belongs to ${controller.kind} ${controller.name}`;
+  const whose = controller === undefined ? "was not created by this operator" : `belongs to ${controller.kind} ${controller.name}`;
   throw new ConfigurationError(`${what} ${whose}; delete it, or use another name.`);
 }

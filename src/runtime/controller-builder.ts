@@ -1,5 +1,6 @@
 import type { StoreChange } from "../kube/cache/store.ts";
 import { ConfigurationError } from "../kube/credentials/configuration-error.ts";
+import type { Logger } from "../kube/logger.ts";
 import type { Kind, KubeObject, ObjectKey } from "../kube/object.ts";
 import { keyOf, type Stored } from "../kube/stored.ts";
 import { type Controller, type ControllerOptions, createController } from "./controller.ts";
@@ -33,7 +34,10 @@ export interface ControllerBuilder<T extends KubeObject> {
   owns<C extends KubeObject>(kind: Kind<C>, settings?: WatchSettings<C>): this;
   /** The objects name others of this kind, in their own namespace. A change of one triggers all that name it. */
   references<R extends KubeObject>(kind: Kind<R>, namesOf: (object: Stored<T>) => IndexValues, settings?: WatchSettings<R>): this;
-  /** A change of an object of this kind triggers the objects or keys that `map` returns for it, before and after the change. */
+  /**
+   * A change of an object of this kind triggers the objects or keys that `map` returns for it, before and after the change. A key without
+   * a namespace gets that of the changed object.
+   */
   watches<W extends KubeObject>(
     kind: Kind<W>,
     map: (changed: Stored<W>) => readonly (ObjectKey | KubeObject)[],
@@ -54,6 +58,7 @@ export interface ControllerBuilder<T extends KubeObject> {
 
 /** Triggers passes for changes outside Kubernetes. Both functions ignore namespaces that the manager does not watch. */
 export interface ControllerHandle {
+  /** A key without a namespace means `default`, unless the kind is cluster-scoped. */
   readonly enqueue: (key: ObjectKey) => void;
   /** Enqueues all objects, or those of one namespace. */
   readonly enqueueAll: (namespace?: string) => void;
@@ -110,7 +115,7 @@ export function createControllerBuilder<T extends KubeObject>(
     },
     watches: (watched, map, how) =>
       add(
-        triggerMapped(watched, (object) => map(object as Stored<typeof object>).map(requestOf)),
+        triggerMapped(watched, (object) => map(object as Stored<typeof object>).map((key) => requestOf(key, object.metadata.namespace))),
         how,
       ),
     triggeredBy: (...more) => {
@@ -156,7 +161,10 @@ function register<T extends KubeObject>(
     ...settings,
     name,
     reconciler,
-    triggers: triggers.map((trigger) => ({ kind: trigger.kind, requestsFor: (change) => trigger.requestsFor(change).flatMap(scoped) })),
+    triggers: triggers.map((trigger) => ({
+      kind: trigger.kind,
+      requestsFor: (change) => requestsOf(trigger, change, log).flatMap(scoped),
+    })),
     ...(intervalMs === undefined ? {} : { intervalFor }),
     clock,
     random,
@@ -177,7 +185,17 @@ function register<T extends KubeObject>(
   };
 }
 
-function requestOf(target: ObjectKey | KubeObject): Request {
-  const { namespace = "", name } = "metadata" in target ? keyOf(target) : target;
+/** A function that throws for one object must not keep the change from the other triggers. */
+function requestsOf(trigger: Trigger, change: StoreChange, log: Logger): Request[] {
+  try {
+    return trigger.requestsFor(change);
+  } catch (error) {
+    log.error("Trigger failed", { kind: trigger.kind.kind, ...keyOf(change.object), error });
+    return [];
+  }
+}
+
+function requestOf(target: ObjectKey | KubeObject, usual = "default"): Request {
+  const { namespace = usual, name } = "metadata" in target ? keyOf(target) : target;
   return { namespace, name };
 }

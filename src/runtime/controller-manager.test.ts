@@ -71,9 +71,9 @@ describe("children", () => {
   });
 
   test.each([
-    [{}, "ConfigMap web was created by somebody else; delete it, or use another name."],
+    [{}, "ConfigMap web was not created by this operator; delete it, or use another name."],
     [{ ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: "other", uid: "1", controller: true }] }, "belongs to Pod other"],
-  ])("an object of somebody else is not taken over", async (metadata, message) => {
+  ])("an object of another client is not taken over", async (metadata, message) => {
     const { kube, manager, run, ready } = await begin();
     const theirs = await kube.create(ConfigMap, plain("ConfigMap", { ...key, ...metadata }));
     manager.controller(Widget).owns(ConfigMap).reconcile(withChild);
@@ -127,7 +127,8 @@ describe("children", () => {
     manager
       .controller(Fleet)
       .owns(ConfigMap)
-      .reconcile(async (_, { apply, owned, setCondition }) => {
+      .reconcile(async (_, { apply, get, owned, setCondition }) => {
+        await expect(get(ConfigMap, "web")).rejects.toThrow("Fleet is cluster-scoped; read the ConfigMap with kube.get");
         await apply(ConfigMap, { metadata: key });
         setCondition({ type: "Ready", status: true, reason: "Counted", message: String((await owned(ConfigMap)).length) });
       });
@@ -255,6 +256,22 @@ describe("triggers", () => {
     await kube.delete(Widget, key);
     await settle();
     expect(bySize.find("1")).toEqual([]);
+  });
+
+  test("an index or a map that throws stops no other trigger", async () => {
+    const { kube, manager, run, settle, count } = await begin();
+    const fail = () => {
+      throw new TypeError("A field is missing");
+    };
+    manager
+      .controller(Widget)
+      .references(Pod, fail)
+      .watches(Secret, fail)
+      .watches(Secret, () => [{ name: "web" }])
+      .reconcile(count);
+    expect(await run()).toEqual(["web"]);
+    await kube.create(Secret, plain("Secret", { ...key, name: "token" }));
+    expect(await settle()).toEqual(["web"]);
   });
 
   test("matching accepts objects that match, or have just stopped to", async () => {

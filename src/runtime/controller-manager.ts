@@ -142,7 +142,7 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
   if (!/^[a-z]([a-z0-9-]{0,54}[a-z0-9])?$/.test(name))
     throw new ConfigurationError(`The operator's name is ${JSON.stringify(name)}; use at most 56 lower-case letters, digits and dashes.`);
   const { registry = new Registry(), metrics = createRuntimeMetrics(registry, { prefix: metricsPrefixOf(name) }) } = options;
-  const declarations = createDeclarations();
+  const declarations = createDeclarations(log);
   const registered: Registered[] = [];
   const begun: Kind[] = [];
   const tasks: ManagerOptions["controllers"][number][] = [];

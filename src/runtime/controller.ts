@@ -12,6 +12,7 @@ import { TerminalError } from "./terminal-error.ts";
 import type { Trigger } from "./triggers.ts";
 import { createWorkQueue, type WorkQueue } from "./work-queue.ts";
 
+/** Options of `createController`. */
 export interface ControllerOptions {
   /** The name in metrics and logs. */
   name: string;

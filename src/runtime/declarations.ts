@@ -1,8 +1,9 @@
 import type { CachedKind } from "../kube/cache/held-kind.ts";
 import type { StoreChange } from "../kube/cache/store.ts";
 import { ConfigurationError } from "../kube/credentials/configuration-error.ts";
+import type { Logger } from "../kube/logger.ts";
 import { groupOf, isSameKind, type Kind, type KubeObject } from "../kube/object.ts";
-import type { Stored } from "../kube/stored.ts";
+import { keyOf, type Stored } from "../kube/stored.ts";
 import { withManagers } from "./children.ts";
 import { createIndex, type FilledIndex, type Index, type IndexValues } from "./indexes.ts";
 
@@ -39,9 +40,9 @@ export interface Declarations {
 /**
  * Creates empty declarations.
  *
- * @example createDeclarations().watch(Pod, { labels: { app: "web" } });
+ * @example createDeclarations(log).watch(Pod, { labels: { app: "web" } });
  */
-export function createDeclarations(): Declarations {
+export function createDeclarations(log: Logger): Declarations {
   const kinds = new Map<string, CachedKind>();
   const rules = new Map<string, PolicyRule>();
   const indexes: ReturnType<Declarations["indexes"]>[number][] = [];
@@ -57,7 +58,7 @@ export function createDeclarations(): Declarations {
     },
     index: (kind, valuesOf) => {
       declarations.watch(kind);
-      const index = createIndex(valuesOf);
+      const index = createIndex(orNothing(kind, valuesOf, log));
       indexes.push({ kind, index });
       return index;
     },
@@ -77,4 +78,16 @@ export function createDeclarations(): Declarations {
     },
   };
   return declarations;
+}
+
+/** A function that throws for one object must not keep its changes from the controllers. */
+function orNothing<T extends KubeObject>(kind: Kind<T>, valuesOf: (object: Stored<T>) => IndexValues, log: Logger) {
+  return (object: Stored<T>): IndexValues => {
+    try {
+      return valuesOf(object);
+    } catch (error) {
+      log.error("Index failed; it omits the object", { kind: kind.kind, ...keyOf(object), error });
+      return undefined;
+    }
+  };
 }

@@ -6,6 +6,7 @@ import { ConfigurationError } from "../kube/credentials/configuration-error.ts";
 /** Returns undefined if healthy, else a sentence. An exception counts as unhealthy. */
 export type HealthCheck = () => string | undefined;
 
+/** Options of `startHealthServer`. */
 export interface HealthServerOptions {
   /** 0: any free port. */
   readonly port: number;
@@ -19,11 +20,13 @@ export interface HealthServerOptions {
   readonly clock?: Clock;
 }
 
+/** The answer to a scrape. */
 export interface MetricsText {
   readonly text: string;
   readonly contentType: string;
 }
 
+/** A running health server. */
 export interface HealthServer {
   readonly port: number;
   /** Waits up to a second for pending responses. */

@@ -10,6 +10,7 @@ import type { EventNote, EventRecorder } from "./event-recorder.ts";
 import { createEventWriter, type PendingEvent } from "./event-writer.ts";
 import type { EventOutcome, RuntimeMetrics } from "./metrics.ts";
 
+/** Options of `createKubeEventRecorder`. */
 export interface KubeEventRecorderOptions {
   kube: Pick<Kube, "get" | "create" | "mergePatch">;
   clock: Clock;
@@ -23,6 +24,7 @@ export interface KubeEventRecorderOptions {
   capacity?: number;
 }
 
+/** An `EventRecorder` that writes to the API server. */
 export interface KubeEventRecorder extends EventRecorder {
   /** Resolves when all events recorded so far are written or dropped. */
   flush(): Promise<void>;

@@ -6,6 +6,7 @@ import type { Logger } from "../kube/logger.ts";
 import { createLeaseClaim } from "./lease-claim.ts";
 import { releasedLease } from "./lease-record.ts";
 
+/** Options of `createLeaderElection`. */
 export interface LeaderElectionOptions {
   /** Must not be a cache: reads must return the current state. */
   kube: Pick<Kube, "get" | "create" | "update">;
@@ -53,7 +54,7 @@ type Attempt = "held" | "byAnother" | "failed";
  * Creates a member of the election, which is idle until `acquire`.
  *
  * @example
- * const where = { namespace: "default", name: "widgets", identity: randomUUID() };
+ * const where = { namespace: "default", name: "widgets", identity: crypto.randomUUID() };
  * const election = createLeaderElection({ kube, clock: systemClock, random: Math.random, log, ...where });
  * if (await election.acquire(signal)) console.log(await election.hold(signal));
  */

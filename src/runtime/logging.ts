@@ -3,10 +3,12 @@ import { type Clock, systemClock } from "../kube/clock.ts";
 import type { LogFields, Logger } from "../kube/logger.ts";
 import { logValue, redactMatches, redactText } from "./log-value.ts";
 
+/** The levels, from the most to the least important. */
 export type LogLevel = "error" | "warn" | "info" | "debug";
 
 const ranks: Readonly<Record<LogLevel, number>> = { error: 0, warn: 1, info: 2, debug: 3 };
 
+/** Options of `createWinstonLogger`. */
 export interface WinstonLoggerOptions {
   /** Less important entries are dropped. A function may return another level for each entry. */
   level: LogLevel | (() => LogLevel);

@@ -9,6 +9,7 @@ import type { LeaderElection } from "./leader-election.ts";
 /** The methods of a cache that the manager uses. */
 export type ManagedCache = Pick<CachedKube, "start" | "synced" | "health">;
 
+/** Options of a manager whose caches and controllers are connected by hand. */
 export interface ManagerOptions {
   clock: Clock;
   log: Logger;
@@ -34,6 +35,7 @@ export interface ManagerEnd {
   reason: string;
 }
 
+/** Runs caches and controllers. */
 export interface Manager {
   /**
    * Runs until `stop` aborts or the Lease is lost. Must be called only once. With `exitCode` 1 a pass that ignores its signal may still be

@@ -1,4 +1,5 @@
 import type { Clock } from "../kube/clock.ts";
+import { ConfigurationError } from "../kube/credentials/configuration-error.ts";
 import type { ListSelection } from "../kube/kube.ts";
 import { isKubeError } from "../kube/kube-error.ts";
 import type { Logger } from "../kube/logger.ts";
@@ -109,7 +110,10 @@ export function createObjectReconciler<T extends KubeObject>(definition: PassDef
       signal.throwIfAborted();
       // the status may have been written since
       const now = await kube.get(kind, keyOf(object));
-      if (now?.metadata.uid === object.metadata.uid) await kube.mergePatch(kind, keyOf(now), withoutFinalizer(now, finalizer.name));
+      if (now?.metadata.uid !== object.metadata.uid) return {};
+      await kube.mergePatch(kind, keyOf(now), withoutFinalizer(now, finalizer.name)).catch((error: unknown) => {
+        if (!isKubeError(error, "notFound")) throw error;
+      });
       return {};
     },
   };
@@ -131,9 +135,13 @@ async function runPass<T extends KubeObject>(
   const within = (of: Kind) => (of.namespaced && namespace !== undefined ? { namespace } : {});
   const seen = (object as { status?: Status }).status;
   let status: Status = { ...seen };
+  let isReadySet = false;
   const pass: Pass<T> = {
     ...childrenOf(object, { ...deps, kind, owns, log }),
-    get: (of, named) => kube.get(of, { ...within(of), name: named }),
+    get: async (of, named) => {
+      if (!of.namespaced || namespace !== undefined) return kube.get(of, { ...within(of), name: named });
+      throw new ConfigurationError(`${kind.kind} is cluster-scoped; read the ${of.kind} with kube.get and its namespace.`);
+    },
     list: (of, selection) => kube.list(of, { ...within(of), ...selection }),
     setStatus: (fields) => {
       status = { ...status, ...fields };
@@ -151,7 +159,6 @@ async function runPass<T extends KubeObject>(
     clock,
     signal,
   };
-  let isReadySet = false;
   const write = async (): Promise<void> => {
     // as it would be sent, without undefined fields
     const wanted = JSON.parse(JSON.stringify(status)) as Status;

@@ -88,7 +88,8 @@ export async function runOperator(operator: Operator): Promise<never> {
  */
 export async function runCommand(operator: Operator, io: CommandIo): Promise<number> {
   const print = async (objects: readonly object[]): Promise<number> => {
-    const { stringify } = await import("yaml");
+    // in a bundle, this module has only its default export
+    const { stringify } = (await import("yaml")).default;
     // Kubernetes reads YAML 1.1, in which `on` and `no` are booleans
     io.stdout.write(objects.map((object) => stringify(object, { version: "1.1", aliasDuplicateObjects: false })).join("---\n"));
     return 0;

@@ -1,5 +1,6 @@
 import { type Clock, monotonicMs } from "../kube/clock.ts";
 
+/** Options of `createTokenBucket`. */
 export interface TokenBucketOptions {
   clock: Clock;
   /** The sustained rate. */

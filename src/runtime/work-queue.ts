@@ -2,6 +2,7 @@ import { type Backoff, backoffMs } from "../kube/client/backoff.ts";
 import { type Clock, monotonicMs } from "../kube/clock.ts";
 import { createTokenBucket } from "./token-bucket.ts";
 
+/** Options of `createWorkQueue`. */
 export interface WorkQueueOptions {
   clock: Clock;
   /** Uniform in [0, 1). */
@@ -25,6 +26,7 @@ export interface WorkQueueObserver {
   finished(workedMs: number): void;
 }
 
+/** What a queue holds at one moment. */
 export interface WorkQueueState {
   /** Keys that a worker can take now, or as soon as the current worker has finished with them. */
   ready: number;

@@ -37,7 +37,7 @@ function simmerMs({ simmerSeconds }: Curry["spec"], pot: Pot, now: number): numb
   return Date.parse(pot["onHeatSince"] ?? "") + simmerSeconds * 1000 - now;
 }
 
-/** The conditions come from the pot, never from the last status: somebody may have emptied the pot since. */
+/** The conditions come from the pot, never from the last status: a user may have emptied the pot since. */
 export function observe(spec: Curry["spec"], pot: Pot, now: number): Conditions {
   const wanted = ingredientsOf(spec);
   const has = (name: keyof typeof wanted) => pot[name] === wanted[name];

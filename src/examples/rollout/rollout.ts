@@ -45,12 +45,11 @@ function viewOf({ metadata, spec, status }: Stored<ReplicaSet>): SetView {
 
 function explain(step: Step, replicas: number): { reason: string; message: string } {
   if (step.type === "done") return { reason: "RolledOut", message: `All ${replicas} Pods are updated and ready.` };
-  const { name, ready, size } = step.set;
-  if (step.type === "wait") return { reason: "Waiting", message: `ReplicaSet ${name} has ${ready} of ${size} Pods ready.` };
-  return {
-    reason: "Scaling",
-    message: `ReplicaSet ${name} ${step.type === "scale" ? `goes from ${size} to ${step.size} Pods` : "is deleted"}.`,
-  };
+  const { name, size, pods, ready, isObserved } = step.set;
+  if (step.type === "delete") return { reason: "Scaling", message: `ReplicaSet ${name} is empty, and is deleted.` };
+  const target = step.type === "scale" ? step.size : size;
+  if (!isObserved || pods !== target) return { reason: "Scaling", message: `ReplicaSet ${name} is scaling to ${target} Pods.` };
+  return { reason: "Waiting", message: `ReplicaSet ${name} has ${ready} of ${size} Pods ready.` };
 }
 
 export const rollOut: ReconcileFunction<Rollout> = async (rollout, { create, owned, remove, kube, setStatus, setCondition }) => {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
-import { createTestWorld } from "../../../test/support/test-world.ts";
+import { createFakeKube } from "../../simkube/index.ts";
 import { Deployment, PodDisruptionBudget, Secret, Service } from "../kinds.ts";
 import { applyWhenDifferent } from "./apply-when-different.ts";
 
-const metadata = { namespace: "rook-ceph", name: "it" };
+const metadata = { namespace: "default", name: "it" };
 const service: Service = {
   apiVersion: "v1",
   kind: "Service",
@@ -15,14 +15,14 @@ const options = { fieldManager: "jackdaw" };
 
 describe("applyWhenDifferent", () => {
   test("applies nothing without a difference", async () => {
-    const { kube } = await createTestWorld({ devices: {} });
+    const kube = createFakeKube();
     await applyWhenDifferent(kube, Service, service, options);
 
     expect((await applyWhenDifferent(kube, Service, service, options)).changed).toBe(false);
   });
 
   test("keeps fields that another client added, and restores its own", async () => {
-    const { kube } = await createTestWorld({ devices: {} });
+    const kube = createFakeKube();
     const made = (await applyWhenDifferent(kube, Service, service, options)).object;
     await applyWhenDifferent(kube, Secret, secret, options);
     await kube.mergePatch(Service, metadata, { spec: { selector: { more: "of-it" } } });
@@ -43,7 +43,7 @@ describe("applyWhenDifferent", () => {
   });
 
   test("removes its own fields that are no longer set, however it wrote them", async () => {
-    const { kube } = await createTestWorld({ devices: {} });
+    const kube = createFakeKube();
     const labelled = (object: Secret, labels: Record<string, string>): Secret => ({ ...object, metadata: { ...object.metadata, labels } });
     const ours = kube.writesAs(options.fieldManager);
     await ours.create(Secret, { ...labelled(secret, { made: "once" }), data: { one: btoa("1"), old: "" } });
@@ -58,7 +58,7 @@ describe("applyWhenDifferent", () => {
   });
 
   test("removes a field of a list item that is no longer set", async () => {
-    const { kube } = await createTestWorld({ devices: {} });
+    const kube = createFakeKube();
     const portsOf = (port: object): Service => ({ ...service, spec: { ports: [{ name: "one", port: 1, protocol: "TCP", ...port }] } });
     await applyWhenDifferent(kube, Service, portsOf({ appProtocol: "http" }), options);
 
@@ -68,7 +68,7 @@ describe("applyWhenDifferent", () => {
   });
 
   test("takes over all fields of a predecessor, once, except the scale", async () => {
-    const { kube } = await createTestWorld({ devices: {} });
+    const kube = createFakeKube();
     const applier = { ...options, predecessors: ["before"] };
     const deployment = (spec: object, replicas?: number): Deployment => ({
       apiVersion: "apps/v1",
@@ -96,7 +96,7 @@ describe("applyWhenDifferent", () => {
     ["a tool that restored it", true],
     ["no manager", false],
   ])("takes over an object that it has never written, and whose fields belong to %s", async (_, isTracked) => {
-    const { kube } = await createTestWorld({ devices: {} });
+    const kube = createFakeKube();
     const applier = { ...options, creatorFields: [["f:metadata", "f:labels", "f:app"]] };
     const labelled = (labels: Record<string, string>): Secret => ({ ...secret, metadata: { ...metadata, labels } });
     await kube.writesAs("velero").create(Secret, labelled({ app: "it", old: "yes" }));
@@ -110,7 +110,7 @@ describe("applyWhenDifferent", () => {
   });
 
   test("removes fields that an apply would keep and for which the API server would then reject it", async () => {
-    const { kube } = await createTestWorld({ devices: {} });
+    const kube = createFakeKube();
     const deployment: Deployment = {
       apiVersion: "apps/v1",
       kind: "Deployment",
@@ -153,7 +153,7 @@ describe("applyWhenDifferent", () => {
   });
 
   test("fails with the error for the desired object if that is invalid", async () => {
-    const { kube } = await createTestWorld({ devices: {} });
+    const kube = createFakeKube();
     await applyWhenDifferent(kube, Service, service, options);
     const wrong: Service = { ...service, spec: { ...service.spec, ports: [{ name: "One", port: 1 }] } };
 

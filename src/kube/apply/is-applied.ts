@@ -88,7 +88,7 @@ function withOrWithoutWebhook<T extends KubeObject>(desired: T, actual: T, appli
  * Whether the entry contains fields of a predecessor that the applier takes over. Without `all`, the entries of the same object,
  * `creatorFields` do not count.
  *
- * @example managedFields.some((entry) => isOfPredecessor(entry, { fieldManager: "widgets", predecessors: ["gadgets"] }))
+ * @example found.metadata.managedFields?.some((entry) => isOfPredecessor(entry, { fieldManager: "widgets", predecessors: ["gadgets"] }))
  */
 export function isOfPredecessor(entry: ManagedFields, applier: Applier, all?: readonly ManagedFields[]): boolean {
   const { fieldManager, predecessors = [], predecessorFields = [], creatorFields = [] } = applier;
@@ -262,7 +262,7 @@ type Workload = KubeObject & { readonly spec?: { readonly template?: PodTemplate
  * container's variable `imageVariable` still has it. If the container has no such variable, or another client changed the image since, it is
  * the container's own image.
  *
- * @example requestedImage(pod, pod.spec.containers[0], { fieldManager: "widgets", imageVariable: "IMAGE" }) // not that of the mirror
+ * @example pod.spec?.containers.map((each) => requestedImage(pod, each, { fieldManager: "widgets", imageVariable: "IMAGE" }))
  */
 export function requestedImage(object: KubeObject, container: Container, applier: Applier): string | undefined {
   const { image } = container;

@@ -2,7 +2,7 @@
  * An error in the user's configuration. The message is one sentence that says what to do. Retrying does not help.
  *
  * @example
- * if (context === undefined) throw new ConfigurationError("The kubeconfig has no current context: set one with `kubectl config use-context`");
+ * if (process.env["REGION"] === undefined) throw new ConfigurationError("The operator has no region; set the variable REGION.");
  */
 export class ConfigurationError extends Error {
   override readonly name = "ConfigurationError";

@@ -6,7 +6,7 @@ import { isOwnedBy } from "./is-owned-by.ts";
 /**
  * Whether an object matches a selection.
  *
- * @example const pods = all.filter((pod) => isSelected(pod, { labels: { app: "web" } }));
+ * @example const web = pods.filter((pod) => isSelected(pod, { labels: { app: "web" } }));
  */
 export function isSelected(object: KubeObject, selection: ListSelection): boolean {
   const { namespace, labels } = object.metadata;

@@ -44,3 +44,14 @@ export const richNfs = objectOf<CephNFS["spec"]>("CephNFS", "my-nfs", {
     },
   },
 });
+
+export const rbdMirror = objectOf("CephRBDMirror", "mirror", { count: 1, priorityClassName: "storage" });
+
+export const fsMirror = objectOf("CephFilesystemMirror", "mirror", {});
+
+export const gateways = objectOf("CephNVMeOFGateway", "nvme", {
+  group: "a",
+  instances: 1,
+  ports: { gatewayPort: 5600 },
+  nvmeofConfig: { spdk: { mem_size: "1024" }, "gateway-logs": { log_level: "$(debug)" } },
+});

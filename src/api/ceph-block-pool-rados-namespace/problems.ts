@@ -1,3 +1,4 @@
+import { mirrorScheduleProblems } from "../shared/mirror-settings.ts";
 import type { SpecProblem } from "../shared/spec-problem.ts";
 import { type CephBlockPoolRadosNamespace, placeOf } from "./rados-namespace.ts";
 
@@ -18,4 +19,14 @@ export function namespaceProblems(object: CephBlockPoolRadosNamespace): SpecProb
       ? [{ field: "name", value: namespace, message: `it must not be longer than ${longest} bytes` }]
       : []),
   ];
+}
+
+/** Problems of the settings of mirroring. */
+export function namespaceMirroringProblems({ spec: { mirroring } }: CephBlockPoolRadosNamespace): SpecProblem[] {
+  const { mode, snapshotSchedules = [] } = mirroring ?? {};
+  const problems = mirrorScheduleProblems(snapshotSchedules);
+  const ofMode = (message: string) => problems.push({ field: "mirroring.mode", value: mode, message });
+  if (mode === "") ofMode("it must be image or pool; to stop mirroring, remove mirroring");
+  if (mode === "pool" && snapshotSchedules.length > 0) ofMode("snapshotSchedules need the mode image; the mode pool uses journals");
+  return problems;
 }

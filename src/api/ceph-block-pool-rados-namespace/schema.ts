@@ -3,18 +3,20 @@ import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/c
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, text } from "../shared/fields.ts";
 import { fixed, neverRemoved } from "../shared/fixed.ts";
-import { keptStatusFields } from "../shared/kept-status-schema.ts";
-import { schedule } from "../shared/pool-schema.ts";
+import { mirrorStatusFields } from "../shared/mirror-status-schema.ts";
+import { mirrorSchedules } from "../shared/pool-schema.ts";
 
 const mirroring = z
   .object({
     mode: z.enum(["", "pool", "image"]).describe("What to mirror: every image (pool) or only selected images (image)."),
-    remoteNamespace: text("Name of the RADOS namespace in the other cluster. Defaults to the same name."),
-    snapshotSchedules: z.array(schedule).describe("Schedules for mirroring snapshots.").optional(),
+    remoteNamespace: text(
+      "Name of the RADOS namespace in the other cluster. Defaults to the same name; `<implicit>` is the default namespace. Needs Ceph 20.",
+    ),
+    snapshotSchedules: mirrorSchedules,
   })
-  .describe("Mirroring to another Ceph cluster.")
+  .describe("Mirroring to the peers of the pool, which must be mirrored too.")
   .optional()
-  .meta({ reportedAsOne: true });
+  .meta(acts("reset"));
 
 /** The spec of a CephBlockPoolRadosNamespace, with Rook's field names. */
 export const namespaceSpec = z
@@ -35,13 +37,11 @@ export const namespaceSpec = z
   .meta(neverRemoved("name", "clusterID"))
   .describe("Desired state of the RADOS namespace.");
 
-const { mirroringStatus, mirroringInfo, snapshotScheduleStatus } = keptStatusFields;
-
 /** The status of a CephBlockPoolRadosNamespace; only the operator writes it. */
 export const namespaceStatus = z
   .object({
     ...childStatusFields,
-    ...{ mirroringStatus, mirroringInfo, snapshotScheduleStatus },
+    ...mirrorStatusFields,
     info: z
       .object({ clusterID: text("ID of the RADOS namespace for the clusterID of StorageClasses.") })
       .describe("Information about the RADOS namespace.")

@@ -28,3 +28,8 @@ const applications: Readonly<Record<string, string>> = { ".mgr": "mgr", ".nfs": 
 export function applicationOf(pool: CephBlockPool): string {
   return pool.spec.application || (applications[poolNameOf(pool)] ?? "rbd");
 }
+
+/** The name of the Secret with the token by which other clusters mirror the pool. It equals Rook's. */
+export function tokenSecretOf({ metadata }: CephBlockPool): string {
+  return `pool-peer-token-${metadata.name ?? ""}`;
+}

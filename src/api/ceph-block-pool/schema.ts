@@ -4,7 +4,8 @@ import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts } from "../shared/fields.ts";
 import { neverChanged, neverRemoved } from "../shared/fixed.ts";
 import { keptStatusFields } from "../shared/kept-status-schema.ts";
-import { poolFields } from "../shared/pool-schema.ts";
+import { mirrorStatusFields } from "../shared/mirror-status-schema.ts";
+import { mirroring, poolFields, statusCheck } from "../shared/pool-schema.ts";
 
 /** The spec of a CephBlockPool, with Rook's field names. */
 export const blockPoolSpec = z
@@ -17,6 +18,8 @@ export const blockPoolSpec = z
       .meta(acts("fixed")),
     ...poolFields,
     enableRBDStats: poolFields.enableRBDStats.meta(acts("reset")),
+    mirroring: mirroring.meta(acts("reset")),
+    statusCheck: statusCheck.meta(acts("reset")),
   })
   .meta(neverRemoved("name"))
   .describe("Desired state of the pool.");
@@ -25,11 +28,14 @@ export const blockPoolSpec = z
 export const blockPoolStatus = z
   .object({
     ...childStatusFields,
-    ...keptStatusFields,
+    cephx: keptStatusFields.cephx,
+    ...mirrorStatusFields,
     poolID: z.int().describe("ID of the pool in Ceph.").optional(),
     info: z
       .record(z.string(), z.string())
-      .describe("type: Replicated or Erasure Coded; failureDomain: the pool's actual failure domain.")
+      .describe(
+        "type: Replicated or Erasure Coded; failureDomain: the pool's actual failure domain; rbdMirrorBootstrapPeerSecretName: the Secret with its token.",
+      )
       .nullable()
       .optional(),
   })

@@ -70,6 +70,8 @@ export const names = {
   keyring: (mds: string) => `rook-ceph-mds-${mds}-keyring`,
   /** The MDS of a keyring Secret; undefined if the name is not one of a keyring. */
   mdsOfKeyring: (secret: string): string | undefined => /^rook-ceph-mds-(.+)-keyring$/.exec(secret)?.[1],
+  /** The Secret with the token by which another cluster mirrors to this file system. */
+  token: (filesystem: string) => `fs-peer-token-${filesystem}`,
   budget: (filesystem: string) => `rook-ceph-mds-${filesystem}`,
 } as const;
 

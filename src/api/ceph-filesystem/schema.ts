@@ -4,7 +4,8 @@ import { placement, probeSettings, resources } from "../shared/common.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, flag, text, textMap, texts } from "../shared/fields.ts";
 import { keptStatusFields } from "../shared/kept-status-schema.ts";
-import { ofMirroring, poolFields } from "../shared/pool-schema.ts";
+import { mirrorStatusFields } from "../shared/mirror-status-schema.ts";
+import { poolFields, statusCheck } from "../shared/pool-schema.ts";
 
 /** A pool with a name. */
 const namedPool = z.object({
@@ -41,7 +42,7 @@ const metadataServer = z
 const schedule = z.object({
   path: text("Path of the directory."),
   interval: text("Interval between snapshots, such as `24h`."),
-  startTime: text("Start time of the schedule (ISO 8601)."),
+  startTime: text("Start of the schedule, such as `11:55` or `2030-01-31T11:55:00`; in UTC unless it names a zone."),
 });
 
 const mirroring = z
@@ -49,19 +50,30 @@ const mirroring = z
     enabled: flag("Mirror the file system to another cluster."),
     peers: z
       .object({ secretNames: texts("Names of the Secrets with the peers' bootstrap tokens.") })
-      .describe("The peer clusters.")
+      .describe("The peer to which snapshots are copied. Removing it here leaves it a peer in Ceph.")
       .nullable()
-      .optional(),
-    snapshotSchedules: z.array(schedule).describe("Snapshot schedules.").optional(),
+      .optional()
+      .meta({ onRemoval: "kept" }),
+    snapshotSchedules: z
+      .array(schedule)
+      .describe("Snapshot schedules. A directory that is named here has no others; one that is not keeps its own.")
+      .optional()
+      .meta({ onRemoval: "kept" }),
     snapshotRetention: z
-      .array(z.object({ path: text("Path of the directory."), duration: text("Number of snapshots to keep per period, such as `h 24`.") }))
-      .describe("Retention of snapshots.")
-      .optional(),
+      .array(
+        z.object({
+          path: text("Path of the directory."),
+          duration: text("Number of snapshots to keep per period, such as `24h4w` or `h 24`."),
+        }),
+      )
+      .describe("Retention of scheduled snapshots. A directory that is not named here keeps its own.")
+      .optional()
+      .meta({ onRemoval: "kept" }),
   })
   .describe("Mirroring to another Ceph cluster.")
   .nullable()
   .optional()
-  .meta(ofMirroring);
+  .meta(acts("reset"));
 
 /** The spec of a CephFilesystem, with Rook's field names. */
 export const filesystemSpec = z
@@ -86,21 +98,7 @@ export const filesystemSpec = z
       acts("reset"),
     ),
     mirroring,
-    statusCheck: z
-      .object({
-        mirror: z
-          .object({
-            disabled: flag("Disable the mirroring check."),
-            interval: text("Interval between checks."),
-            timeout: text("No effect; accepted for compatibility with Rook."),
-          })
-          .describe("Check of the mirroring status.")
-          .nullable()
-          .optional(),
-      })
-      .describe("Periodic checks.")
-      .optional()
-      .meta(ofMirroring),
+    statusCheck: statusCheck.meta(acts("reset")),
   })
   .describe("Desired state of the file system.");
 
@@ -109,11 +107,13 @@ export const filesystemStatus = z
   .object({
     ...childStatusFields,
     cephx: keptStatusFields.cephx,
-    mirroringStatus: keptStatusFields.mirroringStatus,
-    snapshotScheduleStatus: keptStatusFields.snapshotScheduleStatus,
+    mirroringStatus: mirrorStatusFields.mirroringStatus,
+    snapshotScheduleStatus: mirrorStatusFields.snapshotScheduleStatus,
     info: z
       .record(z.string(), z.string())
-      .describe("Active MDSs by rank (`active`), standby MDSs (`standby`), and the ID of the file system (`id`).")
+      .describe(
+        "Active MDSs by rank (`active`), standby MDSs (`standby`), the ID of the file system (`id`), and the Secret with its token (`fsMirrorBootstrapPeerSecretName`).",
+      )
       .nullable()
       .optional(),
   })

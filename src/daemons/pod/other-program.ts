@@ -1,7 +1,7 @@
 import type { Container, Deployment, PodSpec, Probe, Service } from "../../kube/index.ts";
 import type { DaemonContext } from "./context.ts";
 import { ownedBy } from "./metadata.ts";
-import type { ProbeChanges } from "./pod-parts.ts";
+import { changedProbe, type ProbeChanges } from "./pod-parts.ts";
 
 // Servers that are clients of Ceph, such as NFS-Ganesha, have no admin socket, and may need further containers.
 
@@ -27,12 +27,8 @@ export function serverProbes(
 ): Pick<Container, "livenessProbe" | "readinessProbe"> {
   const times = { timeoutSeconds: 5, successThreshold: 1 };
   const readinessProbe = { ...times, periodSeconds: 5, failureThreshold: 3, tcpSocket: { port } };
-  if (given?.disabled === true) return { readinessProbe };
-  const { exec: _exec, httpGet: _httpGet, tcpSocket: _tcpSocket, grpc: _grpc, ...own } = given?.probe ?? {};
-  return {
-    readinessProbe,
-    livenessProbe: { ...times, initialDelaySeconds: 10, periodSeconds: 10, failureThreshold: 10, ...own, ...alive },
-  };
+  const livenessProbe = changedProbe(given, { ...times, initialDelaySeconds: 10, periodSeconds: 10, failureThreshold: 10, ...alive });
+  return { readinessProbe, ...(livenessProbe && { livenessProbe }) };
 }
 
 /** Ports by name, as those of a container. */

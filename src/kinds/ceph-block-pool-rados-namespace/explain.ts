@@ -11,6 +11,8 @@ export type NamespaceFact =
   | { readonly type: "contentsUnknown"; readonly words: string }
   /** Ceph rejects its name; `words` is Ceph's error. */
   | { readonly type: "refused"; readonly words: string }
+  /** An older object with the same namespace has `mirroring` too. */
+  | { readonly type: "mirroredByOther"; readonly older: string }
   /** Images appeared since the operator listed the contents. */
   | { readonly type: "imagesCame" }
   /** The operator is deleting its contents; `left` is the number of remaining images. */
@@ -32,6 +34,8 @@ export function explainNamespace({ pool, namespace }: { readonly pool: string; r
       return `Cannot check ${it} for images: ${fact.words}`;
     case "refused":
       return `Ceph refuses to create ${it}: ${fact.words}`;
+    case "mirroredByOther":
+      return `mirroring has no effect here, because the older CephBlockPoolRadosNamespace ${fact.older} sets it for ${it}`;
     case "imagesCame":
       return `A client has just created an image in ${it}`;
     case "emptying":

@@ -114,11 +114,6 @@ describe("a CephBlockPoolRadosNamespace", () => {
     expect(objects()?.has("team/rbd_directory")).toBe(true);
   });
 
-  test("reports mirroring as without effect", async () => {
-    await create("mirrored", { mirroring: { mode: "image" } });
-    expect(await ready("mirrored")).toMatchObject({ status: "True", message: expect.stringContaining("mirroring") });
-  });
-
   test("cannot be in an erasure coded pool or in that of another service", async () => {
     await world.kube.create(CephBlockPool, poolOf("coded", { erasureCoded: { dataChunks: 2, codingChunks: 1 } }));
     await create("chunks", { blockPoolName: "coded" });

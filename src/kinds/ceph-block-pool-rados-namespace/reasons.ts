@@ -1,4 +1,5 @@
 import { profileReasons } from "../../csi/reasons.ts";
+import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
 import type { Meanings } from "../../reconcile/meanings.ts";
 
 /** Reasons of a CephBlockPoolRadosNamespace's conditions, in addition to those of every kind. */
@@ -21,6 +22,8 @@ export const namespaceReasons = {
     meaning: "Ceph rejects the name of the RADOS namespace",
     helps: "create an object with another name; the message contains Ceph's error",
   },
+  ConfiguringMirroring: mirroringReasons.ConfiguringMirroring,
+  MirroringRefused: mirroringReasons.MirroringRefused,
   RadosNamespaceNotEmpty: {
     meaning: "the RADOS namespace is not empty; the message lists its contents",
     helps: "delete the contents, or see `rook.io/force-deletion`",

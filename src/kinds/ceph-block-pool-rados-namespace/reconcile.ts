@@ -6,18 +6,20 @@ import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../re
 import type { Act } from "../../reconcile/pass.ts";
 import { isDone, type Steps } from "../../reconcile/steps.ts";
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
+import { ensureMirroring } from "./mirroring.ts";
 import { look, type World } from "./observe.ts";
 import { ensureProfile } from "./profile.ts";
 import type { NamespaceReason } from "./reasons.ts";
 
 /**
- * Runs all steps in order: the RADOS namespace, and its ClientProfile for the CSI drivers. Several objects may share a namespace: it has no
- * settings that could differ.
+ * Runs all steps in order: the RADOS namespace, its ClientProfile for the CSI drivers, and its mirroring. Several objects may share a
+ * namespace.
  */
 export async function reconcileNamespace(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephBlockPoolRadosNamespace>> {
   const namespace = await run("radosNamespace", () => ensureNamespace(world, act));
   if (isDone(namespace)) await run("clientProfile", () => ensureProfile(world, act));
-  return { info: { clusterID: clusterIdOf(world.object) } };
+  const mirroring = isDone(namespace) ? await run("mirroring", () => ensureMirroring(world, act)) : undefined;
+  return { info: { clusterID: clusterIdOf(world.object) }, ...mirroring?.found };
 }
 
 /** In an external cluster the namespace is its admin's, and the imported key may not even read it: only the ClientProfile is left. */

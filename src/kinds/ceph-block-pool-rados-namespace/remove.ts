@@ -8,6 +8,7 @@ import { isForced } from "../../reconcile/is-forced.ts";
 import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
+import { stopMirroring } from "./mirroring.ts";
 import { look, type World } from "./observe.ts";
 import { removeProfile } from "./profile.ts";
 import type { NamespaceReason } from "./reasons.ts";
@@ -54,6 +55,9 @@ async function removeFromCeph(world: World, act: Act): Promise<StepOutcome<Child
       const left = images.length + trash.length;
       if (left > 0) return waiting("Deleting", say({ type: "emptying", left }), later);
     }
+    // while it is mirrored, the daemons create objects in it
+    const stopped = await stopMirroring(world, act);
+    if (stopped.state !== "done") return stopped;
     if (view.state !== "missing") await removeRbdNamespace(ceph, place);
     await removeRbdLeftovers(ceph, place);
     return done;

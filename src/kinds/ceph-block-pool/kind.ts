@@ -1,5 +1,6 @@
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { blockPoolProblems } from "../../api/ceph-block-pool/problems.ts";
+import { Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { blockPoolReasons } from "./reasons.ts";
 import { reconcileBlockPool } from "./reconcile.ts";
@@ -9,14 +10,14 @@ import { blockPoolDependents, removeBlockPool } from "./remove.ts";
 export const blockPoolKind = defineChildKind<CephBlockPool>({
   kind: CephBlockPool,
   about:
-    "A replicated or erasure coded Ceph pool, with its own CRUSH rule or erasure code profile, its settings, quotas and application. " +
+    "A replicated or erasure coded Ceph pool, with its own CRUSH rule or erasure code profile, its settings, quotas, application and mirroring. " +
     "Deleting it removes the pool once the pool is empty: no images, also none in the trash, no RADOS namespaces and no other objects. With the annotation " +
     '`rook.io/force-deletion: "true"` the operator removes the pool with its contents. It never removes the pool `.mgr`.',
   crd: async () => (await import("../../api/ceph-block-pool/schema.ts")).blockPoolCrd,
   reasons: blockPoolReasons,
   deletionCondition: { type: "PoolDeletionIsBlocked", blocked: "PoolNotEmpty", free: "PoolEmpty" },
   isDependent: true,
-  reads: [],
+  reads: [{ kind: Secret, where: "homes" }],
   problems: blockPoolProblems,
   reconcile: reconcileBlockPool,
   dependents: blockPoolDependents,

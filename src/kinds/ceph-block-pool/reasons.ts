@@ -1,9 +1,11 @@
+import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
 import { poolReasons } from "../../pools/reasons.ts";
 import type { Meanings } from "../../reconcile/meanings.ts";
 
 /** Reasons of a CephBlockPool's conditions, in addition to those of every kind. */
 export const blockPoolReasons = {
   ...poolReasons,
+  ...mirroringReasons,
   PoolNameTaken: {
     meaning: "an older CephBlockPool already manages the same pool",
     helps: "delete one of the two; the pool stays as long as the other exists",

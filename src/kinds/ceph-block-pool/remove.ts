@@ -9,6 +9,7 @@ import type { Dependents } from "../../reconcile/dependents.ts";
 import { isForced } from "../../reconcile/is-forced.ts";
 import type { StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { forgetPeers } from "./mirroring.ts";
 import { poolContents } from "./pool-contents.ts";
 import { rbdStats } from "./rbd-stats.ts";
 
@@ -46,7 +47,10 @@ export async function removeBlockPool(world: World, act: Act): Promise<StepOutco
   const { object } = world;
   const { ceph } = act;
   const stats = await rbdStats(world, act);
-  if (stats.state !== "done" || (await isKept(world, act, await poolIn(ceph, object)))) return stats;
+  if (stats.state !== "done") return stats;
+  const pool = await poolIn(ceph, object);
+  if (await isKept(world, act, pool)) return stats;
+  if (pool !== undefined) await forgetPeers(world, act);
   return removePool(ceph, poolNameOf(object));
 }
 

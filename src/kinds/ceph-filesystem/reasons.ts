@@ -1,3 +1,4 @@
+import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
 import { poolReasons } from "../../pools/reasons.ts";
 import type { Meanings } from "../../reconcile/meanings.ts";
 
@@ -49,6 +50,7 @@ export const filesystemReasons = {
     helps: 'fix the problem in the message; or set the annotation `rook.io/force-deletion: "true"` to delete it with all its data',
   },
   ...poolReasons,
+  ...mirroringReasons,
 } as const satisfies Meanings;
 
 export type FilesystemReason = keyof typeof filesystemReasons;

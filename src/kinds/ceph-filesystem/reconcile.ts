@@ -1,6 +1,7 @@
-import { type CephFilesystem, isMdsOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { type CephFilesystem, isMdsOf, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { newFilesystemProblems } from "../../api/ceph-filesystem/problems.ts";
 import { type Filesystem, isServed } from "../../ceph/commands/fs.ts";
+import { ownTokenSecret } from "../../pools/mirroring/tokens.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { blocked } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
@@ -9,6 +10,7 @@ import type { Steps } from "../../reconcile/steps.ts";
 import { ensureCsiGroup } from "./csi-group.ts";
 import { mdssOf } from "./mds-view.ts";
 import { ensureMdss } from "./mdss.ts";
+import { ensureMirroring } from "./mirroring.ts";
 import { look, type View, type World } from "./observe.ts";
 import { ensurePools } from "./pools.ts";
 import { activeOf, ensureRanks } from "./ranks.ts";
@@ -18,7 +20,7 @@ import { removeSurplus } from "./surplus.ts";
 type Status = OwnStatus<CephFilesystem>;
 
 /**
- * Runs all steps in order: the MDSs, which start meanwhile; the pools and the file system on them; the ranks and standbys. While the
+ * Runs all steps in order: the MDSs, which start meanwhile; the pools and the file system on them; the ranks and standbys; mirroring. While the
  * deletion is blocked, a file system that is already gone, or whose removal has begun, is not created again.
  */
 export async function reconcileFilesystem(world: World, act: Act, { run, report }: Steps): Promise<Status> {
@@ -42,7 +44,9 @@ export async function reconcileFilesystem(world: World, act: Act, { run, report 
   );
   await run("surplusMdss", () => removeSurplus(world, act, { ...view, filesystem }));
   if (isServed(filesystem.mdsmap)) await run("csiGroup", () => ensureCsiGroup(world, act));
-  return { info: infoOf(filesystem, standbys) };
+  const mirroring = await run("mirroring", () => ensureMirroring(world, act, filesystem));
+  const token = (await ownTokenSecret(world, act, names.token(world.name)))?.metadata.name;
+  return { info: { ...infoOf(filesystem, standbys), ...(token ? { fsMirrorBootstrapPeerSecretName: token } : {}) }, ...mirroring.found };
 }
 
 /** Its standby and standby-replay MDSs. */

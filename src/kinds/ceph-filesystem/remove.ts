@@ -14,6 +14,7 @@ import type { Act } from "../../reconcile/pass.ts";
 import { contentsOf } from "./contents.ts";
 import { explainFilesystem } from "./explain.ts";
 import { ensureMdss } from "./mdss.ts";
+import { disableMirroring } from "./mirroring.ts";
 import { look, type World } from "./observe.ts";
 import { poolsToRemove } from "./own-pools.ts";
 import type { FilesystemReason } from "./reasons.ts";
@@ -68,6 +69,7 @@ export async function removeFilesystemOf(world: World, act: Act): Promise<Outcom
       if (inside.found.length > 0) return waiting("ObjectHasDependents", explainFilesystem(object, { type: "subvolumesCame" }), 1000);
     }
     await markRemoval(world, act);
+    await disableMirroring(world, act, filesystem);
     if (filesystem.mdsmap.flags_state.joinable || Object.keys(filesystem.mdsmap.info).length > 0) await failFilesystem(ceph, name);
     try {
       await removeFilesystem(ceph, name);

@@ -29,7 +29,8 @@ export async function ensureSharedObjects({ object, namespace, now }: World, act
     if (pool?.application_metadata["nfs"] === undefined) await enablePoolApplication(ceph, nfsPool, "nfs");
   } else if (pool === undefined)
     return waiting("PoolMissing", explainNfs({ type: "poolMissing", manager: manager.metadata.name ?? "" }), later);
-  if (pool === undefined || hasFlag(pool, "creating")) return unserved;
+  if (pool === undefined) return waiting("PoolNotServed", explainNfs({ type: "poolCreated" }), 2000);
+  if (hasFlag(pool, "creating")) return unserved;
   try {
     await ensureNfsConfig(ceph, placeOf(object));
     // Rook keeps the settings of Kerberos in this object; here they are in each server's own file, and a server refuses them twice

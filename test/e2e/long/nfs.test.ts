@@ -46,7 +46,10 @@ describe("a CephNFS on one node", () => {
   test("serves what a client wrote before the server restarted", async () => {
     await setServers({ active: 1 });
     await whenReady(namespace, "cephfilesystem", "myfs");
-    await patiently("the export exists", "ceph nfs export create cephfs --cluster-id my-nfs --pseudo-path /share --fsname myfs");
+    // the client is not root
+    await patiently("the directory exists", "ceph fs subvolume create myfs files --mode 777");
+    await shell(`ceph nfs export create cephfs --cluster-id my-nfs --pseudo-path /share --fsname myfs \
+      --path $(ceph fs subvolume getpath myfs files)`);
     await shell("head -c 3000000 /dev/urandom >/tmp/sent");
     await patiently("the client writes", `nfs-cp /tmp/sent ${await urlOf("a", "before")}`);
 

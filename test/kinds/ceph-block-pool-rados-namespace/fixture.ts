@@ -9,7 +9,7 @@ export const fixture: KindFixture = {
   // a field that is missing can be added once
   change: { name: "other" },
   bad: { spec: { name: "a/b" }, field: "name" },
-  withoutEffect: { spec: { mirroring: { mode: "image" } }, fields: "mirroring" },
+  withoutEffect: { spec: {}, fields: undefined },
   oddNames: {
     "spec.name": (name) => ({ spec: { name, blockPoolName: "images" } }),
     "spec.blockPoolName": (blockPoolName) => ({ spec: { blockPoolName } }),

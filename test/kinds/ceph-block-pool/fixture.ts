@@ -10,9 +10,8 @@ export const fixture: KindFixture = {
   withoutEffect: {
     spec: {
       replicated: { hybridStorage: { primaryDeviceClass: "ssd", secondaryDeviceClass: "hdd" } },
-      mirroring: { enabled: true, mode: "image" },
     },
-    fields: "mirroring, replicated.hybridStorage",
+    fields: "replicated.hybridStorage",
   },
   oddNames: {
     "metadata.name": (name) => ({ name, spec: { replicated } }),

@@ -10,8 +10,8 @@ export const fixture: KindFixture = {
   change: { metadataServer: { activeStandby: true, resources: { limits: { memory: "4Gi" } } } },
   bad: { spec: { metadataPool: { replicated: { size: 0 } } }, field: "metadataPool.replicated.size" },
   withoutEffect: {
-    spec: { mirroring: { enabled: true }, metadataPool: { enableRBDStats: true } },
-    fields: "mirroring, metadataPool.enableRBDStats",
+    spec: { metadataPool: { enableRBDStats: true, mirroring: { enabled: true } } },
+    fields: "metadataPool.mirroring, metadataPool.enableRBDStats",
   },
   oddNames: {
     "metadata.name": (name) => ({ name, spec: filesystemSpec }),

@@ -1,0 +1,19 @@
+# Two NVMe-oF gateways, and the pool for their state. Read docs/nvmeof.md first.
+apiVersion: ceph.rook.io/v1
+kind: CephBlockPool
+metadata:
+  name: builtin-nvmeof
+  namespace: rook-ceph
+spec:
+  name: .nvmeof
+  replicated:
+    size: 3
+---
+apiVersion: ceph.rook.io/v1
+kind: CephNVMeOFGateway
+metadata:
+  name: nvmeof
+  namespace: rook-ceph
+spec:
+  group: group-a
+  instances: 2

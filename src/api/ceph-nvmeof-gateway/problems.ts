@@ -1,0 +1,31 @@
+import { countProblems, podSettingsProblems, serviceNameProblems } from "../shared/daemon-problems.ts";
+import type { SpecProblem } from "../shared/spec-problem.ts";
+import { type CephNVMeOFGateway, nvmeofApp, portsOf } from "./ceph-nvmeof-gateway.ts";
+
+const isName = (text: string) => /^[\w.-]+$/.test(text);
+
+/** Problems of a CephNVMeOFGateway that the schema cannot catch, each with a remedy. */
+export function nvmeofProblems(object: CephNVMeOFGateway): SpecProblem[] {
+  const { instances, group, ports, nvmeofConfig = {} } = object.spec;
+  const problems = [
+    ...serviceNameProblems(nvmeofApp, object.metadata.name ?? "", instances),
+    ...countProblems("instances", instances),
+    ...podSettingsProblems("", object.spec),
+  ];
+  if (!isName(group)) problems.push({ field: "group", value: group, message: "use only letters, digits and _ . -" });
+  if (new Set(Object.values(portsOf(object))).size < 4)
+    problems.push({
+      field: "ports",
+      value: ports,
+      message: "the four ports must differ, also from the defaults of those that are not set",
+    });
+  for (const [section, options] of Object.entries(nvmeofConfig))
+    for (const [name, value] of Object.entries(options))
+      if (!isName(section) || !isName(name) || /[\r\n]/.test(value))
+        problems.push({
+          field: `nvmeofConfig.${section}.${name}`,
+          value,
+          message: "names have only letters, digits and _ . -, and values one line",
+        });
+  return problems;
+}

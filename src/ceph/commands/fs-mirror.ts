@@ -1,0 +1,107 @@
+import type { Ceph, CephCommand } from "../ceph.ts";
+import { isCephError } from "../ceph-error.ts";
+import type { PeerAccess } from "./rbd-mirror.ts";
+
+// Commands `fs snapshot mirror` need the mgr's module mirroring, and `fs snap-schedule` its module snap_schedule.
+
+/** A file system of another cluster to which snapshots are copied. */
+export interface FsPeer {
+  readonly client_name: string;
+  readonly site_name: string;
+  readonly fs_name: string;
+}
+
+/** What a cephfs-mirror daemon reports; only the fields in use. */
+export interface FsMirrorDaemon {
+  readonly daemon_id: number;
+  readonly filesystems: readonly { readonly name: string }[];
+}
+
+/** A schedule of snapshots of a directory. */
+export interface SnapSchedule {
+  readonly path: string;
+  /** The interval: `24h`. */
+  readonly schedule: string;
+  /** In UTC: `2020-01-01T11:55:00`. */
+  readonly start: string;
+  /** The numbers of snapshots to keep by period, such as `h`; the same for all schedules of a directory. */
+  readonly retention: Readonly<Record<string, number>>;
+  /** Ceph deactivates a schedule whose directory does not exist when it is due. */
+  readonly active: boolean;
+}
+
+const inMgr = <T = void>(ceph: Ceph, command: CephCommand) => ceph.command<T>(command, { target: "mgr" });
+
+export async function enableFsMirror(ceph: Ceph, fs_name: string): Promise<void> {
+  await inMgr(ceph, { prefix: "fs snapshot mirror enable", fs_name });
+}
+
+/** Also forgets the peers, without asking them. It needs no mgr. */
+export async function disableFsMirror(ceph: Ceph, fs_name: string): Promise<void> {
+  await ceph.command({ prefix: "fs mirror disable", fs_name });
+}
+
+/** The peers by uuid. `EINVAL` until the mgr has seen that the file system is mirrored. */
+export function fsPeers(ceph: Ceph, fs_name: string): Promise<Readonly<Record<string, FsPeer>>> {
+  return inMgr(ceph, { prefix: "fs snapshot mirror peer_list", fs_name });
+}
+
+/** Lets the mgr connect to the file system of a token, and add it as a peer. `timedOut` if that does not answer. */
+export async function importFsPeer(ceph: Ceph, fs_name: string, token: string): Promise<void> {
+  await ceph.command({ prefix: "fs snapshot mirror peer_bootstrap import", fs_name, token }, { target: "mgr", secretArguments: ["token"] });
+}
+
+/** Where the mons store how to reach a peer. */
+const accessKey = (filesystem: string, uuid: string) => `cephfs/mirror/peer/${filesystem}/${uuid}`;
+
+/** Undefined if the mons store nothing for the peer. */
+export async function fsPeerAccess(ceph: Ceph, filesystem: string, uuid: string): Promise<Partial<PeerAccess> | undefined> {
+  try {
+    return await ceph.command({ prefix: "config-key get", key: accessKey(filesystem, uuid) });
+  } catch (error) {
+    if (isCephError(error, "ENOENT")) return undefined;
+    throw error;
+  }
+}
+
+/** A daemon reads it when it starts. */
+export async function setFsPeerAccess(ceph: Ceph, filesystem: string, uuid: string, access: PeerAccess): Promise<void> {
+  await ceph.command({ prefix: "config-key set", key: accessKey(filesystem, uuid) }, { input: JSON.stringify(access) });
+}
+
+export async function removeFsPeerAccess(ceph: Ceph, filesystem: string, uuid: string): Promise<void> {
+  await ceph.command({ prefix: "config-key rm", key: accessKey(filesystem, uuid) });
+}
+
+export function fsMirrorDaemons(ceph: Ceph): Promise<readonly FsMirrorDaemon[]> {
+  return inMgr(ceph, { prefix: "fs snapshot mirror daemon status" });
+}
+
+/** The schedules of exactly this directory. */
+export function snapSchedules(ceph: Ceph, fs: string, path: string): Promise<readonly SnapSchedule[]> {
+  return inMgr(ceph, { prefix: "fs snap-schedule status", fs, path });
+}
+
+/** A change of a directory's schedules or retention. Without `start`, a new schedule starts at the last midnight. */
+export type SnapScheduleChange =
+  | { readonly type: "add" | "remove"; readonly interval: string; readonly start: string | undefined }
+  /** `counts`: `24h4w`. Ceph refuses to add a period that has a count, and to remove another count than it has. */
+  | { readonly type: "retain" | "release"; readonly counts: string };
+
+/** `ENOENT` for an invalid value. */
+export async function changeSnapSchedules(ceph: Ceph, fs: string, path: string, change: SnapScheduleChange): Promise<void> {
+  await inMgr(ceph, { ...commandOf(change), fs, path });
+}
+
+function commandOf(change: SnapScheduleChange): CephCommand {
+  switch (change.type) {
+    case "add":
+      return { prefix: "fs snap-schedule add", snap_schedule: change.interval, start: change.start };
+    case "remove":
+      return { prefix: "fs snap-schedule remove", repeat: change.interval, start: change.start };
+    case "retain":
+      return { prefix: "fs snap-schedule retention add", retention_spec_or_period: change.counts };
+    case "release":
+      return { prefix: "fs snap-schedule retention remove", retention_spec_or_period: change.counts };
+  }
+}

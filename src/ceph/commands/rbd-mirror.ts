@@ -1,0 +1,120 @@
+import type { Ceph } from "../ceph.ts";
+import { inClient, type RbdPlace } from "./rbd.ts";
+
+// Unless a function says otherwise, it throws `EAGAIN` if no OSD serves the pool.
+
+/** `init-only`: the pool has peers for its RADOS namespaces, and mirrors none of its own images. */
+export type MirrorMode = "disabled" | "image" | "pool" | "init-only";
+
+/** How a client reaches a peer cluster. */
+export interface PeerAccess {
+  readonly mon_host: string;
+  readonly key: string;
+}
+
+/** Another cluster with which a pool is mirrored. */
+export interface MirrorPeer {
+  readonly uuid: string;
+  /** `tx-only`: the peer's daemon has announced that it copies from here. */
+  readonly direction: "rx-only" | "tx-only" | "rx-tx";
+  /** The peer's fsid, unless its admin has chosen a name. */
+  readonly site_name: string;
+  readonly mirror_uuid: string;
+  readonly client_name: string;
+  /** Empty if the mons do not store it. Secret. */
+  readonly access: Partial<PeerAccess>;
+}
+
+/** The mirroring of a pool or RADOS namespace. */
+export interface MirrorInfo {
+  readonly mode: MirrorMode;
+  readonly site_name: string;
+  /** The peers' RADOS namespace that corresponds to this one; null before Ceph 20. */
+  readonly remote_namespace: string | null;
+  /** Only a pool has peers. */
+  readonly peers: readonly MirrorPeer[];
+  /** Numbers of mirrored images by state, such as `replaying`; without zeros. */
+  readonly states: Readonly<Record<string, number>>;
+}
+
+/** A schedule of mirror snapshots, in Ceph's form: `1d`, `14:00:00-05:00`. */
+export interface MirrorSchedule {
+  readonly interval: string;
+  readonly start_time: string | null;
+}
+
+/** What one rbd-mirror daemon reports about a pool. */
+export interface PoolReport {
+  readonly name: string;
+  readonly leader?: boolean;
+  readonly callouts?: Readonly<Record<string, { readonly level: string; readonly text: string }>>;
+}
+
+export function mirrorInfo(ceph: Ceph, place: RbdPlace): Promise<MirrorInfo> {
+  return inClient(ceph, { prefix: "rbd mirror info", ...place });
+}
+
+/** The RADOS namespaces of a pool that are mirrored. */
+export function mirroredNamespaces(ceph: Ceph, pool: string): Promise<string[]> {
+  return inClient(ceph, { prefix: "rbd mirror namespace ls", pool, namespace: "" });
+}
+
+/** Disabling fails with `EBUSY` while there are peers or, in mode `image`, mirrored images, and with `EINVAL` while a namespace is mirrored. */
+export async function setMirrorMode(ceph: Ceph, place: RbdPlace, mode: MirrorMode): Promise<void> {
+  await inClient(ceph, { prefix: "rbd mirror mode set", ...place, mode });
+}
+
+/** `EINVAL` while the namespace is mirrored. */
+export async function setRemoteNamespace(ceph: Ceph, place: RbdPlace, remote: string): Promise<void> {
+  await inClient(ceph, { prefix: "rbd mirror remote-namespace set", ...place, remote_namespace: remote });
+}
+
+/**
+ * Connects to the cluster of a token, and adds it as a peer; with `rx-tx` also this cluster as a peer there. `timedOut` if it does not
+ * answer; `ENOENT` if it has no pool of this name.
+ */
+export async function importMirrorPeer(ceph: Ceph, pool: string, token: string, direction: "rx-only" | "rx-tx"): Promise<void> {
+  await ceph.command({ prefix: "rbd mirror peer import", pool, namespace: "", direction }, { target: "client", input: token });
+}
+
+/** Replaces the addresses and the key of a peer, without asking the peer. */
+export async function setPeerAccess(ceph: Ceph, pool: string, uuid: string, access: PeerAccess): Promise<void> {
+  await ceph.command({ prefix: "rbd mirror peer set", pool, namespace: "", uuid }, { target: "client", input: JSON.stringify(access) });
+}
+
+export async function removeMirrorPeer(ceph: Ceph, pool: string, uuid: string): Promise<void> {
+  await inClient(ceph, { prefix: "rbd mirror peer rm", pool, namespace: "", uuid });
+}
+
+const levelOf = ({ pool, namespace }: RbdPlace) => (namespace === "" ? `${pool}/` : `${pool}/${namespace}/`);
+
+/** The schedules of exactly this pool or namespace, from the mgr: not those that it inherits, nor those of its images. */
+export async function mirrorSchedules(ceph: Ceph, place: RbdPlace): Promise<readonly MirrorSchedule[]> {
+  type Levels = Record<string, { readonly name: string; readonly schedule: readonly MirrorSchedule[] }>;
+  const level_spec = levelOf(place);
+  const levels = await ceph.command<Levels>({ prefix: "rbd mirror snapshot schedule list", level_spec }, { target: "mgr" });
+  return Object.values(levels).find(({ name }) => name === level_spec)?.schedule ?? [];
+}
+
+const scheduleArguments = (place: RbdPlace, { interval, start_time }: MirrorSchedule) => ({
+  level_spec: levelOf(place),
+  interval,
+  start_time: start_time ?? undefined,
+});
+
+export async function addMirrorSchedule(ceph: Ceph, place: RbdPlace, schedule: MirrorSchedule): Promise<void> {
+  await ceph.command({ prefix: "rbd mirror snapshot schedule add", ...scheduleArguments(place, schedule) }, { target: "mgr" });
+}
+
+export async function removeMirrorSchedule(ceph: Ceph, place: RbdPlace, schedule: MirrorSchedule): Promise<void> {
+  await ceph.command({ prefix: "rbd mirror snapshot schedule remove", ...scheduleArguments(place, schedule) }, { target: "mgr" });
+}
+
+/** What the rbd-mirror daemons last told the mgr about a pool. */
+export async function poolReports(ceph: Ceph, pool: string): Promise<PoolReport[]> {
+  type Services = Record<string, Record<string, { readonly status?: { readonly json?: string } }> | undefined>;
+  const services = await ceph.command<Services>({ prefix: "service status" }, { target: "mgr" });
+  return Object.values(services["rbd-mirror"] ?? {})
+    .flatMap(({ status }) => Object.values(JSON.parse(status?.json ?? "{}") as Record<string, PoolReport>))
+    .filter(({ name }) => name === pool);
+}

@@ -1,0 +1,105 @@
+import { CephBlockPool, poolNameOf, tokenSecretOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { namespaceMirroringProblems } from "../../api/ceph-block-pool-rados-namespace/problems.ts";
+import { CephBlockPoolRadosNamespace, implicitName, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import type { MirrorStatus } from "../../api/shared/mirror-status-schema.ts";
+import { omapKeys } from "../../ceph/commands/object.ts";
+import { type MirrorInfo, mirrorInfo, setMirrorMode, setRemoteNamespace } from "../../ceph/commands/rbd-mirror.ts";
+import { Secret } from "../../kube/index.ts";
+import {
+  canSchedule,
+  chosenImages,
+  ensureSchedules,
+  imagesIn,
+  mirroringRefused,
+  mirroringWaits,
+  scheduleAndReport,
+  withRefusals,
+} from "../../pools/mirroring/place.ts";
+import { olderOf } from "../../reconcile/older-of.ts";
+import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import { sayProblems } from "../../reconcile/say-problems.ts";
+import type { StepResult } from "../../reconcile/steps.ts";
+import { explainNamespace } from "./explain.ts";
+import type { World } from "./observe.ts";
+import type { NamespaceReason } from "./reasons.ts";
+
+const thingOf = (object: CephBlockPoolRadosNamespace) => `${placeOf(object).pool}/${placeOf(object).namespace}`;
+
+const poolOf = async ({ object, namespace }: World, { kube }: Act) =>
+  (await kube.list(CephBlockPool, { namespace })).find((each) => poolNameOf(each) === placeOf(object).pool);
+
+/**
+ * Enables or disables the mirroring of a namespace that exists. Finds the fields of the status. Of several objects with one namespace, the
+ * oldest one with `mirroring` decides. Asks Ceph nothing unless the object or its pool is mirrored.
+ */
+export function ensureMirroring(world: World, act: Act): Promise<StepResult<MirrorStatus>> {
+  const { object, namespace } = world;
+  return withRefusals(async () => {
+    const mirrored = (await act.kube.list(CephBlockPoolRadosNamespace, { namespace })).filter(({ spec }) => spec.mirroring !== undefined);
+    if (object.spec.mirroring === undefined) {
+      const isShared = mirrored.some((other) => thingOf(other) === thingOf(object));
+      return { outcome: isShared ? done : await stopMirroring(world, act) };
+    }
+    const older = olderOf(object, mirrored, thingOf)?.metadata.name;
+    if (older !== undefined) return { outcome: done, remarks: [explainNamespace(placeOf(object), { type: "mirroredByOther", older })] };
+    // these stop only mirroring, not the rest of the namespace
+    const problems = namespaceMirroringProblems(object);
+    return problems.length > 0 ? { outcome: blocked("InvalidSpec", sayProblems(problems)) } : enable(world, act);
+  });
+}
+
+async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus>> {
+  const { ceph } = act;
+  const pool = await poolOf(world, act);
+  const place = placeOf(world.object);
+  const { mode: given, remoteNamespace = place.namespace, snapshotSchedules: schedules } = world.object.spec.mirroring ?? {};
+  const [mode, remote] = [given || "image", remoteNamespace === implicitName ? "" : remoteNamespace] as const;
+  const { enabled, mode: poolMode } = pool?.spec.mirroring ?? {};
+  if (place.namespace === "" && enabled === true && poolMode !== "init-only")
+    return { outcome: mirroringRefused({ type: "poolMirrorsItself", pool: place.pool }) };
+
+  let info = await mirrorInfo(ceph, place);
+  const isElsewhere = (info.remote_namespace ?? place.namespace) !== remote;
+  if (info.mode !== mode || isElsewhere) {
+    if ((await mirrorInfo(ceph, { ...place, namespace: "" })).mode === "disabled")
+      return { outcome: (enabled === true ? mirroringWaits : mirroringRefused)({ type: "poolNotMirrored", pool: place.pool }) };
+    const refusal = isElsewhere ? await moveRemote(world, act, info, remote) : undefined;
+    if (refusal !== undefined) return { outcome: refusal };
+    await setMirrorMode(ceph, place, mode);
+    info = await mirrorInfo(ceph, place);
+  }
+  return scheduleAndReport(world, act, { place, info, schedules, statusCheck: pool?.spec.statusCheck });
+}
+
+/** Ceph changes the remote namespace only while nothing is mirrored. Returns the outcome if that is not possible. */
+async function moveRemote({ object }: World, { ceph }: Act, info: MirrorInfo, remote: string): Promise<StepOutcome<string> | undefined> {
+  const place = placeOf(object);
+  const count = imagesIn(info.states);
+  if (info.remote_namespace === null) return mirroringRefused({ type: "needsCeph20", field: "mirroring.remoteNamespace" });
+  if (count > 0) return mirroringRefused({ type: "images", place: thingOf(object), count });
+  const off = place.namespace === "" ? "init-only" : "disabled";
+  if (info.mode !== off) await setMirrorMode(ceph, place, off);
+  await setRemoteNamespace(ceph, place, remote);
+  return undefined;
+}
+
+/**
+ * Disables the mirroring of a namespace whose pool the operator mirrors, unless a user has chosen images in it. That of the default namespace
+ * is the pool's.
+ */
+export async function stopMirroring(world: World, act: Act): Promise<StepOutcome<NamespaceReason>> {
+  const { ceph, kube } = act;
+  const [place, pool] = [placeOf(world.object), await poolOf(world, act)];
+  const token = pool && (await kube.get(Secret, { namespace: world.namespace, name: tokenSecretOf(pool) }));
+  if (place.namespace === "" || token === undefined) return done;
+  // this read starts no process
+  if ((await omapKeys(ceph, place.pool, "rbd_mirroring", place.namespace))?.includes("mirror_mode") !== true) return done;
+  const info = await mirrorInfo(ceph, place);
+  const refusal = chosenImages(place, info);
+  if (refusal !== undefined) return refusal;
+  if (!world.ceph.status.mgrmap.available) return mirroringWaits({ type: "noMgr" });
+  if (canSchedule(place, info)) await ensureSchedules(ceph, place, []);
+  await setMirrorMode(ceph, place, "disabled");
+  return done;
+}

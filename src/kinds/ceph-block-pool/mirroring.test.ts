@@ -1,0 +1,124 @@
+import { describe, expect, test } from "@jest/globals";
+import { peerFsid, peerSecret } from "../../../test/kinds/ceph-rbd-mirror/peers.ts";
+import { createScene } from "../../../test/support/kind-scene.ts";
+import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { mirrorInfo, setMirrorMode } from "../../ceph/commands/rbd-mirror.ts";
+import { Secret } from "../../kube/index.ts";
+
+const plain = { replicated: { size: 1 } };
+const on = { enabled: true, mode: "image" } as const;
+const withPeer = { ...on, peers: { secretNames: ["peer"] } };
+
+async function poolScene() {
+  const scene = await createScene();
+  const { world } = scene;
+  return {
+    ...scene,
+    setPool: (mirroring: NonNullable<CephBlockPool["spec"]["mirroring"]>, more = {}) =>
+      scene.put(CephBlockPool, "images", { ...plain, mirroring, ...more }),
+    setSecret: (...input: Parameters<typeof peerSecret>) => world.kube.apply(Secret, peerSecret(...input), { fieldManager: "user" }),
+    info: (namespace = "") => mirrorInfo(world.ceph.admin(), { pool: "images", namespace }),
+  };
+}
+
+describe("the mirroring of a pool", () => {
+  test("costs no command while it is off, and stays if a user has enabled it by hand", async () => {
+    const { world, setPool, info, commandsOfPass } = await poolScene();
+    await setPool({ enabled: false });
+    await setMirrorMode(world.ceph.admin(), { pool: "images", namespace: "" }, "pool");
+
+    const { all } = await commandsOfPass();
+    expect([all.includes("osd pool ls"), all.filter((prefix) => /rbd|getomap|service/.test(prefix))]).toEqual([true, []]);
+    expect((await info()).mode).toBe("pool");
+  });
+
+  test("publishes a token, adds its peer, follows the peer's token, and then writes nothing", async () => {
+    const { world, get, setPool, setSecret, info, commandsOfPass } = await poolScene();
+    await setSecret();
+    expect(await setPool({ ...withPeer, snapshotSchedules: [{ interval: "24h" }, { interval: "1d" }] })).toMatchObject({ status: "True" });
+
+    const { fsid, entities } = world.ceph.state() ?? {};
+    const token: unknown = JSON.parse(atob(atob((await get(Secret, "pool-peer-token-images"))?.data?.["token"] ?? "")));
+    expect(token).toMatchObject({ fsid, client_id: "rbd-mirror-peer", key: entities?.get("client.rbd-mirror-peer")?.key });
+    expect((await get(CephBlockPool, "images"))?.status).toMatchObject({
+      info: { rbdMirrorBootstrapPeerSecretName: "pool-peer-token-images" },
+      mirroringInfo: { mode: "image", peers: [{ site_name: peerFsid }] },
+      snapshotScheduleStatus: { snapshotSchedules: [{ items: [{ interval: "1d" }] }] },
+    });
+
+    await setSecret({ key: "rotated" });
+    expect((await commandsOfPass()).changing).toEqual(["rbd mirror peer set"]);
+    expect((await info()).peers).toMatchObject([{ access: { key: "rotated" } }]);
+    world.kube.clearWrites();
+    expect([(await commandsOfPass()).changing, world.kube.writes()]).toEqual([[], []]);
+  });
+
+  test("says what is wrong with a peer's Secret", async () => {
+    const { world, setPool, setSecret } = await poolScene();
+    const said = async (...input: Parameters<typeof peerSecret>) =>
+      setSecret(...input).then(async () => (await setPool(withPeer))?.message);
+
+    expect(await setPool(withPeer)).toMatchObject({ reason: "PeerSecretUnusable", message: expect.stringContaining("does not exist") });
+    expect(await said({}, { token: "hello" })).toContain("has no bootstrap token");
+    expect(await said({ client_id: undefined })).toContain("has a token without client_id");
+    expect(await said({ fsid: world.ceph.state()?.fsid })).toContain("has the token of this cluster");
+    expect(await said({}, { direction: "both" })).toContain('has the direction "both"');
+    expect(await said({ mon_host: "silent:6789" })).toContain("does not answer at silent:6789");
+    expect(await said({}, { token: peerSecret().data?.["token"] ?? "" })).toBe("Everything matches the spec");
+  });
+
+  test("keeps schedules that the spec does not mention, and says so", async () => {
+    const { setPool, get } = await poolScene();
+    await setPool({ ...on, snapshotSchedules: [{ interval: "1h" }] });
+
+    expect((await setPool(on))?.message).toContain("not in the spec: 1h (mirroring.snapshotSchedules: [] clears them)");
+    expect((await setPool({ ...on, snapshotSchedules: [] }, { statusCheck: { mirror: { disabled: true } } }))?.message).toBe(
+      "Everything matches the spec",
+    );
+    expect((await get(CephBlockPool, "images"))?.status).not.toHaveProperty("mirroringStatus");
+  });
+
+  test("with an invalid setting stops nothing else", async () => {
+    const { world, setPool } = await poolScene();
+    const ready = await setPool({ enabled: true }, { quotas: { maxObjects: 7 } });
+
+    expect(ready).toMatchObject({ reason: "InvalidSpec", message: expect.stringContaining("spec.mirroring.mode is not set") });
+    expect(world.ceph.state()?.pools.find(({ pool_name }) => pool_name === "images")?.quota_max_objects).toBe(7);
+  });
+
+  test("keeps its peers while an image or a RADOS namespace is mirrored", async () => {
+    const { world, put, remove, setPool, setSecret, info, get } = await poolScene();
+    await setSecret();
+    await setPool(withPeer);
+    await put(CephBlockPoolRadosNamespace, "team", { blockPoolName: "images", mirroring: { mode: "pool" } });
+
+    expect((await setPool({}))?.message).toContain("stays mirrored while its RADOS namespaces team are");
+    await remove(CephBlockPoolRadosNamespace, "team");
+    expect([(await setPool({}))?.status, (await info()).mode, await get(Secret, "pool-peer-token-images")]).toEqual([
+      "True",
+      "disabled",
+      undefined,
+    ]);
+
+    world.ceph.setObject("images", "rbd_mirroring", ["image_1"]);
+    await setPool(withPeer);
+    expect((await setPool({}))?.message).toContain("images still has mirrored images (1)");
+    expect((await info()).peers).toHaveLength(1);
+  });
+
+  test("is needed by that of a RADOS namespace, and hands over its default namespace in the mode init-only", async () => {
+    const { put, setPool, info, commandsOfPass } = await poolScene();
+    const setNamespace = (more: object) =>
+      put(CephBlockPoolRadosNamespace, "own", { blockPoolName: "images", name: "<implicit>", ...more });
+    const mirroring = { mode: "image", remoteNamespace: "copies", snapshotSchedules: [{ interval: "1h" }] };
+    await setPool({});
+
+    expect((await setNamespace({ mirroring }))?.message).toContain("Pool images is not mirrored");
+    await setPool(on);
+    expect((await setNamespace({ mirroring }))?.message).toContain("set its mirroring.mode to init-only");
+    await setPool({ enabled: true, mode: "init-only", snapshotSchedules: [] });
+    expect((await setNamespace({ mirroring }))?.status).toBe("True");
+    expect([await info(), (await commandsOfPass()).changing]).toMatchObject([{ mode: "image", remote_namespace: "copies" }, []]);
+  });
+});

@@ -1,0 +1,29 @@
+import { CephFilesystemMirror } from "../../api/ceph-filesystem-mirror/ceph-filesystem-mirror.ts";
+import { podSettingsProblems } from "../../api/shared/daemon-problems.ts";
+import { Deployment, Pod, Secret } from "../../kube/index.ts";
+import { wantedDaemonsOf } from "../../reconcile/child-daemons.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { mirrorDaemonReasons, removeMirrors } from "../../reconcile/mirror-daemons.ts";
+import { filesystemMirrors } from "./build.ts";
+import { reconcileFilesystemMirror } from "./reconcile.ts";
+
+/** CephFilesystemMirror: the cephfs-mirror daemon of a cluster. */
+export const filesystemMirrorKind = defineChildKind<CephFilesystemMirror>({
+  kind: CephFilesystemMirror,
+  about:
+    "The daemon that copies the snapshots of all mirrored file systems to their peers (Deployment `rook-ceph-fs-mirror`). Deleting it removes the daemon and its key; the copies and the peers stay.",
+  crd: async () => (await import("../../api/ceph-filesystem-mirror/schema.ts")).filesystemMirrorCrd,
+  reasons: mirrorDaemonReasons,
+  isDependent: true,
+  daemonTypes: [filesystemMirrors.type],
+  wantedDaemons: wantedDaemonsOf(filesystemMirrors),
+  reads: [
+    { kind: Deployment, where: "homes", isLabelled: true },
+    { kind: Pod, where: "homes", isLabelled: true },
+    { kind: Secret, where: "homes" },
+  ],
+  problems: ({ spec }) => podSettingsProblems("", spec),
+  reconcile: reconcileFilesystemMirror,
+  dependents: () => Promise.resolve([]),
+  remove: (world, act) => removeMirrors(world, act, filesystemMirrors),
+});

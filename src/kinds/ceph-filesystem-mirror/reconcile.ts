@@ -1,0 +1,18 @@
+import { CephFilesystemMirror } from "../../api/ceph-filesystem-mirror/ceph-filesystem-mirror.ts";
+import type { OwnStatus } from "../../reconcile/child-work.ts";
+import { ensureMirrors, olderMirror } from "../../reconcile/mirror-daemons.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import type { Steps } from "../../reconcile/steps.ts";
+import { filesystemMirrors } from "./build.ts";
+
+/** Runs the daemon. What it mirrors is in each CephFilesystem. */
+export async function reconcileFilesystemMirror(
+  world: ChildWorld<CephFilesystemMirror>,
+  act: Act,
+  { run, report }: Steps,
+): Promise<OwnStatus<CephFilesystemMirror>> {
+  const older = await olderMirror(world, act.kube, CephFilesystemMirror);
+  if (older === undefined) await run("daemon", () => ensureMirrors(world, act, filesystemMirrors));
+  else report(older);
+  return {};
+}

@@ -1,0 +1,96 @@
+import { describe, expect, test } from "@jest/globals";
+import { peerSecret } from "../../../test/kinds/ceph-rbd-mirror/peers.ts";
+import { createScene } from "../../../test/support/kind-scene.ts";
+import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { mirroringProblems, wantedSnapshots } from "../../api/ceph-filesystem/snapshot-schedules.ts";
+import { authGetOrCreate } from "../../ceph/commands/auth.ts";
+import { Secret } from "../../kube/index.ts";
+import { planSnapshots } from "./plan-snapshots.ts";
+
+const replicated = { size: 1 };
+const plain = { metadataPool: { replicated }, dataPools: [{ replicated }], metadataServer: { activeCount: 1 } };
+const withMirroring = (mirroring: object): CephFilesystem => ({ apiVersion: "", kind: "", metadata: {}, spec: { ...plain, mirroring } });
+
+describe("the snapshots of a directory", () => {
+  const found = (schedule: string, start: string, retention = {}) => ({ path: "/", schedule, start, retention, active: true });
+  const plan = (mirroring: object, ...inCeph: ReturnType<typeof found>[]) =>
+    wantedSnapshots(withMirroring(mirroring)).flatMap((each) => planSnapshots(each, inCeph));
+  const [monday, tuesday] = ["2030-01-07T00:00:00", "2030-01-08T00:00:00"];
+
+  test("keep one schedule of an interval without a start, in any unit", () => {
+    expect(plan({ snapshotSchedules: [{ interval: "1d" }] }, found("24h", monday), found("24h", tuesday))).toEqual([
+      { type: "remove", interval: "24h", start: tuesday },
+    ]);
+  });
+
+  test.each([
+    ["11:55", "2000-01-01T11:55:00"],
+    ["2030-01-31T01:00:00+02:00", "2030-01-30T23:00:00"],
+    ["2030-01-31", "2030-01-31T00:00:00"],
+  ])("get the new start %s before they lose the old one", (startTime, start) => {
+    expect(plan({ snapshotSchedules: [{ interval: "1h", startTime }] }, found("1h", monday))).toEqual([
+      { type: "add", interval: "1h", start },
+      { type: "remove", interval: "1h", start: monday },
+    ]);
+  });
+
+  test("never have only a part of their retention", () => {
+    const snapshotRetention = [{ duration: "h 12" }, { duration: "4w" }];
+    expect(plan({ snapshotRetention }, found("1h", monday, { h: 24, w: 4 }))).toEqual([
+      { type: "release", counts: "24h4w" },
+      { type: "retain", counts: "12h4w" },
+    ]);
+    expect(plan({ snapshotRetention }, found("1h", monday, { h: 12, w: 4 }))).toEqual([]);
+    expect(plan({ snapshotRetention })).toEqual([]);
+  });
+
+  test("name their invalid fields", () => {
+    const mirroring = {
+      snapshotSchedules: [{ path: "work", interval: "daily", startTime: "noon" }],
+      snapshotRetention: [{ duration: "24" }],
+    };
+    expect(mirroringProblems(withMirroring(mirroring)).map(({ value }) => value)).toEqual(["work", "daily", "noon", "24"]);
+  });
+});
+
+describe("the mirroring of a file system", () => {
+  const mirroring = { enabled: true, peers: { secretNames: ["peer"] }, snapshotSchedules: [{ interval: "1h" }] };
+
+  test("costs no command while it is off, follows its peer's token, and leaves no key when the file system is deleted", async () => {
+    const { world, put, remove, commandsOfPass } = await createScene();
+    const keys = () =>
+      [...(world.ceph.state()?.configKeys ?? []), ...(world.ceph.state()?.entities.keys() ?? [])]
+        .flat()
+        .filter((text) => /mirror|rotated/.test(text));
+    await put(CephFilesystem, "myfs", plain);
+    expect((await commandsOfPass()).all.filter((prefix) => /mirror|snap-schedule/.test(prefix))).toEqual([]);
+
+    await world.kube.create(Secret, peerSecret());
+    expect(await put(CephFilesystem, "myfs", { ...plain, mirroring })).toMatchObject({ status: "True" });
+    await world.kube.apply(Secret, peerSecret({ key: "rotated" }), { fieldManager: "user" });
+    expect((await commandsOfPass()).changing).toEqual(["config-key set"]);
+    expect(keys()).toEqual([
+      expect.stringContaining("cephfs/mirror/peer/myfs/"),
+      expect.stringContaining("rotated"),
+      "client.fs-mirror-peer-myfs",
+    ]);
+
+    await remove(CephFilesystem, "myfs");
+    expect(keys()).toEqual([]);
+  });
+
+  test("keeps Rook's user in its token, and says when the mgr lacks a module", async () => {
+    const { world, put, get } = await createScene();
+    const { key } = await authGetOrCreate(world.ceph.admin(), "client.mirror", { mds: "allow rwps fsname=other, allow rwps fsname=myfs" });
+    world.ceph.breakModule("mirroring", "no cephfs");
+
+    expect(await put(CephFilesystem, "myfs", { ...plain, mirroring })).toMatchObject({
+      reason: "MirroringRefused",
+      message: expect.stringContaining("no cephfs"),
+    });
+    expect(JSON.parse(atob(atob((await get(Secret, "fs-peer-token-myfs"))?.data?.["token"] ?? "")))).toMatchObject({
+      user: "client.mirror",
+      key,
+    });
+  });
+});

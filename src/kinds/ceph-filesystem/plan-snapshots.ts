@@ -1,0 +1,39 @@
+import type { WantedSnapshots } from "../../api/ceph-filesystem/snapshot-schedules.ts";
+import type { SnapSchedule, SnapScheduleChange } from "../../ceph/commands/fs-mirror.ts";
+
+const hoursIn: Readonly<Record<string, number>> = { m: 1 / 60, h: 1, d: 24, w: 168, M: 720, y: 8760 };
+
+/** Ceph refuses two schedules that differ only in the unit, such as `24h` and `1d`. */
+const hoursOf = (interval: string) => Number.parseInt(interval, 10) * (hoursIn[interval.slice(-1)] ?? 0);
+
+const format = (counts: readonly (readonly [string, number])[]) => counts.map(([period, count]) => `${count}${period}`).join("");
+
+/**
+ * The changes that give a directory the wanted schedules and retention. New schedules come first: with its last schedule a directory loses
+ * its retention. A schedule without a start matches any start.
+ */
+export function planSnapshots({ schedules, retention }: WantedSnapshots, found: readonly SnapSchedule[]): SnapScheduleChange[] {
+  const distinct = new Map(schedules?.map((each) => [`${hoursOf(each.interval)} ${each.start ?? ""}`, each]));
+  const matches = [...distinct.values()].map((wanted) => ({
+    wanted,
+    match: found.find(({ schedule, start }) => hoursOf(schedule) === hoursOf(wanted.interval) && start === (wanted.start ?? start)),
+  }));
+  const surplus = schedules === undefined ? [] : found.filter((each) => !matches.some(({ match }) => match === each));
+  const changes: SnapScheduleChange[] = [
+    ...matches.flatMap(({ wanted, match }) => (match === undefined ? [{ type: "add", ...wanted } as const] : [])),
+    ...surplus.map(({ schedule, start }) => ({ type: "remove", interval: schedule, start }) as const),
+  ];
+  // without a schedule there is nothing to retain
+  if (retention === undefined || found.length + distinct.size === 0) return changes;
+  const current = found[0]?.retention ?? {};
+  const released = Object.entries(current).filter(([period, count]) => retention[period] !== count);
+  const retained = Object.entries(retention).filter(([period, count]) => current[period] !== count);
+  // a moment with fewer periods than both the old and the new retention have could prune snapshots that both keep; with none, Ceph keeps all it can
+  if (released.length > 0)
+    return [
+      ...changes,
+      { type: "release", counts: format(Object.entries(current)) },
+      { type: "retain", counts: format(Object.entries(retention)) },
+    ];
+  return retained.length === 0 ? changes : [...changes, { type: "retain", counts: format(retained) }];
+}

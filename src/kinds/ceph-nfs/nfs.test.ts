@@ -1,0 +1,64 @@
+import { expect, test } from "@jest/globals";
+import { smallNfsPool } from "../../../test/kinds/ceph-nfs/fixture.ts";
+import { createScene } from "../../../test/support/kind-scene.ts";
+import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { CephNFS } from "../../api/ceph-nfs/ceph-nfs.ts";
+import { nfsProblems } from "../../api/ceph-nfs/problems.ts";
+import { Deployment } from "../../kube/index.ts";
+
+const server = { active: 1 };
+
+test.each<[string, CephNFS["spec"], string[]]>([
+  ["share", { server: { active: 1, logLevel: "debug" } }, []],
+  ["my.share", { server: { active: 0, logLevel: "loud" } }, ["metadata.name", "server.active", "server.logLevel"]],
+  ["share", { server, security: { sssd: {} } }, ["security.sssd.sidecar"]],
+  [
+    "share",
+    { server, security: { kerberos: { principalName: 'a";', keytabFile: { volumeSource: {} } } } },
+    ["security.kerberos.keytabFile.volumeSource", "security.kerberos.principalName"],
+  ],
+])("%s with %j has the problems %j", (name, spec, fields) => {
+  expect(nfsProblems({ apiVersion: "", kind: "", metadata: { name }, spec }).map(({ field }) => field)).toEqual(fields);
+});
+
+test("leaves the pool to the CephBlockPool that manages it", async () => {
+  const { world, put, ready } = await createScene();
+  await put(CephBlockPool, "builtin", { name: ".nfs", replicated: { size: 0 } });
+
+  expect(await put(CephNFS, "share", { server })).toMatchObject({
+    reason: "PoolMissing",
+    message: "Waiting for CephBlockPool builtin to create pool .nfs",
+  });
+  await put(CephBlockPool, "builtin", { name: ".nfs", replicated: { size: 1 } });
+  expect(await ready(CephNFS, "share")).toMatchObject({ status: "True" });
+  expect(world.ceph.state()?.entities.get("client.nfs-ganesha.share.a")?.caps["osd"]).toBe("allow rw pool=.nfs namespace=share");
+});
+
+test("removes Rook's object for Kerberos with its include, and keeps the exports", async () => {
+  const { world, put } = await createScene();
+  expect((await put(CephNFS, "share", { server }))?.message).toContain("No OSD serves pool .nfs");
+  await world.kube.create(CephBlockPool, smallNfsPool);
+  await world.settle();
+  const [ofKerberos, ofExport] = ['%url "rados://.nfs/share/kerberos"', '%url "rados://.nfs/share/export-1"'];
+  world.ceph.setObject(".nfs", "share/kerberos", []);
+  world.ceph.setObject(".nfs", "share/conf-nfs.share", [ofKerberos, ofExport]);
+
+  await world.settle();
+  expect([...(world.ceph.state()?.objects.values() ?? [])].flatMap((objects) => [...objects])).toEqual([
+    ["share/conf-nfs.share", [ofExport]],
+  ]);
+});
+
+test("takes no server of a CephNFS with a longer name, and none with the label do-not-reconcile", async () => {
+  const { world, put } = await createScene();
+  await world.kube.create(CephBlockPool, smallNfsPool);
+  await put(CephNFS, "share", { server: { active: 3 } });
+  await put(CephNFS, "share-b", { server });
+  const labels = { "ceph.rook.io/do-not-reconcile": "true" };
+  await world.kube.mergePatch(Deployment, { namespace: "rook-ceph", name: "rook-ceph-nfs-share-c" }, { metadata: { labels } });
+
+  await put(CephNFS, "share", { server });
+  expect((await world.names(Deployment)).filter((name) => name.includes("nfs"))).toEqual(
+    ["a", "b-a", "c"].map((id) => `rook-ceph-nfs-share-${id}`),
+  );
+});

@@ -1,0 +1,31 @@
+import { CephNVMeOFGateway } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
+import { nvmeofProblems } from "../../api/ceph-nvmeof-gateway/problems.ts";
+import { Deployment, Pod, Secret, Service } from "../../kube/index.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { removeDaemons } from "../../reconcile/remove-daemons.ts";
+import { gateways } from "./build.ts";
+import { nvmeofReasons } from "./reasons.ts";
+import { forgetGateway, reconcileNvmeof } from "./reconcile.ts";
+
+/** CephNVMeOFGateway: a group of NVMe-oF gateways. */
+export const nvmeofKind = defineChildKind<CephNVMeOFGateway>({
+  kind: CephNVMeOFGateway,
+  about:
+    "A group of NVMe-oF gateways (Deployments and Services `rook-ceph-nvmeof-<name>-a` …, as many as `instances`), each with its key and its entry in the mons. Deleting it removes all of that; the subsystems in the pool `.nvmeof` and the images stay. The gateway's program has never run in the tests.",
+  crd: async () => (await import("../../api/ceph-nvmeof-gateway/schema.ts")).nvmeofCrd,
+  reasons: nvmeofReasons,
+  isDependent: true,
+  daemonTypes: [gateways.type],
+  // their image may come from Ceph; no type restarts after them, so none needs the list
+  wantedDaemons: () => Promise.resolve([]),
+  reads: [
+    { kind: Deployment, where: "homes", isLabelled: true },
+    { kind: Pod, where: "homes", isLabelled: true },
+    { kind: Service, where: "homes", isLabelled: true },
+    { kind: Secret, where: "homes" },
+  ],
+  problems: nvmeofProblems,
+  reconcile: reconcileNvmeof,
+  dependents: () => Promise.resolve([]),
+  remove: (world, act) => removeDaemons(world, act, gateways, (id) => forgetGateway(world, act, id)),
+});

@@ -1,0 +1,27 @@
+import type { Meanings } from "../../reconcile/meanings.ts";
+import { removalReasons } from "../../reconcile/remove-daemons.ts";
+
+/** Reasons of a CephNVMeOFGateway's conditions, in addition to those of every kind. */
+export const nvmeofReasons = {
+  PoolMissing: { meaning: "the pool `.nvmeof` does not exist in Ceph", helps: "create a CephBlockPool with `name: .nvmeof`" },
+  CephTooOld: { meaning: "the mons do not know NVMe-oF gateways", helps: "update the CephCluster to Ceph 20 or later" },
+  GatewayNotConfigured: {
+    meaning: "neither the spec nor Ceph names an image, or the ConfigMap of `configMapRef` is missing or unreadable",
+    helps: "follow the message",
+  },
+  WaitingForDaemons: {
+    meaning: "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create gateways",
+    helps: "see `kubectl describe cephcluster` for what the cluster waits for",
+  },
+  StartingGateways: {
+    meaning: "gateways are starting, or one has not come back; the message names it and its problem",
+    helps: "fix the problem in the message",
+  },
+  UpdatingGateways: {
+    meaning: "the operator is updating the gateways one at a time; the message says what the next one waits for",
+    helps: "fix the problem in the message, if there is one",
+  },
+  ...removalReasons,
+} as const satisfies Meanings;
+
+export type NvmeofReason = keyof typeof nvmeofReasons;

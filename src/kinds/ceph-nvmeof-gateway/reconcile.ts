@@ -1,0 +1,87 @@
+import { type CephNVMeOFGateway, gatewaysOf, nvmeofPool } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
+import { isCephError } from "../../ceph/ceph-error.ts";
+import { createNvmeGateway, defaultGatewayImage, deleteNvmeGateway, nvmeGateways } from "../../ceph/commands/nvme-gateways.ts";
+import { poolDetails } from "../../ceph/commands/pool.ts";
+import { ConfigMap } from "../../kube/index.ts";
+import { type ChildDaemons, observeDaemons } from "../../reconcile/child-daemons.ts";
+import type { OwnStatus } from "../../reconcile/child-work.ts";
+import { ensureDaemons } from "../../reconcile/ensure-daemons.ts";
+import { ensureServices } from "../../reconcile/ensure-services.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { removeSurplusDaemons } from "../../reconcile/remove-daemons.ts";
+import type { StepResult, Steps } from "../../reconcile/steps.ts";
+import { type GatewayInputs, gatewayDeployment, gatewayService, gateways } from "./build.ts";
+import { gatewayName } from "./daemon-type.ts";
+import { explainNvmeof, type NvmeofFact } from "./explain.ts";
+import { parseSections } from "./gateway-conf.ts";
+import type { NvmeofReason } from "./reasons.ts";
+
+type World = ChildWorld<CephNVMeOFGateway>;
+
+const groupOf = ({ object }: World) => ({ pool: nvmeofPool, group: object.spec.group });
+
+/** Runs all steps in order: the group in Ceph, the image and the configuration, then the gateways with their Services. */
+export async function reconcileNvmeof(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephNVMeOFGateway>> {
+  const { object } = world;
+  const { found: known } = await run("group", () => observeGroup(world, act));
+  const { found: inputs } = await run("configuration", () => readInputs(world, act));
+  if (known !== undefined && inputs !== undefined) {
+    const daemons: ChildDaemons<CephNVMeOFGateway> = {
+      ...gateways,
+      deployment: (context, of, id, { label }) => gatewayDeployment(context, of, id, { ...inputs, image: { image: inputs.image, label } }),
+    };
+    const seen = await observeDaemons(world, act, daemons);
+    const configure = async (id: string) => {
+      if (!known.includes(gatewayName(id))) await createNvmeGateway(act.ceph, groupOf(world), gatewayName(id));
+    };
+    await run("gateways", () => ensureDaemons(world, act, daemons, { seen, configure }));
+    const services = gatewaysOf(object).map((id) => gatewayService(seen.context, object, id));
+    await run("services", () => ensureServices(world, act, services));
+  }
+  await run("surplusGateways", () => removeSurplusDaemons(world, act, gateways, (id) => forgetGateway(world, act, id)));
+  return {};
+}
+
+/** The gateways of the group that the mons know; undefined if they cannot know any. */
+async function knownGateways(world: World, { ceph }: Act): Promise<readonly string[] | undefined> {
+  try {
+    return await nvmeGateways(ceph, groupOf(world));
+  } catch (error) {
+    if (isCephError(error, "EINVAL")) return undefined;
+    throw error;
+  }
+}
+
+async function observeGroup(world: World, act: Act): Promise<StepOutcome<NvmeofReason> | StepResult<readonly string[]>> {
+  const found = await knownGateways(world, act);
+  if (found === undefined) return blocked("CephTooOld", explainNvmeof({ type: "cephTooOld" }));
+  const hasPool = (await poolDetails(act.ceph)).some(({ pool_name }) => pool_name === nvmeofPool);
+  return hasPool ? { outcome: done, found } : waiting("PoolMissing", explainNvmeof({ type: "poolMissing" }), 5000);
+}
+
+async function readInputs(
+  { object, namespace }: World,
+  { kube, ceph }: Act,
+): Promise<StepOutcome<NvmeofReason> | StepResult<GatewayInputs>> {
+  const lacks = (fact: NvmeofFact) => blocked("GatewayNotConfigured", explainNvmeof(fact), 10_000);
+  const { configMapRef: configMap } = object.spec;
+  const image =
+    object.spec.image ??
+    (await defaultGatewayImage(ceph).catch((error: unknown) => {
+      if (isCephError(error, "ENOENT")) return "";
+      throw error;
+    }));
+  if (image === "") return lacks({ type: "noImage" });
+  if (configMap === undefined) return { outcome: done, found: { image, base: undefined } };
+  const text = (await kube.get(ConfigMap, { namespace, name: configMap }))?.data?.["config"];
+  if (text === undefined) return lacks({ type: "noConfig", configMap });
+  const base = parseSections(text);
+  return typeof base === "number" ? lacks({ type: "badConfig", configMap, line: base }) : { outcome: done, found: { image, base } };
+}
+
+/** Removes a gateway that has ended from its group, so that the others take over its namespaces for good. */
+export async function forgetGateway(world: World, act: Act, id: string): Promise<void> {
+  if ((await knownGateways(world, act))?.includes(gatewayName(id)) === true)
+    await deleteNvmeGateway(act.ceph, groupOf(world), gatewayName(id));
+}

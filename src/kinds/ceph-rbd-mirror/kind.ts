@@ -1,0 +1,30 @@
+import { CephRBDMirror } from "../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
+import { countProblems, podSettingsProblems } from "../../api/shared/daemon-problems.ts";
+import { Deployment, Pod, Secret } from "../../kube/index.ts";
+import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
+import { wantedDaemonsOf } from "../../reconcile/child-daemons.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { mirrorDaemonReasons, removeMirrors } from "../../reconcile/mirror-daemons.ts";
+import { rbdMirrors } from "./build.ts";
+import { reconcileRbdMirror } from "./reconcile.ts";
+
+/** CephRBDMirror: the rbd-mirror daemons of a cluster. */
+export const rbdMirrorKind = defineChildKind<CephRBDMirror>({
+  kind: CephRBDMirror,
+  about:
+    "The daemons that copy the images of all mirrored pools from their peers (Deployments `rook-ceph-rbd-mirror-a` …, as many as `count`). Deleting it removes the daemons and their keys; the images and the peers stay.",
+  crd: async () => (await import("../../api/ceph-rbd-mirror/schema.ts")).rbdMirrorCrd,
+  reasons: { ...mirrorDaemonReasons, ...mirroringReasons },
+  isDependent: true,
+  daemonTypes: [rbdMirrors.type],
+  wantedDaemons: wantedDaemonsOf(rbdMirrors),
+  reads: [
+    { kind: Deployment, where: "homes", isLabelled: true },
+    { kind: Pod, where: "homes", isLabelled: true },
+    { kind: Secret, where: "homes" },
+  ],
+  problems: ({ spec }) => [...countProblems("count", spec.count), ...podSettingsProblems("", spec)],
+  reconcile: reconcileRbdMirror,
+  dependents: () => Promise.resolve([]),
+  remove: (world, act) => removeMirrors(world, act, rbdMirrors),
+});

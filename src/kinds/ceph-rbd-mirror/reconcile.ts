@@ -1,0 +1,41 @@
+import { CephRBDMirror } from "../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
+import { poolDetails } from "../../ceph/commands/pool.ts";
+import { mirrorInfo } from "../../ceph/commands/rbd-mirror.ts";
+import { ensurePeer } from "../../pools/mirroring/peers.ts";
+import { mirroringWaits, withRefusals } from "../../pools/mirroring/place.ts";
+import { readPeerSecret, unusableSecret } from "../../pools/mirroring/tokens.ts";
+import type { OwnStatus } from "../../reconcile/child-work.ts";
+import { ensureMirrors, olderMirror } from "../../reconcile/mirror-daemons.ts";
+import type { StepOutcome } from "../../reconcile/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { removeSurplusDaemons } from "../../reconcile/remove-daemons.ts";
+import type { Steps } from "../../reconcile/steps.ts";
+import { rbdMirrors } from "./build.ts";
+
+type World = ChildWorld<CephRBDMirror>;
+
+/** Runs all steps in order: the daemons, then the peers that the spec names. */
+export async function reconcileRbdMirror(world: World, act: Act, { run, report }: Steps): Promise<OwnStatus<CephRBDMirror>> {
+  const older = await olderMirror(world, act.kube, CephRBDMirror);
+  if (older !== undefined) {
+    report(older);
+    return {};
+  }
+  await run("daemons", () => ensureMirrors(world, act, rbdMirrors));
+  await run("surplusDaemons", () => removeSurplusDaemons(world, act, rbdMirrors));
+  for (const name of world.object.spec.peers?.secretNames ?? [])
+    await run("peers", () => withRefusals(async () => ({ outcome: await ensurePeerOfPool(world, act, name) })));
+  return {};
+}
+
+/** Here the Secret names the pool. */
+async function ensurePeerOfPool(world: World, act: Act, name: string): Promise<StepOutcome<string>> {
+  const secret = await readPeerSecret(world, act, name, ["client_id"]);
+  if (!("token" in secret)) return secret;
+  const pool = secret.valueOf("pool");
+  if (pool === undefined) return unusableSecret(name, { type: "noPool" });
+  const exists = (await poolDetails(act.ceph)).some(({ pool_name }) => pool_name === pool);
+  const info = exists ? await mirrorInfo(act.ceph, { pool, namespace: "" }) : undefined;
+  if (info === undefined || info.mode === "disabled") return mirroringWaits({ type: "poolNotMirrored", pool }, 10_000);
+  return ensurePeer(world, act, { pool, peers: info.peers }, secret);
+}

@@ -1,0 +1,85 @@
+import type { MirrorSchedule } from "../../ceph/commands/rbd-mirror.ts";
+
+/** What is wrong with a peer's Secret. */
+export type SecretFlaw =
+  | { readonly type: "missing" | "noToken" | "ownToken" | "noPool" }
+  /** `fields` are missing in the token. */
+  | { readonly type: "otherToken"; readonly fields: readonly string[] }
+  | { readonly type: "direction"; readonly value: string };
+
+/** What keeps mirroring from matching the spec, or differs from it. `place` is `pool` or `pool/namespace`. */
+export type MirroringFact =
+  | { readonly type: "secret"; readonly secret: string; readonly flaw: SecretFlaw }
+  | { readonly type: "peerSilent"; readonly secret: string; readonly monHost: string }
+  | { readonly type: "peerRefuses"; readonly secret: string; readonly code: string; readonly words: string }
+  | { readonly type: "waits" | "refused"; readonly words: string }
+  | { readonly type: "noMgr" | "justEnabled" }
+  | { readonly type: "module"; readonly module: string; readonly why: string | undefined }
+  | { readonly type: "images"; readonly place: string; readonly count: number }
+  | { readonly type: "namespaces"; readonly pool: string; readonly names: readonly string[] }
+  | { readonly type: "poolNotMirrored" | "poolMirrorsItself" | "notForImages"; readonly pool: string }
+  | { readonly type: "needsCeph20"; readonly field: string }
+  | { readonly type: "otherSchedules"; readonly schedules: readonly MirrorSchedule[] };
+
+/** The sentence for a fact. */
+export function explainMirroring(fact: MirroringFact): string {
+  switch (fact.type) {
+    case "secret":
+      return `Secret ${fact.secret} of peers.secretNames ${explainFlaw(fact.flaw)}`;
+    case "peerSilent":
+      return `The cluster of Secret ${fact.secret} does not answer at ${fact.monHost}; check that its mons and other daemons can be reached from here`;
+    case "peerRefuses":
+      return `Ceph cannot add the peer of Secret ${fact.secret}: ${peerCauses[fact.code] ?? fact.words} (${fact.code})`;
+    case "waits":
+      return `Mirroring waits for Ceph: ${fact.words}`;
+    case "refused":
+      return `Ceph refuses a change of mirroring: ${fact.words}`;
+    case "noMgr":
+      return "Mirroring waits for an active mgr";
+    case "justEnabled":
+      return "Mirroring waits for the mgr to notice that it is enabled";
+    case "module":
+      return fact.why === undefined
+        ? `Mirroring waits for the mgr to start its module ${fact.module}`
+        : `Mirroring needs the mgr module ${fact.module}: ${fact.why}`;
+    case "images":
+      return `${fact.place} still has mirrored images (${fact.count}), so its mirroring stays as it is; run rbd mirror image disable for each, or restore the spec`;
+    case "namespaces":
+      return `Pool ${fact.pool} stays mirrored while its RADOS namespaces ${fact.names.join(", ")} are; disable their mirroring first`;
+    case "poolNotMirrored":
+      return `Pool ${fact.pool} is not mirrored; set mirroring.enabled in its CephBlockPool`;
+    case "poolMirrorsItself":
+      return `The CephBlockPool ${fact.pool} decides about its default namespace; set its mirroring.mode to init-only, or remove mirroring here`;
+    case "notForImages":
+      return `mirroring has no effect, because pool ${fact.pool} cannot list RBD images; for an erasure coded data pool, mirror the replicated pool of its images`;
+    case "needsCeph20":
+      return `${fact.field} needs Ceph 20 or later`;
+    case "otherSchedules":
+      return `Ceph has snapshot schedules that are not in the spec: ${fact.schedules.map(({ interval }) => interval).join(", ")} (mirroring.snapshotSchedules: [] clears them)`;
+  }
+}
+
+const wrongKey = "it refuses the token's key; copy its current token";
+
+const peerCauses: Readonly<Record<string, string>> = {
+  ENOENT: "it has no pool or file system of this name",
+  EACCES: wrongKey,
+  EPERM: wrongKey,
+};
+
+function explainFlaw(flaw: SecretFlaw): string {
+  switch (flaw.type) {
+    case "missing":
+      return "does not exist; create it with the token of the other cluster";
+    case "noToken":
+      return "has no bootstrap token in its key token; copy it from the other cluster's Secret pool-peer-token-… or fs-peer-token-…";
+    case "otherToken":
+      return `has a token without ${flaw.fields.join(", ")}; pools and file systems have different tokens`;
+    case "ownToken":
+      return "has the token of this cluster; it needs that of the other cluster";
+    case "noPool":
+      return "has no key pool; add it, or name the Secret in the CephBlockPool instead";
+    case "direction":
+      return `has the direction ${JSON.stringify(flaw.value)}; it must be rx-only or rx-tx`;
+  }
+}

@@ -1,0 +1,41 @@
+import { importMirrorPeer, type MirrorPeer, setPeerAccess } from "../../ceph/commands/rbd-mirror.ts";
+import { done, type StepOutcome } from "../../reconcile/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import type { MirroringReason } from "./reasons.ts";
+import { type PeerSecret, type TokenField, tryImport, unusableSecret } from "./tokens.ts";
+
+/** The addresses in a mon_host, whatever its form. */
+const addressesIn = (monHost = "") => monHost.match(/\d+(?:\.\d+){3}|\[[\da-f:]+\]/gi) ?? ([] as string[]);
+
+/** The peer from which the pool copies and that a token belongs to. Its key or its mons may have changed, and it may have a name. */
+export function peerOfToken(peers: readonly MirrorPeer[], token: Readonly<Record<TokenField, string>>): MirrorPeer | undefined {
+  const receiving = peers.filter(({ direction, access }) => direction !== "tx-only" && access.key !== undefined);
+  const mons = new Set(addressesIn(token.mon_host));
+  return (
+    receiving.find(({ site_name, access }) => site_name === token.fsid || access.key === token.key) ??
+    // a peer whose name is another fsid is another cluster, also at the same addresses
+    receiving.find(
+      ({ site_name, access }) => !/^[\da-f-]{36}$/.test(site_name) && addressesIn(access.mon_host).some((mon) => mons.has(mon)),
+    )
+  );
+}
+
+/**
+ * Adds the peer of a Secret to a mirrored pool that has `peers`, or updates its addresses and key. It never imports a token again: an
+ * import also writes to the peer, whose operator would then do the same.
+ */
+export async function ensurePeer(
+  world: ChildWorld,
+  { ceph }: Act,
+  { pool, peers }: { readonly pool: string; readonly peers: readonly MirrorPeer[] },
+  secret: PeerSecret<"client_id">,
+): Promise<StepOutcome<MirroringReason>> {
+  const { fsid, mon_host, key } = secret.fields;
+  const direction = secret.valueOf("direction") ?? "rx-tx";
+  if (fsid === world.ceph.status.fsid) return unusableSecret(secret.name, { type: "ownToken" });
+  if (direction !== "rx-tx" && direction !== "rx-only") return unusableSecret(secret.name, { type: "direction", value: direction });
+  const peer = peerOfToken(peers, secret.fields);
+  if (peer === undefined) return (await tryImport(secret, () => importMirrorPeer(ceph, pool, secret.token, direction))) ?? done;
+  if (peer.access.key !== key || peer.access.mon_host !== mon_host) await setPeerAccess(ceph, pool, peer.uuid, { mon_host, key });
+  return done;
+}

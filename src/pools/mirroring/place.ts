@@ -1,0 +1,86 @@
+import { mirrorScheduleOf, type ScheduleSpec, scheduleKey, statusCheckOf } from "../../api/shared/mirror-settings.ts";
+import type { MirrorStatus } from "../../api/shared/mirror-status-schema.ts";
+import type { PoolSpec } from "../../api/shared/pool-spec.ts";
+import type { Ceph } from "../../ceph/ceph.ts";
+import { isCephError } from "../../ceph/ceph-error.ts";
+import type { RbdPlace } from "../../ceph/commands/rbd.ts";
+import {
+  addMirrorSchedule,
+  type MirrorInfo,
+  type MirrorSchedule,
+  mirrorSchedules,
+  poolReports,
+  removeMirrorSchedule,
+} from "../../ceph/commands/rbd-mirror.ts";
+import { blocked, done, doneFor, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import type { StepResult } from "../../reconcile/steps.ts";
+import { explainMirroring, type MirroringFact } from "./explain.ts";
+import { mirrorStatusOf } from "./summary.ts";
+
+// What the mirroring of a pool and of a RADOS namespace have in common.
+
+/** The outcome for something that ends by itself. */
+export const mirroringWaits = (fact: MirroringFact, againMs = 2000): StepOutcome<"ConfiguringMirroring"> =>
+  waiting("ConfiguringMirroring", explainMirroring(fact), againMs);
+
+/** The outcome for something that a user has to change. */
+export const mirroringRefused = (fact: MirroringFact): StepOutcome<"MirroringRefused"> =>
+  blocked("MirroringRefused", explainMirroring(fact), 10_000);
+
+/** Runs a step of mirroring, and turns Ceph's refusals into its outcome. */
+export async function withRefusals<T>(step: () => Promise<StepResult<T>>): Promise<StepResult<T>> {
+  try {
+    return await step();
+  } catch (error) {
+    // a module of the mgr answers so while it starts
+    if (isCephError(error, "EAGAIN", "EOPNOTSUPP")) return { outcome: mirroringWaits({ type: "waits", words: error.words }) };
+    if (isCephError(error, "EINVAL", "EBUSY")) return { outcome: mirroringRefused({ type: "refused", words: error.message }) };
+    throw error;
+  }
+}
+
+/** The refusal to stop mirroring images that a user has chosen; undefined without such images. */
+export function chosenImages({ pool, namespace }: RbdPlace, { mode, states }: MirrorInfo): StepOutcome<"MirroringRefused"> | undefined {
+  const count = mode === "image" ? imagesIn(states) : 0;
+  return count === 0 ? undefined : mirroringRefused({ type: "images", place: namespace === "" ? pool : `${pool}/${namespace}`, count });
+}
+
+export const imagesIn = (states: MirrorInfo["states"]): number => Object.values(states).reduce((sum, count) => sum + count, 0);
+
+/** The mgr refuses every command about the schedules of a namespace in another mode than `image`. */
+export const canSchedule = ({ namespace }: RbdPlace, { mode }: MirrorInfo): boolean => namespace === "" || mode === "image";
+
+/** Makes the schedules equal to `wanted`, and returns them. New ones come first, so that there is no time without one. */
+export async function ensureSchedules(ceph: Ceph, place: RbdPlace, wanted: readonly ScheduleSpec[]): Promise<readonly MirrorSchedule[]> {
+  const found = await mirrorSchedules(ceph, place);
+  const asked = new Map(wanted.map(mirrorScheduleOf).map((schedule) => [scheduleKey(schedule), schedule]));
+  const missing = [...asked].filter(([key]) => !found.some((schedule) => scheduleKey(schedule) === key));
+  const surplus = found.filter((schedule) => !asked.has(scheduleKey(schedule)));
+  for (const [, schedule] of missing) await addMirrorSchedule(ceph, place, schedule);
+  for (const schedule of surplus) await removeMirrorSchedule(ceph, place, schedule);
+  return missing.length + surplus.length === 0 ? found : mirrorSchedules(ceph, place);
+}
+
+/** A mirrored pool or namespace, as Ceph has it after this pass's changes, and what its spec says. */
+export interface Mirrored {
+  readonly place: RbdPlace;
+  readonly info: MirrorInfo;
+  /** Undefined leaves Ceph's schedules alone: users' copies may depend on them. */
+  readonly schedules: readonly ScheduleSpec[] | undefined;
+  readonly statusCheck: PoolSpec["statusCheck"];
+}
+
+/** The part of mirroring that needs the mgr: the schedules, and the fields of the status. */
+export async function scheduleAndReport(world: ChildWorld, { ceph }: Act, mirrored: Mirrored): Promise<StepResult<MirrorStatus>> {
+  const { place, info, schedules: wanted } = mirrored;
+  const { isOn, everyMs } = statusCheckOf(mirrored.statusCheck);
+  if (wanted === undefined && !isOn) return { outcome: done };
+  if (!world.ceph.status.mgrmap.available) return { outcome: mirroringWaits({ type: "noMgr" }) };
+  const schedules = canSchedule(place, info) ? await (wanted ? ensureSchedules(ceph, place, wanted) : mirrorSchedules(ceph, place)) : [];
+  return {
+    outcome: everyMs === undefined ? done : doneFor(everyMs),
+    found: isOn ? mirrorStatusOf(place, info, { reports: await poolReports(ceph, place.pool), schedules }) : undefined,
+    remarks: wanted === undefined && schedules.length > 0 ? [explainMirroring({ type: "otherSchedules", schedules })] : [],
+  };
+}

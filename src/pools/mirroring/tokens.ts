@@ -1,0 +1,92 @@
+import { CephError, isCephError } from "../../ceph/ceph-error.ts";
+import { isOwnedBy, Secret } from "../../kube/index.ts";
+import { cephIdentity } from "../../reconcile/ceph-identity.ts";
+import { blocked, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { explainMirroring, type SecretFlaw } from "./explain.ts";
+import type { MirroringReason } from "./reasons.ts";
+
+// A bootstrap token is JSON in base64, with the addresses of a cluster's mons and a key.
+
+/** The fields of every token. */
+export type TokenField = "fsid" | "mon_host" | "key";
+
+/** The content of a peer's Secret. */
+export interface PeerSecret<F extends string> {
+  readonly name: string;
+  /** As Ceph takes it. */
+  readonly token: string;
+  readonly fields: Readonly<Record<F | TokenField, string>>;
+  /** The Secret's other keys; undefined for a missing one. */
+  readonly valueOf: (key: string) => string | undefined;
+}
+
+const decode = (text: string) => Buffer.from(text, "base64").toString().trim();
+
+/** The outcome for an unusable Secret. No watch reports its change. */
+export function unusableSecret(secret: string, flaw: SecretFlaw): StepOutcome<MirroringReason> {
+  return blocked("PeerSecretUnusable", explainMirroring({ type: "secret", secret, flaw }), 10_000);
+}
+
+/** Reads the Secret of a peer, whose token must also have the fields `more`; an outcome if it is unusable. */
+export async function readPeerSecret<F extends string>(
+  { namespace }: ChildWorld,
+  { kube }: Act,
+  name: string,
+  more: readonly F[],
+): Promise<PeerSecret<F> | StepOutcome<MirroringReason>> {
+  const secret = await kube.get(Secret, { namespace, name });
+  if (secret === undefined) return unusableSecret(name, { type: "missing" });
+  const valueOf = (key: string) => decode(secret.data?.[key] ?? "") || undefined;
+  const once = decode(valueOf("token") ?? "");
+  // a token that was copied from the data of a Secret is in base64 twice
+  const fields = objectIn(once) ?? objectIn(decode(once));
+  if (fields === undefined) return unusableSecret(name, { type: "noToken" });
+  const missing = ["fsid", "mon_host", "key", ...more].filter((field) => typeof fields[field] !== "string");
+  if (missing.length > 0) return unusableSecret(name, { type: "otherToken", fields: missing });
+  return { name, token: Buffer.from(JSON.stringify(fields)).toString("base64"), fields: fields as PeerSecret<F>["fields"], valueOf };
+}
+
+function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
+  try {
+    return text.startsWith("{") ? (JSON.parse(text) as Record<string, unknown>) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Runs the command that adds the peer of a Secret; returns the outcome if the peer is silent or refuses. */
+export async function tryImport(
+  { name: secret, fields }: PeerSecret<never>,
+  send: () => Promise<void>,
+): Promise<StepOutcome<MirroringReason> | undefined> {
+  try {
+    await send();
+    return undefined;
+  } catch (error) {
+    if (!isCephError(error) || error.code === "aborted" || error.code === "unreachable") throw error;
+    if (error.unanswered) return waiting("PeerRefused", explainMirroring({ type: "peerSilent", secret, monHost: fields.mon_host }), 10_000);
+    return blocked("PeerRefused", explainMirroring({ type: "peerRefuses", secret, code: error.code, words: error.words }), 10_000);
+  }
+}
+
+/** The fields by which a peer finds this cluster. They follow its mons. */
+export async function ownAddress({ namespace, deployments }: ChildWorld, { kube }: Act): Promise<{ fsid: string; mon_host: string }> {
+  const identity = await cephIdentity(kube, namespace, deployments);
+  if (identity === undefined) throw new CephError("EAGAIN", "mon dump", "the addresses of the mons are not known");
+  return { fsid: identity.fsid, mon_host: identity.monHost };
+}
+
+/**
+ * The object's token Secret, if it exists. The operator creates it before it enables mirroring, and deletes it after it has disabled
+ * mirroring. Without it the operator asks Ceph nothing, and leaves alone what a user has set up by hand.
+ */
+export async function ownTokenSecret({ namespace, owner }: ChildWorld, { kube }: Act, name: string): Promise<Secret | undefined> {
+  const secret = await kube.get(Secret, { namespace, name });
+  return isOwnedBy(secret, owner.uid) ? secret : undefined;
+}
+
+/** Deletes what `ownTokenSecret` has found. */
+export async function deleteTokenSecret({ kube }: Act, { metadata: { namespace = "", name = "", uid = "" } }: Secret): Promise<void> {
+  await kube.delete(Secret, { namespace, name }, { uid });
+}

@@ -1,0 +1,71 @@
+# Reads and changes the mirroring of a pool or RADOS namespace; see ceph/commands/rbd-mirror.ts.
+import json
+from typing import TYPE_CHECKING, Optional
+
+if TYPE_CHECKING:
+    import rados
+
+# librbd numbers them in this order
+MODES = ("disabled", "image", "pool", "init-only")
+DIRECTIONS = ("rx-only", "tx-only", "rx-tx")
+STATES = ("unknown", "error", "syncing", "starting_replay", "replaying", "stopping_replay", "stopped")
+
+
+def run_rbd_mirror(cluster: "rados.Rados", command: dict, data: str) -> str:
+    import rbd
+    library, does = rbd.RBD(), command["prefix"]
+    with cluster.open_ioctx(command["pool"]) as pool:
+        pool.set_namespace(command["namespace"])
+        if does == "rbd mirror info":
+            return json.dumps(info_of(cluster, pool))
+        if does == "rbd mirror namespace ls":
+            return json.dumps([name for name in library.namespace_list(pool) if is_mirrored(pool, name)])
+        if does == "rbd mirror mode set":
+            library.mirror_mode_set(pool, MODES.index(command["mode"]))
+        elif does == "rbd mirror remote-namespace set":
+            library.mirror_remote_namespace_set(pool, command["remote_namespace"])
+        elif does == "rbd mirror peer import":
+            library.mirror_peer_bootstrap_import(pool, DIRECTIONS.index(command["direction"]), data)
+        elif does == "rbd mirror peer set":
+            library.mirror_peer_set_attributes(pool, command["uuid"], json.loads(data))
+        elif does == "rbd mirror peer rm":
+            library.mirror_peer_remove(pool, command["uuid"])
+        else:
+            raise OSError(95, "not a command of clients")
+    return ""
+
+
+def is_mirrored(pool: "rados.Ioctx", namespace: str) -> bool:
+    import rbd
+    pool.set_namespace(namespace)
+    return bool(rbd.RBD().mirror_mode_get(pool) != rbd.RBD_MIRROR_MODE_DISABLED)
+
+
+def info_of(cluster: "rados.Rados", pool: "rados.Ioctx") -> dict:
+    import rbd
+    library = rbd.RBD()
+    return {
+        "mode": MODES[library.mirror_mode_get(pool)],
+        "site_name": library.mirror_site_name_get(cluster),
+        "remote_namespace": remote_namespace_of(pool),
+        "peers": [peer_of(pool, peer) for peer in library.mirror_peer_list(pool)],
+        "states": {STATES[state]: count for state, count in library.mirror_image_status_summary(pool)},
+    }
+
+
+def remote_namespace_of(pool: "rados.Ioctx") -> Optional[str]:
+    import rbd
+    try:
+        return str(rbd.RBD().mirror_remote_namespace_get(pool))
+    except (AttributeError, rbd.OperationNotSupported):
+        return None  # before Ceph 20
+
+
+def peer_of(pool: "rados.Ioctx", peer: dict) -> dict:
+    import rbd
+    try:
+        access = rbd.RBD().mirror_peer_get_attributes(pool, peer["uuid"])
+    except (rbd.ImageNotFound, rbd.ObjectNotFound):
+        access = {}
+    found = {name: peer[name] for name in ("uuid", "site_name", "mirror_uuid", "client_name")}
+    return dict(found, direction=DIRECTIONS[peer["direction"]], access=access)

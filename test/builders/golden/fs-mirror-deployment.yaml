@@ -1,0 +1,234 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: rook-ceph-fs-mirror
+  namespace: rook-ceph
+  labels:
+    app: rook-ceph-fs-mirror
+    rook_cluster: rook-ceph
+    ceph_daemon_id: fs-mirror
+    fs-mirror: fs-mirror
+    ceph_daemon_type: fs-mirror
+    app.kubernetes.io/name: ceph-fs-mirror
+    app.kubernetes.io/instance: fs-mirror
+    app.kubernetes.io/component: cephfilesystemmirrors.ceph.rook.io
+    app.kubernetes.io/part-of: mirror
+    app.kubernetes.io/managed-by: rook-ceph-operator
+    app.kubernetes.io/created-by: rook-ceph-operator
+    rook.io/operator-namespace: rook-operator
+    ceph-version: 20.2.4-0
+  ownerReferences:
+    - apiVersion: ceph.rook.io/v1
+      kind: CephFilesystemMirror
+      name: mirror
+      uid: owner-uid
+      controller: true
+      blockOwnerDeletion: true
+spec:
+  strategy:
+    type: Recreate
+  revisionHistoryLimit: 3
+  selector:
+    matchLabels:
+      app: rook-ceph-fs-mirror
+      rook_cluster: rook-ceph
+      ceph_daemon_id: fs-mirror
+      fs-mirror: fs-mirror
+  template:
+    metadata:
+      labels:
+        app: rook-ceph-fs-mirror
+        rook_cluster: rook-ceph
+        ceph_daemon_id: fs-mirror
+        fs-mirror: fs-mirror
+        ceph_daemon_type: fs-mirror
+        app.kubernetes.io/name: ceph-fs-mirror
+        app.kubernetes.io/instance: fs-mirror
+        app.kubernetes.io/component: cephfilesystemmirrors.ceph.rook.io
+        app.kubernetes.io/part-of: mirror
+        app.kubernetes.io/managed-by: rook-ceph-operator
+        app.kubernetes.io/created-by: rook-ceph-operator
+        rook.io/operator-namespace: rook-operator
+    spec:
+      tolerations:
+        - key: node.kubernetes.io/not-ready
+          operator: Exists
+          effect: NoExecute
+          tolerationSeconds: 5
+        - key: node.kubernetes.io/unreachable
+          operator: Exists
+          effect: NoExecute
+          tolerationSeconds: 5
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: rook-ceph-fs-mirror
+              rook_cluster: rook-ceph
+      serviceAccountName: rook-ceph-default
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      containers:
+        - name: fs-mirror
+          image: quay.io/ceph/ceph:v20.2.4
+          imagePullPolicy: IfNotPresent
+          command:
+            - /bin/bash
+            - -c
+            - <mirror.sh>
+            - fs-mirror
+          args:
+            - cephfs-mirror
+            - --fsid=11111111-2222-3333-4444-555555555555
+            - --keyring=/etc/ceph/keyring-store/keyring
+            - --default-log-to-stderr=true
+            - --default-err-to-stderr=true
+            - --default-mon-cluster-log-to-stderr=true
+            - "--default-log-stderr-prefix=debug "
+            - --default-log-to-file=false
+            - --default-mon-cluster-log-to-file=false
+            - --mon-host=$(ROOK_CEPH_MON_HOST)
+            - --mon-initial-members=$(ROOK_CEPH_MON_INITIAL_MEMBERS)
+            - --id=fs-mirror
+            - --setuser=ceph
+            - --setgroup=ceph
+            - --ms-bind-ipv4=true
+            - --ms-bind-ipv6=false
+            - --admin-socket=/run/ceph/ceph-fs-mirror.fs-mirror.asok
+            - --foreground
+          env:
+            - name: CONTAINER_IMAGE
+              value: quay.io/ceph/ceph:v20.2.4
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  apiVersion: v1
+                  fieldPath: metadata.name
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  apiVersion: v1
+                  fieldPath: metadata.namespace
+            - name: NODE_NAME
+              valueFrom:
+                fieldRef:
+                  apiVersion: v1
+                  fieldPath: spec.nodeName
+            - name: ROOK_POD_IP
+              valueFrom:
+                fieldRef:
+                  apiVersion: v1
+                  fieldPath: status.podIP
+            - name: POD_MEMORY_LIMIT
+              valueFrom:
+                resourceFieldRef:
+                  resource: limits.memory
+                  divisor: "0"
+            - name: POD_MEMORY_REQUEST
+              valueFrom:
+                resourceFieldRef:
+                  resource: requests.memory
+                  divisor: "0"
+            - name: POD_CPU_LIMIT
+              valueFrom:
+                resourceFieldRef:
+                  resource: limits.cpu
+                  divisor: "0"
+            - name: POD_CPU_REQUEST
+              valueFrom:
+                resourceFieldRef:
+                  resource: requests.cpu
+                  divisor: "0"
+            - name: CEPH_USE_RANDOM_NONCE
+              value: "true"
+            - name: ROOK_CEPH_MON_HOST
+              valueFrom:
+                secretKeyRef:
+                  name: rook-ceph-config
+                  key: mon_host
+            - name: ROOK_CEPH_MON_INITIAL_MEMBERS
+              valueFrom:
+                secretKeyRef:
+                  name: rook-ceph-config
+                  key: mon_initial_members
+          workingDir: /var/log/ceph
+          terminationMessagePath: /tmp/termination-log
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            privileged: false
+            readOnlyRootFilesystem: false
+            capabilities:
+              drop:
+                - NET_RAW
+          volumeMounts:
+            - name: rook-config-override
+              mountPath: /etc/ceph
+              readOnly: true
+            - name: rook-ceph-log
+              mountPath: /var/log/ceph
+            - name: rook-ceph-crash
+              mountPath: /var/lib/ceph/crash
+            - name: ceph-daemons-sock-dir
+              mountPath: /run/ceph
+            - name: rook-ceph-fs-mirror-keyring
+              mountPath: /etc/ceph/keyring-store/
+              readOnly: true
+          livenessProbe:
+            initialDelaySeconds: 10
+            periodSeconds: 10
+            timeoutSeconds: 5
+            successThreshold: 1
+            failureThreshold: 3
+            exec:
+              command:
+                - python3
+                - -E
+                - -S
+                - -c
+                - <admin-socket.py>
+                - /run/ceph/ceph-fs-mirror.fs-mirror.asok
+                - version
+          startupProbe:
+            initialDelaySeconds: 5
+            periodSeconds: 5
+            timeoutSeconds: 5
+            successThreshold: 1
+            failureThreshold: 12
+            exec:
+              command:
+                - python3
+                - -E
+                - -S
+                - -c
+                - <admin-socket.py>
+                - /run/ceph/ceph-fs-mirror.fs-mirror.asok
+                - version
+      volumes:
+        - name: rook-config-override
+          projected:
+            defaultMode: 292
+            sources:
+              - configMap:
+                  name: rook-config-override
+                  items:
+                    - key: config
+                      path: ceph.conf
+                      mode: 292
+        - name: rook-ceph-log
+          hostPath:
+            path: /var/lib/rook/rook-ceph/log
+            type: DirectoryOrCreate
+        - name: rook-ceph-crash
+          hostPath:
+            path: /var/lib/rook/rook-ceph/crash
+            type: DirectoryOrCreate
+        - name: ceph-daemons-sock-dir
+          hostPath:
+            path: /var/lib/rook/exporter
+            type: DirectoryOrCreate
+        - name: rook-ceph-fs-mirror-keyring
+          secret:
+            secretName: rook-ceph-fs-mirror-keyring
+            defaultMode: 292

@@ -1,0 +1,36 @@
+import type { Kind, KubeObject } from "../../src/kube/index.ts";
+import { namespace } from "../kinds/fixture.ts";
+import { oneNodeSpec } from "../kinds/kind-fixtures.ts";
+import { createSettledWorld } from "./test-world.ts";
+
+/** A Ready cluster of one node. `put` creates an object or replaces its spec, and returns its condition Ready once all has settled. */
+export async function createScene() {
+  const world = await createSettledWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec: oneNodeSpec });
+  const ready = async (kind: Kind, name: string) => {
+    await world.settle();
+    return world.conditionOf(kind, name, "Ready");
+  };
+  const put = async <T extends KubeObject & { spec: object }>(kind: Kind<T>, name: string, spec: T["spec"]) => {
+    const object: KubeObject & { spec: object } = { apiVersion: kind.apiVersion, kind: kind.kind, metadata: { namespace, name }, spec };
+    await world.kube.apply(kind, object, { fieldManager: "user" });
+    return ready(kind, name);
+  };
+  const remove = async (kind: Kind, name: string) => {
+    await world.kube.delete(kind, { namespace, name });
+    await world.settle();
+  };
+  /** The prefixes of the commands of passes from now on, until all has settled. */
+  const commandsOfPass = async () => {
+    world.ceph.clearCommands();
+    await world.settle();
+    return { all: world.ceph.commands().map(({ prefix }) => prefix), changing: world.ceph.mutations().map(({ prefix }) => prefix) };
+  };
+  return {
+    world,
+    ready,
+    put,
+    remove,
+    commandsOfPass,
+    get: <T extends KubeObject>(kind: Kind<T>, name: string) => world.kube.get(kind, { namespace, name }),
+  };
+}

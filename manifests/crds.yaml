@@ -3413,14 +3413,14 @@ spec:
                       description: Mirror the pool to another cluster.
                     mode:
                       type: string
-                      description: "What to mirror: every image of the pool (pool) or only selected images (image)."
+                      description: "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only)."
                       enum:
                         - pool
                         - image
                         - init-only
                     peers:
                       type: object
-                      description: The peer clusters.
+                      description: The peer clusters. Removing one here leaves it a peer in Ceph.
                       nullable: true
                       properties:
                         secretNames:
@@ -3430,19 +3430,19 @@ spec:
                             type: string
                     snapshotSchedules:
                       type: array
-                      description: Schedules for mirroring snapshots.
+                      description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
                       items:
                         type: object
                         properties:
                           path:
                             type: string
-                            description: Images to which the schedule applies. Defaults to all images.
+                            description: No effect; accepted for compatibility with Rook.
                           interval:
                             type: string
-                            description: Interval between snapshots, such as `24h`.
+                            description: Interval between snapshots, in minutes, hours or days, such as `24h`.
                           startTime:
                             type: string
-                            description: Start time of the schedule (ISO 8601).
+                            description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
                 statusCheck:
                   type: object
                   description: Periodic checks.
@@ -3455,10 +3455,10 @@ spec:
                       properties:
                         disabled:
                           type: boolean
-                          description: Disable the mirroring check.
+                          description: Leave mirroring out of the status.
                         interval:
                           type: string
-                          description: Interval between checks.
+                          description: Longest interval between checks, such as `10s`. The operator also checks in each pass.
                         timeout:
                           type: string
                           description: No effect; accepted for compatibility with Rook.
@@ -3520,25 +3520,22 @@ spec:
                   properties: {}
                 mirroringStatus:
                   type: object
-                  description: Mirroring status, as last written by Rook. This operator does not update it.
+                  description: Health of mirroring, as Ceph reports it.
                   x-kubernetes-preserve-unknown-fields: true
-                  properties: {}
                 mirroringInfo:
                   type: object
-                  description: Mirroring peers, as last written by Rook. This operator does not update them.
+                  description: Mode, site name and peers of mirroring.
                   x-kubernetes-preserve-unknown-fields: true
-                  properties: {}
                 snapshotScheduleStatus:
                   type: object
-                  description: Snapshot schedules, as last written by Rook. This operator does not update them.
+                  description: The snapshot schedules that Ceph has.
                   x-kubernetes-preserve-unknown-fields: true
-                  properties: {}
                 poolID:
                   type: integer
                   description: ID of the pool in Ceph.
                 info:
                   type: object
-                  description: "type: Replicated or Erasure Coded; failureDomain: the pool's actual failure domain."
+                  description: "type: Replicated or Erasure Coded; failureDomain: the pool's actual failure domain; rbdMirrorBootstrapPeerSecretName: the Secret with its token."
                   nullable: true
                   additionalProperties:
                     type: string
@@ -3631,7 +3628,7 @@ spec:
                   pattern: ^[a-zA-Z0-9_-]+$
                 mirroring:
                   type: object
-                  description: Mirroring to another Ceph cluster.
+                  description: Mirroring to the peers of the pool, which must be mirrored too.
                   required:
                     - mode
                   properties:
@@ -3644,22 +3641,22 @@ spec:
                         - image
                     remoteNamespace:
                       type: string
-                      description: Name of the RADOS namespace in the other cluster. Defaults to the same name.
+                      description: Name of the RADOS namespace in the other cluster. Defaults to the same name; `<implicit>` is the default namespace. Needs Ceph 20.
                     snapshotSchedules:
                       type: array
-                      description: Schedules for mirroring snapshots.
+                      description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
                       items:
                         type: object
                         properties:
                           path:
                             type: string
-                            description: Images to which the schedule applies. Defaults to all images.
+                            description: No effect; accepted for compatibility with Rook.
                           interval:
                             type: string
-                            description: Interval between snapshots, such as `24h`.
+                            description: Interval between snapshots, in minutes, hours or days, such as `24h`.
                           startTime:
                             type: string
-                            description: Start time of the schedule (ISO 8601).
+                            description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
             status:
               type: object
               description: Observed state of the RADOS namespace. Only the operator writes it.
@@ -3713,19 +3710,16 @@ spec:
                         format: date-time
                 mirroringStatus:
                   type: object
-                  description: Mirroring status, as last written by Rook. This operator does not update it.
+                  description: Health of mirroring, as Ceph reports it.
                   x-kubernetes-preserve-unknown-fields: true
-                  properties: {}
                 mirroringInfo:
                   type: object
-                  description: Mirroring peers, as last written by Rook. This operator does not update them.
+                  description: Mode, site name and peers of mirroring.
                   x-kubernetes-preserve-unknown-fields: true
-                  properties: {}
                 snapshotScheduleStatus:
                   type: object
-                  description: Snapshot schedules, as last written by Rook. This operator does not update them.
+                  description: The snapshot schedules that Ceph has.
                   x-kubernetes-preserve-unknown-fields: true
-                  properties: {}
                 info:
                   type: object
                   description: Information about the RADOS namespace.
@@ -3952,14 +3946,14 @@ spec:
                           description: Mirror the pool to another cluster.
                         mode:
                           type: string
-                          description: "What to mirror: every image of the pool (pool) or only selected images (image)."
+                          description: "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only)."
                           enum:
                             - pool
                             - image
                             - init-only
                         peers:
                           type: object
-                          description: The peer clusters.
+                          description: The peer clusters. Removing one here leaves it a peer in Ceph.
                           nullable: true
                           properties:
                             secretNames:
@@ -3969,19 +3963,19 @@ spec:
                                 type: string
                         snapshotSchedules:
                           type: array
-                          description: Schedules for mirroring snapshots.
+                          description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
                           items:
                             type: object
                             properties:
                               path:
                                 type: string
-                                description: Images to which the schedule applies. Defaults to all images.
+                                description: No effect; accepted for compatibility with Rook.
                               interval:
                                 type: string
-                                description: Interval between snapshots, such as `24h`.
+                                description: Interval between snapshots, in minutes, hours or days, such as `24h`.
                               startTime:
                                 type: string
-                                description: Start time of the schedule (ISO 8601).
+                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
                     statusCheck:
                       type: object
                       description: Periodic checks.
@@ -3994,10 +3988,10 @@ spec:
                           properties:
                             disabled:
                               type: boolean
-                              description: Disable the mirroring check.
+                              description: Leave mirroring out of the status.
                             interval:
                               type: string
-                              description: Interval between checks.
+                              description: Longest interval between checks, such as `10s`. The operator also checks in each pass.
                             timeout:
                               type: string
                               description: No effect; accepted for compatibility with Rook.
@@ -4159,14 +4153,14 @@ spec:
                             description: Mirror the pool to another cluster.
                           mode:
                             type: string
-                            description: "What to mirror: every image of the pool (pool) or only selected images (image)."
+                            description: "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only)."
                             enum:
                               - pool
                               - image
                               - init-only
                           peers:
                             type: object
-                            description: The peer clusters.
+                            description: The peer clusters. Removing one here leaves it a peer in Ceph.
                             nullable: true
                             properties:
                               secretNames:
@@ -4176,19 +4170,19 @@ spec:
                                   type: string
                           snapshotSchedules:
                             type: array
-                            description: Schedules for mirroring snapshots.
+                            description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
                             items:
                               type: object
                               properties:
                                 path:
                                   type: string
-                                  description: Images to which the schedule applies. Defaults to all images.
+                                  description: No effect; accepted for compatibility with Rook.
                                 interval:
                                   type: string
-                                  description: Interval between snapshots, such as `24h`.
+                                  description: Interval between snapshots, in minutes, hours or days, such as `24h`.
                                 startTime:
                                   type: string
-                                  description: Start time of the schedule (ISO 8601).
+                                  description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
                       statusCheck:
                         type: object
                         description: Periodic checks.
@@ -4201,10 +4195,10 @@ spec:
                             properties:
                               disabled:
                                 type: boolean
-                                description: Disable the mirroring check.
+                                description: Leave mirroring out of the status.
                               interval:
                                 type: string
-                                description: Interval between checks.
+                                description: Longest interval between checks, such as `10s`. The operator also checks in each pass.
                               timeout:
                                 type: string
                                 description: No effect; accepted for compatibility with Rook.
@@ -4937,7 +4931,7 @@ spec:
                       description: Mirror the file system to another cluster.
                     peers:
                       type: object
-                      description: The peer clusters.
+                      description: The peer to which snapshots are copied. Removing it here leaves it a peer in Ceph.
                       nullable: true
                       properties:
                         secretNames:
@@ -4947,7 +4941,7 @@ spec:
                             type: string
                     snapshotSchedules:
                       type: array
-                      description: Snapshot schedules.
+                      description: Snapshot schedules. A directory that is named here has no others; one that is not keeps its own.
                       items:
                         type: object
                         properties:
@@ -4959,10 +4953,10 @@ spec:
                             description: Interval between snapshots, such as `24h`.
                           startTime:
                             type: string
-                            description: Start time of the schedule (ISO 8601).
+                            description: Start of the schedule, such as `11:55` or `2030-01-31T11:55:00`; in UTC unless it names a zone.
                     snapshotRetention:
                       type: array
-                      description: Retention of snapshots.
+                      description: Retention of scheduled snapshots. A directory that is not named here keeps its own.
                       items:
                         type: object
                         properties:
@@ -4971,10 +4965,11 @@ spec:
                             description: Path of the directory.
                           duration:
                             type: string
-                            description: Number of snapshots to keep per period, such as `h 24`.
+                            description: Number of snapshots to keep per period, such as `24h4w` or `h 24`.
                 statusCheck:
                   type: object
                   description: Periodic checks.
+                  nullable: true
                   properties:
                     mirror:
                       type: object
@@ -4983,10 +4978,10 @@ spec:
                       properties:
                         disabled:
                           type: boolean
-                          description: Disable the mirroring check.
+                          description: Leave mirroring out of the status.
                         interval:
                           type: string
-                          description: Interval between checks.
+                          description: Longest interval between checks, such as `10s`. The operator also checks in each pass.
                         timeout:
                           type: string
                           description: No effect; accepted for compatibility with Rook.
@@ -5048,17 +5043,15 @@ spec:
                   properties: {}
                 mirroringStatus:
                   type: object
-                  description: Mirroring status, as last written by Rook. This operator does not update it.
+                  description: Health of mirroring, as Ceph reports it.
                   x-kubernetes-preserve-unknown-fields: true
-                  properties: {}
                 snapshotScheduleStatus:
                   type: object
-                  description: Snapshot schedules, as last written by Rook. This operator does not update them.
+                  description: The snapshot schedules that Ceph has.
                   x-kubernetes-preserve-unknown-fields: true
-                  properties: {}
                 info:
                   type: object
-                  description: Active MDSs by rank (`active`), standby MDSs (`standby`), and the ID of the file system (`id`).
+                  description: Active MDSs by rank (`active`), standby MDSs (`standby`), the ID of the file system (`id`), and the Secret with its token (`fsMirrorBootstrapPeerSecretName`).
                   nullable: true
                   additionalProperties:
                     type: string
@@ -5484,14 +5477,14 @@ spec:
                           description: Mirror the pool to another cluster.
                         mode:
                           type: string
-                          description: "What to mirror: every image of the pool (pool) or only selected images (image)."
+                          description: "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only)."
                           enum:
                             - pool
                             - image
                             - init-only
                         peers:
                           type: object
-                          description: The peer clusters.
+                          description: The peer clusters. Removing one here leaves it a peer in Ceph.
                           nullable: true
                           properties:
                             secretNames:
@@ -5501,19 +5494,19 @@ spec:
                                 type: string
                         snapshotSchedules:
                           type: array
-                          description: Schedules for mirroring snapshots.
+                          description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
                           items:
                             type: object
                             properties:
                               path:
                                 type: string
-                                description: Images to which the schedule applies. Defaults to all images.
+                                description: No effect; accepted for compatibility with Rook.
                               interval:
                                 type: string
-                                description: Interval between snapshots, such as `24h`.
+                                description: Interval between snapshots, in minutes, hours or days, such as `24h`.
                               startTime:
                                 type: string
-                                description: Start time of the schedule (ISO 8601).
+                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
                     statusCheck:
                       type: object
                       description: Periodic checks.
@@ -5526,10 +5519,10 @@ spec:
                           properties:
                             disabled:
                               type: boolean
-                              description: Disable the mirroring check.
+                              description: Leave mirroring out of the status.
                             interval:
                               type: string
-                              description: Interval between checks.
+                              description: Longest interval between checks, such as `10s`. The operator also checks in each pass.
                             timeout:
                               type: string
                               description: No effect; accepted for compatibility with Rook.
@@ -5686,14 +5679,14 @@ spec:
                           description: Mirror the pool to another cluster.
                         mode:
                           type: string
-                          description: "What to mirror: every image of the pool (pool) or only selected images (image)."
+                          description: "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only)."
                           enum:
                             - pool
                             - image
                             - init-only
                         peers:
                           type: object
-                          description: The peer clusters.
+                          description: The peer clusters. Removing one here leaves it a peer in Ceph.
                           nullable: true
                           properties:
                             secretNames:
@@ -5703,19 +5696,19 @@ spec:
                                 type: string
                         snapshotSchedules:
                           type: array
-                          description: Schedules for mirroring snapshots.
+                          description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
                           items:
                             type: object
                             properties:
                               path:
                                 type: string
-                                description: Images to which the schedule applies. Defaults to all images.
+                                description: No effect; accepted for compatibility with Rook.
                               interval:
                                 type: string
-                                description: Interval between snapshots, such as `24h`.
+                                description: Interval between snapshots, in minutes, hours or days, such as `24h`.
                               startTime:
                                 type: string
-                                description: Start time of the schedule (ISO 8601).
+                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
                     statusCheck:
                       type: object
                       description: Periodic checks.
@@ -5728,10 +5721,10 @@ spec:
                           properties:
                             disabled:
                               type: boolean
-                              description: Disable the mirroring check.
+                              description: Leave mirroring out of the status.
                             interval:
                               type: string
-                              description: Interval between checks.
+                              description: Longest interval between checks, such as `10s`. The operator also checks in each pass.
                             timeout:
                               type: string
                               description: No effect; accepted for compatibility with Rook.
@@ -7863,6 +7856,2029 @@ spec:
             status:
               type: object
               description: Observed state of the NFS servers. Only the operator writes it.
+              properties:
+                phase:
+                  type: string
+                  description: "Summary of the conditions: Ready, Progressing, Failure or Deleting."
+                observedGeneration:
+                  type: integer
+                  description: Generation of the spec that this status describes.
+                  format: int64
+                conditions:
+                  type: array
+                  description: "Ready: the object matches its spec. Progressing: the operator is still working towards it."
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: "Machine-readable reason: one word."
+                      message:
+                        type: string
+                        description: Human-readable explanation.
+                      observedGeneration:
+                        type: integer
+                        description: Generation of the spec that the condition describes.
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: Time when the status last changed.
+                        format: date-time
+                      lastHeartbeatTime:
+                        type: string
+                        description: Time when the operator last checked the condition.
+                        format: date-time
+                cephx:
+                  type: object
+                  description: Key generations, as last written by Rook. This operator does not update them.
+                  x-kubernetes-preserve-unknown-fields: true
+                  properties: {}
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: cephrbdmirrors.ceph.rook.io
+spec:
+  group: ceph.rook.io
+  names:
+    kind: CephRBDMirror
+    listKind: CephRBDMirrorList
+    plural: cephrbdmirrors
+    singular: cephrbdmirror
+    shortNames:
+      - cephrbdm
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: The daemons that copy mirrored RBD images from peer clusters.
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: ceph.rook.io/v1.
+            kind:
+              type: string
+              description: CephRBDMirror.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state of the rbd-mirror daemons.
+              required:
+                - count
+              properties:
+                count:
+                  type: integer
+                  description: Number of rbd-mirror daemons. They share the images among them.
+                  minimum: 1
+                peers:
+                  type: object
+                  description: Deprecated; use mirroring.peers of a CephBlockPool. Removing a peer here leaves it a peer in Ceph.
+                  nullable: true
+                  properties:
+                    secretNames:
+                      type: array
+                      description: Names of Secrets with a peer's bootstrap token (`token`) and a mirrored pool (`pool`).
+                      items:
+                        type: string
+                placement:
+                  type: object
+                  description: Scheduling constraints of the daemons.
+                  nullable: true
+                  properties:
+                    nodeAffinity:
+                      type: object
+                      description: Nodes on which the Pods must or should run.
+                      properties:
+                        requiredDuringSchedulingIgnoredDuringExecution:
+                          type: object
+                          required:
+                            - nodeSelectorTerms
+                          properties:
+                            nodeSelectorTerms:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchFields:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                        preferredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - weight
+                              - preference
+                            properties:
+                              weight:
+                                type: integer
+                                format: int32
+                              preference:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchFields:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                    podAffinity:
+                      type: object
+                      description: Other Pods next to which the Pods must or should run.
+                      properties:
+                        requiredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - topologyKey
+                            properties:
+                              topologyKey:
+                                type: string
+                              labelSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaceSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaces:
+                                type: array
+                                items:
+                                  type: string
+                              matchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                              mismatchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                        preferredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - weight
+                              - podAffinityTerm
+                            properties:
+                              weight:
+                                type: integer
+                                format: int32
+                              podAffinityTerm:
+                                type: object
+                                required:
+                                  - topologyKey
+                                properties:
+                                  topologyKey:
+                                    type: string
+                                  labelSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaceSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaces:
+                                    type: array
+                                    items:
+                                      type: string
+                                  matchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                                  mismatchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                    podAntiAffinity:
+                      type: object
+                      description: Other Pods next to which the Pods must not or should not run.
+                      properties:
+                        requiredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - topologyKey
+                            properties:
+                              topologyKey:
+                                type: string
+                              labelSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaceSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaces:
+                                type: array
+                                items:
+                                  type: string
+                              matchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                              mismatchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                        preferredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - weight
+                              - podAffinityTerm
+                            properties:
+                              weight:
+                                type: integer
+                                format: int32
+                              podAffinityTerm:
+                                type: object
+                                required:
+                                  - topologyKey
+                                properties:
+                                  topologyKey:
+                                    type: string
+                                  labelSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaceSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaces:
+                                    type: array
+                                    items:
+                                      type: string
+                                  matchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                                  mismatchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                    tolerations:
+                      type: array
+                      description: Node taints that the Pods tolerate.
+                      items:
+                        type: object
+                        properties:
+                          key:
+                            type: string
+                          operator:
+                            type: string
+                          value:
+                            type: string
+                          effect:
+                            type: string
+                          tolerationSeconds:
+                            type: integer
+                            format: int64
+                    topologySpreadConstraints:
+                      type: array
+                      description: How evenly the Pods spread over the values of a node label.
+                      items:
+                        type: object
+                        required:
+                          - topologyKey
+                          - maxSkew
+                          - whenUnsatisfiable
+                        properties:
+                          topologyKey:
+                            type: string
+                          maxSkew:
+                            type: integer
+                            format: int32
+                          whenUnsatisfiable:
+                            type: string
+                          labelSelector:
+                            type: object
+                            properties:
+                              matchExpressions:
+                                type: array
+                                items:
+                                  type: object
+                                  required:
+                                    - key
+                                    - operator
+                                  properties:
+                                    key:
+                                      type: string
+                                    operator:
+                                      type: string
+                                    values:
+                                      type: array
+                                      items:
+                                        type: string
+                              matchLabels:
+                                type: object
+                                additionalProperties:
+                                  type: string
+                          matchLabelKeys:
+                            type: array
+                            items:
+                              type: string
+                          minDomains:
+                            type: integer
+                            format: int32
+                          nodeAffinityPolicy:
+                            type: string
+                          nodeTaintsPolicy:
+                            type: string
+                resources:
+                  type: object
+                  description: Requests and limits of each of the daemons.
+                  nullable: true
+                  properties:
+                    limits:
+                      type: object
+                      additionalProperties:
+                        anyOf:
+                          - type: integer
+                          - type: string
+                        x-kubernetes-int-or-string: true
+                        pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                    requests:
+                      type: object
+                      additionalProperties:
+                        anyOf:
+                          - type: integer
+                          - type: string
+                        x-kubernetes-int-or-string: true
+                        pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                    claims:
+                      type: array
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        required:
+                          - name
+                        properties:
+                          name:
+                            type: string
+                          request:
+                            type: string
+                annotations:
+                  type: object
+                  description: Annotations of the Pods of the daemons.
+                  nullable: true
+                  additionalProperties:
+                    type: string
+                labels:
+                  type: object
+                  description: Labels of the Pods of the daemons.
+                  nullable: true
+                  additionalProperties:
+                    type: string
+                priorityClassName:
+                  type: string
+                  description: Priority class of the Pods of the daemons.
+            status:
+              type: object
+              description: Observed state of the rbd-mirror daemons. Only the operator writes it.
+              properties:
+                phase:
+                  type: string
+                  description: "Summary of the conditions: Ready, Progressing, Failure or Deleting."
+                observedGeneration:
+                  type: integer
+                  description: Generation of the spec that this status describes.
+                  format: int64
+                conditions:
+                  type: array
+                  description: "Ready: the object matches its spec. Progressing: the operator is still working towards it."
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: "Machine-readable reason: one word."
+                      message:
+                        type: string
+                        description: Human-readable explanation.
+                      observedGeneration:
+                        type: integer
+                        description: Generation of the spec that the condition describes.
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: Time when the status last changed.
+                        format: date-time
+                      lastHeartbeatTime:
+                        type: string
+                        description: Time when the operator last checked the condition.
+                        format: date-time
+                cephx:
+                  type: object
+                  description: Key generations, as last written by Rook. This operator does not update them.
+                  x-kubernetes-preserve-unknown-fields: true
+                  properties: {}
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: cephfilesystemmirrors.ceph.rook.io
+spec:
+  group: ceph.rook.io
+  names:
+    kind: CephFilesystemMirror
+    listKind: CephFilesystemMirrorList
+    plural: cephfilesystemmirrors
+    singular: cephfilesystemmirror
+    shortNames:
+      - cephfsm
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: The daemon that copies snapshots of mirrored CephFS directories to peer clusters.
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: ceph.rook.io/v1.
+            kind:
+              type: string
+              description: CephFilesystemMirror.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state of the cephfs-mirror daemon.
+              properties:
+                placement:
+                  type: object
+                  description: Scheduling constraints of the daemons.
+                  nullable: true
+                  properties:
+                    nodeAffinity:
+                      type: object
+                      description: Nodes on which the Pods must or should run.
+                      properties:
+                        requiredDuringSchedulingIgnoredDuringExecution:
+                          type: object
+                          required:
+                            - nodeSelectorTerms
+                          properties:
+                            nodeSelectorTerms:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchFields:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                        preferredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - weight
+                              - preference
+                            properties:
+                              weight:
+                                type: integer
+                                format: int32
+                              preference:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchFields:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                    podAffinity:
+                      type: object
+                      description: Other Pods next to which the Pods must or should run.
+                      properties:
+                        requiredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - topologyKey
+                            properties:
+                              topologyKey:
+                                type: string
+                              labelSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaceSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaces:
+                                type: array
+                                items:
+                                  type: string
+                              matchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                              mismatchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                        preferredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - weight
+                              - podAffinityTerm
+                            properties:
+                              weight:
+                                type: integer
+                                format: int32
+                              podAffinityTerm:
+                                type: object
+                                required:
+                                  - topologyKey
+                                properties:
+                                  topologyKey:
+                                    type: string
+                                  labelSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaceSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaces:
+                                    type: array
+                                    items:
+                                      type: string
+                                  matchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                                  mismatchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                    podAntiAffinity:
+                      type: object
+                      description: Other Pods next to which the Pods must not or should not run.
+                      properties:
+                        requiredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - topologyKey
+                            properties:
+                              topologyKey:
+                                type: string
+                              labelSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaceSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaces:
+                                type: array
+                                items:
+                                  type: string
+                              matchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                              mismatchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                        preferredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - weight
+                              - podAffinityTerm
+                            properties:
+                              weight:
+                                type: integer
+                                format: int32
+                              podAffinityTerm:
+                                type: object
+                                required:
+                                  - topologyKey
+                                properties:
+                                  topologyKey:
+                                    type: string
+                                  labelSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaceSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaces:
+                                    type: array
+                                    items:
+                                      type: string
+                                  matchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                                  mismatchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                    tolerations:
+                      type: array
+                      description: Node taints that the Pods tolerate.
+                      items:
+                        type: object
+                        properties:
+                          key:
+                            type: string
+                          operator:
+                            type: string
+                          value:
+                            type: string
+                          effect:
+                            type: string
+                          tolerationSeconds:
+                            type: integer
+                            format: int64
+                    topologySpreadConstraints:
+                      type: array
+                      description: How evenly the Pods spread over the values of a node label.
+                      items:
+                        type: object
+                        required:
+                          - topologyKey
+                          - maxSkew
+                          - whenUnsatisfiable
+                        properties:
+                          topologyKey:
+                            type: string
+                          maxSkew:
+                            type: integer
+                            format: int32
+                          whenUnsatisfiable:
+                            type: string
+                          labelSelector:
+                            type: object
+                            properties:
+                              matchExpressions:
+                                type: array
+                                items:
+                                  type: object
+                                  required:
+                                    - key
+                                    - operator
+                                  properties:
+                                    key:
+                                      type: string
+                                    operator:
+                                      type: string
+                                    values:
+                                      type: array
+                                      items:
+                                        type: string
+                              matchLabels:
+                                type: object
+                                additionalProperties:
+                                  type: string
+                          matchLabelKeys:
+                            type: array
+                            items:
+                              type: string
+                          minDomains:
+                            type: integer
+                            format: int32
+                          nodeAffinityPolicy:
+                            type: string
+                          nodeTaintsPolicy:
+                            type: string
+                resources:
+                  type: object
+                  description: Requests and limits of each of the daemons.
+                  nullable: true
+                  properties:
+                    limits:
+                      type: object
+                      additionalProperties:
+                        anyOf:
+                          - type: integer
+                          - type: string
+                        x-kubernetes-int-or-string: true
+                        pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                    requests:
+                      type: object
+                      additionalProperties:
+                        anyOf:
+                          - type: integer
+                          - type: string
+                        x-kubernetes-int-or-string: true
+                        pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                    claims:
+                      type: array
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        required:
+                          - name
+                        properties:
+                          name:
+                            type: string
+                          request:
+                            type: string
+                annotations:
+                  type: object
+                  description: Annotations of the Pods of the daemons.
+                  nullable: true
+                  additionalProperties:
+                    type: string
+                labels:
+                  type: object
+                  description: Labels of the Pods of the daemons.
+                  nullable: true
+                  additionalProperties:
+                    type: string
+                priorityClassName:
+                  type: string
+                  description: Priority class of the Pods of the daemons.
+            status:
+              type: object
+              description: Observed state of the cephfs-mirror daemon. Only the operator writes it.
+              properties:
+                phase:
+                  type: string
+                  description: "Summary of the conditions: Ready, Progressing, Failure or Deleting."
+                observedGeneration:
+                  type: integer
+                  description: Generation of the spec that this status describes.
+                  format: int64
+                conditions:
+                  type: array
+                  description: "Ready: the object matches its spec. Progressing: the operator is still working towards it."
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: "Machine-readable reason: one word."
+                      message:
+                        type: string
+                        description: Human-readable explanation.
+                      observedGeneration:
+                        type: integer
+                        description: Generation of the spec that the condition describes.
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: Time when the status last changed.
+                        format: date-time
+                      lastHeartbeatTime:
+                        type: string
+                        description: Time when the operator last checked the condition.
+                        format: date-time
+                cephx:
+                  type: object
+                  description: Key generations, as last written by Rook. This operator does not update them.
+                  x-kubernetes-preserve-unknown-fields: true
+                  properties: {}
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: cephnvmeofgateways.ceph.rook.io
+spec:
+  group: ceph.rook.io
+  names:
+    kind: CephNVMeOFGateway
+    listKind: CephNVMeOFGatewayList
+    plural: cephnvmeofgateways
+    singular: cephnvmeofgateway
+    shortNames:
+      - nvmeof
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: A group of gateways that serve RBD images over NVMe/TCP.
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: ceph.rook.io/v1.
+            kind:
+              type: string
+              description: CephNVMeOFGateway.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state of the gateways.
+              required:
+                - instances
+                - group
+              properties:
+                instances:
+                  type: integer
+                  description: Number of gateways. Each has its own Service.
+                  minimum: 1
+                group:
+                  type: string
+                  description: Name of the group of gateways, which serve the same subsystems.
+                  minLength: 1
+                  x-kubernetes-validations:
+                    - rule: self == oldSelf
+                      message: group cannot be changed
+                image:
+                  type: string
+                  description: Image of the gateways. Defaults to Ceph's option mgr/cephadm/container_image_nvmeof.
+                  minLength: 1
+                  maxLength: 1024
+                configMapRef:
+                  type: string
+                  description: Name of a ConfigMap whose key `config` replaces the default configuration of the gateways.
+                  minLength: 1
+                nvmeofConfig:
+                  type: object
+                  description: Options of the gateways by section. They take precedence over the defaults and the ConfigMap.
+                  additionalProperties:
+                    type: object
+                    additionalProperties:
+                      type: string
+                placement:
+                  type: object
+                  description: Scheduling constraints of the gateways.
+                  nullable: true
+                  properties:
+                    nodeAffinity:
+                      type: object
+                      description: Nodes on which the Pods must or should run.
+                      properties:
+                        requiredDuringSchedulingIgnoredDuringExecution:
+                          type: object
+                          required:
+                            - nodeSelectorTerms
+                          properties:
+                            nodeSelectorTerms:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchFields:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                        preferredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - weight
+                              - preference
+                            properties:
+                              weight:
+                                type: integer
+                                format: int32
+                              preference:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchFields:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                    podAffinity:
+                      type: object
+                      description: Other Pods next to which the Pods must or should run.
+                      properties:
+                        requiredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - topologyKey
+                            properties:
+                              topologyKey:
+                                type: string
+                              labelSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaceSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaces:
+                                type: array
+                                items:
+                                  type: string
+                              matchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                              mismatchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                        preferredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - weight
+                              - podAffinityTerm
+                            properties:
+                              weight:
+                                type: integer
+                                format: int32
+                              podAffinityTerm:
+                                type: object
+                                required:
+                                  - topologyKey
+                                properties:
+                                  topologyKey:
+                                    type: string
+                                  labelSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaceSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaces:
+                                    type: array
+                                    items:
+                                      type: string
+                                  matchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                                  mismatchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                    podAntiAffinity:
+                      type: object
+                      description: Other Pods next to which the Pods must not or should not run.
+                      properties:
+                        requiredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - topologyKey
+                            properties:
+                              topologyKey:
+                                type: string
+                              labelSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaceSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaces:
+                                type: array
+                                items:
+                                  type: string
+                              matchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                              mismatchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                        preferredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - weight
+                              - podAffinityTerm
+                            properties:
+                              weight:
+                                type: integer
+                                format: int32
+                              podAffinityTerm:
+                                type: object
+                                required:
+                                  - topologyKey
+                                properties:
+                                  topologyKey:
+                                    type: string
+                                  labelSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaceSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaces:
+                                    type: array
+                                    items:
+                                      type: string
+                                  matchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                                  mismatchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                    tolerations:
+                      type: array
+                      description: Node taints that the Pods tolerate.
+                      items:
+                        type: object
+                        properties:
+                          key:
+                            type: string
+                          operator:
+                            type: string
+                          value:
+                            type: string
+                          effect:
+                            type: string
+                          tolerationSeconds:
+                            type: integer
+                            format: int64
+                    topologySpreadConstraints:
+                      type: array
+                      description: How evenly the Pods spread over the values of a node label.
+                      items:
+                        type: object
+                        required:
+                          - topologyKey
+                          - maxSkew
+                          - whenUnsatisfiable
+                        properties:
+                          topologyKey:
+                            type: string
+                          maxSkew:
+                            type: integer
+                            format: int32
+                          whenUnsatisfiable:
+                            type: string
+                          labelSelector:
+                            type: object
+                            properties:
+                              matchExpressions:
+                                type: array
+                                items:
+                                  type: object
+                                  required:
+                                    - key
+                                    - operator
+                                  properties:
+                                    key:
+                                      type: string
+                                    operator:
+                                      type: string
+                                    values:
+                                      type: array
+                                      items:
+                                        type: string
+                              matchLabels:
+                                type: object
+                                additionalProperties:
+                                  type: string
+                          matchLabelKeys:
+                            type: array
+                            items:
+                              type: string
+                          minDomains:
+                            type: integer
+                            format: int32
+                          nodeAffinityPolicy:
+                            type: string
+                          nodeTaintsPolicy:
+                            type: string
+                resources:
+                  type: object
+                  description: Requests and limits of each of the gateways.
+                  nullable: true
+                  properties:
+                    limits:
+                      type: object
+                      additionalProperties:
+                        anyOf:
+                          - type: integer
+                          - type: string
+                        x-kubernetes-int-or-string: true
+                        pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                    requests:
+                      type: object
+                      additionalProperties:
+                        anyOf:
+                          - type: integer
+                          - type: string
+                        x-kubernetes-int-or-string: true
+                        pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                    claims:
+                      type: array
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        required:
+                          - name
+                        properties:
+                          name:
+                            type: string
+                          request:
+                            type: string
+                annotations:
+                  type: object
+                  description: Annotations of the Pods of the gateways.
+                  nullable: true
+                  additionalProperties:
+                    type: string
+                labels:
+                  type: object
+                  description: Labels of the Pods of the gateways.
+                  nullable: true
+                  additionalProperties:
+                    type: string
+                priorityClassName:
+                  type: string
+                  description: Priority class of the Pods of the gateways.
+                hostNetwork:
+                  type: boolean
+                  description: Run the gateways on the host network. Defaults to the CephCluster's network.
+                ports:
+                  type: object
+                  description: Ports of the gateways and their Services.
+                  properties:
+                    ioPort:
+                      type: integer
+                      description: Port for the data of NVMe hosts. Defaults to 4420.
+                      format: int32
+                      minimum: 1
+                      maximum: 65535
+                    gatewayPort:
+                      type: integer
+                      description: Port of the gateway's API. Defaults to 5500.
+                      format: int32
+                      minimum: 1
+                      maximum: 65535
+                    monitorPort:
+                      type: integer
+                      description: Port of the gateway's client of the mons. Defaults to 5499.
+                      format: int32
+                      minimum: 1
+                      maximum: 65535
+                    discoveryPort:
+                      type: integer
+                      description: Port of the discovery service. Defaults to 8009.
+                      format: int32
+                      minimum: 1
+                      maximum: 65535
+                livenessProbe:
+                  type: object
+                  description: Liveness probe of the gateways.
+                  properties:
+                    disabled:
+                      type: boolean
+                      description: Disable this probe.
+                    probe:
+                      type: object
+                      description: Timing and thresholds of the probe. The operator sets the command or request that it runs.
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          format: int32
+                        periodSeconds:
+                          type: integer
+                          format: int32
+                        timeoutSeconds:
+                          type: integer
+                          format: int32
+                        successThreshold:
+                          type: integer
+                          format: int32
+                        failureThreshold:
+                          type: integer
+                          format: int32
+                        terminationGracePeriodSeconds:
+                          type: integer
+                          format: int64
+                        exec:
+                          type: object
+                          properties:
+                            command:
+                              type: array
+                              items:
+                                type: string
+                        httpGet:
+                          type: object
+                          required:
+                            - port
+                          properties:
+                            host:
+                              type: string
+                            path:
+                              type: string
+                            port:
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                            scheme:
+                              type: string
+                            httpHeaders:
+                              type: array
+                              items:
+                                type: object
+                                required:
+                                  - name
+                                  - value
+                                properties:
+                                  name:
+                                    type: string
+                                  value:
+                                    type: string
+                        tcpSocket:
+                          type: object
+                          required:
+                            - port
+                          properties:
+                            host:
+                              type: string
+                            port:
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                        grpc:
+                          type: object
+                          required:
+                            - port
+                          properties:
+                            port:
+                              type: integer
+                              format: int32
+                            service:
+                              type: string
+            status:
+              type: object
+              description: Observed state of the gateways. Only the operator writes it.
               properties:
                 phase:
                   type: string

@@ -66,13 +66,12 @@ export const fieldTables = {
   CephBlockPool: {
     acting: ["name", "failureDomain", "crushRoot", "deviceClass", "enableCrushUpdates", "replicated.size",
       "replicated.requireSafeReplicaSize", "replicated.targetSizeRatio", "replicated.replicasPerFailureDomain",
-      "replicated.subFailureDomain", "erasureCoded", "compressionMode", "parameters", "quotas", "application", "enableRBDStats"],
-    whole: ["replicated.hybridStorage", "mirroring", "statusCheck"],
-    switches: [["mirroring","mirroring.enabled"], ["statusCheck","mirroring.enabled"]],
+      "replicated.subFailureDomain", "erasureCoded", "compressionMode", "parameters", "quotas", "application", "enableRBDStats",
+      "mirroring", "statusCheck"],
+    whole: ["replicated.hybridStorage"],
   },
   CephBlockPoolRadosNamespace: {
-    acting: ["blockPoolName", "name", "clusterID"],
-    whole: ["mirroring"],
+    acting: ["blockPoolName", "name", "clusterID", "mirroring"],
   },
   CephFilesystem: {
     acting: ["metadataPool.name", "metadataPool.failureDomain", "metadataPool.crushRoot", "metadataPool.deviceClass",
@@ -84,13 +83,12 @@ export const fieldTables = {
       "dataPools[].replicated.requireSafeReplicaSize", "dataPools[].replicated.targetSizeRatio",
       "dataPools[].replicated.replicasPerFailureDomain", "dataPools[].replicated.subFailureDomain", "dataPools[].erasureCoded",
       "dataPools[].compressionMode", "dataPools[].parameters", "dataPools[].quotas", "metadataServer", "preservePoolNames",
-      "preserveFilesystemOnDelete", "preservePoolsOnDelete"],
+      "preserveFilesystemOnDelete", "preservePoolsOnDelete", "mirroring", "statusCheck"],
     whole: ["metadataPool.replicated.hybridStorage", "metadataPool.mirroring", "metadataPool.statusCheck",
-      "dataPools[].replicated.hybridStorage", "dataPools[].mirroring", "dataPools[].statusCheck", "mirroring", "statusCheck"],
+      "dataPools[].replicated.hybridStorage", "dataPools[].mirroring", "dataPools[].statusCheck"],
     usual: [["metadataPool.application","cephfs"], ["dataPools[].application","cephfs"]],
     switches: [["metadataPool.mirroring","metadataPool.mirroring.enabled"], ["metadataPool.statusCheck","metadataPool.mirroring.enabled"],
-      ["dataPools[].mirroring","dataPools[].mirroring.enabled"], ["dataPools[].statusCheck","dataPools[].mirroring.enabled"],
-      ["mirroring","mirroring.enabled"], ["statusCheck","mirroring.enabled"]],
+      ["dataPools[].mirroring","dataPools[].mirroring.enabled"], ["dataPools[].statusCheck","dataPools[].mirroring.enabled"]],
   },
   CephFilesystemSubVolumeGroup: {
     acting: ["filesystemName", "name", "clusterID", "csiMetadataRadosNamespace", "quota", "dataPoolName", "pinning"],
@@ -120,5 +118,15 @@ export const fieldTables = {
     acting: ["server", "server.active", "server.placement", "server.resources", "server.annotations", "server.labels",
       "server.priorityClassName", "security"],
     dead: ["rados"],
+  },
+  CephRBDMirror: {
+    acting: ["count", "peers", "placement", "resources", "annotations", "labels", "priorityClassName"],
+  },
+  CephFilesystemMirror: {
+    acting: ["placement", "resources", "annotations", "labels", "priorityClassName"],
+  },
+  CephNVMeOFGateway: {
+    acting: ["instances", "group", "image", "configMapRef", "nvmeofConfig", "placement", "resources", "annotations", "labels",
+      "priorityClassName", "hostNetwork", "ports", "livenessProbe"],
   },
 } as const;

@@ -10,9 +10,12 @@ import { radosNamespaceKind } from "./ceph-block-pool-rados-namespace/kind.ts";
 import { clientKind } from "./ceph-client/kind.ts";
 import { clusterKind } from "./ceph-cluster/kind.ts";
 import { filesystemKind } from "./ceph-filesystem/kind.ts";
+import { filesystemMirrorKind } from "./ceph-filesystem-mirror/kind.ts";
 import { subvolumeGroupKind } from "./ceph-filesystem-subvolume-group/kind.ts";
 import { nfsKind } from "./ceph-nfs/kind.ts";
+import { nvmeofKind } from "./ceph-nvmeof-gateway/kind.ts";
 import { objectStoreKind } from "./ceph-object-store/kind.ts";
+import { rbdMirrorKind } from "./ceph-rbd-mirror/kind.ts";
 import { notReconciled } from "./not-reconciled.ts";
 
 /** The kinds that belong to a CephCluster. CONTRIBUTING.md describes how to add one. */
@@ -24,6 +27,9 @@ export const childKinds: readonly (KindDefinition & ChildParts<ChildObject>)[] =
   subvolumeGroupKind,
   objectStoreKind,
   nfsKind,
+  rbdMirrorKind,
+  filesystemMirrorKind,
+  nvmeofKind,
 ];
 
 /** Every kind that the operator reconciles. */

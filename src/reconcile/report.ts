@@ -116,4 +116,4 @@ function eventsOf<T extends ManagedObject, Own extends string>(
 }
 
 /** Status fields that Rook uses and this operator does not write. It preserves them for users who return to Rook. */
-export const keptFields: readonly string[] = ["cephx", "mirroringStatus", "mirroringInfo", "snapshotScheduleStatus"];
+export const keptFields: readonly string[] = ["cephx"];

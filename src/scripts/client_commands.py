@@ -3,6 +3,7 @@ import json
 from typing import TYPE_CHECKING
 
 from .nfs_objects import change_nfs
+from .rbd_mirror import run_rbd_mirror
 from .two_step_rule import create_two_step_rule
 
 if TYPE_CHECKING:
@@ -10,7 +11,9 @@ if TYPE_CHECKING:
 
 
 # Returns the answer as text. Raises an error with an errno.
-def run_in_client(cluster, command):
+def run_in_client(cluster, command, data=""):
+    if command["prefix"].startswith("rbd mirror "):
+        return run_rbd_mirror(cluster, command, data)
     if command["prefix"] == "fs pin get":
         return json.dumps(pins_of(cluster, command["vol_name"], command["path"]))
     if command["prefix"] == "rados purge namespaces":

@@ -6,6 +6,7 @@ import loader from "./loader.py";
 import nfsObjects from "./nfs_objects.py";
 import partitions from "./partitions.py";
 import prepareOsds from "./prepare_osds.py";
+import rbdMirror from "./rbd_mirror.py";
 import runCommand from "./run_command.py";
 import sendHttp from "./send_http.py";
 import twoStepRule from "./two_step_rule.py";
@@ -18,6 +19,7 @@ const modules = {
   nfs_objects: nfsObjects,
   partitions,
   prepare_osds: prepareOsds,
+  rbd_mirror: rbdMirror,
   run_command: runCommand,
   send_http: sendHttp,
   two_step_rule: twoStepRule,

@@ -56,7 +56,7 @@ def send(cluster: "rados.Rados", asked: dict) -> tuple:
     if target["type"] == "namedMon":
         return cluster.mon_command(asked["command"], data, target=target["name"])
     if target["type"] == "client":
-        return 0, run_in_client(cluster, json.loads(asked["command"])).encode(), ""
+        return 0, run_in_client(cluster, json.loads(asked["command"]), asked["input"]).encode(), ""
     return cluster.osd_command(target["id"], asked["command"], data)
 
 

@@ -12,11 +12,14 @@ import { configHandlers } from "./handlers/config-handlers.ts";
 import { crushHandlers } from "./handlers/crush-handlers.ts";
 import { dashboardHandlers } from "./handlers/dashboard-handlers.ts";
 import { fsHandlers } from "./handlers/fs-handlers.ts";
+import { fsMirrorHandlers } from "./handlers/fs-mirror-handlers.ts";
 import { mgrHandlers } from "./handlers/mgr-handlers.ts";
 import { monHandlers, monTellHandlers } from "./handlers/mon-handlers.ts";
 import { nfsHandlers } from "./handlers/nfs-handlers.ts";
+import { nvmeHandlers } from "./handlers/nvme-handlers.ts";
 import { makeOsd, osdHandlers, osdTellHandlers } from "./handlers/osd-handlers.ts";
 import { poolHandlers } from "./handlers/pool-handlers.ts";
+import { rbdMirrorHandlers, rbdScheduleHandlers } from "./handlers/rbd-mirror-handlers.ts";
 import type { SimCall, SimHandlers } from "./handlers/sim-command.ts";
 import { subvolumeHandlers } from "./handlers/subvolume-handlers.ts";
 import type { DaemonView } from "./pods/daemon-view.ts";
@@ -145,6 +148,9 @@ const handlers: Readonly<SimHandlers> = {
   ...fsHandlers,
   ...subvolumeHandlers,
   ...rbdTaskHandlers,
+  ...rbdScheduleHandlers,
+  ...fsMirrorHandlers,
+  ...nvmeHandlers,
 };
 
 /** See `FakeCeph`. */
@@ -304,7 +310,7 @@ function handle(call: SimCall, options: CephCommandOptions, view: DaemonView, cl
   // the mons' own command of this name is only for the mgr
   if (target.type === "mon" && prefix === "osd purge") throw new CephError("EINVAL", prefix, "(22) Invalid argument");
   if (target.type === "client") {
-    const handler = clientHandlers[prefix] ?? nfsHandlers[prefix];
+    const handler = clientHandlers[prefix] ?? nfsHandlers[prefix] ?? rbdMirrorHandlers[prefix];
     if (handler === undefined) throw new CephError("EINVAL", prefix, "command not known to the simulated clients");
     return handler({ ...call, gatewayAt: (url) => gatewayAt(url, clusters.all(), view) });
   }

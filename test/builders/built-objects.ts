@@ -4,6 +4,7 @@ import type { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesyst
 import { CephFilesystemSubVolumeGroup } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { cephConnection, clientProfile } from "../../src/csi/build.ts";
 import { daemonKeySecret } from "../../src/daemons/daemon-key-secret.ts";
+import { mirrorDeployment } from "../../src/daemons/pod/mirror-deployment.ts";
 import { profileSpec as namespaceProfile } from "../../src/kinds/ceph-block-pool-rados-namespace/profile.ts";
 import { clientSecret } from "../../src/kinds/ceph-client/build.ts";
 import { crashCollector } from "../../src/kinds/ceph-cluster/agents/crash-collectors.ts";
@@ -26,12 +27,16 @@ import type { PlacedMon } from "../../src/kinds/ceph-cluster/pass/placed-mon.ts"
 import type { PlacedOsd } from "../../src/kinds/ceph-cluster/storage/placed-osd.ts";
 import { versionJob } from "../../src/kinds/ceph-cluster/version/build.ts";
 import { mdsBudget, mdsDeployment } from "../../src/kinds/ceph-filesystem/build.ts";
+import { filesystemMirrors } from "../../src/kinds/ceph-filesystem-mirror/build.ts";
 import { profileSpec as groupProfile } from "../../src/kinds/ceph-filesystem-subvolume-group/profile.ts";
 import { nfsDeployment, nfsService } from "../../src/kinds/ceph-nfs/build.ts";
+import { gatewayDeployment, gatewayService } from "../../src/kinds/ceph-nvmeof-gateway/build.ts";
+import { rbdMirrors } from "../../src/kinds/ceph-rbd-mirror/build.ts";
 import type { Node } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
+import { tokenSecret } from "../../src/pools/mirroring/build.ts";
 import { buildContexts } from "./build-contexts.ts";
-import { contextOf, nfs, richNfs } from "./server-inputs.ts";
+import { contextOf, fsMirror, gateways, nfs, rbdMirror, richNfs } from "./server-inputs.ts";
 
 /** An object, and the function that made it. */
 export interface BuiltObject {
@@ -233,6 +238,15 @@ export const builtObjects: Readonly<Record<string, BuiltObject>> = {
   "nfs-deployment-rich": built(nfsDeployment, contextOf(plain, nfs), richNfs, "my-nfs-b", image),
   "nfs-service": built(nfsService, contextOf(plain, nfs), nfs, "my-nfs-a"),
   "nfs-service-rich": built(nfsService, contextOf(plain, nfs), richNfs, "my-nfs-b"),
+  "rbd-mirror-deployment": built(mirrorDeployment, rbdMirrors, contextOf(plain, rbdMirror), { object: rbdMirror, id: "a", image }),
+  "fs-mirror-deployment": built(mirrorDeployment, filesystemMirrors, contextOf(plain, fsMirror), {
+    object: fsMirror,
+    id: "fs-mirror",
+    image,
+  }),
+  "peer-token-secret": built(tokenSecret, { namespace: "rook-ceph", name: "fs-peer-token-myfs", owner }, { key }, { fs: "myfs" }),
+  "nvmeof-deployment": built(gatewayDeployment, contextOf(plain, gateways), gateways, "nvme-a", { image, base: undefined }),
+  "nvmeof-service": built(gatewayService, contextOf(plain, gateways), gateways, "nvme-a"),
   "client-secret": built(clientSecret, {
     namespace: "rook-ceph",
     name: "rook-ceph-client-images",

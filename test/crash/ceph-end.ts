@@ -107,6 +107,7 @@ function whatIsKept(sim: SimCluster, state: SimState, mask: Mask): Readonly<Reco
     ),
     profiles: Object.fromEntries(state.erasureCodeProfiles),
     filesystems: Object.fromEntries([...state.fsMap.filesystems.values()].map((each) => [each.name, shownFilesystem(each, poolName)])),
+    ...(state.nvmeGateways?.length ? { nvmeGateways: { known: state.nvmeGateways } } : {}),
     mutes: Object.fromEntries(state.mutes),
   };
 }
@@ -151,6 +152,8 @@ function shownFilesystem(filesystem: SimFilesystem, poolName: (id: number) => st
         { quota: quota ?? "infinite", pins, dataPool, subvolumes: [...subvolumes].sort() },
       ]),
     ),
+    ...(filesystem.peers && { peers: Object.values(filesystem.peers) }),
+    ...filesystem.scheduled,
     subvolumes: [...filesystem.subvolumes].sort(),
     snapshots: Object.fromEntries([...filesystem.snapshots].map(([subvolume, names]) => [subvolume, [...names].sort()])),
   };

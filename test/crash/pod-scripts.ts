@@ -1,4 +1,5 @@
 import adminSocket from "../../src/daemons/pod/admin-socket.py";
+import mirror from "../../src/daemons/pod/mirror.sh";
 import ownAddress from "../../src/daemons/pod/own-address.sh";
 import rotateLogs from "../../src/kinds/ceph-cluster/agents/rotate-logs.sh";
 import mgr from "../../src/kinds/ceph-cluster/mgr/mgr.sh";
@@ -9,6 +10,7 @@ import restAfterFlapping from "../../src/kinds/ceph-cluster/osd/rest-after-flapp
 import version from "../../src/kinds/ceph-cluster/version/version.sh";
 import mds from "../../src/kinds/ceph-filesystem/mds.sh";
 import ganesha from "../../src/kinds/ceph-nfs/ganesha.sh";
+import configure from "../../src/kinds/ceph-nvmeof-gateway/configure.sh";
 import { pythonProgram } from "../../src/scripts/python-program.ts";
 
 /** The programs of the Python package that are in objects, each with all its modules, by the file of the main one. */
@@ -22,9 +24,11 @@ export const podScripts: Readonly<Record<string, string>> = {
   "admin-socket.py": adminSocket,
   "bind-msgr2.sh": bindMsgr2,
   "rotate-logs.sh": rotateLogs,
+  "configure.sh": configure,
   "ganesha.sh": ganesha,
   "mds.sh": mds,
   "mgr.sh": mgr,
+  "mirror.sh": mirror,
   "mon.sh": mon,
   "osd.sh": osd,
   "own-address.sh": ownAddress,

@@ -42,12 +42,11 @@ describe.each(await loadCrds())("$kind", (crd) => {
   });
 });
 
-describe("the settings of mirroring", () => {
+describe("the settings of mirroring in the pools of a file system", () => {
   const settings = (enabled: boolean) => ({ mirroring: { enabled, mode: "image" }, statusCheck: { mirror: { interval: "1m" } } });
 
   test("are reported only where it is enabled", () => {
-    expect(reported("CephBlockPool", settings(false))).toEqual([]);
-    expect(reported("CephBlockPool", settings(true))).toEqual(["mirroring", "statusCheck"]);
+    expect(reported("CephFilesystem", { dataPools: [settings(false)] })).toEqual([]);
     expect(reported("CephFilesystem", { ...settings(false), metadataPool: null, dataPools: [settings(false), settings(true)] })).toEqual([
       "dataPools[].mirroring",
       "dataPools[].statusCheck",

@@ -8,6 +8,8 @@ export interface KindFixture {
   readonly good?: KubeObject;
   /** Of the kinds whose good objects have to be there first. */
   readonly needs: readonly Kind[];
+  /** Further objects that have to be there first. */
+  readonly beside?: readonly (readonly [Kind, KubeObject])[];
   /** A change of its spec that the operator acts on. */
   readonly change: object;
   /** A change of its spec that the schema lets pass and that cannot be, and the field that says so. */

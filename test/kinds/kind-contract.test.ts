@@ -12,8 +12,9 @@ const doNotReconcile = "ceph.rook.io/do-not-reconcile";
 
 /** Makes an object of the kind, and what it needs before; the CephCluster is there. */
 async function make(world: TestWorld, kind: Kind): Promise<void> {
-  const { good, needs } = fixtureOf(kind);
+  const { good, needs, beside = [] } = fixtureOf(kind);
   for (const needed of needs) await make(world, needed);
+  for (const [other, object] of beside) await world.kube.create(other, object);
   if (good !== undefined) await world.kube.create(kind, good);
   await world.settle();
 }

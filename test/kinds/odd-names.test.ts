@@ -31,6 +31,7 @@ beforeAll(async () => {
   await world.settle();
   const { kind, good } = fixtureOf(CephFilesystem);
   if (good !== undefined) await world.kube.create(kind, good);
+  for (const [other, object] of kindFixtures.flatMap(({ beside = [] }) => beside)) await world.kube.create(other, object);
   await world.settle();
   from = world.save();
 });

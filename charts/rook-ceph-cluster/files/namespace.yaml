@@ -143,9 +143,12 @@ rules:
       - cephblockpoolradosnamespaces/finalizers
       - cephclients/finalizers
       - cephfilesystems/finalizers
+      - cephfilesystemmirrors/finalizers
       - cephfilesystemsubvolumegroups/finalizers
       - cephnfses/finalizers
+      - cephnvmeofgateways/finalizers
       - cephobjectstores/finalizers
+      - cephrbdmirrors/finalizers
     verbs:
       - update
 ---

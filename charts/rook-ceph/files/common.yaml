@@ -74,9 +74,12 @@ rules:
         cephblockpoolradosnamespaces,
         cephclients,
         cephfilesystems,
+        cephfilesystemmirrors,
         cephfilesystemsubvolumegroups,
         cephnfses,
+        cephnvmeofgateways,
         cephobjectstores,
+        cephrbdmirrors,
       ]
     verbs: [get, list, patch, watch]
   - apiGroups: [ceph.rook.io]
@@ -86,9 +89,12 @@ rules:
         cephblockpoolradosnamespaces/status,
         cephclients/status,
         cephfilesystems/status,
+        cephfilesystemmirrors/status,
         cephfilesystemsubvolumegroups/status,
         cephnfses/status,
+        cephnvmeofgateways/status,
         cephobjectstores/status,
+        cephrbdmirrors/status,
       ]
     verbs: [patch]
   # Rook's other kinds: while a cluster that was taken over has some of these, it is not deleted
@@ -97,14 +103,11 @@ rules:
       [
         cephbucketnotifications,
         cephbuckettopics,
-        cephfilesystemmirrors,
-        cephnvmeofgateways,
         cephobjectrealms,
         cephobjectstoreaccounts,
         cephobjectstoreusers,
         cephobjectzonegroups,
         cephobjectzones,
-        cephrbdmirrors,
       ]
     verbs: [list]
   # The finalizer of a cluster's identity. Who deletes a whole namespace deletes the operator's Role there, too; without this, the namespace would
@@ -165,9 +168,12 @@ rules:
         cephblockpoolradosnamespaces/finalizers,
         cephclients/finalizers,
         cephfilesystems/finalizers,
+        cephfilesystemmirrors/finalizers,
         cephfilesystemsubvolumegroups/finalizers,
         cephnfses/finalizers,
+        cephnvmeofgateways/finalizers,
         cephobjectstores/finalizers,
+        cephrbdmirrors/finalizers,
       ]
     verbs: [update]
 ---

@@ -5,7 +5,4 @@ const kept = (description: string) => z.object({}).meta({ "x-kubernetes-preserve
 /** Status fields that Rook writes and this operator preserves: see `keptFields`. Each kind has some of them. */
 export const keptStatusFields = {
   cephx: kept("Key generations, as last written by Rook. This operator does not update them."),
-  mirroringStatus: kept("Mirroring status, as last written by Rook. This operator does not update it."),
-  mirroringInfo: kept("Mirroring peers, as last written by Rook. This operator does not update them."),
-  snapshotScheduleStatus: kept("Snapshot schedules, as last written by Rook. This operator does not update them."),
 } as const;

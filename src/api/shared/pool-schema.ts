@@ -49,36 +49,48 @@ const erasureCoded = z
   .meta(acts("fixed"));
 
 /** A schedule of mirroring snapshots. */
-export const schedule = z.object({
-  path: text("Images to which the schedule applies. Defaults to all images."),
-  interval: text("Interval between snapshots, such as `24h`."),
-  startTime: text("Start time of the schedule (ISO 8601)."),
+const schedule = z.object({
+  path: text("No effect; accepted for compatibility with Rook."),
+  interval: text("Interval between snapshots, in minutes, hours or days, such as `24h`."),
+  startTime: text("Time of day at which the schedule starts, such as `14:00:00-05:00`."),
 });
 
-/** Marks the settings of mirroring, which has no effect yet. */
-export const ofMirroring = { reportedAsOne: true, enabledBy: "mirroring.enabled" } as const;
+/** Marks the settings of mirroring in the pools of other kinds, where they have no effect. */
+const ofMirroring = { reportedAsOne: true, enabledBy: "mirroring.enabled" } as const;
 
-const mirroring = z
+/** The schedules of a pool or RADOS namespace. */
+export const mirrorSchedules = z
+  .array(schedule)
+  .describe("Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.")
+  .optional()
+  .meta({ onRemoval: "reported" });
+
+/** The mirroring of a pool's RBD images. */
+export const mirroring = z
   .object({
     enabled: flag("Mirror the pool to another cluster."),
-    mode: oneOf(["pool", "image", "init-only"], "What to mirror: every image of the pool (pool) or only selected images (image)."),
+    mode: oneOf(
+      ["pool", "image", "init-only"],
+      "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only).",
+    ),
     peers: z
       .object({ secretNames: texts("Names of the Secrets with the peers' bootstrap tokens.") })
-      .describe("The peer clusters.")
+      .describe("The peer clusters. Removing one here leaves it a peer in Ceph.")
       .nullable()
-      .optional(),
-    snapshotSchedules: z.array(schedule).describe("Schedules for mirroring snapshots.").optional(),
+      .optional()
+      .meta({ onRemoval: "kept" }),
+    snapshotSchedules: mirrorSchedules,
   })
   .describe("Mirroring to another Ceph cluster.")
-  .optional()
-  .meta(ofMirroring);
+  .optional();
 
-const statusCheck = z
+/** Whether and how often the status reports mirroring. */
+export const statusCheck = z
   .object({
     mirror: z
       .object({
-        disabled: flag("Disable the mirroring check."),
-        interval: text("Interval between checks."),
+        disabled: flag("Leave mirroring out of the status."),
+        interval: text("Longest interval between checks, such as `10s`. The operator also checks in each pass."),
         timeout: text("No effect; accepted for compatibility with Rook."),
       })
       .describe("Check of the mirroring status.")
@@ -87,8 +99,7 @@ const statusCheck = z
   })
   .describe("Periodic checks.")
   .nullable()
-  .optional()
-  .meta(ofMirroring);
+  .optional();
 
 const quotas = z
   .object({
@@ -138,8 +149,8 @@ export const poolFields = {
   quotas,
   application: text("Application that uses the pool: rbd, cephfs, rgw …").meta(acts("reported")),
   enableRBDStats: flag("Export per-image metrics of this pool to Prometheus."),
-  mirroring,
-  statusCheck,
+  mirroring: mirroring.meta(ofMirroring),
+  statusCheck: statusCheck.meta(ofMirroring),
 } as const;
 
 /** A pool within the spec of another kind. */

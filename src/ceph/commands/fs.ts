@@ -14,6 +14,8 @@ export interface FsMap {
 export interface Filesystem {
   readonly id: number;
   readonly mdsmap: MdsMap;
+  /** Only while it is mirrored; its peers are by uuid. */
+  readonly mirror_info?: { readonly peers: Readonly<Record<string, unknown>> };
 }
 
 export interface MdsMap {

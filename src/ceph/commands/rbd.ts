@@ -21,6 +21,7 @@ export interface RbdContents {
 /** Objects in which RBD and its CSI driver store their metadata, and which RBD leaves behind when it removes a namespace. */
 const leftovers: readonly string[] = [
   ...["rbd_info", "rbd_children", "rbd_task", "rbd_group_directory", "rbd_trash_purge_schedule", "rbd_mirror_snapshot_schedule"],
+  ...["rbd_mirroring", "rbd_mirror_leader"],
   ...["csi.volumes.default", "csi.snaps.default", "csi.groups.default"],
 ];
 

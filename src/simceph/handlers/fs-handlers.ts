@@ -257,6 +257,7 @@ function mapOf(state: SimState, filesystem: SimFilesystem): unknown {
       standby_count_wanted: filesystem.standbyCountWanted ?? 0,
     },
     id: filesystem.id,
+    ...(filesystem.peers && { mirror_info: { peers: filesystem.peers } }),
   };
 }
 

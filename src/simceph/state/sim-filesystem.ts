@@ -1,3 +1,4 @@
+import type { FsPeer } from "../../ceph/commands/fs-mirror.ts";
 import type { GroupPins } from "../../ceph/commands/subvolume-groups.ts";
 
 /** The file systems of a simulated cluster, and the MDSs. Times are milliseconds since 1970. */
@@ -38,6 +39,16 @@ export interface SimFilesystem {
   readonly subvolumes: Set<string>;
   /** Snapshot names by `group/subvolume`. */
   readonly snapshots: Map<string, Set<string>>;
+  /** By uuid; absent unless it is mirrored. */
+  peers?: Record<string, FsPeer>;
+  /** By directory; absent if it never had a schedule. */
+  scheduled?: Readonly<Record<string, SimSnapshots>>;
+}
+
+/** The schedules of a directory's snapshots, and how many of them it keeps. */
+export interface SimSnapshots {
+  readonly schedules: readonly { readonly schedule: string; readonly start: string }[];
+  readonly retention: Readonly<Record<string, number>>;
 }
 
 export interface SimGroup {

@@ -66,6 +66,8 @@ export interface SimState {
   realmData?: Map<string, SimRealmData>;
   /** Realms, zonegroups and zones; missing until `rgwOf` is first called. */
   rgw?: SimRgw | undefined;
+  /** `pool group name` of each; absent if there never was one. */
+  nvmeGateways?: readonly string[];
   readonly mutes: Map<string, { sticky: boolean; ttl?: string }>;
   /** Kernel clients of the older protocol: `client.csi-rbd-node at 10.0.0.7`. */
   readonly oldClients: Set<string>;

@@ -10,6 +10,9 @@ import { fixture as ofCephFilesystem } from "../ceph-filesystem/fixture.ts";
 import { fixture as ofCephFilesystemSubVolumeGroup } from "../ceph-filesystem-subvolume-group/fixture.ts";
 import { fixture as ofCephObjectStore } from "../ceph-object-store/fixture.ts";
 import { fixture as ofCephNFS } from "../ceph-nfs/fixture.ts";
+import { fixture as ofCephRBDMirror } from "../ceph-rbd-mirror/fixture.ts";
+import { fixture as ofCephFilesystemMirror } from "../ceph-filesystem-mirror/fixture.ts";
+import { fixture as ofCephNVMeOFGateway } from "../ceph-nvmeof-gateway/fixture.ts";
 
 export const all = [
   ofCephCluster,
@@ -20,4 +23,7 @@ export const all = [
   ofCephFilesystemSubVolumeGroup,
   ofCephObjectStore,
   ofCephNFS,
+  ofCephRBDMirror,
+  ofCephFilesystemMirror,
+  ofCephNVMeOFGateway,
 ] as const;

@@ -10,6 +10,9 @@ import { promises as ofCephFilesystem } from "../ceph-filesystem/ready-promises.
 import { promises as ofCephFilesystemSubVolumeGroup } from "../ceph-filesystem-subvolume-group/ready-promises.ts";
 import { promises as ofCephObjectStore } from "../ceph-object-store/ready-promises.ts";
 import { promises as ofCephNFS } from "../ceph-nfs/ready-promises.ts";
+import { promises as ofCephRBDMirror } from "../ceph-rbd-mirror/ready-promises.ts";
+import { promises as ofCephFilesystemMirror } from "../ceph-filesystem-mirror/ready-promises.ts";
+import { promises as ofCephNVMeOFGateway } from "../ceph-nvmeof-gateway/ready-promises.ts";
 
 export const all = [
   ofCephCluster,
@@ -20,4 +23,7 @@ export const all = [
   ofCephFilesystemSubVolumeGroup,
   ofCephObjectStore,
   ofCephNFS,
+  ofCephRBDMirror,
+  ofCephFilesystemMirror,
+  ofCephNVMeOFGateway,
 ] as const;

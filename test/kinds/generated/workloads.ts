@@ -9,6 +9,9 @@ import { workloads as ofCephFilesystem } from "../ceph-filesystem/workloads.ts";
 import { workloads as ofCephFilesystemSubVolumeGroup } from "../ceph-filesystem-subvolume-group/workloads.ts";
 import { workloads as ofCephObjectStore } from "../ceph-object-store/workloads.ts";
 import { workloads as ofCephNFS } from "../ceph-nfs/workloads.ts";
+import { workloads as ofCephRBDMirror } from "../ceph-rbd-mirror/workloads.ts";
+import { workloads as ofCephFilesystemMirror } from "../ceph-filesystem-mirror/workloads.ts";
+import { workloads as ofCephNVMeOFGateway } from "../ceph-nvmeof-gateway/workloads.ts";
 
 export const all = [
   ofCephClient,
@@ -18,4 +21,7 @@ export const all = [
   ofCephFilesystemSubVolumeGroup,
   ofCephObjectStore,
   ofCephNFS,
+  ofCephRBDMirror,
+  ofCephFilesystemMirror,
+  ofCephNVMeOFGateway,
 ] as const;

@@ -1,5 +1,6 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, subtle, X509Certificate } from "node:crypto";
 import * as x509 from "@peculiar/x509";
+import { TerminalError } from "jackdaw/runtime";
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 
@@ -51,8 +52,9 @@ export async function createRequest(key: string, dnsNames: readonly string[]): P
 
 /** Takes only the key and the names from the request, so that it cannot ask to be an authority. */
 export async function sign(pem: string, ca: { key: string; certificate: string }, from: number, seconds: number): Promise<string> {
-  const request = new x509.Pkcs10CertificateRequest(pem);
-  if (!(await request.verify())) throw new Error("The signature of spec.request does not match its key.");
+  const request = await readRequest(pem).catch(() => undefined);
+  if (request === undefined)
+    throw new TerminalError("spec.request is no signed PKCS #10 request in PEM format.", { reason: "InvalidSpec" });
   const authority = new x509.X509Certificate(ca.certificate);
   const made = await x509.X509CertificateGenerator.create({
     issuer: authority.subjectName,
@@ -63,6 +65,11 @@ export async function sign(pem: string, ca: { key: string; certificate: string }
     extensions: [...request.getExtensions("2.5.29.17"), await x509.AuthorityKeyIdentifierExtension.create(authority.publicKey)],
   });
   return `${made.toString()}\n`;
+}
+
+async function readRequest(pem: string) {
+  const request = new x509.Pkcs10CertificateRequest(pem);
+  return (await request.verify()) ? request : undefined;
 }
 
 async function importKeys(pem: string) {

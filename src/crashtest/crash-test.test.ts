@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from "@jest/globals";
-import { applyWhenDifferent, ConfigMap, createCachedKube, defineKind, type Kube, type KubeObject, type ObjectKey } from "../kube/index.ts";
-import { type Controller, createController, createManager, triggerOwner, triggerSelf } from "../runtime/index.ts";
+import { applyWhenDifferent, ConfigMap, defineKind, type Kube, type KubeObject, type ObjectKey, Secret } from "../kube/index.ts";
+import { createManager, defineOperator } from "../runtime/index.ts";
 import { commandFor } from "./crash-test.ts";
 import { type CrashTestOptions, crashTest, type OperatorParts, runWorkload, type Scenario, type Workload } from "./index.ts";
 
@@ -40,24 +40,16 @@ function scenarioOf(makePass: () => Pass): Omit<Scenario<Post>, "workloads"> {
   return {
     crds: [crd],
     service: () => [],
-    operator: (parts) => {
-      const pass = makePass();
-      const kube = createCachedKube({
-        ...parts,
-        kinds: [{ kind: Note }, { kind: ConfigMap }],
-        onChange: (...all) => controller.onChange(...all),
-      });
-      const reconcile = async (request: ObjectKey) => {
-        const found = await kube.get(Note, request);
-        if (found !== undefined) await pass(found, { ...parts, kube });
-        return {};
-      };
-      const triggers = [triggerSelf(Note), triggerOwner(ConfigMap, Note)];
-      const controller: Controller = createController({ ...parts, name: "notes", reconciler: { reconcile }, triggers });
-      parts.metrics.caches(() => kube.health());
-      parts.metrics.leading("notes", parts.identity !== "operator-2");
-      return createManager({ ...parts, caches: [kube], controllers: parts.identity === "operator-2" ? [] : [controller] });
-    },
+    operator: (parts) =>
+      defineOperator("notes", (manager) => {
+        const pass = makePass();
+        const reconcile = async (request: ObjectKey) => {
+          const found = await manager.kube.get(Note, request);
+          if (found !== undefined) await pass(found, { ...parts, kube: manager.kube });
+          return {};
+        };
+        manager.controller(Note).owns(ConfigMap).reconcileRequests({ reconcile });
+      }),
   };
 }
 
@@ -71,11 +63,6 @@ const copy: Pass = (found, { kube }) => write(kube, found, found.spec.text);
 const create: Workload<Post> = { name: "create", act: ({ user }) => user.create(Note, note) };
 const failed = async (pass: () => Pass, workload = create, more: Partial<Scenario<Post>> = {}) =>
   new Map((await runWorkload({ ...scenarioOf(pass), ...more }, workload)).failures.map(({ plan, problems }) => [plan, problems]));
-
-crashTest({
-  ...scenarioOf(() => copy),
-  workloads: [{ ...create, check: ({ user }) => expect(user.get(ConfigMap, key)?.data).toEqual({ text: "Hello" }) }],
-});
 
 describe("runWorkload", () => {
   test("a command that is not idempotent fails where its answer is lost or the status that records it", async () => {
@@ -158,6 +145,28 @@ describe("runWorkload", () => {
           clock.sleep(60_000 - 1).then(() => write(kube, found, `${clock.now()}`)),
     );
     expect(failures.get("none")).toEqual(["the operator does not come to rest within an hour after act()"]);
+  });
+
+  test("a request without a declared right is refused", async () => {
+    const scenario = scenarioOf(() => (found, parts) => parts.kube.list(Secret).then(() => copy(found, parts)));
+    const { failures } = await runWorkload(scenario, { ...create, check: ({ user }) => user.list(ConfigMap).length === 1 });
+    expect(failures[0]?.problems).toContain("check() returned false");
+    expect(failures[0]?.timeline.findLast(({ type }) => type === "problem")?.text).toContain('cannot list resource "secrets"');
+  });
+
+  test("a manager that is wired by hand passes every plan", async () => {
+    const operator = ({ identity, ...parts }: OperatorParts<Post>) => {
+      const election = identity === undefined ? undefined : { namespace: "default", identity };
+      const manager = createManager({ ...parts, name: "notes", election });
+      manager
+        .controller(Note)
+        .owns(ConfigMap)
+        .reconcile(async (found, { kube }) => void (await write(kube, found, found.spec.text)));
+      return manager;
+    };
+    const { plans, failures } = await runWorkload({ ...scenarioOf(() => copy), operator }, create);
+    expect(plans).toEqual(expect.arrayContaining(["write:pause:1", "write:stale:1", "watch:gone:1", "twoOperators"]));
+    expect(failures).toEqual([]);
   });
 
   test("a failed check ends the workload", async () => {

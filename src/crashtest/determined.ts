@@ -1,14 +1,14 @@
 import { createHash } from "node:crypto";
 
-/** What is chance elsewhere: the same in each run, and never the same twice. */
+/** Replaces random values with a sequence that is the same in each run. */
 export interface Determined {
   readonly uid: () => string;
   readonly bytes: (count: number) => Uint8Array;
-  /** How many things by chance there have been. */
+  /** How many values it has produced. */
   readonly serial: () => number;
 }
 
-/** Goes on after `serial` things by chance. */
+/** Continues after `serial` values. */
 export function createDetermined(serial = 0): Determined {
   let last = serial;
   return {

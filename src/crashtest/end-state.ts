@@ -1,7 +1,7 @@
 import { fieldsOf, type SimObject } from "../simkube/index.ts";
 import { changedLines, pathOf } from "./lines.ts";
 
-/** What a world has come to: by thing (`Secret default/token`) its lines, with what chance decides masked. */
+/** The result of a plan: the lines of each object (`Secret default/token`), with masks for random values. */
 export type EndState = ReadonlyMap<string, string>;
 
 /** How an end differs from the wanted one, in sentences. The predicates get a thing, a thing with the path of a line, or a changed line. */
@@ -42,7 +42,7 @@ export function shownMeta({ metadata }: SimObject, alive: ReadonlySet<string | u
   };
 }
 
-/** The hash of a template is told by the template. */
+/** The hash adds nothing to the template, which is compared itself. */
 function withoutHash(labels: Readonly<Record<string, string>> | undefined): object | undefined {
   const { "pod-template-hash": _hash, ...others } = labels ?? {};
   return labels === undefined ? undefined : others;

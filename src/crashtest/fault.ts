@@ -1,4 +1,4 @@
-/** Ways in which a write to Kubernetes can go wrong. The write happens, but where another thing is said. */
+/** Ways in which a write to Kubernetes can go wrong. The write happens, unless the text says otherwise. */
 export const writeFaults = {
   kill: "the operator is stopped right after it",
   hang: "its answer never comes, and the operator is stopped 2 s later",
@@ -7,10 +7,9 @@ export const writeFaults = {
   conflict: "it does not happen: the server answers 409",
   pause: "the operator stands still for 30 s, while another takes over",
   apiRestart: "the API server is gone for 3 s, and has forgotten old versions when it is back",
-  stale: "the operator is stopped three writes later, and what it first sees when it is back is as old as this",
-  staleAct: "the operator is stopped right after it, and what it first sees when it is back is as old as the user's act",
-  staleBetween:
-    "the operator is stopped right after it, and what it first sees when it is back is of some write between the user's act and this",
+  stale: "the operator is stopped three writes later, and restarts with a cache from before this write",
+  staleAct: "the operator is stopped right after it, and restarts with a cache from before its first write",
+  staleBetween: "the operator is stopped right after it, and restarts with a cache from before an earlier write",
 } as const;
 
 /** Ways in which a command that changes an external service can go wrong. */
@@ -19,21 +18,21 @@ export const commandFaults = {
   hang: "its answer never comes, and the operator is stopped 2 s later",
   timeOutAfter: "it takes effect, and times out",
   timeOutBefore: "it takes no effect, and times out",
-  garbage: "it takes effect, and its answer makes no sense",
+  garbage: "it takes effect, and its answer is invalid",
   slow: "its answer comes 20 s later",
 } as const;
 
 /** Ways in which a question to an external service can go wrong. */
 export const readFaults = {
   timeOut: "it times out",
-  garbage: "its answer makes no sense",
+  garbage: "its answer is invalid",
   slow: "its answer comes 20 s later",
 } as const;
 
 /** Ways in which a change can reach the operator. */
 export const watchFaults = {
-  late: "it is told 3 s late, and all after it",
-  freeze: "from it on nothing is told for 15 s",
+  late: "it arrives 3 s late, and so do those after it",
+  freeze: "no watch delivers anything for 15 s",
   gone: "the watch ends before it, and the versions since then are forgotten",
 } as const;
 
@@ -45,7 +44,7 @@ export type Fault =
   /** The first question of each kind, the nth kind that is asked. */
   | { readonly type: "read"; readonly how: keyof typeof readFaults; readonly at: number }
   | { readonly type: "watch"; readonly how: keyof typeof watchFaults; readonly at: number }
-  /** The status is wiped whenever the operator has written one for the nth time. */
+  /** The status is wiped after the operator's nth write of one. */
   | { readonly type: "wipeStatus"; readonly at: number }
   /** Two operators work at the same time, without asking each other. */
   | { readonly type: "twoOperators" };

@@ -9,7 +9,7 @@ import { createViews, writesUntilStale } from "./views.ts";
 /** What a fault does to a world. */
 export interface FaultWorld<Command> {
   readonly fault: Fault;
-  /** What the fault plans goes by this clock. */
+  /** The clock of the fault's own timers. */
   readonly clock: Clock;
   readonly kube: FakeKube;
   readonly journal: Journal<Command>;
@@ -18,7 +18,7 @@ export interface FaultWorld<Command> {
   /** Stops every process, and lets new ones start. */
   readonly restartAll: () => void;
   readonly wipeStatus: () => void;
-  /** Hears of an operator that begins to stand still. */
+  /** Called when an operator is paused. */
   readonly onPause: () => void;
 }
 
@@ -31,7 +31,7 @@ export interface FaultInterference<Command> extends Interference<Command> {
   hasCome(): boolean;
   /** From here on no fault comes. */
   end(): void;
-  /** How many requests found no API server so far, each of which is sent again, and how many changes were told. */
+  /** The number of delivered changes, and of requests that found no API server and will be sent again. */
   stirs(): number;
 }
 
@@ -50,9 +50,9 @@ export function createInterference<Command>(world: FaultWorld<Command>): FaultIn
     hasCome = true;
     return how;
   };
-  /** Lets the operator go on for a few writes, and then start again with the view of now. */
+  /** Lets the operator make a few more writes, and then restarts it with the present view. */
   const showLater = (): void => {
-    // where there are no three writes more, it is stopped all the same
+    // if it makes fewer than three more writes, it is stopped anyway
     clock.after(3000, () => {
       if (views.isShown()) return;
       views.show();

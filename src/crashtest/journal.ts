@@ -33,7 +33,7 @@ export interface Journal<Command = unknown> {
   begin(): void;
   hasBegun(): boolean;
   /**
-   * A write is about to be sent; the answer tells how many there were, this one too, or undefined before `begin`. A dry run
+   * A write is about to be sent; returns its number, or undefined before `begin`. A dry run
    * counts only if it is the first one for its object since the last write.
    */
   write(write: TappedWrite): number | undefined;
@@ -41,15 +41,15 @@ export interface Journal<Command = unknown> {
   refused(write: TappedWrite, code: string): void;
   /** Kubernetes was read: `get Secret`. */
   read(what: string): void;
-  /** An event was told. */
+  /** An event was recorded. */
   event(event: ToldEvent): void;
   /** A command that changes an external service is about to be sent. */
   command(command: Command): number | undefined;
   /** The service refused a command that would change it. */
   commandRefused(refused: RefusedCommand<Command>): void;
-  /** The service is asked; the answer tells how many kinds of questions there were, where it is the first of its kind. */
+  /** The service is asked; returns the number of this kind of question, if it is new. */
   ask(question: string): number | undefined;
-  /** A change by others is told to an operator. */
+  /** A change by others reaches an operator. */
   watchEvent(): number | undefined;
   counts(): JournalCounts;
   entries(): JournalEntries<Command>;
@@ -136,7 +136,7 @@ export function createJournal<Command>(): Journal<Command> {
   };
 }
 
-/** Answers whether a write is a dry run that was made before, with no write since. */
+/** Returns whether a write is a dry run that was made before, with no write since. */
 function repeatedDryRuns(): (write: TappedWrite) => boolean {
   const tried = new Set<string>();
   return ({ kind, name, namespace, isDryRun }) => {

@@ -61,7 +61,7 @@ export function observe(store: KubeStore, { forgivesOrphans }: { readonly forgiv
           lines: show(object.kind === "Pod" ? shownPod(object, alive) : shownObject(object, alive)),
         }));
       const end = new Map([["service", show(JSON.parse(jsonOf(service)))]]);
-      // objects with generated names are told apart by their order
+      // objects with generated names are numbered in the order of their content
       for (const [id, alike] of Map.groupBy(shown, (each) => each.id))
         for (const [index, lines] of alike
           .map((each) => each.lines)

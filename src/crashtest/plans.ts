@@ -44,7 +44,7 @@ export function shareOf(plans: readonly Fault[], { share, turn }: { readonly sha
   return plans.filter((fault, index) => fault.type === "none" || (index + turn) % share === 0);
 }
 
-/** Whether an old view is another one than those of the other plans: near the act there are not that many. */
+/** Whether an old view differs from those of the other plans; at the first writes there are too few. */
 function isNoRepetition(fault: Fault): boolean {
   if (fault.type !== "write") return true;
   if (fault.how === "staleAct") return fault.at > 1;

@@ -3,11 +3,11 @@ import { type RuntimeMetrics, type WorkQueueState } from "../runtime/index.ts";
 
 /** What an operator has to do just now. */
 export interface ProcessLoad {
-  /** To be given to the operator: it tells its load by its metrics. */
+  /** For the operator, which reports its load through them. */
   readonly metrics: RuntimeMetrics;
   /** Whether a pass runs or is about to, as soon as it leads. */
   isBusy(): boolean;
-  /** Whether some kind of objects could not be followed when that was last tried, and may be soon: for a missing right no time is enough. */
+  /** Whether a watch has failed and may recover; one without its right does not. */
   isInTrouble(): boolean;
   /** How many passes have failed so far, and are tried again. */
   retries(): number;

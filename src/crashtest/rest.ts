@@ -2,7 +2,7 @@ import { type VirtualClock } from "../simkube/index.ts";
 import type { ProcessLoad } from "./process-load.ts";
 import type { TrackedClock } from "./tracked-clock.ts";
 
-/** Who may still do something in a world. */
+/** Everything that can still change a world. */
 export interface Doers {
   readonly clock: VirtualClock;
   /** What users and faults have planned: all of it comes. */
@@ -16,7 +16,7 @@ export interface Doers {
   }[];
   /** When an external service next becomes otherwise by itself, in milliseconds since 1970. */
   readonly serviceDueAt: () => number | undefined;
-  /** Grows with each change to Kubernetes and to a service, with each change that is told, and with each request that will be sent again. */
+  /** Grows with each change to Kubernetes and to a service, with each change that a watch delivers, and with each request that will be sent again. */
   readonly changes: () => number;
   /** Finishes the work that takes real time, so that no virtual time passes meanwhile. */
   readonly finishCalls?: (() => Promise<void>) | undefined;
@@ -26,16 +26,16 @@ export interface Doers {
 
 /** A timer that is due later than this is not waited for: a daemon that has crashed often is started again after minutes. */
 const lookAheadMs = 75_000;
-/** What the simulation does after less is on its way and no repetition: a Pod that ends, a controller that reacts. */
+/** A shorter timer of the simulation is work in progress, such as a Pod that ends or a controller that reacts. */
 const onItsWayMs = 5_000;
-/** What an operator waits for no longer is on its way too: a wake-up that waits for others. */
+/** A shorter timer of an operator is work in progress too: a trigger that waits for further ones. */
 const wakesSoonMs = 100;
 const longestMs = 3_600_000;
 
 /**
  * Lets time go on until nothing will change any more: users and faults have done all, no pass runs or is queued, and each timer of the
  * simulation and of an operator (a step that asked for another pass) has fired once since the last change or failed pass without another
- * one. With `restForMs`, nothing changes for so long, too. False where that does not come within an hour.
+ * one. With `restForMs`, nothing changes for so long, too. False if that takes more than an hour.
  */
 export async function settle(doers: Doers, restForMs = 0): Promise<boolean> {
   const { clock, planned, sim, operators, serviceDueAt, changes, finishCalls, troubleStepMs = longestMs } = doers;

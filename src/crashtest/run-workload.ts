@@ -92,8 +92,8 @@ async function runPlan<Service>(
   }
   const described = describeFault(fault, testbed.journal);
   if (problems.length === 0) problems.push(...(await judgeRestart(planWorld)));
+  const result = { plan: nameOfFault(fault), fault: described, problems: [...problems, ...testbed.violations()], timeline: [...timeline] };
   testbed.stopOperators();
-  const result = { plan: nameOfFault(fault), fault: described, problems: [...problems, ...testbed.violations()], timeline };
   return { end, effects, counts, result };
 }
 

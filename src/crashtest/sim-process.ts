@@ -8,7 +8,7 @@ export interface SimProcess {
   /** The timers that it waits for. */
   readonly timers: TrackedClock;
   isAlive(): boolean;
-  /** Gives `value` back as soon as the process moves; never, where it is dead. */
+  /** Resolves to `value` as soon as the process runs; never, if it is dead. */
   reach<T>(value: T): Promise<T>;
   /** Stands still, timers and answers too, until `resume`. */
   pause(): void;

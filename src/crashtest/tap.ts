@@ -14,13 +14,13 @@ import type { commandFaults, readFaults, watchFaults, writeFaults } from "./faul
 import { type Journal, type TappedWrite, type ToldEvent, uncounted } from "./journal.ts";
 import type { SimProcess } from "./sim-process.ts";
 
-/** What decides about each thing that an operator does; undefined lets it happen. */
+/** Decides which fault each action of an operator meets; undefined lets it happen. */
 export interface Interference<Command = unknown> {
   onWrite(write: TappedWrite): keyof typeof writeFaults | undefined;
   onCommand(command: Command): keyof typeof commandFaults | undefined;
   onRead(question: string): keyof typeof readFaults | undefined;
   onWatchEvent(kind: Kind): keyof typeof watchFaults | undefined;
-  /** A change is told to an operator now. */
+  /** A change reaches an operator now. */
   told(): void;
   /** Stops the operator, and lets a new one start. */
   kill(process: SimProcess): void;
@@ -28,7 +28,7 @@ export interface Interference<Command = unknown> {
   killLater(process: SimProcess, ms: number): void;
   /** Makes it stand still for 30 s; another may take over. */
   pause(process: SimProcess): void;
-  /** Ends all watches, and lets nobody through for 3 s. */
+  /** Ends all watches, and refuses all requests for 3 s. */
   restartApi(): void;
   /** Whether the API server is gone just now. */
   isApiGone(): boolean;
@@ -41,7 +41,7 @@ export interface Interference<Command = unknown> {
 
 const never = <T>(): Promise<T> => new Promise<T>(() => {});
 
-/** `kube`, as one process sees it; what it does stands in the journal. */
+/** `kube`, as one process sees it; its requests are recorded in the journal. */
 // oxlint-disable-next-line max-lines-per-function -- every verb of Kube, and each fault that may meet it
 export function tapKube(kube: FakeKube, process: SimProcess, interference: Interference, journal: Journal): Kube & DeleteTeller {
   /** Versions that this process has written: their echo in a watch tells it nothing new. */
@@ -189,7 +189,7 @@ export type ServiceCall<Command, T> = ({ readonly command: Command } | { readonl
   readonly garbage: () => T;
 };
 
-/** Makes a call as one process sees it; it stands in the journal, and may meet the fault. */
+/** Makes a call as one process sees it; it is recorded in the journal, and may meet the fault. */
 export async function tapCall<Command, T>(
   call: ServiceCall<Command, T>,
   process: SimProcess,

@@ -54,11 +54,11 @@ export interface Testbed<Command> {
   /** Starts one, or two where the fault asks for them. */
   readonly startOperators: () => void;
   readonly stopOperators: () => void;
-  /** Lets time go on until nothing changes any more, for at least `restForMs`; false where that does not come within an hour. */
+  /** Lets time go on until nothing changes any more, for at least `restForMs`; false if that takes more than an hour. */
   readonly settle: (restForMs?: number) => Promise<boolean>;
 }
 
-/** More changes than any workload has by far: an operator that writes on and on is ended, since time may not even pass meanwhile. */
+/** An operator that makes this many changes without rest is stopped, because an endless loop may not even let time pass. */
 const mostChanges = 2_000;
 
 /** A testbed without an operator. `crashTest` is built on it; use it directly for a harness with a simulation of its own. */
@@ -90,7 +90,7 @@ export function createTestbed<Command>(options: TestbedOptions): Testbed<Command
   };
   kube.store.subscribe((resource, { object }) => {
     if (resource.kind === "Lease" || resource.kind === "Event") return;
-    // a container that keeps ending does so for ever
+    // a container that keeps ending never stops changing its Pod
     changed(!hasRestarted(object));
     if (changes - changesAtRest < mostChanges) return;
     violated(`there is no end to what is written, the last of it a ${resource.kind}`);

@@ -1,12 +1,12 @@
 import { type Clock, sleepBy } from "../kube/index.ts";
 
-/** A clock of somebody, whose timers can be told from those of others. */
+/** A clock that keeps track of its own timers. */
 export interface TrackedClock extends Clock {
   /** How many timers wait. */
   pending(): number;
-  /** When the last of those timers is due that are due by `limit`; undefined where none is. In milliseconds since 1970. */
+  /** The latest due time up to `limit`, in milliseconds since 1970; undefined without such a timer. */
   lastDueBy(limit: number): number | undefined;
-  /** Whether a timer waits that was set for so many milliseconds at most. */
+  /** Whether a pending timer was set for at most `ms`. */
   hasTimerOf(ms: number): boolean;
   /** Drops every timer. */
   cancelAll(): void;

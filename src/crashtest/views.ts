@@ -17,7 +17,7 @@ export interface Views {
   /** From here on operators that start see the old view. */
   show(): void;
   isShown(): boolean;
-  /** What a list shows; undefined where it shows what is. */
+  /** The result of a list in the old view; undefined if lists show the present. */
   listOf<T extends KubeObject>(kind: Kind<T>): { items: T[]; resourceVersion: string } | undefined;
 }
 

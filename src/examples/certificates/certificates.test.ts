@@ -109,7 +109,7 @@ test("an Issuer reports a damaged authority, and does not replace it", async () 
   expect(await pem("root-ca", "tls.crt")).toBe("damaged");
 });
 
-test("a request that is none is reported, and not tried again", async () => {
+test("an unreadable request is reported", async () => {
   const { kube, manager } = await cluster();
   await kube.create(CertificateRequest, CertificateRequest.build(key("odd"), { issuerName: "root", request: "Hello" }));
   await expect(manager.reconcile(CertificateRequest, key("odd"))).rejects.toThrow("spec.request is no signed PKCS #10 request");

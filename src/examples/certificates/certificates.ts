@@ -10,7 +10,7 @@ const issuerAnnotation = "certificates.example.org/issuer";
 const encode = (fields: Record<string, string>) => Object.fromEntries(Object.entries(fields).map(([name, pem]) => [name, btoa(pem)]));
 const read = (secret: Secret | undefined, field: string): string => atob(secret?.data?.[field] ?? "");
 
-/** The pattern of cert-manager: a chain of kinds, each of which learns from a condition whether the next one is done. */
+/** The pattern of cert-manager: in a chain of kinds, each learns from a condition whether the next one is done. */
 export function certificates(query: Query = (_name, work) => work()): Operator {
   return defineOperator("certificates", (manager) => {
     manager

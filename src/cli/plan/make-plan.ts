@@ -71,7 +71,7 @@ export interface Plan {
   readonly statuses: readonly PlannedStatus[];
   /** Errors of questions that Ceph did not answer: with any, the plan is incomplete. */
   readonly unanswered: readonly string[];
-  /** Settings that are invalid, or that Rook reads and the operator does not. */
+  /** Settings that are invalid, that Rook reads and the operator does not, or that start an update to a new major release. */
   readonly warnings: readonly string[];
 }
 

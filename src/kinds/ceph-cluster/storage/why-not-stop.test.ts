@@ -21,7 +21,7 @@ const pool = (id: number, pool_name: string, size: number, min_size: number): Po
   quota_max_objects: 0,
   fast_read: false,
 });
-const pools = [pool(1, ".mgr", 3, 2), pool(2, "rbd", 2, 2)];
+const pools = [pool(1, ".mgr", 3, 2), pool(2, "rbd", 2, 2), pool(3, "scratch", 1, 1)];
 
 describe("why an OSD must not stop", () => {
   test.each([
@@ -29,6 +29,11 @@ describe("why an OSD must not stop", () => {
       "names a pool without a spare copy, with the remedy",
       { bad_become_inactive: ["2.0", "2.1a"] },
       "2 PGs of pool rbd (size 2, min_size 2) would become inactive; raise its size or lower min_size",
+    ],
+    [
+      "offers what can work for a pool with one copy",
+      { bad_become_inactive: ["3.0"] },
+      "1 PG of pool scratch (size 1, min_size 1) would become inactive; raise its size to 2 with min_size 1, or set skipUpgradeChecks: then its clients wait while the OSD restarts",
     ],
     [
       "names a pool with missing copies",

@@ -22,14 +22,18 @@ function sayReport(report: OsdStopReport, pools: readonly PoolDetail[]): string 
     [...Map.groupBy(pgs, (pg) => pools.find((pool) => String(pool.pool ?? pool.pool_id) === pg.split(".")[0]))].slice(0, mostPools);
   const reasons = [
     ...groups(report.bad_already_inactive).map(([pool, pgs]) => `${sayPgs(pgs, pool)} ${pgs.length === 1 ? "is" : "are"} already inactive`),
-    ...groups(report.bad_become_inactive).map(
-      ([pool, pgs]) =>
-        `${sayPgs(pgs, pool)} would become inactive${pool !== undefined && pool.size <= pool.min_size ? "; raise its size or lower min_size" : ", because copies are missing"}`,
-    ),
+    ...groups(report.bad_become_inactive).map(([pool, pgs]) => `${sayPgs(pgs, pool)} would become inactive${sayCause(pool)}`),
     ...groups(report.unknown_pgs).map(([pool, pgs]) => `the mgr does not know the state of ${sayPgs(pgs, pool)} yet`),
     ...groups(report.bad_no_pool_pgs).map(([pool, pgs]) => `no pool is known for ${sayPgs(pgs, pool)}`),
   ];
   return reasons.join("; ");
+}
+
+/** Why a pool's PGs would become inactive, or what a user can do about it. */
+function sayCause(pool: PoolDetail | undefined): string {
+  if (pool === undefined || pool.size > pool.min_size) return ", because copies are missing";
+  if (pool.size > 1) return "; raise its size or lower min_size";
+  return "; raise its size to 2 with min_size 1, or set skipUpgradeChecks: then its clients wait while the OSD restarts";
 }
 
 /** `12 PGs of pool rbd (size 2, min_size 2)` */

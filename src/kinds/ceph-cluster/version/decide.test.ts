@@ -63,6 +63,16 @@ describe("whether the operator may update the daemons to the wanted version", ()
       { wanted: "20.2.4", daemons: all("20.2.1"), health: "HEALTH_ERR", check: "AUTH_INSECURE_SERVICE_TICKETS" },
       undefined,
     ],
+    [
+      "in HEALTH_ERR because of a mgr module, which the update may repair",
+      { wanted: "20.2.4", daemons: all("18.2.7"), health: "HEALTH_ERR", check: "MGR_MODULE_ERROR" },
+      undefined,
+    ],
+    [
+      "in HEALTH_ERR because daemons have long run an old version",
+      { wanted: "20.2.4", daemons: all("18.2.7"), health: "HEALTH_ERR", check: "DAEMON_OLD_VERSION" },
+      undefined,
+    ],
     ["in HEALTH_WARN", { wanted: "20.2.4", daemons: all("18.2.7"), health: "HEALTH_WARN" }, undefined],
     [
       "in HEALTH_ERR if the user allows it",

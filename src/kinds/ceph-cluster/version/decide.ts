@@ -90,12 +90,13 @@ function runningVersions({ versions, daemons }: VersionQuestion): CephVersion[] 
   return (told.length > 0 ? told : daemons.map(({ version }) => version)).toSorted(compareCephVersions);
 }
 
-/**
- * Errors that an update could make worse. Since 20.2.4, keys of an older release's type are a permanent error that does not endanger data.
- */
+/** Errors that say nothing about the safety of data. An update or a rotation is often their only cure, so they must not stop it. */
+const harmless = /^(AUTH_INSECURE_\w+|AUTH_BAD_CAPS|DAEMON_OLD_VERSION|MGR_MODULE_ERROR|OSD_OUT_OF_ORDER_FULL)$/;
+
+/** Errors that an update could make worse. */
 function errorsOf({ checks }: HealthReport): string[] {
   return Object.entries(checks)
-    .filter(([code, { severity, muted }]) => severity === "HEALTH_ERR" && !muted && !code.startsWith("AUTH_INSECURE_"))
+    .filter(([code, { severity, muted }]) => severity === "HEALTH_ERR" && !muted && !harmless.test(code))
     .map(([code, { summary }]) => `${code}: ${summary.message}`);
 }
 

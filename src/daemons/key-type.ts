@@ -20,5 +20,5 @@ interface KeyUsers {
 export function keyTypeOf({ context, version, versions }: KeyUsers): CephxKeyType {
   const oldest = (versions && oldestImage(versions)) ?? version;
   if (oldest === undefined || !knowsAes256k(oldest.version)) return "aes";
-  return context.spec.security.cephx.daemonKeyType ?? "aes256k";
+  return context.spec.security.cephx.daemon.type ?? "aes256k";
 }

@@ -3,6 +3,8 @@ import { rejectionTrouble } from "../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../daemons/diagnosis/trouble.ts";
 import { ensureDaemonKey } from "../daemons/ensure-daemon-key.ts";
 import { type BuiltImage, daemonFinder, imageOfDeployment } from "../daemons/image/daemon-images.ts";
+import { type KeyGenerations, withRecords } from "../daemons/key-record.ts";
+import type { CurrentKey, RotationFacts } from "../daemons/key-rotation.ts";
 import { keyTypeOf } from "../daemons/key-type.ts";
 import { hasBudgets } from "../daemons/pod/has-budgets.ts";
 import { ownedBy } from "../daemons/pod/metadata.ts";
@@ -10,7 +12,7 @@ import { hasEnded, isReady, isRolling, isSettled, youngest } from "../daemons/po
 import { sayHold } from "../daemons/rollout/explain.ts";
 import { type Rollout, rollOut } from "../daemons/rollout/roll-out.ts";
 import { isOwnedBy, type KubeObject, Node, PodDisruptionBudget, rejectionOf } from "../kube/index.ts";
-import { type ChildDaemons, type DaemonBudget, type DaemonsSeen, observeDaemons } from "./child-daemons.ts";
+import { type ChildDaemons, type DaemonBudget, type DaemonsSeen, keyStatusOf, observeDaemons } from "./child-daemons.ts";
 import { done, recheckDelay, type StepOutcome, waiting } from "./outcome.ts";
 import type { Act, ChildWorld } from "./pass.ts";
 import { withRejections } from "./with-rejections.ts";
@@ -69,27 +71,68 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
   });
   const managed = all.filter(({ name }) => !seen.unmanaged.has(name));
 
-  const keyType = keyTypeOf({ context, versions: seen.plan });
-  const rejectedKeys = await Promise.all(
-    managed.map(async ({ name: id }) => {
-      const secret = ownedBy(context, daemons.keyring(id));
-      const rejected = await attempt(`Secret ${secret.name ?? ""}`, () =>
-        ensureDaemonKey(act, { type, id, secret, keyType, now: world.now }),
-      );
-      await options.configure?.(id);
-      return rejected;
-    }),
-  );
-  const rollout = await rollOutDaemons(world, act, daemons, { ...options, seen, managed, oldest });
+  // one answer for keys and Deployments, so that one restart brings both a new key and a new image
+  let first: Promise<string | undefined> | undefined;
+  const restartsFirst = () => (first ??= act.restartsBefore(type.updateTurn));
+  const keys = await ensureKeys(world, act, daemons, { ...options, seen, managed, restartsFirst });
+  const withKeys = { ...seen, context: { ...context, keyGenerations: keys.generations } };
+  const rollout = await rollOutDaemons(world, act, daemons, { ...options, seen: withKeys, managed, oldest, restartsFirst });
   const rejectedBudget = options.budget && (await ensureBudget(world, act, options.budget(seen)));
 
   const open = managed.filter(({ name, isBack }) => !isBack || rollout.pending.includes(`${type.type}.${name}`));
   const pods = managed.flatMap(({ pod }) => pod ?? []);
   const again = rollout.held?.recheckAfterMs ?? recheckDelay(pods.length < managed.length ? undefined : youngest(pods), world.now);
   const reason = isUpdating(all, rollout) ? reasons.updating : reasons.starting;
-  const outcome = open.length === 0 ? done : waiting(reason, explainProgress(world, daemons, { all, open, rollout }, options), again);
-  const rejected = [...rejectedKeys.flat(), ...(rollout.rejected ?? [])];
+  const settled = keys.isWaiting
+    ? waiting(reasons.updating, `The ${plural} of ${world.name} get new keys after the daemons before them; see the CephCluster`, 5000)
+    : done;
+  const outcome = open.length === 0 ? settled : waiting(reason, explainProgress(world, daemons, { all, open, rollout }, options), again);
+  const rejected = [...keys.rejected, ...(rollout.rejected ?? [])];
   return withRejections<R | "StepFailed">(withRejections(outcome, reason, rejected), "StepFailed", rejectedBudget);
+}
+
+/** What the steps of `ensureDaemons` share. `restartsFirst` returns the type of daemons that restarts before these. */
+interface Managed {
+  readonly seen: DaemonsSeen;
+  readonly managed: readonly DaemonView[];
+  readonly restartsFirst: () => Promise<string | undefined>;
+}
+
+/** Ensures the keys and rotates those that are due. `isWaiting`: one is due, but it is not the turn of these daemons yet. */
+async function ensureKeys<T extends KubeObject>(
+  { object, now }: ChildWorld<T>,
+  act: Act,
+  { type, keyring }: ChildDaemons<T>,
+  { seen, managed, restartsFirst, configure }: Managed & Pick<DaemonOptions<never>, "configure">,
+): Promise<{ readonly generations: KeyGenerations; readonly isWaiting: boolean; readonly rejected: readonly Troubled[] }> {
+  const { context, deployments, target } = seen;
+  const keyType = keyTypeOf({ context, versions: seen.plan });
+  const rotation: RotationFacts = {
+    settings: context.spec.security.cephx.daemon,
+    rotation: seen.rotation,
+    inStatus: keyStatusOf(object),
+    deployments,
+    isTurn: async () => target !== undefined && (await restartsFirst()) === undefined,
+  };
+  const found = new Map<string, CurrentKey | undefined>();
+  const rejected = await Promise.all(
+    managed.map(async ({ name: id }) => {
+      const name = keyring(id);
+      const troubled = await attempt(`Secret ${name}`, async () => {
+        found.set(name, await ensureDaemonKey(act, { type, id, secret: ownedBy(context, name), keyType, now, rotation }));
+      });
+      await configure?.(id);
+      return troubled;
+    }),
+  );
+  return {
+    generations: withRecords(
+      context.keyGenerations,
+      [...found].map(([name, key]) => [name, key?.record]),
+    ),
+    isWaiting: [...found.values()].some((key) => key?.isWaiting),
+    rejected: rejected.flat(),
+  };
 }
 
 /** Makes a change; returns the object with its trouble if the API server rejects it. */
@@ -103,7 +146,7 @@ function rollOutDaemons<T extends KubeObject, Hold>(
   { object, now }: ChildWorld<T>,
   act: Act,
   { type, deployment }: ChildDaemons<T>,
-  input: DaemonOptions<Hold> & { readonly seen: DaemonsSeen; readonly managed: readonly DaemonView[]; readonly oldest: BuiltImage },
+  input: DaemonOptions<Hold> & Managed & { readonly oldest: BuiltImage },
 ): Promise<Rollout<AnyHold<Hold>>> {
   const { seen, managed, oldest, stopping, restartOrder = [] } = input;
   const [others] = input.mayMixReleases === false ? managed.flatMap(({ found }) => (found && imageOfDeployment(found)) ?? []) : [];
@@ -129,7 +172,7 @@ function rollOutDaemons<T extends KubeObject, Hold>(
         const id = daemon.slice(type.type.length + 1);
         const hold = stopping?.holdOf?.(id);
         if (hold !== undefined) return { own: hold };
-        const first = await act.restartsBefore(type.updateTurn);
+        const first = await input.restartsFirst();
         if (first !== undefined) return { first };
         const refusal = await stopping?.refusalOf?.(id);
         return refusal === undefined ? undefined : { own: refusal };

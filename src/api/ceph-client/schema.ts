@@ -2,7 +2,6 @@ import { z } from "zod";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, flag, oneOf, rules, text } from "../shared/fields.ts";
-import { keptStatusFields } from "../shared/kept-status-schema.ts";
 
 /** A renamed user would stay in Ceph under its old name, with a valid key. The rule also covers setting and removing the field. */
 const oneName = {
@@ -26,17 +25,18 @@ export const clientSpec = z
       .object({
         cephx: z
           .object({
-            keyRotationPolicy: oneOf(["", "Disabled", "KeyGeneration"], "When the key is rotated.").meta({ usual: "Disabled" }),
+            keyRotationPolicy: oneOf(["", "Disabled", "KeyGeneration"], "When the key is rotated.").meta(acts("reset")),
             keyGeneration: z
               .int()
               .min(0)
               .max(4_294_967_295)
               .meta({ ...rules({ rule: "self >= oldSelf", message: "keyGeneration can only increase" }), format: "int64" })
               .describe("Increase this number to rotate the key.")
-              .optional(),
+              .optional()
+              .meta(acts("fixed")),
             keyType: oneOf(
               ["", "aes", "aes256k"],
-              "Key type of a new user. Kernels before 7.0 require aes. An existing key keeps its type.",
+              "Type of the key. Kernels before 7.0 require aes. An existing key changes its type only with keyRotationPolicy KeyGeneration.",
             ).meta(acts("fixed")),
           })
           .meta(rules({ rule: "!has(oldSelf.keyGeneration) || has(self.keyGeneration)", message: "keyGeneration cannot be removed" }))
@@ -53,7 +53,14 @@ export const clientSpec = z
 export const clientStatus = z
   .object({
     ...childStatusFields,
-    cephx: keptStatusFields.cephx,
+    cephx: z
+      .object({
+        keyGeneration: z.int().meta({ format: "int64" }).describe("Generation of the key.").optional(),
+        keyCephVersion: text("Ceph version that created the key."),
+        keyType: text("Type of the key."),
+      })
+      .describe("The cephx key in use.")
+      .optional(),
     info: z
       .object({ secretName: text("Secret that contains the key.") })
       .describe("Location of the key.")

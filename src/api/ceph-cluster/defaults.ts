@@ -1,3 +1,4 @@
+import type { CephxKeyType } from "../../ceph/cephx-key.ts";
 import {
   type Affinity,
   type Probe,
@@ -7,6 +8,7 @@ import {
   type TopologySpreadConstraint,
 } from "../../kube/index.ts";
 import { parseDuration } from "../shared/duration.ts";
+import { type KeySettings, keySettingsOf } from "../shared/key-settings.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
 import { isUnusableModule } from "./is-unusable-module.ts";
 import { moduleSetting } from "./module-setting.ts";
@@ -106,7 +108,15 @@ export interface NormalizedClusterSpec {
   disruptionManagement: { managePodBudgets: boolean; osdMaintenanceTimeoutMs: number; pgHealthyRegex: string };
   network: NormalizedNetwork;
   /** `daemonKeyGeneration` is 0 if Rook was never asked to rotate keys. */
-  security: { cephx: { daemonKeyType: "aes" | "aes256k" | undefined; daemonKeyGeneration: number } };
+  security: {
+    cephx: {
+      daemon: KeySettings;
+      csi: KeySettings & { keptGenerations: number };
+      rbdMirrorPeer: KeySettings;
+      /** Undefined: the operator chooses. */
+      allowedCiphers: readonly CephxKeyType[] | undefined;
+    };
+  };
   csi: {
     /** Whether the user provides Ceph users and Secrets for the CSI drivers. */
     skipsUsers: boolean;
@@ -311,7 +321,14 @@ function secondsOf(duration: string | undefined): string | undefined {
 }
 
 function securityOf({ cephx }: NonNullable<CephClusterSpec["security"]>): NormalizedClusterSpec["security"] {
-  return { cephx: { daemonKeyType: cephx?.daemon?.keyType, daemonKeyGeneration: cephx?.daemon?.keyGeneration ?? 0 } };
+  return {
+    cephx: {
+      daemon: keySettingsOf(cephx?.daemon),
+      csi: { ...keySettingsOf(cephx?.csi), keptGenerations: cephx?.csi?.keepPriorKeyCountMax ?? 0 },
+      rbdMirrorPeer: keySettingsOf(cephx?.rbdMirrorPeer),
+      allowedCiphers: cephx?.allowedCiphers?.length ? cephx.allowedCiphers : undefined,
+    },
+  };
 }
 
 function csiOf({ skipUserCreation, readAffinity, cephfs }: NonNullable<CephClusterSpec["csi"]>): NormalizedClusterSpec["csi"] {

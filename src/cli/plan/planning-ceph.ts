@@ -27,9 +27,11 @@ export function createPlanningCeph(connector: CephConnector): PlanningCeph {
   const recorded = new Map<string, CephCommand>();
   const users = new Map<string, readonly [unknown]>();
   const answerTo = (command: CephCommand): unknown => {
-    if (command.prefix !== "auth get-or-create") return "";
     const entity = String(command["entity"]);
     const key = makeCephxKey({ type: "aes", random: (length) => new Uint8Array(length), nowSeconds: 0 });
+    if (command.prefix === "auth rotate") return [{ entity, key }];
+    if (command.prefix === "auth get-or-create-pending") return [{ entity, pending_key: key }];
+    if (command.prefix !== "auth get-or-create") return "";
     const answer = [{ entity, key, caps: capsOf(command["caps"]) }] as const;
     users.set(entity, answer);
     return answer;

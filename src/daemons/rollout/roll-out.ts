@@ -99,6 +99,8 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
    * created or changed. If absent, the roll-out lists the Deployments of its type before it creates one or stops a daemon.
    */
   readonly asSeen?: () => Promise<boolean>;
+  /** Runs just before a daemon's Deployment is created or changed. */
+  readonly prepare?: (daemon: string) => Promise<void>;
   /** Why the next daemon must not be stopped; undefined if it may. Use `choose` if several may be stopped together. */
   readonly mayStop?: (daemon: string) => Promise<Own | undefined>;
   readonly choose?: (candidates: readonly string[], states: readonly DaemonState[]) => Promise<StopChoice<Own>>;
@@ -249,9 +251,10 @@ async function refusesPod(
 async function applyOne(
   act: RolloutAct,
   { daemon, wanted, found }: BuiltDaemon,
-  { type, fieldsOf }: Pick<RolloutOptions<unknown>, "type" | "fieldsOf">,
+  { type, fieldsOf, prepare }: Pick<RolloutOptions<unknown>, "type" | "fieldsOf" | "prepare">,
   { asGiven, rejected }: Unmoved,
 ): Promise<void> {
+  await prepare?.(daemon);
   const why = await rejectionOf(async () => {
     const { metadata } = await act.apply(Deployment, wanted);
     if (found !== undefined && metadata.resourceVersion === found.metadata.resourceVersion) asGiven.add(daemon);

@@ -136,7 +136,7 @@ describe("a CephClient", () => {
       status: "False",
       reason: "KeyTypeRefused",
       message:
-        "spec.security.cephx.keyType is aes: Ceph accepts only keys of type aes256k; set another type, or allow this one: ceph mon set auth_allowed_ciphers aes,aes256k",
+        "spec.security.cephx.keyType is aes: Ceph accepts only keys of type aes256k; set another type, or set the CephCluster's security.cephx.allowedCiphers to [aes, aes256k]",
     });
 
     await allowOldKeys();

@@ -1,5 +1,4 @@
 import type { CephxKeyType } from "../../ceph/cephx-key.ts";
-import { shellWord } from "../../ceph/quote.ts";
 
 /** Why Ceph cannot create a key of a type. */
 export type KeyTypeRefusal =
@@ -30,7 +29,7 @@ export function explainClient(fact: ClientFact): string {
     case "keyTypeRefused":
       return `spec.security.cephx.keyType is ${fact.asked ?? "unset"}: ${sayRefusal(fact.refusal)}`;
     case "otherKeyType":
-      return `the key of client.${fact.user} keeps its type ${fact.is}, because security.cephx.keyType applies only to new users; to create a new key, run ceph auth rm ${shellWord(`client.${fact.user}`)}`;
+      return `the key of client.${fact.user} keeps its type ${fact.is}, because its clients use it; to replace it, set security.cephx.keyRotationPolicy to KeyGeneration`;
     case "secretTaken":
       return `Secret ${fact.secret} exists and does not belong to this CephClient; set spec.secretName to another name, or delete that Secret`;
     case "formerSecret":
@@ -46,7 +45,7 @@ function sayRefusal(refusal: KeyTypeRefusal): string {
       return "this Ceph version supports only keys of type aes; update Ceph, or set keyType to aes";
     case "notAccepted": {
       const { asked, accepted } = refusal;
-      return `Ceph accepts only keys of type ${accepted.join(", ")}; set another type, or allow this one: ceph mon set auth_allowed_ciphers ${[...accepted, asked].sort().join(",")}`;
+      return `Ceph accepts only keys of type ${accepted.join(", ")}; set another type, or set the CephCluster's security.cephx.allowedCiphers to [${[...accepted, asked].sort().join(", ")}]`;
     }
   }
 }

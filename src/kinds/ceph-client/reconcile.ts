@@ -1,10 +1,17 @@
 import { isDeepStrictEqual } from "node:util";
 import { CephClient, keyTypeOf, secretNameOf, userOf } from "../../api/ceph-client/ceph-client.ts";
+import { keySettingsOf } from "../../api/shared/key-settings.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import type { CephxKeyType } from "../../ceph/cephx-key.ts";
 import { cephxKeyType } from "../../ceph/cephx-key.ts";
 import { authCaps, authGet, authGetOrCreate } from "../../ceph/commands/auth.ts";
+import { daemonVersions } from "../../ceph/commands/cluster.ts";
 import { monDump } from "../../ceph/commands/mon.ts";
+import { explainObstacle } from "../../daemons/explain-rotation.ts";
+import { laterImages } from "../../daemons/image/later-images.ts";
+import { generationOf } from "../../daemons/key-record.ts";
+import { keySupport } from "../../daemons/key-rotation.ts";
+import { type Rotatable, recordFirstKey, rotateUserKey, type UserKey } from "../../daemons/rotate-user-key.ts";
 import { createOnce, isOwnedBy, Secret } from "../../kube/index.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
@@ -27,14 +34,19 @@ export async function reconcileClient(world: World, act: Act, { run, report }: S
     report(userTaken(object, older));
     return {};
   }
-  const { found: key } = await run("user", () => ensureUser(world, act));
-  if (key === undefined) return {};
+  const { found: user } = await run("user", () => ensureUser(world, act));
+  if (user === undefined) return {};
+  const { key, record } = user;
+  const version = record?.keyCephVersion === undefined ? {} : { keyCephVersion: record.keyCephVersion };
+  const cephx = settingsOf(object).isRotated
+    ? { cephx: { keyGeneration: generationOf(record), ...version, keyType: cephxKeyType(key) ?? "" } }
+    : {};
   if (object.spec.removeSecret === true) {
     await run("secret", () => removeSecrets(world, act));
-    return {};
+    return cephx;
   }
   const secret = await run("secret", () => ensureSecret(world, act, key));
-  return isDone(secret) ? { info: { secretName: secretNameOf(object) } } : {};
+  return isDone(secret) ? { info: { secretName: secretNameOf(object) }, ...cephx } : {};
 }
 
 /** The Secrets that an operator created for the CephClient. Users may make it the owner of other Secrets, for garbage collection. */
@@ -72,8 +84,13 @@ function otherKeyType(object: CephClient, key: string): string[] {
   return [explainClient({ type: "otherKeyType", user: userOf(object), is })];
 }
 
-/** Creates or updates the user with its capabilities. Finds its key, unless Ceph cannot create one. */
-async function ensureUser({ object }: World, { ceph }: Act): Promise<StepResult<string, "KeyTypeRefused">> {
+const settingsOf = ({ spec }: CephClient) => keySettingsOf(spec.security?.cephx);
+
+/** Creates or updates the user with its capabilities, and rotates its key if that is due. Finds its key, unless Ceph cannot create one. */
+async function ensureUser(world: World, act: Act): Promise<StepResult<UserKey<string>, "KeyTypeRefused">> {
+  const { object } = world;
+  const { ceph } = act;
+  const settings = settingsOf(object);
   const entity = `client.${userOf(object)}`;
   const { caps } = object.spec;
   const found = await authGet(ceph, entity);
@@ -82,11 +99,28 @@ async function ensureUser({ object }: World, { ceph }: Act): Promise<StepResult<
     const decided = await newKeyType(ceph, asked);
     if ("refused" in decided)
       return { outcome: blocked("KeyTypeRefused", explainClient({ type: "keyTypeRefused", asked, refusal: decided.refused }), 30_000) };
+    const record = await recordFirstKey(ceph, entity, settings);
     const { key } = await authGetOrCreate(ceph, entity, caps, decided.type);
-    return { outcome: done, found: key, remarks: otherKeyType(object, key) };
+    return { outcome: done, found: { key, record }, remarks: otherKeyType(object, key) };
   }
   if (!isDeepStrictEqual({ ...found.caps }, { ...caps })) await authCaps(ceph, entity, caps);
-  return { outcome: done, found: found.key, remarks: otherKeyType(object, found.key) };
+  if (!settings.isRotated) return { outcome: done, found: { key: found.key, record: undefined }, remarks: otherKeyType(object, found.key) };
+  const user = await rotateUserKey(ceph, found, { settings, inStatus: object.status?.cephx, prepare: () => rotatable(world, act) });
+  return { outcome: done, found: user, remarks: user.obstacle === undefined ? [] : [user.obstacle] };
+}
+
+/** How Ceph can rotate the key now, or the remark that says why it cannot. */
+async function rotatable({ object, cluster, deployments, daemonTypes }: World, { ceph }: Act): Promise<Rotatable<string>> {
+  const versions = await daemonVersions(ceph);
+  // the client has to be understood by all daemons that serve it
+  const types = daemonTypes.filter(({ type }) => ["mon", "mgr", "osd", "mds"].includes(type));
+  const { plan } = laterImages(cluster.spec.cephVersion?.image ?? "", types, { deployments, versions, lasting: new Set() });
+  const support = keySupport(plan, versions);
+  if ("obstacle" in support) return { obstacle: explainObstacle("security.cephx", support.obstacle) };
+  const asked = keyTypeOf(object);
+  const decided = await newKeyType(ceph, asked);
+  if ("refused" in decided) return { obstacle: explainClient({ type: "keyTypeRefused", asked, refusal: decided.refused }) };
+  return { type: decided.type, cephVersion: support.cephVersion };
 }
 
 /** Creates or updates the Secret. It never changes a Secret of another owner. */

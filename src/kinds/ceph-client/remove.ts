@@ -1,6 +1,7 @@
 import { CephClient, userOf } from "../../api/ceph-client/ceph-client.ts";
 import { isReservedUser } from "../../api/ceph-client/is-reserved-user.ts";
 import { authGet, authRemove } from "../../ceph/commands/auth.ts";
+import { removeKeyRecord } from "../../daemons/rotate-user-key.ts";
 import { done, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 
@@ -11,6 +12,8 @@ export async function removeClient({ object, namespace }: ChildWorld<CephClient>
   const others = (await live.list(CephClient, { namespace })).filter(
     (other) => other.metadata.uid !== object.metadata.uid && other.metadata.deletionTimestamp === undefined && userOf(other) === user,
   );
-  if (others.length === 0 && (await authGet(ceph, `client.${user}`)) !== undefined) await authRemove(ceph, `client.${user}`);
+  if (others.length > 0) return done;
+  if ((await authGet(ceph, `client.${user}`)) !== undefined) await authRemove(ceph, `client.${user}`);
+  if (object.spec.security?.cephx !== undefined) await removeKeyRecord(ceph, `client.${user}`);
   return done;
 }

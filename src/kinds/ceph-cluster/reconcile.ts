@@ -1,5 +1,6 @@
 import { unmetOsdDemands } from "../../api/ceph-cluster/unmet-demands.ts";
 import type { ClusterIdentity } from "../../daemons/identity.ts";
+import { readKeyGenerations, withRecords } from "../../daemons/key-record.ts";
 import { isDone, type StepResult, stepsOf } from "../../reconcile/steps.ts";
 import { ensureCrashCollectors } from "./agents/crash-collectors.ts";
 import { ensureExporters } from "./agents/exporters.ts";
@@ -11,6 +12,9 @@ import { ensureOsdBudgets } from "./drain/step.ts";
 import { sayOsdDemands } from "./explain.ts";
 import { protectIdentity } from "./identity/protection.ts";
 import { ensureIdentity } from "./identity/step.ts";
+import { ensureCiphers } from "./keys/ciphers.ts";
+import { checkGenerations, rotatePeerKey } from "./keys/generations.ts";
+import { rotateIdentity } from "./keys/rotate-identity.ts";
 import { ensureKeyrings } from "./keys/step.ts";
 import { ensureModules } from "./mgr/modules.ts";
 import { ensureMonitoring } from "./mgr/services.ts";
@@ -21,6 +25,7 @@ import type { Observed } from "./observe.ts";
 import { requireRelease } from "./osd/rollout/require-release.ts";
 import { checkSelection, ensureOsds } from "./osd/step.ts";
 import type { Deletion } from "./pass/deletion.ts";
+import type { KeyStatus } from "./pass/key-status.ts";
 import { namedByLabel } from "./pass/named-by-label.ts";
 import { blocked, notYet } from "./pass/outcome.ts";
 import type { EventReason } from "./pass/reasons.ts";
@@ -37,6 +42,8 @@ export interface ClusterFindings {
   readonly identity?: Pick<ClusterIdentity, "fsid"> | undefined;
   readonly versions?: Versions | undefined;
   readonly osds?: { readonly wanted: number; readonly up: number } | undefined;
+  /** The generations of the keys whose rotation the spec allows. */
+  readonly cephx?: KeyStatus | undefined;
   /** The progress of the deletion, if the cluster is being deleted. */
   readonly deletion?: Deletion;
 }
@@ -55,20 +62,30 @@ export async function reconcileCluster(
   await run("monitoring", (world) => ensureMonitoring(world, act));
   const version = await run("version", (world) => detectVersion(world, act));
   const versions = version.found;
-  const identity = await run("identity", (world) => ensureIdentity(world, act, { versions }));
-  await run("keyrings", (world) => ensureKeyrings(world, act, { identity: identity.found, versions }));
+  const rotation = versions?.rotation;
+  const stored = await run("identity", (world) => ensureIdentity(world, act, { versions }));
+  const rotated = await run("identity", (world) => rotateIdentity(world, act, { identity: stored.found, rotation }));
+  const identity = rotated.found ?? stored.found;
+  const keyrings = await run("keyrings", (world) => ensureKeyrings(world, act, { identity, versions }));
   await run("protection", (world) => protectIdentity(world, act, options));
   await run("osdBudgets", (world) => ensureOsdBudgets(world, act));
 
-  const daemons = daemonInputsOf(begun, identity.found, versions);
+  const generations = withRecords(await readKeyGenerations(act.kube, begun.context, begun.deployments), keyrings.found ?? []);
+  const daemons = daemonInputsOf(begun, identity, versions, generations);
+  // a daemon that restarted without its next key would have to restart again
+  const hasKeys =
+    rotation === undefined || (rotated.found !== undefined && keyrings.found !== undefined && keyrings.outcome.state !== "blocked");
   const places = await run("mons", (world) => placeMons(world, act, { mayStart: daemons !== undefined }));
-  const mons = isDone(places) ? await run("mons", (world) => ensureMons(world, act, { mons: places.found, daemons })) : places;
+  const mons = isDone(places)
+    ? await run("mons", (world) => ensureMons(world, act, { mons: places.found, daemons, mayChange: hasKeys }))
+    : places;
   const protocols = isDone(mons) ? await run("mons", (world) => ensureProtocols(world, act, places.found)) : { outcome: notYet };
   const placed = places.found?.placed;
-  await run("csi", (world) => ensureCsi(world, act, { mons: placed, versions }));
+  const csi = await run("csi", (world) => ensureCsi(world, act, { mons: placed, versions }));
   const config = await run("cephConfig", (world) => ensureConfig(world, act, { versions }));
-  const mgrs = await run("mgrs", (world) => ensureMgrs(world, act, { daemons, mons: placed, monsAreDone: isDone(protocols) }));
-  const mgrsAreDone = isDone(protocols) && isDone(mgrs);
+  const monsAreDone = hasKeys && isDone(rotated) && isDone(protocols);
+  const mgrs = await run("mgrs", (world) => ensureMgrs(world, act, { daemons, mons: placed, monsAreDone }));
+  const mgrsAreDone = monsAreDone && isDone(mgrs);
   const demands = unmetOsdDemands(namedByLabel(begun.cluster.spec, begun.nodes));
   if (demands.length > 0) report(blocked("StorageNotSupported", sayOsdDemands(demands)));
   report(checkSelection(begun));
@@ -82,6 +99,10 @@ export async function reconcileCluster(
   await run("exporters", (world) => ensureExporters(world, act, { daemons, osdsAreDone }));
   await run("logCollectors", (world) => ensureLogCollectors(world, act, { daemons, osdsAreDone }));
   await run("disruptionBudgets", (world) => ensureBudgets(world, act, { mons: placed }));
+  const peer = await run("keys", (world) => rotatePeerKey(world, act, { versions }));
+  const keys = await run("keys", (world) => Promise.resolve(checkGenerations(world, { identity, keyrings: keyrings.found, versions })));
+  await run("keys", (world) => ensureCiphers(world, act, { identity, rotation, isRotated: isDone(keys) && osdsAreDone }));
 
-  return { seen: seen(), steps: results(), identity: identity.found, versions, osds: osds.found };
+  const cephx = { ...keys.found, ...csi.found, ...peer.found };
+  return { seen: seen(), steps: results(), identity, versions, osds: osds.found, cephx };
 }

@@ -31,11 +31,12 @@ export function stateOf(
 export function statusFields(
   findings: ClusterFindings & { readonly deviceClasses: readonly string[] | undefined },
 ): Partial<CephClusterStatus> {
-  const { seen, versions, identity, osds, deviceClasses } = findings;
+  const { seen, versions, identity, osds, deviceClasses, cephx = {} } = findings;
   const runs = versions && oldestImage(versions.plan);
   const time = new Date(seen.now).toISOString().replace(/\.\d+Z$/, "Z");
   return {
     ...(runs === undefined ? {} : { version: { image: runs.image, version: runs.label } }),
+    ...(Object.keys(cephx).length === 0 ? {} : { cephx: { ...seen.cluster.status?.cephx, ...cephx } }),
     ...cephOf(
       {
         fsid: identity?.fsid,

@@ -1,6 +1,9 @@
-import { knowsAes256k, parseCephVersion } from "../../ceph/ceph-version.ts";
+import { knowsAes256k, parseCephVersion, rotatesKeys } from "../../ceph/ceph-version.ts";
 import { type CephxKeyType, cephxKeyType, makeCephxKey } from "../../ceph/cephx-key.ts";
+import type { AuthEntry } from "../../ceph/commands/auth.ts";
 import { type KeyringEntry, parseKeyring } from "../../ceph/keyring.ts";
+import { commitPendingKey } from "../state/sim-keys.ts";
+import type { SimEntity } from "../state/sim-state.ts";
 import { refusedCaps } from "./caps-grammar.ts";
 import { list, monVersion, refuse, type SimCall, type SimHandlers, text } from "./sim-command.ts";
 
@@ -17,6 +20,20 @@ export const authHandlers: Readonly<SimHandlers> = {
     if (known === undefined) throw refuse(call, "ENOENT", `couldn't find entry ${entity}`);
     known.caps = capsOf(call);
     return [found(call)];
+  },
+  "auth rotate": (call) => {
+    const version = parseCephVersion(monVersion(call));
+    if (version === undefined || !rotatesKeys(version)) throw refuse(call, "EINVAL", "unknown command auth rotate");
+    existing(call).key = newKey(call, keyTypeOf(call));
+    return [found(call)];
+  },
+  "auth get-or-create-pending": (call) => {
+    existing(call).pendingKey ??= newKey(call);
+    return [{ ...found(call), caps: {} }];
+  },
+  "auth commit-pending": (call) => {
+    commitPendingKey(existing(call));
+    return "";
   },
   "auth import": (call) => {
     const entries = imported(call);
@@ -47,14 +64,21 @@ function imported(call: SimCall): readonly KeyringEntry[] {
   return entries;
 }
 
-function found(call: SimCall): { entity: string; key: string; caps: Record<string, string> } {
+function existing(call: SimCall): SimEntity {
+  const entity = entityOf(call);
+  const known = call.state.entities.get(entity);
+  if (known === undefined) throw refuse(call, "ENOENT", `entity ${entity} does not exist`);
+  return known;
+}
+
+function found(call: SimCall): AuthEntry {
   const entity = entityOf(call);
   const known = call.state.entities.get(entity);
   if (known === undefined) throw refuse(call, "ENOENT", `failed to find ${entity} in keyring`);
-  return { entity, key: known.key, caps: sorted(known.caps) };
+  return { entity, key: known.key, ...(known.pendingKey !== undefined && { pending_key: known.pendingKey }), caps: sorted(known.caps) };
 }
 
-function getOrCreate(call: SimCall): { entity: string; key: string; caps: Record<string, string> } {
+function getOrCreate(call: SimCall): AuthEntry {
   const entity = entityOf(call);
   const known = call.state.entities.get(entity);
   const caps = call.command["caps"] === undefined ? {} : capsOf(call);
@@ -77,14 +101,13 @@ function keyTypeOf(call: SimCall): CephxKeyType | undefined {
   return type;
 }
 
-/** A new key of the requested type, else of the strongest type that the mons support. */
+/** A new key of the requested type, else of the type that the mons prefer. */
 export function newKey(call: SimCall, type?: CephxKeyType): string {
-  const version = parseCephVersion(monVersion(call));
-  const best = version !== undefined && knowsAes256k(version) ? "aes256k" : "aes";
+  const preferred = call.state.monCiphers.get("auth_preferred_cipher") === "aes256k" ? "aes256k" : "aes";
   const allowed = call.state.monCiphers.get("auth_allowed_ciphers");
   if (type !== undefined && allowed !== undefined && !allowed.split(",").includes(type))
     throw refuse(call, "EINVAL", `creating key with insecure key type ("${type}") not allowed`);
-  return makeCephxKey({ type: type ?? best, random: call.random, nowSeconds: call.now / 1000 });
+  return makeCephxKey({ type: type ?? preferred, random: call.random, nowSeconds: call.now / 1000 });
 }
 
 function capsOf(call: SimCall): Record<string, string> {

@@ -4,6 +4,7 @@ const gone = (entity: string) => ({ after: [mon("auth rm", { entity })] });
 const create = (entity: string, caps: readonly string[] = ["mon", "allow r"], more: Readonly<Record<string, string>> = {}): CephCall =>
   mon("auth get-or-create", { entity, caps, ...more });
 const caps = (...words: readonly string[]): CephCall => mon("auth caps", { entity: "client.table", caps: words });
+const commit = (entity: string): CephCall => mon("auth commit-pending", { entity });
 const key = "AQA9Xy1nAAAAABAAmH3Mk8zpVtRrTqKz4sZ9Wg==";
 
 const entities: readonly CephRefusal[] = [
@@ -32,6 +33,26 @@ const entities: readonly CephRefusal[] = [
     names: "client.nowhere",
   },
   { name: "a user's key asked for that is not there", call: mon("auth get-key", { entity: "client.nowhere" }), says: "ENOENT" },
+  {
+    name: "a pending key",
+    call: mon("auth get-or-create-pending", { entity: "client.table" }),
+    says: "taken",
+    after: [commit("client.table")],
+  },
+  {
+    name: "a pending key of a user that is not there",
+    call: mon("auth get-or-create-pending", { entity: "client.nowhere" }),
+    says: "ENOENT",
+  },
+  { name: "a pending key committed that is not there", call: commit("client.table"), says: "taken" },
+  { name: "a pending key committed of a user that is not there", call: commit("client.nowhere"), says: "ENOENT" },
+  { name: "a key rotated", call: mon("auth rotate", { entity: "client.table" }), says: "taken", saysOld: "EINVAL" },
+  {
+    name: "a key rotated of a user that is not there",
+    call: mon("auth rotate", { entity: "client.nowhere" }),
+    says: "ENOENT",
+    saysOld: "EINVAL",
+  },
   { name: "a user removed that is not there", call: mon("auth rm", { entity: "client.nowhere" }), says: "taken" },
   { name: "an entity without a type removed", call: mon("auth rm", { entity: "nowhere" }), says: "EINVAL" },
   {

@@ -10,11 +10,12 @@ const keyFields = {
     .max(4_294_967_295)
     .meta({ ...rules({ rule: "self >= oldSelf", message: "keyGeneration can only increase" }), format: "int64" })
     .describe("With keyRotationPolicy KeyGeneration: increase this number to rotate the keys.")
-    .optional(),
-  keyRotationPolicy: oneOf(["", "Disabled", "KeyGeneration"], "When keys are rotated. By default they are never rotated.").meta({
-    usual: "Disabled",
-  }),
-  keyType: oneOf(keyTypes, "Type of new keys. aes256k requires Ceph 20.2.4 and clients that support it."),
+    .optional()
+    .meta(acts("fixed")),
+  keyRotationPolicy: oneOf(["", "Disabled", "KeyGeneration"], "When keys are rotated. By default they are never rotated.").meta(
+    acts("reset"),
+  ),
+  keyType: oneOf(keyTypes, "Type of new keys. aes256k requires Ceph 19.2.6 or 20.2.4, and clients that support it.").meta(acts("reset")),
 } as const;
 
 const stays = rules({
@@ -28,22 +29,28 @@ export const securityFields = {
     .object({
       cephx: z
         .object({
-          allowedCiphers: z.array(z.enum(keyTypes)).min(1).max(2).describe("Key types that Ceph accepts.").optional(),
+          allowedCiphers: z
+            .array(z.enum(keyTypes))
+            .min(1)
+            .max(2)
+            .describe("Key types that Ceph accepts. A type stays allowed while a key has it.")
+            .optional()
+            .meta(acts("reset")),
           csi: z
             .object({
               ...keyFields,
-              // Rook's charts always set it
-              keyType: keyFields.keyType.meta({ usual: "aes" }),
-              keepPriorKeyCountMax: z.int().min(0).max(10).describe("Number of older key generations that stay valid.").optional(),
+              keepPriorKeyCountMax: z
+                .int()
+                .min(0)
+                .max(10)
+                .describe("Number of older key generations that stay valid.")
+                .optional()
+                .meta(acts("reset")),
             })
             .meta(stays)
             .describe("Keys of the CSI drivers.")
             .optional(),
-          daemon: z
-            .object({ ...keyFields, keyType: keyFields.keyType.meta(acts("reset")) })
-            .meta(stays)
-            .describe("Keys of the Ceph daemons and of client.admin.")
-            .optional(),
+          daemon: z.object(keyFields).meta(stays).describe("Keys of the Ceph daemons and of client.admin.").optional(),
           rbdMirrorPeer: z.object(keyFields).meta(stays).describe("Key for RBD mirroring.").optional(),
         })
         .describe("cephx keys, with which daemons and clients authenticate.")

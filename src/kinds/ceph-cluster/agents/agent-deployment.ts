@@ -1,4 +1,5 @@
 import type { BuiltImage } from "../../../daemons/image/daemon-images.ts";
+import { keyAnnotations } from "../../../daemons/key-record.ts";
 import { appLabels, cephVersionLabel } from "../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { withHostAccess } from "../../../daemons/pod/host-access.ts";
@@ -51,7 +52,7 @@ export function agentDeployment(context: DaemonContext, place: AgentPlace, parts
       selector: { matchLabels: { app, ...ofNode } },
       template: podTemplate(context, component, {
         labels,
-        ...(annotations ? { annotations } : {}),
+        annotations: { ...annotations, ...keyAnnotations(context.keyGenerations, volumes) },
         spec: {
           ...(hostNetwork ? onHostNetwork : {}),
           tolerations: distinct([...tolerationsOfSpec(context), ...tolerations]),

@@ -76,7 +76,12 @@ export function csiSecret(
     kind: "Secret",
     type: secretType,
     metadata: ownedBy(context, name),
-    data: { ...kept, userID: base64(userID), userKey: base64(userKey) },
+    data: {
+      ...kept,
+      userID: base64(userID),
+      userKey: base64(userKey),
+      ...("adminID" in kept && { adminID: base64(userID), adminKey: base64(userKey) }),
+    },
   };
 }
 

@@ -1,46 +1,93 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Ceph } from "../../../ceph/ceph.ts";
-import { cephxKeyType } from "../../../ceph/cephx-key.ts";
-import { authCaps, authGet, authGetOrCreate, authImport } from "../../../ceph/commands/auth.ts";
-import { allowCiphers, monDump } from "../../../ceph/commands/mon.ts";
+import { type CephxKeyType, cephxKeyType } from "../../../ceph/cephx-key.ts";
+import { authCaps, authGet, authGetOrCreate, authImport, authList, authRemove } from "../../../ceph/commands/auth.ts";
+import { allowKeyType } from "../../../ceph/commands/ciphers.ts";
+import type { KeyringEntry } from "../../../ceph/keyring.ts";
+import { explainObstacle } from "../../../daemons/explain-rotation.ts";
+import { keySupport } from "../../../daemons/key-rotation.ts";
 import { Secret } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
+import type { KeyStatus } from "../pass/key-status.ts";
+import { nodesWithOldKernels } from "../pass/old-kernels.ts";
 import { removeOwn } from "../pass/remove-own.ts";
+import type { Versions } from "../pass/versions.ts";
 import type { World } from "../pass/world.ts";
 import { csiSecret, secretType } from "./build.ts";
 import { type CsiUser, csiUsers } from "./csi-users.ts";
+import { decideUser, suffixOf, type UsersInCeph } from "./decide.ts";
 import { explainCsi } from "./explain.ts";
 
+/** The result for one user or for all: remarks, and the state of the keys if the spec allows their rotation. */
+interface Ensured {
+  readonly remarks: readonly string[];
+  readonly status?: KeyStatus["csi"];
+  /** Users were removed, which changes Ceph's health. */
+  readonly hasRemoved?: boolean;
+}
+
 /**
- * Ensures the Ceph users of the CSI drivers and their Secrets, and returns remarks about Secrets that a user created. Deletes the Secrets if
- * the user provides them. A user that Rook created stays, with its key and its name: volumes depend on them.
+ * Ensures the Ceph users of the CSI drivers and their Secrets. Deletes the Secrets if the user provides them. A user never changes its key,
+ * because mounted volumes depend on it: a rotation creates the user of the next generation.
  */
-export async function ensureCsiUsers(world: World, act: Act): Promise<string[]> {
+export async function ensureCsiUsers(world: World, act: Act, versions: Versions | undefined): Promise<Ensured> {
   const { namespace, spec } = world.context;
   if (spec.csi.skipsUsers) {
     await Promise.all(csiUsers.map(({ secret }) => removeOwn(world, act, Secret, { namespace, name: secret })));
-    return [];
+    return { remarks: [] };
   }
-  if (world.ceph === undefined) return [];
-  const remarks: string[] = [];
+  if (world.ceph === undefined) return { remarks: [] };
+  const { isRotated, generation, type } = spec.security.cephx.csi;
+  const entries = isRotated || generation > 0 ? await authList(act.ceph) : [];
+  const support = keySupport(versions?.plan, world.ceph.versions);
+  const results: Ensured[] = [];
   // one after another: the first may have to allow the key type
-  for (const user of csiUsers) remarks.push(...(await ensureUser(world, act, user)));
-  return remarks;
+  for (const user of csiUsers) results.push(await ensureUser(world, act, user, { entries, support }));
+  const old = type === "aes256k" ? nodesWithOldKernels(world.nodes) : [];
+  return {
+    remarks: [
+      ...new Set(results.flatMap(({ remarks }) => remarks)),
+      ...(old.length > 0 ? [explainCsi({ type: "oldKernels", nodes: old })] : []),
+    ],
+    hasRemoved: results.some(({ hasRemoved }) => hasRemoved),
+    status: results.flatMap(({ status }) => status ?? []).sort((a, b) => (a.keyGeneration ?? 0) - (b.keyGeneration ?? 0))[0],
+  };
 }
 
-async function ensureUser({ context }: World, act: Act, user: CsiUser): Promise<string[]> {
+async function ensureUser({ context, cluster }: World, act: Act, user: CsiUser, inCeph: UsersInCeph): Promise<Ensured> {
   const key = { namespace: context.namespace, name: user.secret };
   const found = await act.kube.get(Secret, key);
-  const named = textIn(found, "userID") ?? textIn(found, "adminID") ?? user.name;
-  const isGeneration = named === user.name || (named.startsWith(`${user.name}.`) && /^\d+$/.test(named.slice(user.name.length + 1)));
-  if (found !== undefined && (found.type !== secretType || !isGeneration)) return [explainCsi({ type: "foreignSecret", key })];
-  const userKey = await ensureKey(act.ceph, `client.${named}`, user.caps, textIn(found, "userKey") ?? textIn(found, "adminKey"));
-  await act.apply(Secret, csiSecret(context, { name: user.secret, userID: named, userKey }, found?.data));
-  return [];
+  const named = textIn(found, "userID") ?? textIn(found, "adminID");
+  if (found !== undefined && (found.type !== secretType || (named !== undefined && suffixOf(user, named) === undefined)))
+    return { remarks: [explainCsi({ type: "foreignSecret", key })] };
+  const { cephx } = context.spec.security;
+  const plan = decideUser(user, {
+    ...inCeph,
+    named,
+    settings: cephx.csi,
+    allowedCiphers: cephx.allowedCiphers,
+    inStatus: cluster.status?.cephx?.csi,
+  });
+  const known = plan.name === named ? (textIn(found, "userKey") ?? textIn(found, "adminKey")) : undefined;
+  const userKey = await ensureKey(act.ceph, { entity: `client.${plan.name}`, caps: user.caps }, known, plan.type);
+  await act.apply(Secret, csiSecret(context, { name: user.secret, userID: plan.name, userKey }, found?.data));
+  for (const name of plan.surplus) await authRemove(act.ceph, `client.${name}`);
+  return {
+    hasRemoved: plan.surplus.length > 0,
+    remarks: plan.obstacle === undefined ? [] : [explainObstacle("security.cephx.csi", plan.obstacle)],
+    status: cephx.csi.isRotated
+      ? { keyGeneration: plan.generation, keyType: cephxKeyType(userKey) ?? "", priorKeyCount: plan.kept }
+      : undefined,
+  };
 }
 
-/** Ensures the user in Ceph, and returns its key. `known` is the key in its Secret, which volumes may use. */
-async function ensureKey(ceph: Ceph, entity: string, caps: CsiUser["caps"], known: string | undefined): Promise<string> {
+/** Ensures the user in Ceph, and returns its key. `known` is the key in its Secret, which volumes may use; `type` is that of a new key. */
+async function ensureKey(
+  ceph: Ceph,
+  { entity, caps }: Omit<KeyringEntry, "key">,
+  known: string | undefined,
+  type: CephxKeyType,
+): Promise<string> {
   const found = await authGet(ceph, entity);
   if (found !== undefined) {
     if (!isDeepStrictEqual({ ...found.caps }, { ...caps })) await authCaps(ceph, entity, caps);
@@ -50,18 +97,7 @@ async function ensureKey(ceph: Ceph, entity: string, caps: CsiUser["caps"], know
     await authImport(ceph, [{ entity, key: known, caps }]);
     return known;
   }
-  return (await authGetOrCreate(ceph, entity, caps, await allowedKeyType(ceph))).key;
-}
-
-/**
- * The type of new keys. Linux older than 7.0 and Ceph-CSI older than 3.17.1 know only `aes`, which the mons of a new cluster with Ceph
- * 20.2.4 do not accept by default. Undefined: Ceph has only this type.
- */
-async function allowedKeyType(ceph: Ceph): Promise<"aes" | undefined> {
-  const allowed = (await monDump(ceph)).auth_allowed_ciphers?.map(({ name }) => name);
-  if (allowed === undefined) return undefined;
-  if (!allowed.includes("aes")) await allowCiphers(ceph, [...allowed, "aes"].sort());
-  return "aes";
+  return (await authGetOrCreate(ceph, entity, caps, await allowKeyType(ceph, type))).key;
 }
 
 function textIn(secret: Secret | undefined, entry: string): string | undefined {

@@ -1,5 +1,6 @@
 import type { ObjectKey } from "../../../kube/index.ts";
 import { rooksCsiConfig } from "../../../reconcile/rooks-csi-config.ts";
+import { formatOldKernels, type NodeKernel } from "../pass/old-kernels.ts";
 
 /** Facts to report about the CSI drivers' objects. */
 export type CsiFact =
@@ -9,6 +10,8 @@ export type CsiFact =
   | { readonly type: "noDriver"; readonly namespace: string }
   /** The drivers of an earlier Rook know the addresses `gone`; the mons have those in `present`. */
   | { readonly type: "staleConfig"; readonly namespace: string; readonly gone: readonly string[]; readonly present: readonly string[] }
+  /** The spec requests keys that these nodes cannot use. */
+  | { readonly type: "oldKernels"; readonly nodes: readonly NodeKernel[] }
   /** These ClientProfiles are being deleted. */
   | { readonly type: "profilesLeft"; readonly namespace: string; readonly names: readonly string[] };
 
@@ -21,6 +24,8 @@ export function explainCsi(fact: CsiFact): string {
       return `ceph-csi-operator is installed, but namespace ${fact.namespace} contains no Driver (drivers.csi.ceph.io), so it provides no volumes; create one for RBD or CephFS, as docs/charts.md describes`;
     case "staleConfig":
       return `ConfigMap ${fact.namespace}/${rooksCsiConfig} lists mons that no longer exist (${fact.gone.join(", ")}), and the operator does not update it; if CSI drivers of Rook 1.19 or earlier still run, write ${fact.present.join(", ")} into it and move to ceph-csi-operator; otherwise delete it`;
+    case "oldKernels":
+      return `security.cephx.csi.keyType ${formatOldKernels(fact.nodes)}; unless your distribution has added this type, the kernel cannot mount volumes: set aes`;
     case "profilesLeft":
       return `Waiting for ceph-csi-operator to release ClientProfile ${fact.names.join(", ")}; if it is no longer installed, run "kubectl -n ${fact.namespace} patch clientprofile ${fact.names[0] ?? ""} --type merge -p '{"metadata":{"finalizers":null}}'"`;
   }

@@ -10,9 +10,10 @@ import { driverMountOptions } from "../../../csi/mount-options.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { isOwnedBy, Secret } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
+import type { KeyStatus } from "../pass/key-status.ts";
 import { apps } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
-import { done, notYet } from "../pass/outcome.ts";
+import { done, doneFor, notYet } from "../pass/outcome.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { Versions } from "../pass/versions.ts";
 import type { World } from "../pass/world.ts";
@@ -31,7 +32,7 @@ interface CsiInputs {
  * default ClientProfile. Does nothing if that operator's kinds are not installed; the next pass after their installation creates everything.
  * The addresses of the mons come first and do not need Ceph: Pods with volumes lose their storage if all addresses are out of date.
  */
-export async function ensureCsi(world: World, act: Act, { mons, versions }: CsiInputs): Promise<StepResult<never>> {
+export async function ensureCsi(world: World, act: Act, { mons, versions }: CsiInputs): Promise<StepResult<KeyStatus>> {
   if (mons === undefined || mons.length === 0) return { outcome: notYet };
   // no requests while a cluster starts: without OSDs there are no volumes
   if (!world.deployments.some((deployment) => appOf(deployment) === apps.osd)) return { outcome: done };
@@ -40,10 +41,14 @@ export async function ensureCsi(world: World, act: Act, { mons, versions }: CsiI
   const known = versions && [versions.plan.target, ...versions.plan.daemons].flatMap((image) => image?.version ?? []);
   const hasKinds = await ensureConnection(world, act, { mons, versions: known });
   if (!hasKinds) return { outcome: done, remarks: await driverRemarks(world, act, { mons, hasKinds }) };
-  const notes = await ensureCsiUsers(world, act);
+  const { remarks: notes, status: csi, hasRemoved = false } = await ensureCsiUsers(world, act, versions);
   const spec = defaultProfile(world.context, await driverMountOptions(act, world.context.spec, operatorNamespace));
   const { outcome, remarks } = await ensureClientProfile(act, { owner, operatorNamespace, clusterId: namespace, spec });
-  return { outcome, remarks: [...notes, ...remarks, ...(await driverRemarks(world, act, { mons, hasKinds }))] };
+  return {
+    outcome: hasRemoved && outcome.state === "done" ? doneFor(1000) : outcome,
+    found: csi && { csi },
+    remarks: [...notes, ...remarks, ...(await driverRemarks(world, act, { mons, hasKinds }))],
+  };
 }
 
 /**
@@ -66,7 +71,7 @@ export async function ensureExternalCsi(
   ];
   const secrets = await act.kube.list(Secret, { namespace });
   const hasImported = secrets.some((each) => each.metadata.name?.startsWith("rook-csi-") && !isOwnedBy(each, context.owner.uid));
-  const notes = isAdmin && !hasImported ? await ensureCsiUsers(world, act) : [];
+  const notes = isAdmin && !hasImported ? (await ensureCsiUsers(world, act, undefined)).remarks : [];
   const usual = defaultProfile(context, await driverMountOptions(act, context.spec, operatorNamespace));
   const spec = { cephFs: { ...usual.cephFs, cephCsiSecrets: cephFs }, rbd: { cephCsiSecrets: rbd } };
   const owner = { kind: CephCluster, namespace, name };

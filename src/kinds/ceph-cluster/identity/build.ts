@@ -1,4 +1,4 @@
-import type { ClusterIdentity } from "../../../daemons/identity.ts";
+import { type ClusterIdentity, recordEntries } from "../../../daemons/identity.ts";
 import { clusterSecret } from "../../../daemons/pod/cluster-secret.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
@@ -13,6 +13,8 @@ export function identitySecret(context: BuildContext, identity: ClusterIdentity)
     "mon-secret": identity.monKey,
     "ceph-username": identity.adminUser,
     "ceph-secret": identity.adminKey,
+    ...(identity.monRecord && { [recordEntries.mon]: JSON.stringify(identity.monRecord) }),
+    ...(identity.adminRecord && { [recordEntries.admin]: JSON.stringify(identity.adminRecord) }),
   });
   return { ...made, metadata: withClusterMetadata(context, { ...made.metadata, finalizers: [disasterProtection] }) };
 }

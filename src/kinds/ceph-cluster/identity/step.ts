@@ -1,6 +1,7 @@
 import { makeCephxKey } from "../../../ceph/cephx-key.ts";
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import { type ClusterIdentity, identityOf } from "../../../daemons/identity.ts";
+import { firstRecord } from "../../../daemons/key-rotation.ts";
 import { keyTypeOf } from "../../../daemons/key-type.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { ConfigMap, createOnce, mergePatchTo, rejectionOf, Secret } from "../../../kube/index.ts";
@@ -45,7 +46,15 @@ export async function ensureIdentity(
 
   const type = keyTypeOf({ context: world.context, version: versions.image, versions: versions.plan });
   const key = () => makeCephxKey({ type, random: act.random, nowSeconds: Math.floor(world.now / 1000) });
-  const made: ClusterIdentity = { fsid: randomUuid(act.random), monKey: key(), adminUser: "client.admin", adminKey: key() };
+  const record = firstRecord(versions.rotation);
+  const made: ClusterIdentity = {
+    fsid: randomUuid(act.random),
+    monKey: key(),
+    adminUser: "client.admin",
+    adminKey: key(),
+    monRecord: record,
+    adminRecord: record,
+  };
   const created = await createOnce(() => kube.create(Secret, identitySecret(world.context, made)));
   // another client was faster: its identity counts, and the next pass reads it
   if (!created) return { outcome: waiting("StartingMons", explainIdentity("madeByOthers"), 500) };

@@ -119,17 +119,17 @@ function refuseSharedAddress(placed: readonly PlacedMon[]): void {
 
 /**
  * Ensures the mons: writes their endpoints and runs each of them. The step is done when as many as wanted exist and all are in quorum.
- * Their number changes one by one, as `decideMons` decides.
+ * Their number changes one by one, as `decideMons` decides. Without `mayChange`, no mon restarts.
  */
 export async function ensureMons(
   world: World,
   act: Act,
-  { mons, daemons }: { mons: PlannedMons | undefined; daemons: DaemonInputs | undefined },
+  { mons, daemons, mayChange }: { mons: PlannedMons | undefined; daemons: DaemonInputs | undefined; mayChange: boolean },
 ): Promise<StepResult<never>> {
   if (mons === undefined || daemons === undefined) return { outcome: notYet };
   await removeCanaries(world, act);
   try {
-    return await bringAbout(world, act, mons, daemons);
+    return await bringAbout(world, act, mons, { ...daemons, mayChange });
   } catch (error) {
     if (!isKubeError(error, "conflict")) throw error;
     // the decision was based on a ConfigMap that has changed meanwhile
@@ -141,9 +141,9 @@ async function bringAbout(
   world: World,
   act: Act,
   { plan, placed, rejected }: PlannedMons,
-  daemons: DaemonInputs,
+  daemons: DaemonInputs & { readonly mayChange: boolean },
 ): Promise<StepResult<never>> {
-  const { context, image } = daemons;
+  const { context, image, mayChange } = daemons;
   const { namespace } = context;
   if ((await act.kube.get(Secret, { namespace, name: names.monsKeyring })) === undefined) return { outcome: notYet };
 
@@ -178,7 +178,7 @@ async function bringAbout(
     {
       type: monType,
       ruleField: monFields(context).ruleField,
-      ...followPlan(daemons.plan, monType.type, { ...world, image, mayChange: true, versions: world.ceph?.versions }),
+      ...followPlan(daemons.plan, monType.type, { ...world, image, mayChange, versions: world.ceph?.versions }),
       serves: (daemon) => inQuorum.has(daemon.slice("mon.".length)),
       isStuck: (daemon) => hasOtherPorts(world, placed, daemon.slice("mon.".length)),
       mayStop: async (daemon) => holdOf(plan, daemon.slice("mon.".length)) ?? (await askToStopMon(world, act, daemon, placed.length)),

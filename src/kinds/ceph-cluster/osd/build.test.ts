@@ -44,7 +44,9 @@ describe("the container that compares the key of an OSD before its start", () =>
     ["no record", undefined, 1, false],
   ])("exists if Rook may have rotated the key: %s", (_what, keyRecord, daemonKeyGeneration, has) => {
     const { keyRecord: _, ...osd } = rotated;
-    const security = { cephx: { ...plain.spec.security.cephx, daemonKeyGeneration } };
+    const security = {
+      cephx: { ...plain.spec.security.cephx, daemon: { isRotated: true, generation: daemonKeyGeneration, type: undefined } },
+    };
     const context = { ...plain, spec: { ...plain.spec, security } };
     expect(containersOf(context, { ...osd, ...(keyRecord === undefined ? {} : { keyRecord }) }).compare !== undefined).toBe(has);
   });

@@ -1,4 +1,5 @@
 import type { BuiltImage } from "../../../daemons/image/daemon-images.ts";
+import { keyIdAnnotation, keyRecordAnnotation } from "../../../daemons/key-record.ts";
 import { appLabels, daemonLabels } from "../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { daemonDeployment } from "../../../daemons/pod/daemon-deployment.ts";
@@ -17,7 +18,7 @@ import { apps, names, serviceAccounts } from "../pass/names.ts";
 import { settingsOf } from "../pods/component-settings.ts";
 import { osdType } from "../pods/daemon-types.ts";
 import { placementOf } from "../pods/placement.ts";
-import { isKeyRotated, keyRecordAnnotation, type PlacedOsd } from "../storage/placed-osd.ts";
+import { isKeyRotated, type PlacedOsd, pendingKeyId } from "../storage/placed-osd.ts";
 import { topologyLabel } from "../storage/topology.ts";
 import { crushName } from "./crush/crush-name.ts";
 import { keyJob } from "./keys/key-job.ts";
@@ -33,7 +34,7 @@ export function osdDeployment(context: DaemonContext, osd: PlacedOsd, image: Bui
   const id = String(osd.id);
   const restHours = spec.storage.restHoursAfterFlapping;
   const settings = { ...settingsOf(context, "osd"), ...(osd.own ? { resources: osd.own.resources } : {}) };
-  const isRotated = isKeyRotated(osd, spec.security.cephx.daemonKeyGeneration);
+  const isRotated = osd.takesPendingKey === true || isKeyRotated(osd, spec.security.cephx.daemon.generation);
   const { initContainers, volumes = [] } = isRotated ? keyComparison(context, osd, image.image, settings.resources) : {};
   return daemonDeployment(context, {
     type: osdType,
@@ -49,7 +50,10 @@ export function osdDeployment(context: DaemonContext, osd: PlacedOsd, image: Bui
       ...(osd.deviceClass ? { "device-class": osd.deviceClass } : {}),
       ...topologyLabels(osd.crushLocation),
     },
-    ...(osd.keyRecord === undefined ? {} : { annotations: { [keyRecordAnnotation]: osd.keyRecord } }),
+    annotations: {
+      ...(osd.keyRecord !== undefined && { [keyRecordAnnotation]: osd.keyRecord }),
+      ...(osd.takesPendingKey && { [keyIdAnnotation]: pendingKeyId }),
+    },
     settings,
     aimsAtItsLimit: true,
     probes: { livenessProbe: spec.healthCheck.livenessProbe.osd, startupProbe: spec.healthCheck.startupProbe.osd },
@@ -90,11 +94,13 @@ function keyComparison(
   resources: ResourceRequirements = {},
 ): { initContainers: Container[]; volumes: Volume[] } {
   const { containers = [], volumes = [] } = keyJob(context, osd, image, osd.device).spec?.template.spec ?? {};
+  // the old process has ended, so this is the first moment at which no one needs the old key
+  const commit = osd.takesPendingKey ? `ceph --keyring=/etc/ceph/admin-keyring-store/keyring auth commit-pending osd.${osd.id}; ` : "";
   return {
     initContainers: containers.map(({ command = [], resources: _ofTheJob, ...container }) => ({
       ...container,
       ...(Object.keys(resources).length > 0 ? { resources } : {}),
-      command: ["/bin/bash", "-c", '"$@" || true', "compare", ...command],
+      command: ["/bin/bash", "-c", `${commit}"$@" || true`, "compare", ...command],
     })),
     // the OSD has the others
     volumes: volumes.filter(({ name }) => name === "udev" || name === names.adminKeyring),

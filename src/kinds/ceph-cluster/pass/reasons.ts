@@ -93,6 +93,10 @@ export const clusterReasons = {
   },
   StartingMgrs: { meaning: "not every mgr is running, or a module is loading", helps: "the message names the mgr and its problem" },
   UpdatingMgrs: { meaning: "the operator updates the mgrs one by one, the active mgr last", helps: "as for UpdatingMons" },
+  RotatingKeys: {
+    meaning: "the operator replaces the keys that `security.cephx` requests; daemons restart in the order of an update",
+    helps: "wait; the message says which keys are left",
+  },
   PreparingOSDs: {
     meaning: "a Job inspects a node's devices",
     helps: "if it failed, the message says why; the operator retries after 30 s",

@@ -1,6 +1,8 @@
 import type { ClusterIdentity } from "../../../daemons/identity.ts";
 import type { CephImage } from "../../../daemons/image/daemon-images.ts";
 import type { VersionPlan } from "../../../daemons/image/plan-versions.ts";
+import type { KeyGenerations } from "../../../daemons/key-record.ts";
+import type { Rotation } from "../../../daemons/key-rotation.ts";
 import { isMsgr2Only } from "../../../daemons/msgr2-only.ts";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import type { World } from "./world.ts";
@@ -18,6 +20,8 @@ export interface Versions {
   readonly plan: VersionPlan;
   /** The target of all daemons, or what they run now if the wanted image is refused; undefined if neither is known. */
   readonly image?: FoundVersion | undefined;
+  /** The keys that daemons should get; undefined if the spec requests no rotation, or the versions allow none now. */
+  readonly rotation?: Rotation | undefined;
 }
 
 /** What a builder needs to create a daemon. */
@@ -25,6 +29,7 @@ export interface DaemonInputs {
   readonly context: DaemonContext;
   readonly image: FoundVersion;
   readonly plan: VersionPlan;
+  readonly rotation?: Rotation | undefined;
 }
 
 /** Undefined until the cluster has an identity and an image for its daemons. */
@@ -32,11 +37,13 @@ export function daemonInputsOf(
   { context, deployments }: Pick<World, "context" | "deployments">,
   identity: ClusterIdentity | undefined,
   versions: Versions | undefined,
+  keyGenerations?: KeyGenerations,
 ): DaemonInputs | undefined {
   if (identity === undefined || versions?.image === undefined) return undefined;
   return {
-    context: { ...context, fsid: identity.fsid, isMsgr2Only: isMsgr2Only(context.spec, deployments) },
+    context: { ...context, fsid: identity.fsid, isMsgr2Only: isMsgr2Only(context.spec, deployments), keyGenerations },
     image: versions.image,
     plan: versions.plan,
+    rotation: versions.rotation,
   };
 }

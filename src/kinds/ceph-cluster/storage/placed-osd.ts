@@ -1,3 +1,5 @@
+import { keyIdAnnotation, keyRecordAnnotation, keyRecordOf } from "../../../daemons/key-record.ts";
+import { isDue, type Rotation } from "../../../daemons/key-rotation.ts";
 import { type Deployment, expandReferences, type ResourceRequirements } from "../../../kube/index.ts";
 
 /** An OSD on a node's device, with everything that its Deployment contains. */
@@ -13,12 +15,19 @@ export interface PlacedOsd {
   readonly crushLocation: string;
   /** Its own resources, instead of those of all OSDs, and the field of the spec that contains them. */
   readonly own?: { readonly resources: ResourceRequirements; readonly field: string };
-  /** Rook's record of the generation of its key. It stays for users who return to Rook, which would rotate the key again without it. */
+  /** The record of its key's generation, as Rook writes it into the OSD's Pods. */
   readonly keyRecord?: string;
+  /** The operator has rotated its key, so its Pods take over a pending key when they start. */
+  readonly takesPendingKey?: true;
 }
 
-/** Annotation of an OSD's Pods with `keyRecord`. */
-export const keyRecordAnnotation = "cephx-status";
+/** The OSD with the next generation of its key, if that is due. */
+export function withNextKey(osd: PlacedOsd, rotation: Rotation | undefined): PlacedOsd {
+  return isDue(rotation, keyRecordOf(osd.keyRecord)) ? { ...osd, keyRecord: JSON.stringify(rotation.record), takesPendingKey: true } : osd;
+}
+
+/** The value of `keyIdAnnotation` in the Pods of an OSD that `takesPendingKey`. */
+export const pendingKeyId = "pending";
 
 /**
  * Whether Rook may have rotated the OSD's key. Rook changes it only in Ceph: the disk keeps the first one. A new OSD starts with generation 1,
@@ -39,9 +48,10 @@ export function osdOfDeployment(deployment: Deployment): PlacedOsd | undefined {
   const uuid = env("ROOK_OSD_UUID");
   const crushLocation = container?.args?.find((a) => a.startsWith("--crush-location="))?.slice("--crush-location=".length);
   if (!Number.isInteger(id) || hostname === "" || uuid === "" || crushLocation === undefined) return undefined;
-  const keyRecord = deployment.spec?.template.metadata?.annotations?.[keyRecordAnnotation];
+  const { [keyRecordAnnotation]: keyRecord, [keyIdAnnotation]: keyId } = deployment.spec?.template.metadata?.annotations ?? {};
   return {
     ...{ id, uuid, hostname, device: env("ROOK_BLOCK_PATH"), deviceClass: env("ROOK_OSD_DEVICE_CLASS"), crushLocation },
     ...(keyRecord === undefined ? {} : { keyRecord }),
+    ...(keyId === pendingKeyId && { takesPendingKey: true }),
   };
 }

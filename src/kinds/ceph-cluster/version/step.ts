@@ -9,6 +9,7 @@ import { daemonImages } from "../../../daemons/image/daemon-images.ts";
 import { lastingTypes } from "../../../daemons/image/lasting-types.ts";
 import { isUpdate, runningImage, type VersionPlan } from "../../../daemons/image/plan-versions.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
+import { rotationOf } from "../../../daemons/key-rotation.ts";
 import { appOf, cephVersionLabel } from "../../../daemons/labels.ts";
 import { applier, fieldManager } from "../../../daemons/names.ts";
 import { isOutdated, Job, jobRetryMs, type Pod, podsOfJob, rejectionOf, retryAfter, Secret } from "../../../kube/index.ts";
@@ -40,7 +41,8 @@ export async function detectVersion(world: World, act: Act): Promise<StepResult<
     ...(target === undefined ? [] : sayFaults(target, faultsOf(target.version, architectures))),
     ...sayOtherVersions(target, otherVersions(plan, world.ceph?.versions)),
   ];
-  if (found !== undefined && refusal === undefined) return { outcome, found: { plan, image: found }, remarks };
+  const rotation = rotationOf(world.context.spec.security.cephx.daemon, plan, world.ceph?.versions);
+  if (found !== undefined && refusal === undefined) return { outcome, found: { plan, image: found, rotation }, remarks };
   const running = runningImage(plan);
   if (running === undefined) return { outcome: refusal ?? outcome, found: { plan }, remarks };
   const image = { ...running, hasCrash: agents(world, apps.crashCollector).length > 0, hasExporter: hasExporters(world) || undefined };

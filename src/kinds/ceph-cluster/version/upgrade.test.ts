@@ -82,7 +82,7 @@ describe("an update of Ceph", () => {
       "Updating OSDs: 2 of 3 at 20.2.4; osd.2 is being changed",
       "Starting OSDs: 2 of 3 up",
       "Starting crash collectors: 0 of 3 running",
-      "Cluster created successfully",
+      expect.stringMatching(/^Cluster created successfully; 8 keys of daemons .* have the insecure type aes: set security.cephx.daemon/),
     ]);
     expect((await world.cluster()).status?.version).toEqual({ image: tentacle, version: "20.2.4-0" });
     expect(world.ceph.state()?.requireOsdRelease).toBe("tentacle");

@@ -1,7 +1,9 @@
+import { isCephError } from "../../../../ceph/ceph-error.ts";
 import { crushRules } from "../../../../ceph/commands/crush.ts";
 import { type OsdMap, osdMapTime } from "../../../../ceph/commands/osd.ts";
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { BuiltImage } from "../../../../daemons/image/daemon-images.ts";
+import { nextKey, type Rotation } from "../../../../daemons/key-rotation.ts";
 import { appOf } from "../../../../daemons/labels.ts";
 import { isReady, readySince } from "../../../../daemons/pod/pods.ts";
 import { type DaemonState, isChanged, isProven } from "../../../../daemons/rollout/decide.ts";
@@ -18,7 +20,7 @@ import { ruleFieldOf } from "../../pods/rule-field.ts";
 import { askToStopOsds } from "../../storage/ask-to-stop-osds.ts";
 import { batchDomain, bucketOf } from "../../storage/batch-domain.ts";
 import { newestEpochBefore } from "../../storage/newest-epoch-before.ts";
-import { osdOfDeployment, type PlacedOsd } from "../../storage/placed-osd.ts";
+import { osdOfDeployment, type PlacedOsd, withNextKey } from "../../storage/placed-osd.ts";
 import { osdDeployment, osdsPerNode } from "../build.ts";
 import { chooseOsds } from "../devices/choose.ts";
 import type { OsdHold } from "./hold.ts";
@@ -52,7 +54,7 @@ export async function rollOutOsds(
   input: { daemons: DaemonInputs; wanted: readonly PlacedOsd[]; dump: OsdMap; mayChange: boolean },
 ): Promise<Rollout<OsdHold>> {
   const { daemons, wanted, dump, mayChange } = input;
-  const { context, image, plan } = daemons;
+  const { context, image, plan, rotation } = daemons;
   // before the OSDs that read it, and that start without it, too
   const counts = wanted.length === 0 ? undefined : await rejectionOf(() => act.apply(ConfigMap, osdsPerNode(context, wanted)));
   const up = new Set(dump.osds.filter((osd) => osd.up === 1).map(({ osd }) => `osd.${osd}`));
@@ -60,13 +62,17 @@ export async function rollOutOsds(
   const resources = new Map(wanted.map((osd) => [`osd.${osd.id}`, JSON.stringify(osd.own?.resources ?? {})]));
   const isIn = new Set(dump.osds.filter((osd) => osd.in === 1).map(({ osd }) => `osd.${osd}`));
   const fields = new Map(wanted.map((osd) => [`osd.${osd.id}`, osd.own?.field ?? osdType.fields.resources]));
-  const built = wanted.map((osd) => ({ daemon: `osd.${osd.id}`, build: (image: BuiltImage) => osdDeployment(context, osd, image) }));
+  const built = wanted.map((osd) => ({
+    daemon: `osd.${osd.id}`,
+    build: (image: BuiltImage) => osdDeployment(context, withNextKey(osd, rotation), image),
+  }));
   const followed = followPlan(plan, osdType.type, { ...world, image, mayChange, versions: world.ceph?.versions });
   const stuck = await findStuck(world, act, dump, (id) => {
     const daemon = built.find((each) => each.daemon === `osd.${id}`);
     return daemon !== undefined && isOutdated(world, daemon.build(followed.imageFor(daemon.daemon)));
   });
   const moved = findMoved(world, wanted);
+  const due = new Set(wanted.filter((osd) => withNextKey(osd, rotation) !== osd).map(({ id }) => `osd.${id}`));
   const rollout = await rollOut<OsdHold>(world, act, built, {
     type: osdType,
     ruleField: ruleFieldOf(context, "osd"),
@@ -76,6 +82,9 @@ export async function rollOutOsds(
     isStuck: (daemon) => stuck.has(daemon) || moved.has(daemon),
     changeKey: (daemon) => resources.get(daemon) ?? "",
     fieldsOf: (daemon) => ({ ...osdType.fields, resources: fields.get(daemon) ?? osdType.fields.resources }),
+    prepare: async (daemon) => {
+      if (rotation !== undefined && due.has(daemon)) await nextOsdKey(act, daemon, rotation);
+    },
     choose: (candidates, states) => choose(world, act, { candidates, states, wanted, dump }),
   });
   if (counts === undefined) return rollout;
@@ -83,6 +92,15 @@ export async function rollOutOsds(
     ...rollout,
     rejected: [{ object: `ConfigMap ${names.osdsPerNode}`, trouble: rejectionTrouble(counts) }, ...(rollout.rejected ?? [])],
   };
+}
+
+/** An OSD whose user is lost gets it back when it starts. */
+async function nextOsdKey({ ceph }: Act, daemon: string, rotation: Rotation): Promise<void> {
+  try {
+    await nextKey(ceph, daemon, rotation);
+  } catch (error) {
+    if (!isCephError(error, "ENOENT")) throw error;
+  }
 }
 
 interface Choosing {

@@ -1,0 +1,26 @@
+import { type CephxKeyType, cephxKeyType } from "../../../ceph/cephx-key.ts";
+import type { KeyringEntry } from "../../../ceph/keyring.ts";
+
+/** Who replaces a key: the CephCluster (`daemon`, `csi`, `peer`), the resource of another daemon such as an MDS, a CephClient, or nobody. */
+export type KeyOwner = "daemon" | "childDaemon" | "bootstrap" | "csi" | "peer" | "client" | "other";
+
+/** The user of the RBD mirrors of other clusters. */
+export const peerUser = "client.rbd-mirror-peer";
+
+const owners: readonly (readonly [KeyOwner, RegExp])[] = [
+  ["daemon", /^(mon\.|mgr\.|osd\.|client\.(admin|crash|ceph-exporter)$)/],
+  ["childDaemon", /^(mds\.|client\.(rgw\.|nfs-ganesha\.|rbd-mirror\.|nvmeof\.|fs-mirror$))/],
+  ["bootstrap", /^client\.bootstrap-(mds|mgr|osd|rbd|rbd-mirror|rgw)$/],
+  ["csi", /^client\.csi-(rbd|cephfs)-(node|provisioner)(\.\d+)?$/],
+  ["peer", /^client\.rbd-mirror-peer$/],
+];
+
+/** `clients` are the users of CephClients. */
+export function ownerOf(entity: string, clients: ReadonlyMap<string, string>): KeyOwner {
+  return clients.has(entity) ? "client" : (owners.find(([, pattern]) => pattern.test(entity))?.[0] ?? "other");
+}
+
+/** The users whose keys have a type, in order. */
+export function usersWith(type: CephxKeyType, entries: readonly Pick<KeyringEntry, "entity" | "key">[]): string[] {
+  return [...new Set(entries.filter(({ key }) => cephxKeyType(key) === type).map(({ entity }) => entity))].sort();
+}

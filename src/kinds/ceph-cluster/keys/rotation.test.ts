@@ -1,0 +1,167 @@
+import { describe, expect, test } from "@jest/globals";
+import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
+import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { CephClient } from "../../../api/ceph-client/ceph-client.ts";
+import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { cephxKeyType } from "../../../ceph/cephx-key.ts";
+import { authGetOrCreate } from "../../../ceph/commands/auth.ts";
+import { CustomResourceDefinition, Deployment, Node, Secret } from "../../../kube/index.ts";
+
+const namespace = "rook-ceph";
+const cluster = { namespace, name: "rook-ceph" };
+const generation = (keyGeneration: number) => ({ keyRotationPolicy: "KeyGeneration", keyGeneration }) as const;
+const image = (version: string) => ({ cephVersion: { image: `quay.io/ceph/ceph:v${version}` } });
+const rotation = { security: { cephx: { daemon: generation(2) } } };
+
+const start = (version: string) =>
+  createSettledWorld({
+    nodes: 1,
+    devices: { node1: ["sdb"] },
+    spec: { ...image(version), mon: { count: 1 }, mgr: { count: 1 }, dashboard: { enabled: false }, crashCollector: { disable: true } },
+  });
+
+async function change(world: TestWorld, spec: CephClusterSpec): Promise<void> {
+  await world.kube.mergePatch(CephCluster, cluster, { spec });
+  await world.settle();
+}
+
+const keys = (world: TestWorld) => new Map([...(world.ceph.state()?.entities ?? [])].map(([entity, { key }]) => [entity, key]));
+const typeOf = (world: TestWorld, entity: string) => cephxKeyType(keys(world).get(entity) ?? "");
+const allowed = (world: TestWorld) => world.ceph.state()?.monCiphers.get("auth_allowed_ciphers");
+const message = async (world: TestWorld) => (await world.conditionOf(CephCluster, cluster.name, "Ready"))?.message;
+const templates = async (world: TestWorld) => (await world.kube.list(Deployment, { namespace })).map(({ spec }) => spec?.template);
+const csiUsers = (world: TestWorld) => [...keys(world).keys()].filter((entity) => entity.startsWith("client.csi-rbd-node"));
+
+async function installCsi(world: TestWorld): Promise<void> {
+  for (const definition of csiDefinitions) await world.kube.create(CustomResourceDefinition, definition);
+  await world.settle();
+}
+
+async function createClient(world: TestWorld, spec: Partial<CephClient["spec"]> = {}): Promise<void> {
+  const metadata = { namespace, name: "app" };
+  await world.kube.create(CephClient, {
+    apiVersion: "ceph.rook.io/v1",
+    kind: "CephClient",
+    metadata,
+    spec: { caps: { mon: "allow r" }, ...spec },
+  });
+  await world.settle();
+}
+
+describe("keys of daemons", () => {
+  test.each([
+    ["without the policy", { keyGeneration: 2 }],
+    ["for the first generation", generation(1)],
+  ])("stay, and no daemon restarts, %s", async (_, daemon) => {
+    const world = await start("20.2.4");
+    const before = [keys(world), await templates(world)];
+    await change(world, { security: { cephx: { daemon } } });
+    expect([keys(world), await templates(world)]).toEqual(before);
+  });
+
+  test("stay if Rook has rotated them, also after its status is lost", async () => {
+    const world = await start("20.2.4");
+    const rooks = { keyGeneration: 2, keyCephVersion: "20.2.4-0" };
+    const before = keys(world);
+    await world.kube.mergePatch(
+      CephCluster,
+      cluster,
+      { status: { cephx: { admin: rooks, mon: rooks, mgr: rooks } } },
+      { subresource: "status" },
+    );
+    await change(world, rotation);
+    await world.kube.mergePatch(CephCluster, cluster, { status: { cephx: null } }, { subresource: "status" });
+    await world.settle();
+
+    expect([...keys(world)].filter(([entity, key]) => before.get(entity) !== key).map(([entity]) => entity)).toEqual(["osd.0"]);
+    expect((await world.cluster()).status?.cephx).toEqual({ admin: rooks, mon: rooks, mgr: rooks, osd: rooks });
+  });
+
+  test("restart no daemon when the policy is disabled after a rotation", async () => {
+    const world = await start("20.2.4");
+    await change(world, rotation);
+    const before = await templates(world);
+    await change(world, { security: { cephx: { daemon: { keyRotationPolicy: "Disabled" } } } });
+    expect(await templates(world)).toEqual(before);
+  });
+
+  test("wait for a version that can rotate them", async () => {
+    const world = await start("18.2.7");
+    const before = keys(world);
+    await change(world, rotation);
+    expect(keys(world)).toEqual(before);
+    expect(await message(world)).toContain("security.cephx.daemon requests new keys, which requires Ceph 19.2.3");
+  });
+
+  test("are aes keys again before Ceph has types, and that of the mons stays", async () => {
+    const world = await start("19.2.3");
+    const before = keys(world);
+    await change(world, rotation);
+    expect([...keys(world)].filter(([entity, key]) => before.get(entity) === key).map(([entity]) => entity)).toEqual(["mon."]);
+    expect(typeOf(world, "osd.0")).toBe("aes");
+    expect(await world.condition("Ready")).toMatchObject({ status: "True" });
+  });
+});
+
+test("after an update, the status names each owner of old keys until none is left", async () => {
+  const world = await start("18.2.7");
+  await installCsi(world);
+  await createClient(world);
+  for (const user of ["client.bootstrap-osd", "client.backup"]) await authGetOrCreate(world.ceph.admin(), user, { mon: "allow r" });
+  await change(world, image("20.2.4"));
+  expect(await message(world)).toContain(
+    "4 keys of daemons (client.admin, mgr.a, mon. and 1 more) have the insecure type aes: set security.cephx.daemon to {keyRotationPolicy: KeyGeneration, keyGeneration: 2}",
+  );
+
+  await world.kube.mergePatch(
+    Node,
+    { name: "node1" },
+    { status: { nodeInfo: { kernelVersion: "6.1.0-18-amd64" } } },
+    { subresource: "status" },
+  );
+  await change(world, { security: { cephx: { daemon: generation(2), allowedCiphers: ["aes256k"] } } });
+  await world.settle();
+  const said = await message(world);
+  expect(said).toMatch(
+    /4 keys of the CSI drivers \(.*\) have the insecure type aes: aes256k requires Linux 7.0, but node1 runs 6.1.0-18-amd64/,
+  );
+  expect(said).toContain("1 key of CephClients (app) has the insecure type aes");
+  expect(said).toContain("1 key of other users (client.backup)");
+  expect(said).toContain("allowedCiphers omits aes, but the mons still accept it");
+  expect([typeOf(world, "client.bootstrap-osd"), allowed(world)]).toEqual(["aes256k", "aes,aes256k"]);
+
+  await world.ceph.admin().command({ prefix: "auth rm", entity: "client.backup" });
+  await world.kube.mergePatch(CephClient, { namespace, name: "app" }, { spec: { security: { cephx: generation(2) } } });
+  await change(world, { security: { cephx: { csi: { ...generation(1), keyType: "aes256k" } } } });
+  expect(allowed(world)).toBe("aes,aes256k");
+  await world.clock.advance(3 * 3_600_000);
+  await world.settle();
+  expect(allowed(world)).toBe("aes256k");
+});
+
+test("CSI users get a new generation for a number or a type, and keep as many earlier ones as the spec says", async () => {
+  const world = await start("20.2.4");
+  await installCsi(world);
+  await change(world, { security: { cephx: { csi: { ...generation(1), keyType: "aes" } } } });
+  expect(csiUsers(world)).toEqual(["client.csi-rbd-node"]);
+  await change(world, { security: { cephx: { csi: { ...generation(5), keepPriorKeyCountMax: 1 } } } });
+  expect(csiUsers(world)).toEqual(["client.csi-rbd-node", "client.csi-rbd-node.5"]);
+  await change(world, { security: { cephx: { csi: { keyType: "aes256k" } } } });
+
+  expect(csiUsers(world)).toEqual(["client.csi-rbd-node.5", "client.csi-rbd-node.6"]);
+  expect((await world.kube.get(Secret, { namespace, name: "rook-csi-rbd-node" }))?.data?.["userID"]).toBe(btoa("csi-rbd-node.6"));
+  expect((await world.cluster()).status?.cephx?.csi).toEqual({ keyGeneration: 6, keyType: "aes256k", priorKeyCount: 1 });
+});
+
+test("a CephClient that is created with a generation keeps its first key, also without its Secret and status", async () => {
+  const world = await start("20.2.4");
+  await createClient(world, { security: { cephx: generation(3) } });
+  const first = keys(world).get("client.app");
+  await world.kube.delete(Secret, { namespace, name: "rook-ceph-client-app" });
+  await world.kube.mergePatch(CephClient, { namespace, name: "app" }, { status: { cephx: null } }, { subresource: "status" });
+  await world.settle();
+
+  expect(keys(world).get("client.app")).toBe(first);
+  expect((await world.kube.get(CephClient, { namespace, name: "app" }))?.status?.cephx).toEqual({ keyGeneration: 3, keyType: "aes256k" });
+  expect(world.ceph.commands().filter(({ prefix }) => prefix === "auth rotate")).toEqual([]);
+});

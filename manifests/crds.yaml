@@ -2053,7 +2053,7 @@ spec:
                       properties:
                         allowedCiphers:
                           type: array
-                          description: Key types that Ceph accepts.
+                          description: Key types that Ceph accepts. A type stays allowed while a key has it.
                           minItems: 1
                           maxItems: 2
                           items:
@@ -2086,7 +2086,7 @@ spec:
                                 - KeyGeneration
                             keyType:
                               type: string
-                              description: Type of new keys. aes256k requires Ceph 20.2.4 and clients that support it.
+                              description: Type of new keys. aes256k requires Ceph 19.2.6 or 20.2.4, and clients that support it.
                               enum:
                                 - aes
                                 - aes256k
@@ -2120,7 +2120,7 @@ spec:
                                 - KeyGeneration
                             keyType:
                               type: string
-                              description: Type of new keys. aes256k requires Ceph 20.2.4 and clients that support it.
+                              description: Type of new keys. aes256k requires Ceph 19.2.6 or 20.2.4, and clients that support it.
                               enum:
                                 - aes
                                 - aes256k
@@ -2149,7 +2149,7 @@ spec:
                                 - KeyGeneration
                             keyType:
                               type: string
-                              description: Type of new keys. aes256k requires Ceph 20.2.4 and clients that support it.
+                              description: Type of new keys. aes256k requires Ceph 19.2.6 or 20.2.4, and clients that support it.
                               enum:
                                 - aes
                                 - aes256k
@@ -3110,7 +3110,7 @@ spec:
                           maximum: 4294967295
                         keyType:
                           type: string
-                          description: Key type of a new user. Kernels before 7.0 require aes. An existing key keeps its type.
+                          description: Type of the key. Kernels before 7.0 require aes. An existing key changes its type only with keyRotationPolicy KeyGeneration.
                           enum:
                             - ""
                             - aes
@@ -3168,9 +3168,18 @@ spec:
                         format: date-time
                 cephx:
                   type: object
-                  description: Key generations, as last written by Rook. This operator does not update them.
-                  x-kubernetes-preserve-unknown-fields: true
-                  properties: {}
+                  description: The cephx key in use.
+                  properties:
+                    keyGeneration:
+                      type: integer
+                      description: Generation of the key.
+                      format: int64
+                    keyCephVersion:
+                      type: string
+                      description: Ceph version that created the key.
+                    keyType:
+                      type: string
+                      description: Type of the key.
                 info:
                   type: object
                   description: Location of the key.

@@ -44,3 +44,8 @@ export function knowsAes256k(version: CephVersion): boolean {
   if (version.major === 19) return atLeast(version, 19, 2, 6);
   return atLeast(version, 20, 2, 4);
 }
+
+/** Whether this version has the command `auth rotate`. */
+export function rotatesKeys(version: CephVersion): boolean {
+  return atLeast(version, 19, 2, 3);
+}

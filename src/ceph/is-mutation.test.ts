@@ -5,6 +5,7 @@ import { isMutation } from "./is-mutation.ts";
 // A new command belongs in one of these lists. A plan sends the first ones to Ceph, and only records the others.
 const reading = [
   "auth get",
+  "auth ls",
   "config dump",
   "config get",
   "config help",
@@ -54,9 +55,12 @@ const reading = [
 ];
 const changing = [
   "auth caps",
+  "auth commit-pending",
   "auth get-or-create",
+  "auth get-or-create-pending",
   "auth import",
   "auth rm",
+  "auth rotate",
   "config rm",
   "config set",
   "config-key rm",

@@ -5,12 +5,14 @@ import type { CappedDaemonType } from "../daemons/daemon-type.ts";
 import { type BuiltImage, daemonFinder } from "../daemons/image/daemon-images.ts";
 import { lastingTypes } from "../daemons/image/lasting-types.ts";
 import { type LaterImages, laterImages } from "../daemons/image/later-images.ts";
+import { readKeyGenerations, withRecords } from "../daemons/key-record.ts";
+import { dueRecords, type Rotation, rotationOf } from "../daemons/key-rotation.ts";
 import { doNotReconcileLabel } from "../daemons/labels.ts";
 import { isMsgr2Only } from "../daemons/msgr2-only.ts";
 import type { DaemonContext } from "../daemons/pod/context.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
 import { usableSpec } from "../daemons/usable-spec.ts";
-import { Deployment, type Kind, type KubeObject, Pod, type PodDisruptionBudget, specVersionOf } from "../kube/index.ts";
+import { Deployment, type Kind, type KubeObject, type KubeReader, Pod, type PodDisruptionBudget, specVersionOf } from "../kube/index.ts";
 import { cephIdentity } from "./ceph-identity.ts";
 import type { WantedDaemons } from "./dependencies.ts";
 import type { Act, ChildWorld } from "./pass.ts";
@@ -42,6 +44,8 @@ export interface DaemonBudget {
 /** What a pass has seen of an object's daemons. */
 export interface DaemonsSeen extends LaterImages {
   readonly context: DaemonContext;
+  /** The keys that they should get; undefined if the CephCluster requests no rotation, or the versions allow none now. */
+  readonly rotation: Rotation | undefined;
   /** All Deployments and Pods of the Ceph cluster. */
   readonly deployments: readonly Deployment[];
   readonly pods: readonly Pod[];
@@ -89,9 +93,12 @@ export async function observeDaemons<T extends KubeObject>(
   };
   let compared: Promise<boolean> | undefined;
   const lasting = lastingTypes(earlier, { deployments, pods, now });
+  const images = laterImages(cluster.spec.cephVersion?.image ?? "", earlier, { deployments, versions, lasting });
+  const context = await contextOf(kube, world, world.ceph.status.fsid);
   return {
-    ...laterImages(cluster.spec.cephVersion?.image ?? "", earlier, { deployments, versions, lasting }),
-    context: contextOf(world, world.ceph.status.fsid),
+    ...images,
+    context,
+    rotation: rotationOf(context.spec.security.cephx.daemon, images.plan, versions),
     deployments,
     pods,
     own,
@@ -101,26 +108,48 @@ export async function observeDaemons<T extends KubeObject>(
 }
 
 /** The `wantedDaemons` of a kind: the daemons of all its objects in a CephCluster. */
-export function wantedDaemonsOf<T extends KubeObject>({ kind, type, ids, deployment }: ChildDaemons<T>): WantedDaemons {
-  return async ({ kube, operatorNamespace, hostAccess }, cluster) => {
+export function wantedDaemonsOf<T extends KubeObject>({ kind, type, ids, keyring, deployment }: ChildDaemons<T>): WantedDaemons {
+  return async ({ kube, operatorNamespace, hostAccess, daemonTypes }, cluster) => {
     const { namespace = "" } = cluster.metadata;
     const objects = await kube.list(kind, { namespace });
     const deployments = await kube.list(Deployment, { namespace, labels: { rook_cluster: namespace } });
     const { fsid } = (objects.length === 0 ? undefined : await cephIdentity(kube, namespace, deployments)) ?? {};
     if (fsid === undefined) return [];
-    return objects
+    const earlier = daemonTypes.filter(({ updateTurn }) => updateTurn < type.updateTurn);
+    const wanted = objects
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined && metadata.labels?.[doNotReconcileLabel] === undefined)
-      .flatMap((object) => {
-        const context = contextOf({ cluster, namespace, object, deployments, operatorNamespace, hostAccess }, fsid);
-        return ids(object).map((id) => ({ daemon: `${type.type}.${id}`, build: (image) => deployment(context, object, id, image) }));
+      .map(async (object) => {
+        const present = await contextOf(kube, { cluster, namespace, object, deployments, operatorNamespace, hostAccess }, fsid);
+        const { security } = present.spec;
+        const { plan } = laterImages(present.spec.image, earlier, { deployments, versions: { overall: {} }, lasting: new Set() });
+        const facts = {
+          settings: security.cephx.daemon,
+          rotation: rotationOf(security.cephx.daemon, plan, undefined),
+          inStatus: keyStatusOf(object),
+          deployments,
+        };
+        // with the keys that are due, so that later daemons wait for these restarts
+        const due = await dueRecords(kube, namespace, ids(object).map(keyring), facts);
+        const context = { ...present, keyGenerations: withRecords(present.keyGenerations, due) };
+        return ids(object).map((id) => ({
+          daemon: `${type.type}.${id}`,
+          build: (image: BuiltImage) => deployment(context, object, id, image),
+        }));
       });
+    return (await Promise.all(wanted)).flat();
   };
 }
 
-function contextOf(
+/** What Rook has written about the keys of an object's daemons. */
+export function keyStatusOf({ status }: KubeObject & { readonly status?: { readonly cephx?: { readonly daemon?: unknown } } }): unknown {
+  return status?.cephx?.daemon;
+}
+
+async function contextOf(
+  kube: KubeReader,
   world: Pick<ChildWorld, "cluster" | "namespace" | "object" | "deployments" | "operatorNamespace" | "hostAccess">,
   fsid: string,
-): DaemonContext {
+): Promise<DaemonContext> {
   const { cluster, namespace, object, deployments, operatorNamespace, hostAccess } = world;
   const spec = withDefaults(usableSpec(cluster.spec, deployments));
   return {
@@ -132,5 +161,6 @@ function contextOf(
     spec,
     fsid,
     isMsgr2Only: isMsgr2Only(spec, deployments),
+    keyGenerations: await readKeyGenerations(kube, { namespace, spec }, deployments),
   };
 }

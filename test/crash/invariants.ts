@@ -9,6 +9,7 @@ import { watchCommands } from "./command-invariants.ts";
 import { watchDisks } from "./disk-invariants.ts";
 import { watchEvictions } from "./eviction-invariants.ts";
 import { delayOf } from "./fault-delay.ts";
+import { watchAdminKey } from "./key-invariants.ts";
 import { watchLastingInvariants } from "./lasting-invariants.ts";
 import { watchFilesystems } from "./mds-invariants.ts";
 import { watchMonInvariants } from "./mon-invariants.ts";
@@ -64,6 +65,7 @@ export function watchInvariants(
   watchEvictions(sim, clock, isUsersDoing, say);
   watchClusters(sim, clock, isUsersDoing, say);
   watchPools(sim, say);
+  watchAdminKey(sim, isUsersDoing, say);
   watchFilesystems(sim, clock, isUsersDoing, say);
   const judgeDisks = watchDisks(sim, say);
   const judgeWrite = judgeWrites(sim, operatorNamespace, say);

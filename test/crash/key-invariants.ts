@@ -1,7 +1,13 @@
 import { CephFilesystem, isMdsOf } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
+import type { CephCommand } from "../../src/ceph/ceph.ts";
+import { isMutation } from "../../src/ceph/is-mutation.ts";
+import { identityOf } from "../../src/daemons/identity.ts";
+import { names } from "../../src/daemons/names.ts";
+import { Secret } from "../../src/kube/index.ts";
 import { type Pod, Pod as PodKind } from "../../src/kube/kinds.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { hasQuorum } from "../../src/simceph/state/observe.ts";
+import { acceptsKey } from "../../src/simceph/state/sim-keys.ts";
 import type { SimState } from "../../src/simceph/state/sim-state.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { isReady, type LiveDaemons, type LiveType } from "./live-daemons.ts";
@@ -48,4 +54,23 @@ function entityOf({ metadata }: Pod): string | undefined {
   const type = types.find((each) => metadata.labels?.["app"] === `rook-ceph-${each}`);
   if (type !== undefined) return `${type}.${metadata.labels?.[type] ?? metadata.labels?.["ceph_daemon_id"] ?? ""}`;
   return usersOfAgents.get(metadata.labels?.["app"] ?? "");
+}
+
+/** Watches that the operator never makes Ceph refuse the admin key in the Secret of the identity: after a crash, it has no other. */
+export function watchAdminKey(sim: SimCluster, isUsersDoing: () => boolean, say: (violation: string) => void): void {
+  const isAccepted = (namespace: string, secret = typedStore(sim.store).get(Secret, { namespace, name: names.identity })) => {
+    const [identity, state] = [secret && identityOf(secret), sim.ceph.state(namespace)];
+    return identity === undefined || state?.fsid !== identity.fsid ? undefined : acceptsKey(state, identity.adminUser, identity.adminKey);
+  };
+  const before = new WeakMap<CephCommand, boolean | undefined>();
+  sim.ceph.intercept((command, when, _options, { namespace }) => {
+    if (!/^(auth|mon set)/.test(command.prefix) || !isMutation(command)) return;
+    if (when === "before") before.set(command, isAccepted(namespace));
+    else if (before.get(command) === true && isAccepted(namespace) === false) say(`ceph ${command.prefix} locks the operator out`);
+  });
+  sim.store.subscribe(({ kind }, { object: { metadata }, before: old }) => {
+    if (kind !== Secret.kind || metadata.name !== names.identity || old === undefined || isUsersDoing()) return;
+    const { namespace = "" } = metadata;
+    if (isAccepted(namespace, old) === true && isAccepted(namespace) === false) say("the identity has an admin key that Ceph refuses");
+  });
 }

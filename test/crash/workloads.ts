@@ -26,6 +26,7 @@ import { nodeWorkloads } from "./workloads/nodes.ts";
 import { pausedWorkloads } from "./workloads/paused.ts";
 import { releaseWorkloads } from "./workloads/releases.ts";
 import { rightsWorkloads } from "./workloads/rights.ts";
+import { rotationWorkloads } from "./workloads/rotation.ts";
 import { scaleWorkloads } from "./workloads/scale.ts";
 import { takenAwayWorkloads } from "./workloads/taken-away.ts";
 import { takenOverWorkloads } from "./workloads/taken-over.ts";
@@ -67,6 +68,7 @@ const ordered: readonly Workload[] = [
   ...fromRookWorkloads,
   ...scaleWorkloads,
   ...externalWorkloads,
+  ...rotationWorkloads,
 ];
 
 /** All of them. Those in a kind's folder that have no place above come last. */

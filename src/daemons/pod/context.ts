@@ -18,4 +18,6 @@ export interface DaemonContext extends BuildContext {
   readonly fsid: string;
   /** Whether its daemons listen only with msgr2; see `isMsgr2Only`. */
   readonly isMsgr2Only: boolean;
+  /** Absent if no key was rotated. */
+  readonly keyGenerations?: ReadonlyMap<string, number> | undefined;
 }

@@ -1,6 +1,7 @@
 import type { Container, Deployment, PodSpec, Volume } from "../../kube/index.ts";
 import type { DaemonType } from "../daemon-type.ts";
 import type { BuiltImage } from "../image/daemon-images.ts";
+import { keyAnnotations } from "../key-record.ts";
 import { cephVersionLabel, daemonSelector } from "../labels.ts";
 import type { DaemonContext } from "./context.ts";
 import { withHostAccess } from "./host-access.ts";
@@ -85,7 +86,7 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): De
       selector: { matchLabels: { ...daemonSelector(type, context.namespace, id), ...parts.selector } },
       template: templateOf(settings, {
         labels: { ...labels, ...parts.podLabels },
-        ...(parts.annotations ? { annotations: parts.annotations } : {}),
+        annotations: { ...parts.annotations, ...keyAnnotations(context.keyGenerations, parts.volumes) },
         spec: {
           ...networkOf(context),
           ...parts.pod,

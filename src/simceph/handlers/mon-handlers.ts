@@ -3,7 +3,7 @@ import { hostPort, msgr1Port, msgr2Port, parseMonHost } from "../../ceph/mon-hos
 import { changeMonMap } from "../state/observe.ts";
 import { pgStates } from "../state/placement-groups.ts";
 import { healthOf } from "../state/sim-health.ts";
-import { fullVersion, majority, releaseName, type SimMon, type SimState, stamp } from "../state/sim-state.ts";
+import { fullVersion, globalSetting, majority, releaseName, type SimMon, type SimState, stamp } from "../state/sim-state.ts";
 import { parseSeconds } from "./config-rules.ts";
 import { servedUrls } from "./served-urls.ts";
 import { list, monVersion, refuse, type SimCall, type SimHandlers, text } from "./sim-command.ts";
@@ -69,6 +69,9 @@ export const monHandlers: Readonly<SimHandlers> = {
         .some((cipher) => cipher !== "aes" && cipher !== "aes256k")
     )
       throw refuse(call, "EINVAL", "(22) Invalid argument");
+    // the mons keep three keys for tickets, and replace one in each period
+    if (name === "auth_service_cipher" && call.state.monCiphers.get(name) === "aes")
+      call.state.aesTicketsUntil = call.now + 3000 * Number(globalSetting(call.state, "auth_service_ticket_ttl", ["mon"]) ?? 3600);
     call.state.monCiphers.set(name, text(call, "value"));
     changeMonMap(call.state, call.now);
     return "";

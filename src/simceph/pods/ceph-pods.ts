@@ -2,6 +2,7 @@ import type { Node, Pod } from "../../kube/index.ts";
 import type { PodBehaviour, PodPlan } from "../../simkube/index.ts";
 import type { FakeCeph } from "../fake-ceph.ts";
 import { clashes, updatesCrushOnStart } from "../state/crush-place.ts";
+import { commitPendingKey } from "../state/sim-keys.ts";
 import { releaseName, type SimState } from "../state/sim-state.ts";
 import { cleanNode } from "./clean-node.ts";
 import { compareKey } from "./compare-key.ts";
@@ -164,6 +165,9 @@ function osdPlan(
     if (isExpanded && osd !== undefined) osd.sizeKib += (disk.sizeGiB - usesGiB) * 2 ** 20;
     const before = pod.spec?.initContainers ?? [];
     const compared = before.flatMap(({ env = [] }) => env.filter(({ name }) => name === "WANTED"))[0]?.value;
+    const entity = state?.entities.get(`osd.${id}`);
+    const commits = before.some(({ command }) => command?.some((part) => part.includes(`auth commit-pending osd.${id};`)));
+    if (commits && entity !== undefined) commitPendingKey(entity);
     if (compared !== undefined) compareKey(compared, node, disks, state);
     // Rook's Pods ask Ceph for the key, and leave the disk as it is
     const asksCeph = before.some(({ name }) => name === "cephx-keyring-update");

@@ -6,6 +6,7 @@ import { createMonHostCheck, monTwice } from "../pods/daemon-start.ts";
 import type { DaemonView } from "../pods/daemon-view.ts";
 import { formCluster } from "./form-cluster.ts";
 import { hasQuorum, type Observation, observe } from "./observe.ts";
+import { logIn, observeCiphers } from "./sim-keys.ts";
 import type { SimState } from "./sim-state.ts";
 
 /** The formed clusters of a simulated Ceph, and which of them responds to an identity. */
@@ -61,11 +62,12 @@ export function createSimClusters(options: {
     const state = identity === undefined ? newest(where) : clusters.get(identity.fsid);
     // an external cluster is asked from another namespace
     if (state !== undefined) observe(state, { ...from, namespace: state.namespace });
+    if (state !== undefined) observeCiphers(state, from.now);
     if (state === undefined || !hasQuorum(state)) throw new CephError("timedOut", prefix, "no quorum of mons");
     if (identity === undefined) return state;
     if (!state.mons.some(({ host }) => identity.monHost.includes(host)))
       throw new CephError("timedOut", prefix, "no mon answers at mon_host");
-    if (state.entities.get(identity.user)?.key !== identity.key) throw connectError(prefix, -13);
+    if (!logIn(state, identity.user, identity.key)) throw connectError(prefix, -13);
     return state;
   };
 

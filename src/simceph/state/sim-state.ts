@@ -28,6 +28,8 @@ export interface SimState {
   /** The lowest major version that a mon must have to join: all mons in quorum once had it. */
   minMonRelease: number;
   readonly monCiphers: Map<string, string>;
+  /** When the last key of the type aes for tickets expires, in milliseconds since 1970; absent once it has. */
+  aesTicketsUntil?: number;
   readonly entities: Map<string, SimEntity>;
   readonly config: Map<string, ConfigSetting>;
   readonly configKeys: Map<string, string>;
@@ -92,6 +94,8 @@ export interface SimMon {
 
 export interface SimEntity {
   key: string;
+  /** A second valid key, which replaces `key` when it is first used. */
+  pendingKey?: string;
   caps: Record<string, string>;
 }
 

@@ -8,7 +8,7 @@ import rados
 pool, folder = sys.argv[1], sys.argv[2]
 pause = float(sys.argv[3]) if len(sys.argv) > 3 else 0.1
 stop = os.path.join(folder, "stop")
-cluster = rados.Rados(conffile="/etc/ceph/ceph.conf", name="client.admin")
+cluster = rados.Rados(conffile="/etc/ceph/ceph.conf", name=os.environ.get("CLIENT_NAME", "client.admin"))
 cluster.connect()
 lock = threading.Lock()
 written, bad = [], []

@@ -5,11 +5,13 @@ import { applyObjects, kubectl } from "./kubectl.ts";
 import { namespace, operator } from "./operator.ts";
 import { testCluster } from "./test-cluster.ts";
 
-/** Three nodes with a mon, an OSD and, two of them, an mgr each, of Ceph 18.2, and a pool for clients. */
-export async function createOldCluster(image: string, pool: string): Promise<void> {
+/** Three nodes with a mon, an OSD and, two of them, an mgr each, of Ceph 18.2, and a pool for clients. `conf` is its first ceph.conf. */
+export async function createOldCluster(image: string, pool: string, conf?: string): Promise<void> {
   await testCluster.up(3);
   const devices = { node1: [await testCluster.addDisk(1)], node2: [await testCluster.addDisk(2)], node3: [await testCluster.addDisk(3)] };
   await operator.deploy();
+  const override = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "rook-config-override", namespace }, data: { config: conf } };
+  if (conf !== undefined) await applyObjects(override);
   const cluster = await cephCluster({ mons: 3, mgrs: 2, devices });
   // Debian's build of 18.2 has neither a dashboard nor the mgr's module crash
   const cephConfig = { global: { mon_data_avail_warn: "1", osd_memory_target: "1073741824" } };

@@ -1,12 +1,14 @@
 import { createInterface } from "node:readline";
 import type { CephAnswer } from "../../ceph/answer.ts";
-import type { Ceph, CephCommand, CephCommandOptions, CephIdentity } from "../../ceph/ceph.ts";
+import type { CephCommand, CephCommandOptions, CephIdentity } from "../../ceph/ceph.ts";
 import { errnoName, isCephError } from "../../ceph/ceph-error.ts";
 import { scriptProgram } from "../../ceph/exec/script-call.ts";
+import type { HttpRequest } from "../../ceph/gateway/exchange.ts";
 import type { Clock } from "../../kube/index.ts";
 import type { SimCommand, SimExec } from "../../simkube/index.ts";
 import type { FakeCeph } from "../fake-ceph.ts";
 import { parseCommandLine } from "./command-line.ts";
+import { gatewayAnswer } from "./gateway-answer.ts";
 import { textOf } from "./text-answers.ts";
 
 /** The programs in containers with a Ceph image: `ceph`, and the script with which an operator outside the cluster sends its commands. */
@@ -45,6 +47,8 @@ async function runCeph(ceph: FakeCeph, clock: Clock, { pod, command: [, ...words
 interface ScriptRequest extends Pick<CephIdentity, "user" | "key" | "monHost"> {
   readonly id?: number;
   readonly command: string;
+  /** A request for a gateway, which has none of the fields for Ceph itself. */
+  readonly http?: HttpRequest;
   readonly input: string;
   readonly target: { readonly type: string; readonly name?: string; readonly id?: number };
 }
@@ -52,9 +56,8 @@ interface ScriptRequest extends Pick<CephIdentity, "user" | "key" | "monHost"> {
 async function runScript(ceph: FakeCeph, { pod, stdin, stdout }: SimCommand): Promise<number> {
   const { namespace = "" } = pod.metadata;
   for await (const line of createInterface({ input: stdin })) {
-    const { id, user, key, monHost, command, input, target } = JSON.parse(line) as ScriptRequest;
-    const connection = ceph.connect({ namespace, fsid: ceph.state(namespace)?.fsid ?? "", user, key, monHost });
-    const answer = await answerOf(connection, JSON.parse(command) as CephCommand, { input, target: targetOf(target) });
+    const { id, ...request } = JSON.parse(line) as ScriptRequest;
+    const answer = await answerTo(ceph, namespace, request);
     stdout(`${JSON.stringify({ id, connected: true, ...answer })}\n`);
     if (id === undefined) break;
   }
@@ -68,9 +71,14 @@ function targetOf({ type, name = "", id = 0 }: ScriptRequest["target"]): NonNull
   return type === "mon" ? "mon" : "client";
 }
 
-async function answerOf(connection: Ceph, command: CephCommand, options: CephCommandOptions): Promise<CephAnswer> {
+async function answerTo(ceph: FakeCeph, namespace: string, request: ScriptRequest): Promise<CephAnswer> {
+  const command = JSON.parse(request.command) as CephCommand;
+  if (request.http !== undefined)
+    return { ret: 0, out: JSON.stringify(await gatewayAnswer(ceph, namespace, command, request.http)), outs: "" };
+  const { user, key, monHost, input, target } = request;
+  const connection = ceph.connect({ namespace, fsid: ceph.state(namespace)?.fsid ?? "", user, key, monHost });
   try {
-    const answer = await connection.command<unknown>(command, options);
+    const answer = await connection.command<unknown>(command, { input, target: targetOf(target) });
     return { ret: 0, out: typeof answer === "string" ? answer : JSON.stringify(answer), outs: "" };
   } catch (error) {
     return refusalOf(error);

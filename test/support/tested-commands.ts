@@ -15,6 +15,9 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Open the dashboard": "test/e2e/long/documented-commands.test.ts",
     "Stop or remove the operator": "test/e2e/long/documented-commands.test.ts",
   },
+  "docs/install.md": {
+    "The package": "test/e2e/package.test.ts",
+  },
   "docs/charts.md": {
     "Helm charts": "test/e2e/charts.test.ts",
     Uninstall: "test/e2e/charts.test.ts",

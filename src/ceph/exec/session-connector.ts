@@ -50,7 +50,9 @@ function connect({ open, kube, clock }: SessionConnectorOptions, identity: CephI
     const { gateway, input, timeoutMs = defaultTimeoutMs } = options;
     if (gateway !== undefined)
       return exchange(command, { gateway, input, now: clock.now() }, async (http) => {
-        const { out } = await session.ask(command.prefix, { http, timeoutSeconds: Math.ceil(timeoutMs / 1000) }, givenUp);
+        // the script sends `http`; the demo, which has no gateway, answers `command`
+        const request = { http, command: JSON.stringify(command), timeoutSeconds: Math.ceil(timeoutMs / 1000) };
+        const { out } = await session.ask(command.prefix, request, givenUp);
         return JSON.parse(out) as HttpAnswer;
       });
     try {

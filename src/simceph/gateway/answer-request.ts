@@ -2,6 +2,7 @@ import type { GatewayAccess } from "../../ceph/ceph.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import type { SimCall } from "../handlers/sim-command.ts";
 import type { DaemonView } from "../pods/daemon-view.ts";
+import { versionOfImage } from "../pods/image-version.ts";
 import { realmData } from "../state/sim-realm-data.ts";
 import { bucketHandlers } from "./bucket-handlers.ts";
 import { type GatewayCall, type GatewayHandlers, isAtLeast, refusal } from "./gateway-call.ts";
@@ -31,7 +32,7 @@ export function answerRequest(call: SimCall, gateway: GatewayAccess, view: Daemo
   const container = pod?.spec?.containers.find(({ name }) => name === "rgw");
   if (container === undefined) throw new CephError("unreachable", command.prefix, `no answer from ${gateway.url}: connect ECONNREFUSED`);
   const realm = container.args?.find((arg) => arg.startsWith("--rgw-realm="))?.split("=")[1] ?? String(command["store"]);
-  const version = /:v?(\d+\.\d+\.\d+)/.exec(container.image ?? "")?.[1] ?? call.version;
+  const version = versionOfImage(container.image) ?? call.version;
   return answerInRealm({ ...call, version }, gateway, realm);
 }
 

@@ -10,6 +10,7 @@ import { placeInPod } from "./daemon-pods.ts";
 import { startFailure } from "./daemon-start.ts";
 import type { DaemonsAndMounts, DaemonView } from "./daemon-view.ts";
 import { exitLogs } from "./exit-logs.ts";
+import { versionOfImage } from "./image-version.ts";
 import { prepareDisks } from "./prepare-disks.ts";
 import type { SimDisks } from "./sim-disks.ts";
 import type { SimFolders } from "./sim-folders.ts";
@@ -46,7 +47,7 @@ export function cephPods({
   return (pod, node) => {
     const app = pod.metadata.labels?.["app"] ?? "";
     const image = pod.spec?.containers[0]?.image ?? "";
-    const version = /:v?(\d+\.\d+\.\d+)/.exec(image)?.[1];
+    const version = versionOfImage(image);
     // any other image exists, but does not contain Ceph
     if (app === "rook-ceph-detect-version" && !/ceph/.test(image))
       return { type: "end", afterMs: jobMs, exitCode: 127, log: "/bin/bash: line 3: ceph-mon: command not found\n" };

@@ -2,6 +2,7 @@ import type { Container, Pod } from "../../kube/index.ts";
 import { type CrushPlace, parsePlace } from "../state/crush-place.ts";
 import { daemonAddress } from "./daemon-address.ts";
 import type { DaemonView } from "./daemon-view.ts";
+import { versionOfImage } from "./image-version.ts";
 
 export type SimDaemonType = "mon" | "mgr" | "osd" | "mds";
 
@@ -49,7 +50,7 @@ function daemonPod(view: DaemonView, pod: Pod, type: string, id: string, default
     fsid: flag(container, "--fsid"),
     host: address ?? "",
     nodeName: pod.spec?.nodeName ?? pod.spec?.nodeSelector?.["kubernetes.io/hostname"] ?? "",
-    version: /:v?(\d+\.\d+\.\d+)/.exec(container?.image ?? "")?.[1] ?? defaultVersion,
+    version: versionOfImage(container?.image) ?? defaultVersion,
     isMsgr2Only: container?.args?.includes("--ms-bind-msgr1=false") === true,
     location: placeInPod(container),
     env: (name) => {

@@ -33,9 +33,9 @@ export const claimStatus = z
 /** The spec of an ObjectBucket. */
 export const bucketSpec = z
   .object({
-    storageClassName: text("StorageClass of the claim."),
-    reclaimPolicy: text("Delete or Retain: what happens to the bucket when the claim is deleted."),
-    claimRef: anyMap<string>("The claim."),
+    storageClassName: text("StorageClass of the claim.").meta(acts("fixed")),
+    reclaimPolicy: text("Delete or Retain: what happens to the bucket when the claim is deleted.").meta(acts("fixed")),
+    claimRef: anyMap<string>("The claim.").meta(acts("fixed")),
     endpoint: z
       .object({
         bucketHost: text("Host of the gateways."),
@@ -47,9 +47,10 @@ export const bucketSpec = z
       })
       .describe("Where the bucket is.")
       .nullable()
-      .optional(),
+      .optional()
+      .meta(acts("fixed")),
     authentication: anyMap<unknown>("Unused: the keys are in the claim's Secret."),
-    additionalState: anyMap<string>("The object store, and the user whose keys the claim gets."),
+    additionalState: anyMap<string>("The object store, and the user whose keys the claim gets.").meta(acts("fixed")),
   })
   .describe("The bucket of a claim.");
 

@@ -1,0 +1,63 @@
+import { limitProblems } from "../shared/limit.ts";
+import { isReservedUid } from "../shared/reserved-uid.ts";
+import type { SpecProblem } from "../shared/spec-problem.ts";
+import type { ObjectBucketClaim } from "./object-bucket-claim.ts";
+
+const limits = ["maxObjects", "maxSize", "bucketMaxObjects", "bucketMaxSize"] as const;
+
+/** The keys of `additionalConfig` that can act. */
+export const claimFields = [...limits, "bucketPolicy", "bucketLifecycle", "bucketOwner"] as const;
+
+export type ClaimField = (typeof claimFields)[number];
+
+/** Those that claims may set by default: the others reach beyond the claim's own user. */
+export const usualClaimFields: readonly ClaimField[] = ["maxObjects", "maxSize"];
+
+export type ClaimConfig = Readonly<Partial<Record<ClaimField, string>>>;
+
+/** The known keys of an `additionalConfig`, without empty ones. A number, or a policy in YAML, becomes the text that Rook requires. */
+export function configOf(given: Readonly<Record<string, unknown>> | null | undefined): ClaimConfig {
+  const textOf = (value: unknown) => (typeof value === "string" ? value.trim() : JSON.stringify(value));
+  return Object.fromEntries(claimFields.map((field) => [field, textOf(given?.[field] ?? "")] as const).filter(([, text]) => text !== ""));
+}
+
+/** Paths of the keys of `additionalConfig` that the operator does not know. */
+export function unknownFields({ spec }: ObjectBucketClaim): string[] {
+  const known: readonly string[] = claimFields;
+  return Object.keys(spec.additionalConfig ?? {}).flatMap((key) => (known.includes(key) ? [] : [`additionalConfig.${key}`]));
+}
+
+/** The object in a JSON text; undefined for any other text. */
+export function jsonObjectIn(text: string): Readonly<Record<string, unknown>> | undefined {
+  try {
+    const value: unknown = JSON.parse(text);
+    return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Record<string, unknown>) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Problems of a claim's `additionalConfig`, each with a remedy. */
+export function configProblems({ spec }: ObjectBucketClaim, allowed: readonly string[]): SpecProblem[] {
+  const config = configOf(spec.additionalConfig);
+  return claimFields.flatMap((name): SpecProblem[] => {
+    const [field, text] = [`additionalConfig.${name}`, config[name]];
+    if (text === undefined) return [];
+    const problem = (message: string) => [{ field, value: text.length > 60 ? `${text.slice(0, 59)}…` : text, message }];
+    if (!allowed.includes(name))
+      return problem(`the operator does not allow this field; remove it, or add it to the setting ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS`);
+    switch (name) {
+      case "bucketOwner":
+        return isReservedUid(text) ? problem("this user belongs to the operator or to another claim; name a CephObjectStoreUser") : [];
+      case "bucketPolicy":
+        return typeof jsonObjectIn(text)?.["Statement"] === "object" ? [] : problem('it must be a policy in JSON, with "Statement"');
+      case "bucketLifecycle":
+        return Array.isArray(jsonObjectIn(text)?.["Rules"]) ? [] : problem('it must be JSON, with the list "Rules"');
+      case "maxObjects":
+      case "maxSize":
+      case "bucketMaxObjects":
+      case "bucketMaxSize":
+        return limitProblems(field, text);
+    }
+  });
+}

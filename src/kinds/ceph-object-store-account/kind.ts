@@ -1,0 +1,39 @@
+import { CephObjectStoreAccount, rootSecretOf } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
+import { isDnsSubdomain, Secret } from "../../kube/index.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { storeTriggers } from "../../reconcile/in-store.ts";
+import { storeAccountReasons } from "./reasons.ts";
+import { reconcileAccount } from "./reconcile.ts";
+import { dependentsOfAccount, removeStoreAccount } from "./remove.ts";
+
+/** CephObjectStoreAccount: an account of an object store, with the keys of its root user in a Secret. */
+export const storeAccountKind = defineChildKind<CephObjectStoreAccount>({
+  kind: CephObjectStoreAccount,
+  about:
+    "An account of an object store, and the keys of its root user in the Secret `rook-ceph-object-root-user-<name>`. Deleting it removes both once the account has no other user and no bucket.",
+  crd: async () => (await import("../../api/ceph-object-store-account/schema.ts")).storeAccountCrd,
+  reasons: storeAccountReasons,
+  isDependent: true,
+  reads: [{ kind: Secret, where: "homes" }],
+  moreTriggers: storeTriggers,
+  holdsItself: true,
+  problems: (account) => {
+    const { store, name = account.metadata.name ?? "", rootUser } = account.spec;
+    return [
+      ...(isDnsSubdomain(store) ? [] : [{ field: "store", value: store, message: "it must be the name of a CephObjectStore" }]),
+      ...(name.trim() === name ? [] : [{ field: "name", value: name, message: "it must not begin or end with a space" }]),
+      ...(rootUser?.skipCreate === true || isDnsSubdomain(rootSecretOf(account))
+        ? []
+        : [
+            {
+              field: "rootUser",
+              value: rootUser,
+              message: "the name of the object is too long for that of a Secret; choose a shorter one",
+            },
+          ]),
+    ];
+  },
+  reconcile: reconcileAccount,
+  dependents: dependentsOfAccount,
+  remove: removeStoreAccount,
+});

@@ -1,0 +1,18 @@
+import { storeReasons } from "../../reconcile/find-gateway.ts";
+import { handOutReasons } from "../../reconcile/hand-out.ts";
+import type { Meanings } from "../../reconcile/meanings.ts";
+
+/** Reasons of a CephObjectStoreAccount's conditions, in addition to those of every kind. */
+export const storeAccountReasons = {
+  ...storeReasons,
+  AccountsNotSupported: { meaning: "the gateways run a Ceph version without accounts", helps: "update Ceph to 19.2.3 or later" },
+  AccountTaken: {
+    meaning: "the store has another account with this id or name, or the account has another user with the name of the root user",
+    helps: "change what the message names",
+  },
+  AccountInUse: {
+    meaning: "a user has deleted it, but the account has users or buckets that no object describes",
+    helps: "remove them with `radosgw-admin`",
+  },
+  ...handOutReasons,
+} as const satisfies Meanings;

@@ -1,0 +1,45 @@
+/** Facts to report about a CephObjectStoreUser. */
+export type StoreUserFact =
+  | { readonly type: "namespaceNotAllowed"; readonly store: string; readonly namespace: string }
+  | { readonly type: "reserved"; readonly user: string }
+  /** The CephObjectStoreUser in that namespace manages the same user. */
+  | { readonly type: "managedByOther"; readonly user: string; readonly namespace: string }
+  /** The user existed before an object in another namespace than the store's. */
+  | { readonly type: "exists"; readonly user: string }
+  /** The user existed before an object in the store's namespace. */
+  | { readonly type: "adopted"; readonly user: string }
+  | { readonly type: "accountMissing"; readonly account: string; readonly store: string }
+  | { readonly type: "outsideAccount"; readonly account: string }
+  | { readonly type: "keyMissing"; readonly secret: string; readonly key: string }
+  /** `code` is RGW's. */
+  | { readonly type: "refused"; readonly code: "KeyExists" | "InvalidCapability" | "UserAlreadyExists" };
+
+/** The sentence for a fact. */
+export function explainStoreUser(fact: StoreUserFact): string {
+  switch (fact.type) {
+    case "namespaceNotAllowed":
+      return `CephObjectStore ${fact.store} does not allow users in namespace ${fact.namespace}; add it to spec.allowUsersInNamespaces there`;
+    case "reserved":
+      return `The name ${fact.user} is reserved for a user of the operator, the dashboard or a claim; choose another one`;
+    case "managedByOther":
+      return `CephObjectStoreUser ${fact.namespace}/${fact.user} already manages this user of the store; choose another name`;
+    case "exists":
+      return `The store already has a user ${fact.user}, which only an object in the store's namespace can manage; choose another name`;
+    case "adopted":
+      return `user ${fact.user} existed before this object, and stays in the store when the object is deleted`;
+    case "accountMissing":
+      return `CephObjectStoreAccount ${fact.account} does not exist, or has no account in CephObjectStore ${fact.store} yet`;
+    case "outsideAccount":
+      return `the user stays outside account ${fact.account}, because accountRef applies only to new users`;
+    case "keyMissing":
+      return `Secret ${fact.secret} in spec.keys does not exist, or has no key ${fact.key}`;
+    case "refused":
+      return refusals[fact.code];
+  }
+}
+
+const refusals = {
+  KeyExists: "Another user of the store has an access key in spec.keys; choose another one",
+  InvalidCapability: "This Ceph version lacks one of spec.capabilities: userInfoWithoutKeys needs 19.2.0, and accounts needs 19.2.3",
+  UserAlreadyExists: "Another user of the account has the name in spec.displayName; choose another one",
+} as const;

@@ -1,0 +1,29 @@
+import { storeReasons } from "../../reconcile/find-gateway.ts";
+import { handOutReasons } from "../../reconcile/hand-out.ts";
+import type { Meanings } from "../../reconcile/meanings.ts";
+
+/** Reasons of a CephObjectStoreUser's conditions, in addition to those of every kind. */
+export const storeUserReasons = {
+  ...storeReasons,
+  NamespaceNotAllowed: {
+    meaning: "the store is in another namespace, and does not allow users in this one",
+    helps: "add the namespace to `allowUsersInNamespaces` of the CephObjectStore",
+  },
+  UserTaken: {
+    meaning: "a user of this name in the store belongs to something else",
+    helps: "create the object under another name",
+  },
+  AccountNotReady: {
+    meaning: "the CephObjectStoreAccount in `accountRef` does not exist, or has no account in this store",
+    helps: "create it, or see `kubectl describe cephobjectstoreaccount`",
+  },
+  KeysMissing: {
+    meaning: "a Secret in `keys` does not exist, or lacks the key",
+    helps: "create the Secret in the namespace of the user; until then the user keeps its keys",
+  },
+  UserRefused: {
+    meaning: "RGW refuses a key, a capability or the display name",
+    helps: "change what the message names",
+  },
+  ...handOutReasons,
+} as const satisfies Meanings;

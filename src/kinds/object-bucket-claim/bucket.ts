@@ -1,0 +1,100 @@
+import { type ClaimConfig, type ClaimField, jsonObjectIn } from "../../api/object-bucket-claim/claim-config.ts";
+import { limitOf } from "../../api/shared/limit.ts";
+import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
+import type { Ceph } from "../../ceph/ceph.ts";
+import { isCephError } from "../../ceph/ceph-error.ts";
+import { isSameQuota, quotaOf } from "../../ceph/gateway/admin-ops.ts";
+import { createBucket, getDocument, listBuckets, type RgwBucket, setBucketQuota, setDocument } from "../../ceph/gateway/buckets.ts";
+import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
+import { getUser, keysOf, type RgwUser, removeKey, removeUser } from "../../ceph/gateway/users.ts";
+import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
+import { withKey } from "../../rgw/store-users.ts";
+import { explainClaim } from "./explain.ts";
+import { isSameLifecycle, lifecycleXml } from "./lifecycle.ts";
+import { keepingAccess, type Policy } from "./policy.ts";
+
+/** The gateway for requests of S3 as this user; undefined if it has no key. */
+export function asUser(gateway: Gateway, user: RgwUser | undefined): Gateway | undefined {
+  const [keys] = user === undefined ? [] : keysOf(user);
+  return keys && { ...gateway, keys };
+}
+
+/** Turns RGW's refusal of a request into an outcome. */
+async function orRefused(
+  what: "bucket" | "bucketPolicy" | "bucketLifecycle",
+  request: Promise<void>,
+): Promise<StepOutcome<"BucketRefused">> {
+  try {
+    await request;
+    return done;
+  } catch (error) {
+    if (!isCephError(error, "EINVAL", "EACCES", "EEXIST") || refusalCode(error) === undefined) throw error;
+    return blocked("BucketRefused", explainClaim({ type: "refused", what, words: error.words }), 10_000);
+  }
+}
+
+/** Creates a bucket that the user of `owner` owns. */
+export function createOwnBucket(ceph: Ceph, owner: Gateway, bucket: string): Promise<StepOutcome<"BucketRefused">> {
+  return orRefused("bucket", createBucket(ceph, owner, bucket));
+}
+
+async function changePolicy(ceph: Ceph, owner: Gateway, bucket: string, change: (current: Policy) => Policy): Promise<void> {
+  const current = (await getDocument(ceph, owner, bucket, "policy")) as Policy;
+  const wanted = change(current);
+  if (JSON.stringify(wanted) !== JSON.stringify(current))
+    await setDocument(ceph, owner, bucket, "policy", wanted && JSON.stringify(wanted));
+}
+
+/** Changes the policy of a shared bucket, which only its owner can. False if that is no user with a key. */
+export async function changeSharedPolicy(
+  ceph: Ceph,
+  gateway: Gateway,
+  bucket: RgwBucket,
+  change: (current: Policy) => Policy,
+): Promise<boolean> {
+  const found = await getUser(ceph, gateway, bucket.owner);
+  // the owner of a retained bucket has lost its keys
+  const owner = asUser(gateway, found && isUidOfClaim(bucket.owner) ? await withKey(ceph, gateway, found) : found);
+  if (owner !== undefined) await changePolicy(ceph, owner, bucket.bucket, change);
+  return owner !== undefined;
+}
+
+/** A claim's own bucket, and the ways to it. */
+export interface OwnBucket {
+  readonly name: string;
+  readonly quota: RgwBucket["bucket_quota"];
+  readonly uid: string;
+  readonly gateway: Gateway;
+  readonly owner: Gateway;
+}
+
+/** Sets these fields of the bucket as `config` has them, or clears them. The rest stays: an application may set a policy or lifecycle itself. */
+export async function ensureSettings(
+  ceph: Ceph,
+  { name, quota, uid, gateway, owner }: OwnBucket,
+  config: ClaimConfig,
+  fields: readonly ClaimField[],
+): Promise<StepOutcome<"BucketRefused">[]> {
+  const outcomes: StepOutcome<"BucketRefused">[] = [done];
+  const wantedQuota = quotaOf(limitOf(config.bucketMaxSize), limitOf(config.bucketMaxObjects));
+  if ((fields.includes("bucketMaxSize") || fields.includes("bucketMaxObjects")) && !isSameQuota(quota, wantedQuota))
+    await setBucketQuota(ceph, gateway, name, uid, wantedQuota);
+  if (fields.includes("bucketLifecycle")) {
+    const wanted = lifecycleXml(config.bucketLifecycle ?? "");
+    if (!isSameLifecycle(wanted, (await getDocument(ceph, owner, name, "lifecycle")) as string | undefined))
+      outcomes.push(await orRefused("bucketLifecycle", setDocument(ceph, owner, name, "lifecycle", wanted)));
+  }
+  if (fields.includes("bucketPolicy")) {
+    const change = (current: Policy) => keepingAccess(jsonObjectIn(config.bucketPolicy ?? ""), current);
+    outcomes.push(await orRefused("bucketPolicy", changePolicy(ceph, owner, name, change)));
+  }
+  return outcomes;
+}
+
+/** Removes a user that was generated for a claim. One that still owns a bucket stays, without keys. Other users stay as they are. */
+export async function retireUser(ceph: Ceph, gateway: Gateway, uid: string): Promise<void> {
+  const user = isUidOfClaim(uid) ? await getUser(ceph, gateway, uid) : undefined;
+  if (user === undefined) return;
+  if ((await listBuckets(ceph, gateway, uid)).length === 0) return removeUser(ceph, gateway, uid);
+  for (const { accessKey } of keysOf(user)) await removeKey(ceph, gateway, uid, accessKey);
+}

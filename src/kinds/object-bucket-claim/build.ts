@@ -1,0 +1,61 @@
+import type { StoreEndpoint } from "../../api/ceph-object-store/endpoints.ts";
+import type { ClaimConfig } from "../../api/object-bucket-claim/claim-config.ts";
+import { ObjectBucket, ObjectBucketClaim, objectBucketNameOf } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import type { S3Keys } from "../../ceph/ceph.ts";
+import { finalizerOf } from "../../reconcile/finalizer.ts";
+import type { Handout } from "../../reconcile/hand-out.ts";
+import { keysToHandOut } from "../../rgw/store-users.ts";
+import type { Source } from "./source.ts";
+
+/** The ObjectBucket of a claim, with Rook's fields. `config` records which settings of the bucket are the claim's. */
+export function objectBucket(
+  claim: ObjectBucketClaim,
+  {
+    source,
+    uid,
+    config,
+    endpoint,
+  }: { readonly source: Source; readonly uid: string; readonly config: ClaimConfig; readonly endpoint: StoreEndpoint },
+): ObjectBucket {
+  const { namespace = "", name = "", uid: claimUid = "" } = claim.metadata;
+  return {
+    apiVersion: ObjectBucket.apiVersion,
+    kind: ObjectBucket.kind,
+    metadata: { name: objectBucketNameOf(claim), labels: source.labels, finalizers: [finalizerOf(ObjectBucket)] },
+    spec: {
+      storageClassName: source.storageClassName,
+      reclaimPolicy: source.reclaimPolicy,
+      claimRef: { apiVersion: ObjectBucketClaim.apiVersion, kind: ObjectBucketClaim.kind, namespace, name, uid: claimUid },
+      endpoint: {
+        bucketHost: endpoint.host,
+        bucketPort: endpoint.port,
+        bucketName: source.bucket,
+        region: "",
+        subRegion: "",
+        additionalConfig: config,
+      },
+      additionalState: {
+        cephUser: uid,
+        objectStoreName: source.store.name,
+        objectStoreNamespace: source.store.namespace,
+        ...(config.bucketOwner === uid ? { bucketOwner: uid } : {}),
+        ...(source.isShared ? { shared: "true" } : {}),
+      },
+    },
+  };
+}
+
+/** The claim's Secret, with the names of the variables that AWS's clients read. */
+export function claimSecret(name: string, { labels }: Source, keys: readonly S3Keys[]): Handout {
+  const data: Handout["data"] = (current) => {
+    const chosen = keysToHandOut(keys, current["AWS_ACCESS_KEY_ID"]);
+    return { AWS_ACCESS_KEY_ID: chosen?.accessKey, AWS_SECRET_ACCESS_KEY: chosen?.secretKey };
+  };
+  return { name, labels, type: "Opaque", data };
+}
+
+/** The claim's ConfigMap. */
+export function claimConfigMap(name: string, { labels, bucket }: Source, { host, port }: StoreEndpoint): Handout {
+  const data = () => ({ BUCKET_NAME: bucket, BUCKET_HOST: host, BUCKET_PORT: String(port), BUCKET_REGION: "", BUCKET_SUBREGION: "" });
+  return { name, labels, data };
+}

@@ -1,0 +1,74 @@
+import { configProblems, unknownFields, usualClaimFields } from "../../api/object-bucket-claim/claim-config.ts";
+import { ObjectBucket, ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
+import { ConfigMap, Secret } from "../../kube/index.ts";
+import { childTraits } from "../../reconcile/child-kind.ts";
+import { workOnChild } from "../../reconcile/child-work.ts";
+import { storeTriggers } from "../../reconcile/in-store.ts";
+import type { Holding, KindDefinition, Worked } from "../../reconcile/kind-definition.ts";
+import { blocked, done } from "../../reconcile/outcome.ts";
+import { triggerMapped, triggerOwner } from "../../runtime/index.ts";
+import { explainClaim } from "./explain.ts";
+import { claimReasons } from "./reasons.ts";
+import { reconcileClaim } from "./reconcile.ts";
+import { releaseClaim, removeClaim } from "./remove.ts";
+import { nameProblems, sourceOf } from "./source.ts";
+
+/** ObjectBucketClaim: a bucket for an application in any namespace. Its StorageClass, not its namespace, leads to the CephCluster. */
+export const claimKind: Readonly<KindDefinition<ObjectBucketClaim, never>> = {
+  kind: ObjectBucketClaim,
+  about:
+    "A bucket and a user for it, with the address in a ConfigMap and the keys in a Secret of the claim's name. Its phase is Pending or Bound. Deleting it takes the keys away, and deletes the bucket with its objects if the reclaim policy is Delete.",
+  crd: async () => (await import("../../api/object-bucket-claim/schema.ts")).claimCrd,
+  moreCrds: [async () => (await import("../../api/object-bucket-claim/schema.ts")).bucketCrd],
+  reasons: claimReasons,
+  isDependent: false,
+  reads: [
+    { kind: ObjectBucket, where: "everywhere" },
+    { kind: StorageClass, where: "everywhere" },
+  ],
+  triggers: (context) => [
+    triggerOwner(Secret, ObjectBucketClaim),
+    triggerOwner(ConfigMap, ObjectBucketClaim),
+    triggerMapped(ObjectBucket, ({ spec: { claimRef } }) => [{ namespace: claimRef?.["namespace"] ?? "", name: claimRef?.["name"] ?? "" }]),
+    triggerMapped(StorageClass, () => {
+      context.triggerNamespace();
+      return [];
+    }),
+    ...storeTriggers(context),
+  ],
+  intervalFor: ({ status }) => (status?.phase === "Bound" ? 30_000 : 10_000),
+  traits: {
+    ...childTraits({}),
+    // applications and Rook know no other phases
+    fieldsOf: ({ isReady }, _deletion, { spec }) => ({ phase: isReady || spec.objectBucketName ? "Bound" : "Pending" }),
+  },
+  withoutEffect: unknownFields,
+  work: workOnClaim,
+};
+
+async function workOnClaim(holding: Holding<ObjectBucketClaim>): Promise<Worked<ObjectBucketClaim>> {
+  const { deps, object } = holding;
+  const isDeleting = object.metadata.deletionTimestamp !== undefined;
+  // an administrator may just have changed the reclaim policy
+  const source = await sourceOf(isDeleting ? deps.live : deps.kube, object);
+  if (source === "foreign") return undefined;
+  const release = () => releaseClaim(holding);
+  if (isDeleting && ("type" in source || source.bound === undefined)) return release().then(() => "released");
+  if ("type" in source)
+    return {
+      outcomes: [blocked(source.type === "objectBucketTaken" ? "BucketTaken" : "StorageClassUnusable", explainClaim(source), 10_000)],
+    };
+  return workOnChild<ObjectBucketClaim>(
+    {
+      kind: ObjectBucketClaim,
+      clusterNamespace: () => source.store.namespace,
+      holdsItself: true,
+      problems: (claim) => [...nameProblems(claim, source), ...configProblems(claim, deps.claimFields ?? usualClaimFields)],
+      reconcile: (world, act, steps) => reconcileClaim(world, act, steps, source).then(() => ({})),
+      dependents: () => Promise.resolve([]),
+      remove: async (_world, act) => (source.bound === undefined ? done : removeClaim(act, source, source.bound.user)),
+    },
+    { ...holding, release },
+  );
+}

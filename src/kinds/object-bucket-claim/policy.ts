@@ -1,0 +1,56 @@
+import { isDeepStrictEqual } from "node:util";
+import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
+
+type Statement = Readonly<Record<string, unknown>>;
+
+/** A bucket's policy; undefined if it has none. */
+export type Policy = Readonly<Record<string, unknown>> | undefined;
+
+/** What a claim may do in a shared bucket: everything with objects, and nothing to the bucket's settings. */
+const sharedActions: readonly string[] = [
+  "s3:ListBucket*",
+  "s3:GetBucketAcl",
+  "s3:GetBucketCORS",
+  "s3:GetBucketLocation",
+  "s3:GetBucketTagging",
+  "s3:GetBucketVersioning",
+  "s3:GetObject*",
+  "s3:PutObject*",
+  "s3:DeleteObject*",
+  "s3:RestoreObject",
+  "s3:AbortMultipartUpload",
+  "s3:ListMultipartUploadParts",
+];
+
+const statementsOf = (policy: Policy) => [(policy?.["Statement"] ?? []) as Statement | (Statement | null)[]].flat();
+
+function withStatements(policy: Policy, statements: readonly (Statement | null)[]): Policy {
+  if (isDeepStrictEqual(statements, statementsOf(policy))) return policy;
+  return statements.length === 0 ? undefined : { Version: "2012-10-17", ...policy, Statement: statements };
+}
+
+/** The policy with access for a user. As with Rook, the statement's `Sid` is the user's id; an existing one stays as it is. */
+export function withAccess(policy: Policy, bucket: string, uid: string): Policy {
+  if (statementsOf(policy).some((statement) => statement?.["Sid"] === uid)) return policy;
+  const Resource = [`arn:aws:s3:::${bucket}`, `arn:aws:s3:::${bucket}/*`];
+  const access = { Sid: uid, Effect: "Allow", Principal: { AWS: [`arn:aws:iam:::user/${uid}`] }, Action: sharedActions, Resource };
+  return withStatements(policy, [...statementsOf(policy), access]);
+}
+
+/** The policy without the statement of `withAccess`. */
+export function withoutAccess(policy: Policy, uid: string): Policy {
+  return withStatements(
+    policy,
+    statementsOf(policy).filter((statement) => statement?.["Sid"] !== uid),
+  );
+}
+
+/** The policy that a claim sets, with the access that other claims have in the current one. */
+export function keepingAccess(wanted: Policy, current: Policy): Policy {
+  const isOfClaim = (statement: Statement | null) => typeof statement?.["Sid"] === "string" && isUidOfClaim(statement["Sid"]);
+  const own = statementsOf(wanted);
+  const kept = statementsOf(current).filter(
+    (statement) => isOfClaim(statement) && !own.some((each) => each?.["Sid"] === statement?.["Sid"]),
+  );
+  return withStatements(wanted, [...own, ...kept]);
+}

@@ -1,0 +1,97 @@
+import {
+  type Binding,
+  bindingOf,
+  isBoundTo,
+  ObjectBucket,
+  type ObjectBucketClaim,
+  objectBucketNameOf,
+} from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import { isBucketProvisioner, StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
+import type { SpecProblem } from "../../api/shared/spec-problem.ts";
+import { isDnsLabel, isDnsSubdomain, type KubeReader } from "../../kube/index.ts";
+import { labelValue } from "../../rgw/store-users.ts";
+import type { ClaimFact } from "./explain.ts";
+
+/** The label with the provisioner, on claims and on what is created for them. */
+export const provisionerLabel = "bucket-provisioner";
+
+/** Where a claim gets its bucket. Once it has an ObjectBucket, that alone decides: whoever may edit the claim must not redirect it. */
+export interface Source extends Pick<Binding, "store" | "bucket"> {
+  readonly storageClassName: string;
+  readonly reclaimPolicy: string;
+  /** Whether the StorageClass names the bucket, so that the claim only gets access to it. */
+  readonly isShared: boolean;
+  readonly labels: Readonly<Record<string, string>>;
+  /** The claim's ObjectBucket, with the user in it; undefined until it is created. */
+  readonly bound?: { readonly object: ObjectBucket; readonly user: string };
+}
+
+/** The source of a claim, or why it has none; `foreign` if another provisioner serves it. */
+export async function sourceOf(kube: KubeReader, claim: ObjectBucketClaim): Promise<Source | ClaimFact | "foreign"> {
+  const name = objectBucketNameOf(claim);
+  const found = await kube.get(ObjectBucket, { name });
+  const object = found !== undefined && isBoundTo(found, claim) ? found : undefined;
+  const storageClassName = (object ?? claim).spec.storageClassName ?? "";
+  const storageClass = isDnsSubdomain(storageClassName) ? await kube.get(StorageClass, { name: storageClassName }) : undefined;
+  const { objectStoreName = "", objectStoreNamespace, bucketName: shared } = storageClass?.parameters ?? {};
+  if (object !== undefined) {
+    const binding = bindingOf(object);
+    if (binding === undefined) return "foreign";
+    return {
+      store: binding.store,
+      bucket: binding.bucket,
+      storageClassName,
+      reclaimPolicy: object.spec.reclaimPolicy ?? "Retain",
+      // Rook's ObjectBuckets lack the key, and StorageClasses can be deleted
+      isShared: object.spec.additionalState?.["shared"] === "true" || shared === binding.bucket,
+      labels: { [provisionerLabel]: object.metadata.labels?.[provisionerLabel] ?? "ceph.rook.io-bucket" },
+      bound: { object, user: binding.user },
+    };
+  }
+  if (storageClass === undefined) {
+    const isOfOthers = claim.metadata.labels?.[provisionerLabel]?.includes("ceph.rook.io") === false;
+    return isOfOthers ? "foreign" : { type: "classMissing", storageClass: storageClassName };
+  }
+  const { provisioner, reclaimPolicy = "Delete" } = storageClass;
+  if (!isBucketProvisioner(provisioner)) return "foreign";
+  if (found !== undefined) return { type: "objectBucketTaken", name };
+  const store = { namespace: objectStoreNamespace || provisioner.replace(/\.?ceph\.rook\.io\/bucket$/, ""), name: objectStoreName };
+  if (!isDnsLabel(store.namespace) || !isDnsSubdomain(store.name)) return { type: "classWithoutStore", storageClass: storageClassName };
+  return {
+    store,
+    bucket: shared || claim.spec.bucketName || generatedName(claim),
+    storageClassName,
+    reclaimPolicy: shared ? "Retain" : reclaimPolicy,
+    isShared: Boolean(shared),
+    labels: { [provisionerLabel]: labelValue(provisioner.replace("/", "-")) },
+  };
+}
+
+/** It follows from the claim, so that an interrupted pass leaves no second bucket. 26 characters and a UID make the 63 that S3 allows. */
+function generatedName({ metadata, spec }: ObjectBucketClaim): string {
+  return `${(spec.generateBucketName ?? "").slice(0, 26).replace(/\.$/, "")}-${metadata.uid}`;
+}
+
+/** Problems of the names in a claim, each with a remedy. */
+export function nameProblems(claim: ObjectBucketClaim, { bucket, storageClassName, isShared, bound }: Source): SpecProblem[] {
+  const { spec } = claim;
+  const fixed = (field: "bucketName" | "storageClassName", value: string): SpecProblem[] =>
+    (spec[field] || value) === value
+      ? []
+      : [{ field, value: spec[field], message: `the claim is bound with ${value}; set that again, or create another claim` }];
+  if (bound !== undefined) return [...(isShared ? [] : fixed("bucketName", bucket)), ...fixed("storageClassName", storageClassName)];
+  if (!isDnsSubdomain(objectBucketNameOf(claim)))
+    return [
+      {
+        field: "objectBucketName",
+        value: undefined,
+        message: "the name of the claim is too long for that of an ObjectBucket; choose a shorter one",
+      },
+    ];
+  if (isShared || (isDnsSubdomain(bucket) && /^(?!(\d+\.){3}\d+$).{3,63}$/.test(bucket))) return [];
+  const field = spec.bucketName || !spec.generateBucketName ? "bucketName" : "generateBucketName";
+  const message = spec[field]
+    ? "the name of a bucket has 3 to 63 lower-case letters, digits, - and ., begins and ends with a letter or digit, and is no IP address"
+    : "set it or spec.generateBucketName";
+  return [{ field, value: spec[field], message }];
+}

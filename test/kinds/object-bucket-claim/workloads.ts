@@ -1,0 +1,75 @@
+import { ObjectBucket, ObjectBucketClaim } from "../../../src/api/object-bucket-claim/object-bucket-claim.ts";
+import { StorageClass } from "../../../src/api/object-bucket-claim/storage-class.ts";
+import { type CrashWorld, clusterOf } from "../../crash/crash-world.ts";
+import { changeSpec, createStore, hasReady, removeAt } from "../../crash/in-store.ts";
+import type { Workload } from "../../crash/workload.ts";
+import { bucketClass, dataOf, objectOf } from "../../support/store-objects.ts";
+
+const from = clusterOf();
+
+function createClasses(world: CrashWorld): void {
+  createStore(world);
+  for (const made of [
+    bucketClass("deleted", "Delete"),
+    bucketClass("kept", "Retain"),
+    bucketClass("shared", "Delete", { bucketName: "photos" }),
+  ])
+    world.user.create(StorageClass, made);
+}
+
+const create = (world: CrashWorld, name: string, spec: ObjectBucketClaim["spec"]): void =>
+  void world.user.create(ObjectBucketClaim, objectOf(ObjectBucketClaim, `apps/${name}`, spec));
+
+const share = (world: CrashWorld) => create(world, "guest", { storageClassName: "shared" });
+const remove = (name: string) => (world: CrashWorld) => removeAt(world, ObjectBucketClaim, `apps/${name}`);
+
+const withClaim = (storageClassName: string) => (world: CrashWorld) => {
+  createClasses(world);
+  create(world, "own", { storageClassName, bucketName: "photos", additionalConfig: { maxSize: "1Gi" } });
+};
+
+/** Each claim has one ObjectBucket, and nothing else has. */
+const has = (objects: number, users: number, buckets: number) => (world: CrashWorld) =>
+  hasReady(ObjectBucketClaim, { objects, users, buckets })(world) ??
+  (world.user.list(ObjectBucket).length === objects ? undefined : "an ObjectBucket is left");
+
+/** Claims come, change, share a bucket, and go. */
+export const workloads: readonly Workload[] = [
+  {
+    name: "create-bucket-claim",
+    from,
+    before: createClasses,
+    act: (world) =>
+      create(world, "own", { storageClassName: "deleted", generateBucketName: "photos", additionalConfig: { maxSize: "1Gi" } }),
+    wants: has(1, 1, 1),
+  },
+  {
+    name: "change-bucket-claim",
+    from,
+    before: withClaim("deleted"),
+    act: (world) => changeSpec(world, ObjectBucketClaim, "apps/own", { additionalConfig: { maxObjects: "10" } }),
+    wants: has(1, 1, 1),
+  },
+  { name: "create-bucket-claim-of-shared-bucket", from, before: withClaim("deleted"), act: share, wants: has(2, 2, 1) },
+  {
+    name: "delete-bucket-claim-of-shared-bucket",
+    from,
+    before: (world) => {
+      withClaim("deleted")(world);
+      share(world);
+    },
+    act: remove("guest"),
+    wants: (world) => has(1, 1, 1)(world) ?? dataOf(world.sim).buckets.get("photos")?.policy,
+  },
+  { name: "delete-bucket-claim", from, before: withClaim("deleted"), act: remove("own"), wants: has(0, 0, 0) },
+  {
+    name: "delete-bucket-claim-and-claim-its-retained-bucket",
+    from,
+    before: withClaim("kept"),
+    act: (world) => {
+      remove("own")(world);
+      create(world, "heir", { storageClassName: "kept", bucketName: "photos" });
+    },
+    wants: has(1, 1, 1),
+  },
+];

@@ -79,6 +79,8 @@ rules:
         cephnfses,
         cephnvmeofgateways,
         cephobjectstores,
+        cephobjectstoreaccounts,
+        cephobjectstoreusers,
         cephrbdmirrors,
       ]
     verbs: [get, list, patch, watch]
@@ -94,21 +96,14 @@ rules:
         cephnfses/status,
         cephnvmeofgateways/status,
         cephobjectstores/status,
+        cephobjectstoreaccounts/status,
+        cephobjectstoreusers/status,
         cephrbdmirrors/status,
       ]
     verbs: [patch]
   # Rook's other kinds: while a cluster that was taken over has some of these, it is not deleted
   - apiGroups: [ceph.rook.io]
-    resources:
-      [
-        cephbucketnotifications,
-        cephbuckettopics,
-        cephobjectrealms,
-        cephobjectstoreaccounts,
-        cephobjectstoreusers,
-        cephobjectzonegroups,
-        cephobjectzones,
-      ]
+    resources: [cephbucketnotifications, cephbuckettopics, cephobjectrealms, cephobjectzonegroups, cephobjectzones]
     verbs: [list]
   # claims for buckets. patch: the finalizer, and the name of the bucket
   - apiGroups: [objectbucket.io]
@@ -197,6 +192,8 @@ rules:
         cephnfses/finalizers,
         cephnvmeofgateways/finalizers,
         cephobjectstores/finalizers,
+        cephobjectstoreaccounts/finalizers,
+        cephobjectstoreusers/finalizers,
         cephrbdmirrors/finalizers,
       ]
     verbs: [update]

@@ -6984,6 +6984,541 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  name: cephobjectstoreaccounts.ceph.rook.io
+spec:
+  group: ceph.rook.io
+  names:
+    kind: CephObjectStoreAccount
+    listKind: CephObjectStoreAccountList
+    plural: cephobjectstoreaccounts
+    singular: cephobjectstoreaccount
+    shortNames: []
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: An account of an object store, which owns the buckets of its users.
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: ceph.rook.io/v1.
+            kind:
+              type: string
+              description: CephObjectStoreAccount.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state of the account.
+              required:
+                - store
+              x-kubernetes-validations:
+                - rule: has(self.accountID) == has(oldSelf.accountID)
+                  message: accountID cannot be added or removed
+              properties:
+                store:
+                  type: string
+                  description: Name of the CephObjectStore.
+                  minLength: 1
+                  maxLength: 253
+                  x-kubernetes-validations:
+                    - rule: self == oldSelf
+                      message: store cannot be changed
+                name:
+                  type: string
+                  description: Name of the account, unique in the store. Defaults to the name of the object.
+                  minLength: 1
+                  maxLength: 2048
+                  pattern: ^[a-zA-Z0-9 ._-]+$
+                accountID:
+                  type: string
+                  description: "Id of the account: RGW and 17 digits. By default, it follows from the UID of the object."
+                  minLength: 20
+                  maxLength: 20
+                  x-kubernetes-validations:
+                    - rule: self == oldSelf
+                      message: accountID cannot be changed
+                  pattern: ^RGW\d{17}$
+                rootUser:
+                  type: object
+                  description: The user that administers the account.
+                  properties:
+                    displayName:
+                      type: string
+                      description: Its name in the account. Defaults to `root-` and the name of the object.
+                      minLength: 1
+                      maxLength: 64
+                      pattern: ^[\w+=,.@-]+$
+                    skipCreate:
+                      type: boolean
+                      description: Do not create it, and remove one that the operator has created.
+            status:
+              type: object
+              description: Observed state of the account. Only the operator writes it.
+              properties:
+                phase:
+                  type: string
+                  description: "Summary of the conditions: Ready, Progressing, Failure or Deleting."
+                observedGeneration:
+                  type: integer
+                  description: Generation of the spec that this status describes.
+                  format: int64
+                conditions:
+                  type: array
+                  description: "Ready: the object matches its spec. Progressing: the operator is still working towards it."
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: "Machine-readable reason: one word."
+                      message:
+                        type: string
+                        description: Human-readable explanation.
+                      observedGeneration:
+                        type: integer
+                        description: Generation of the spec that the condition describes.
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: Time when the status last changed.
+                        format: date-time
+                      lastHeartbeatTime:
+                        type: string
+                        description: Time when the operator last checked the condition.
+                        format: date-time
+                accountID:
+                  type: string
+                  description: Id of the account in RGW.
+                rootAccountSecretName:
+                  type: string
+                  description: Secret that contains the keys of the root user.
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: cephobjectstoreusers.ceph.rook.io
+spec:
+  group: ceph.rook.io
+  names:
+    kind: CephObjectStoreUser
+    listKind: CephObjectStoreUserList
+    plural: cephobjectstoreusers
+    singular: cephobjectstoreuser
+    shortNames:
+      - rcou
+      - objectuser
+      - cephosu
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: A user of an object store, with its keys in a Secret.
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: ceph.rook.io/v1.
+            kind:
+              type: string
+              description: CephObjectStoreUser.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state of the user.
+              x-kubernetes-validations:
+                - rule: "!has(oldSelf.store) || oldSelf.store == '' || (has(self.store) && self.store == oldSelf.store)"
+                  message: store cannot be changed; create another CephObjectStoreUser for the other store, and delete this one
+                - rule: "!has(oldSelf.clusterNamespace) || oldSelf.clusterNamespace == '' || (has(self.clusterNamespace) && self.clusterNamespace == oldSelf.clusterNamespace)"
+                  message: clusterNamespace cannot be changed; create another CephObjectStoreUser for the other store, and delete this one
+              properties:
+                store:
+                  type: string
+                  description: Name of the CephObjectStore.
+                clusterNamespace:
+                  type: string
+                  description: Namespace of the CephObjectStore, which must list this one in `allowUsersInNamespaces`.
+                displayName:
+                  type: string
+                  description: Name under which RGW shows the user. Defaults to the name of the object.
+                capabilities:
+                  type: object
+                  description: Administrative rights in the whole store.
+                  nullable: true
+                  properties:
+                    user:
+                      type: string
+                      description: Access to users; the same as `users`.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    users:
+                      type: string
+                      description: Access to users, with their keys.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    userInfoWithoutKeys:
+                      type: string
+                      description: Access to users, without their keys; needs Ceph 19.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    accounts:
+                      type: string
+                      description: Access to accounts; needs Ceph 19.2.3.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    bucket:
+                      type: string
+                      description: Access to buckets; the same as `buckets`.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    buckets:
+                      type: string
+                      description: Access to the buckets of all users.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    metadata:
+                      type: string
+                      description: Access to all metadata.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    usage:
+                      type: string
+                      description: Access to the usage log.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    zone:
+                      type: string
+                      description: Access to the zone's configuration.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    roles:
+                      type: string
+                      description: Access to roles.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    info:
+                      type: string
+                      description: Access to information about the cluster.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    amz-cache:
+                      type: string
+                      description: Access to requests on behalf of other users, for a cache.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    bilog:
+                      type: string
+                      description: Access to the logs of bucket indexes.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    mdlog:
+                      type: string
+                      description: Access to the metadata log.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    datalog:
+                      type: string
+                      description: Access to the data log.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    user-policy:
+                      type: string
+                      description: Access to the policies of users.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    oidc-provider:
+                      type: string
+                      description: Access to OpenID Connect providers.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                    ratelimit:
+                      type: string
+                      description: Access to rate limits.
+                      enum:
+                        - "*"
+                        - read
+                        - write
+                        - read, write
+                quotas:
+                  type: object
+                  description: Limits of the user.
+                  nullable: true
+                  properties:
+                    maxBuckets:
+                      type: integer
+                      description: Number of buckets that the user may own. Defaults to 1000; 0 means any number, and -1 none.
+                      nullable: true
+                    maxObjects:
+                      type: integer
+                      description: Number of objects in all its buckets together.
+                      nullable: true
+                      format: int64
+                    maxSize:
+                      description: Size of all its buckets together, such as 10Gi.
+                      nullable: true
+                      anyOf:
+                        - type: integer
+                        - type: string
+                      x-kubernetes-int-or-string: true
+                      pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                opMask:
+                  type: array
+                  description: Operations that the user may run. Defaults to all three; an empty list allows none.
+                  minItems: 0
+                  maxItems: 3
+                  x-kubernetes-list-type: set
+                  items:
+                    type: string
+                    enum:
+                      - read
+                      - write
+                      - delete
+                keys:
+                  type: array
+                  description: All keys of the user, from Secrets in its namespace. By default, RGW generates one.
+                  items:
+                    type: object
+                    properties:
+                      accessKeyRef:
+                        type: object
+                        description: Access key.
+                        required:
+                          - key
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the Secret.
+                            default: ""
+                          key:
+                            type: string
+                            description: Key in the Secret.
+                          optional:
+                            type: boolean
+                            description: Whether the Secret or its key may be missing.
+                      secretKeyRef:
+                        type: object
+                        description: Secret key.
+                        required:
+                          - key
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the Secret.
+                            default: ""
+                          key:
+                            type: string
+                            description: Key in the Secret.
+                          optional:
+                            type: boolean
+                            description: Whether the Secret or its key may be missing.
+                accountRef:
+                  type: object
+                  description: CephObjectStoreAccount in the same namespace to which a new user belongs.
+                  required:
+                    - name
+                  x-kubernetes-validations:
+                    - rule: self == oldSelf
+                      message: accountRef cannot be changed
+                  properties:
+                    name:
+                      type: string
+                      description: Name of the object.
+                      minLength: 1
+                      maxLength: 2048
+                      pattern: ^[a-zA-Z0-9 ._-]+$
+            status:
+              type: object
+              description: Observed state of the user. Only the operator writes it.
+              properties:
+                phase:
+                  type: string
+                  description: "Summary of the conditions: Ready, Progressing, Failure or Deleting."
+                observedGeneration:
+                  type: integer
+                  description: Generation of the spec that this status describes.
+                  format: int64
+                conditions:
+                  type: array
+                  description: "Ready: the object matches its spec. Progressing: the operator is still working towards it."
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: "Machine-readable reason: one word."
+                      message:
+                        type: string
+                        description: Human-readable explanation.
+                      observedGeneration:
+                        type: integer
+                        description: Generation of the spec that the condition describes.
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: Time when the status last changed.
+                        format: date-time
+                      lastHeartbeatTime:
+                        type: string
+                        description: Time when the operator last checked the condition.
+                        format: date-time
+                info:
+                  type: object
+                  description: "`secretName` is the Secret that contains the keys."
+                  nullable: true
+                  additionalProperties:
+                    type: string
+                keys:
+                  type: array
+                  description: Secrets from which the keys in `spec.keys` were read.
+                  nullable: true
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        description: Its name.
+                      namespace:
+                        type: string
+                        description: Its namespace.
+                      uid:
+                        type: string
+                        description: Its UID.
+                      resourceVersion:
+                        type: string
+                        description: The version that was read.
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
   name: cephnfses.ceph.rook.io
 spec:
   group: ceph.rook.io
@@ -9941,4 +10476,242 @@ spec:
                   description: Key generations, as last written by Rook. This operator does not update them.
                   x-kubernetes-preserve-unknown-fields: true
                   properties: {}
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: objectbucketclaims.objectbucket.io
+spec:
+  group: objectbucket.io
+  names:
+    kind: ObjectBucketClaim
+    listKind: ObjectBucketClaimList
+    plural: objectbucketclaims
+    singular: objectbucketclaim
+    shortNames:
+      - obc
+      - obcs
+  scope: Namespaced
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Bucket
+          type: string
+          jsonPath: .spec.bucketName
+          priority: 1
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: A request for a bucket, whose address and keys go to a ConfigMap and a Secret of the same name.
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: objectbucket.io/v1alpha1.
+            kind:
+              type: string
+              description: ObjectBucketClaim.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: The requested bucket.
+              properties:
+                storageClassName:
+                  type: string
+                  description: StorageClass that names the object store.
+                bucketName:
+                  type: string
+                  description: Name of the bucket. The operator sets it if the name is generated, or in the StorageClass.
+                generateBucketName:
+                  type: string
+                  description: Beginning of a generated name for the bucket.
+                additionalConfig:
+                  type: object
+                  description: "`maxObjects` and `maxSize`; if the operator allows them, also `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle` and `bucketOwner`."
+                  nullable: true
+                  x-kubernetes-preserve-unknown-fields: true
+                objectBucketName:
+                  type: string
+                  description: ObjectBucket to which the claim is bound. The operator sets it.
+            status:
+              type: object
+              description: Observed state of the claim. Only its provisioner writes it.
+              properties:
+                phase:
+                  type: string
+                  description: Pending or Bound.
+                observedGeneration:
+                  type: integer
+                  description: Generation of the spec that this status describes.
+                  format: int64
+                conditions:
+                  type: array
+                  description: "Ready: the object matches its spec. Progressing: the operator is still working towards it."
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: "Machine-readable reason: one word."
+                      message:
+                        type: string
+                        description: Human-readable explanation.
+                      observedGeneration:
+                        type: integer
+                        description: Generation of the spec that the condition describes.
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: Time when the status last changed.
+                        format: date-time
+                      lastHeartbeatTime:
+                        type: string
+                        description: Time when the operator last checked the condition.
+                        format: date-time
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: objectbuckets.objectbucket.io
+spec:
+  group: objectbucket.io
+  names:
+    kind: ObjectBucket
+    listKind: ObjectBucketList
+    plural: objectbuckets
+    singular: objectbucket
+    shortNames:
+      - ob
+      - obs
+  scope: Cluster
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Bucket
+          type: string
+          jsonPath: .spec.endpoint.bucketName
+        - name: Reclaim
+          type: string
+          jsonPath: .spec.reclaimPolicy
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: The bucket to which an ObjectBucketClaim is bound.
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: objectbucket.io/v1alpha1.
+            kind:
+              type: string
+              description: ObjectBucket.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: The bucket of a claim.
+              properties:
+                storageClassName:
+                  type: string
+                  description: StorageClass of the claim.
+                reclaimPolicy:
+                  type: string
+                  description: "Delete or Retain: what happens to the bucket when the claim is deleted."
+                claimRef:
+                  type: object
+                  description: The claim.
+                  nullable: true
+                  x-kubernetes-preserve-unknown-fields: true
+                endpoint:
+                  type: object
+                  description: Where the bucket is.
+                  nullable: true
+                  properties:
+                    bucketHost:
+                      type: string
+                      description: Host of the gateways.
+                    bucketPort:
+                      type: integer
+                      description: Port of the gateways.
+                      format: int32
+                    bucketName:
+                      type: string
+                      description: Name of the bucket.
+                    region:
+                      type: string
+                      description: Region of the bucket.
+                    subRegion:
+                      type: string
+                      description: Part of the region.
+                    additionalConfig:
+                      type: object
+                      description: "`additionalConfig` of the claim."
+                      nullable: true
+                      x-kubernetes-preserve-unknown-fields: true
+                authentication:
+                  type: object
+                  description: "Unused: the keys are in the claim's Secret."
+                  nullable: true
+                  x-kubernetes-preserve-unknown-fields: true
+                additionalState:
+                  type: object
+                  description: The object store, and the user whose keys the claim gets.
+                  nullable: true
+                  x-kubernetes-preserve-unknown-fields: true
+            status:
+              type: object
+              description: Observed state of the bucket.
+              properties:
+                phase:
+                  type: string
+                  description: Bound or Released.
               x-kubernetes-preserve-unknown-fields: true

@@ -6,4 +6,5 @@ metadata:
 resources:
   - crds.yaml
   - common.yaml
+  - bucket-claims.yaml
   - operator.yaml

@@ -85,6 +85,8 @@ rules:
         cephnfses/finalizers,
         cephnvmeofgateways/finalizers,
         cephobjectstores/finalizers,
+        cephobjectstoreaccounts/finalizers,
+        cephobjectstoreusers/finalizers,
         cephrbdmirrors/finalizers,
       ]
     verbs: [update]

@@ -51,6 +51,8 @@ export interface OperatorParts {
   readonly cephPatienceMs: number;
   /** Milliseconds after which the operator scans a node's devices again; 0 disables periodic scans. Each pass reads it. */
   readonly deviceIntervalMs: number;
+  /** The keys that a claim's `additionalConfig` may have; the usual ones if missing. Each pass reads it. */
+  readonly claimFields?: readonly string[] | undefined;
   /** Privileges that daemons need for host directories; if missing, root is enough. Each pass reads it. */
   readonly hostAccess?: HostAccess | undefined;
   /** `off` disables periodic passes, so that tests detect missing triggers. Defaults to `on`. */
@@ -140,6 +142,9 @@ function dependenciesOf(
     cephPatienceMs,
     get deviceIntervalMs() {
       return parts.deviceIntervalMs;
+    },
+    get claimFields() {
+      return parts.claimFields;
     },
     get hostAccess() {
       return parts.hostAccess;

@@ -15,6 +15,7 @@ const all = ["create", "delete", "get", "list", "patch", "watch"] as const;
 /** The finalizers of every kind that the operator reconciles: the CephCluster's, then the others' by the names of their kinds. */
 const finalizers: readonly string[] = operatorKinds
   .map(({ kind }) => kind)
+  .filter(({ apiVersion }) => apiVersion === CephCluster.apiVersion)
   .toSorted((a, b) => Number(b === CephCluster) - Number(a === CephCluster) || (a.kind < b.kind ? -1 : 1))
   .map(({ plural }) => `${plural}/finalizers`);
 

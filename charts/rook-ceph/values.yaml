@@ -35,6 +35,10 @@ currentNamespaceOnly: false
 logLevel: INFO
 # Service accounts, roles and their bindings.
 rbacEnable: true
+# Namespaces in which the operator may write the Secrets of ObjectBucketClaims and CephObjectStoreUsers, besides those with a CephCluster.
+bucketClaimNamespaces: ["*"]
+# The keys that a claim's additionalConfig may have. Also possible: bucketMaxObjects, bucketMaxSize, bucketPolicy, bucketLifecycle, bucketOwner.
+obcAllowAdditionalConfigFields: maxObjects,maxSize
 
 # Run every daemon privileged, as OpenShift requires.
 hostpathRequiresPrivileged: false

@@ -116,6 +116,12 @@ export const fieldTables = {
     switches: [["metadataPool.mirroring","metadataPool.mirroring.enabled"], ["metadataPool.statusCheck","metadataPool.mirroring.enabled"],
       ["dataPool.mirroring","dataPool.mirroring.enabled"], ["dataPool.statusCheck","dataPool.mirroring.enabled"]],
   },
+  CephObjectStoreAccount: {
+    acting: ["store", "name", "accountID", "rootUser"],
+  },
+  CephObjectStoreUser: {
+    acting: ["store", "clusterNamespace", "displayName", "capabilities", "quotas", "opMask", "keys", "accountRef"],
+  },
   CephNFS: {
     acting: ["server", "server.active", "server.placement", "server.resources", "server.annotations", "server.labels",
       "server.priorityClassName", "security"],
@@ -130,5 +136,11 @@ export const fieldTables = {
   CephNVMeOFGateway: {
     acting: ["instances", "group", "image", "configMapRef", "nvmeofConfig", "placement", "resources", "annotations", "labels",
       "priorityClassName", "hostNetwork", "ports", "livenessProbe"],
+  },
+  ObjectBucketClaim: {
+    acting: ["storageClassName", "bucketName", "generateBucketName", "additionalConfig", "objectBucketName"],
+  },
+  ObjectBucket: {
+    acting: ["storageClassName", "reclaimPolicy", "claimRef", "endpoint", "additionalState"],
   },
 } as const;

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { Registry } from "prom-client";
 import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
-import { assembleOperator } from "../assemble-operator.ts";
+import { assembleOperator, type OperatorParts } from "../assemble-operator.ts";
 import type { CephIdentity } from "../ceph/ceph.ts";
 import { clientFiles, writeClientFiles } from "../ceph/client-config.ts";
 import { createSessionConnector } from "../ceph/exec/session-connector.ts";
@@ -75,7 +75,7 @@ export async function runOperator(
   const settings = current();
   const usesLibrados = settings.cephTransport === "librados";
   const electionKube = createHttpKube({ ...client, patienceMs: electionPatienceMs });
-  const operator = assembleOperator({
+  const parts: Omit<OperatorParts, "deviceIntervalMs"> = {
     ...{ kube: http, electionKube },
     connect: (reader, triggerNamespace) =>
       usesLibrados
@@ -89,15 +89,10 @@ export async function runOperator(
     namespace: settings.namespace,
     watchNamespace: settings.watchNamespace,
     cephPatienceMs: usesLibrados ? 300 : 10_000,
-    get deviceIntervalMs() {
-      return current().deviceIntervalMs;
-    },
-    get hostAccess() {
-      return current().hostAccess;
-    },
     health: { port: settings.healthPort, metrics: metricsText },
     ...(settings.leaderElection ? { identity: `${env["POD_NAME"] ?? hostname()}_${randomBytes(4).toString("hex")}` } : {}),
-  });
+  };
+  const operator = assembleOperator(withCurrentSettings(parts, current));
   log.info("Starting", { version, server: credentials.server, transport: settings.cephTransport });
   void config.follow(operator.triggerAll, stop);
   try {
@@ -107,6 +102,22 @@ export async function runOperator(
     await operator.close();
     await Promise.all([http.close(), electionKube.close()]);
   }
+}
+
+/** Adds the settings that take effect at once. */
+function withCurrentSettings(parts: Omit<OperatorParts, "deviceIntervalMs">, current: () => Settings): OperatorParts {
+  return {
+    ...parts,
+    get deviceIntervalMs() {
+      return current().deviceIntervalMs;
+    },
+    get claimFields() {
+      return current().claimFields;
+    },
+    get hostAccess() {
+      return current().hostAccess;
+    },
+  };
 }
 
 /**

@@ -18,6 +18,7 @@ describe("settings", () => {
       cephTransport: "librados",
       deviceIntervalMs: 3_600_000,
       hostAccess: { privileged: false },
+      claimFields: ["maxObjects", "maxSize"],
       inCluster: true,
     });
   });

@@ -1,3 +1,4 @@
+import { claimFields, usualClaimFields } from "../api/object-bucket-claim/claim-config.ts";
 import { parseDuration } from "../api/shared/duration.ts";
 import type { HostAccess } from "../daemons/pod/host-access.ts";
 import { isDnsLabel } from "../kube/index.ts";
@@ -23,6 +24,7 @@ export const settings = [
   { flag: "discover-devices-interval", env: "ROOK_DISCOVER_DEVICES_INTERVAL" },
   { flag: "hostpath-requires-privileged", env: "ROOK_HOSTPATH_REQUIRES_PRIVILEGED" },
   { flag: "selinux-options", env: "JACKDAW_SELINUX_OPTIONS" },
+  { flag: "claim-fields", env: "ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS" },
 ] as const satisfies readonly Setting[];
 
 type Flag = (typeof settings)[number]["flag"];
@@ -43,6 +45,8 @@ export interface Settings {
   readonly deviceIntervalMs: number;
   /** Privileges that daemons need for host directories. */
   readonly hostAccess: HostAccess;
+  /** The keys that a claim's `additionalConfig` may have. */
+  readonly claimFields: readonly string[];
   /** Whether this process runs in a Pod of the cluster that it manages. */
   readonly inCluster: boolean;
 }
@@ -82,6 +86,7 @@ export function readSettings(
       privileged: oneOf("hostpath-requires-privileged", read("hostpath-requires-privileged") ?? "false", ["true", "false"]) === "true",
       ...seLinuxOf(read("selinux-options")),
     },
+    claimFields: (read("claim-fields")?.match(/[^\s,]+/g) ?? usualClaimFields).map((field) => oneOf("claim-fields", field, claimFields)),
     inCluster,
   };
 }

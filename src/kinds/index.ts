@@ -15,8 +15,11 @@ import { subvolumeGroupKind } from "./ceph-filesystem-subvolume-group/kind.ts";
 import { nfsKind } from "./ceph-nfs/kind.ts";
 import { nvmeofKind } from "./ceph-nvmeof-gateway/kind.ts";
 import { objectStoreKind } from "./ceph-object-store/kind.ts";
+import { storeAccountKind } from "./ceph-object-store-account/kind.ts";
+import { storeUserKind } from "./ceph-object-store-user/kind.ts";
 import { rbdMirrorKind } from "./ceph-rbd-mirror/kind.ts";
 import { notReconciled } from "./not-reconciled.ts";
+import { claimKind } from "./object-bucket-claim/kind.ts";
 
 /** The kinds that belong to a CephCluster. CONTRIBUTING.md describes how to add one. */
 export const childKinds: readonly (KindDefinition & ChildParts<ChildObject>)[] = [
@@ -26,6 +29,8 @@ export const childKinds: readonly (KindDefinition & ChildParts<ChildObject>)[] =
   filesystemKind,
   subvolumeGroupKind,
   objectStoreKind,
+  storeAccountKind,
+  storeUserKind,
   nfsKind,
   rbdMirrorKind,
   filesystemMirrorKind,
@@ -39,6 +44,7 @@ export const operatorKinds: readonly KindDefinition[] = [
     childKinds.map(({ kind }) => kind),
   ),
   ...childKinds,
+  claimKind,
 ];
 
 /** Rook's kinds that the operator does not reconcile. */
@@ -60,5 +66,5 @@ export const wantedDaemons: readonly WantedDaemons[] = operatorKinds.flatMap((ki
 
 /** The schemas of all kinds, in order. */
 export function loadCrds(): Promise<CrdDefinition[]> {
-  return Promise.all(operatorKinds.map((kind) => kind.crd()));
+  return Promise.all(operatorKinds.flatMap(({ crd, moreCrds = [] }) => [crd, ...moreCrds].map((load) => load())));
 }

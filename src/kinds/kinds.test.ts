@@ -32,7 +32,7 @@ describe("the kinds", () => {
     expect(foreignKinds.filter(({ kind }) => reconciled.includes(kind))).toEqual([]);
   });
 
-  test.each(operatorKinds.map(({ kind }) => [kind.plural]))("the operator may read %s and write their status", (plural) => {
+  test.each(["cephclusters", ...childKinds.map(({ kind }) => kind.plural)])("the operator may read %s and write their status", (plural) => {
     expect(verbsOn(plural)).toEqual(expect.arrayContaining(["get", "list", "watch"]));
     expect(verbsOn(`${plural}/status`)).toContain("patch");
     expect(verbsOn(`${plural}/finalizers`)).toContain("update");

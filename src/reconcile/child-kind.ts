@@ -75,7 +75,7 @@ function clusterView({ metadata, status }: CephCluster): unknown {
 }
 
 /** How a kind that belongs to a CephCluster fills the common parts of the status. */
-function childTraits<T extends ChildObject>({ deletionCondition }: ChildParts<T>): StatusTraits<T> {
+export function childTraits<T extends ChildObject>({ deletionCondition }: Pick<ChildParts<T>, "deletionCondition">): StatusTraits<T> {
   const ofDeletion = [
     { type: "DeletionIsBlocked", blocked: "ObjectHasDependents", free: "ObjectHasNoDependents" },
     ...(deletionCondition === undefined ? [] : [deletionCondition]),

@@ -40,6 +40,8 @@ export interface OperatorDependencies {
   readonly cephPatienceMs: number;
   /** Milliseconds after which the operator scans a node's devices again; 0 disables periodic scans. */
   readonly deviceIntervalMs: number;
+  /** The keys that a claim's `additionalConfig` may have; the usual ones if missing. */
+  readonly claimFields?: readonly string[] | undefined;
   /** Privileges that daemons need for host directories; if missing, root is enough. */
   readonly hostAccess?: HostAccess | undefined;
 }

@@ -5,7 +5,7 @@ export { heldBy, isHeldBy, releasedBy };
 
 /** The finalizer of a kind, equal to Rook's: `cephblockpool.ceph.rook.io`. */
 export function finalizerOf(kind: Kind): string {
-  return `${kind.kind.toLowerCase()}.ceph.rook.io`;
+  return kind.apiVersion.startsWith("objectbucket.io/") ? "objectbucket.io/finalizer" : `${kind.kind.toLowerCase()}.ceph.rook.io`;
 }
 
 export function hasFinalizer(kind: Kind, object: KubeObject): boolean {

@@ -103,6 +103,8 @@ export interface KindDefinition<T extends ManagedObject = ManagedObject, Own ext
   readonly events?: EventMeanings;
   /** Loaded on demand, because schemas cost memory and the running operator does not need them. */
   readonly crd: () => Promise<CrdDefinition>;
+  /** Those of kinds that have no reconciler, and whose objects this one writes. */
+  readonly moreCrds?: readonly (() => Promise<CrdDefinition>)[];
   /** Whether objects of this kind block the deletion of the CephCluster in their namespace. */
   readonly isDependent: boolean;
   /** The daemon types that it runs. */

@@ -52,6 +52,8 @@ export function brokenPromises(sim: SimCluster, liveIn: (namespace: string) => L
 /** Whether it says that it is Ready; one that is to be left alone, or that the operator has let go, says what was so then. */
 function isJudged(object: KubeObject & { readonly status?: unknown }): boolean {
   const { metadata } = object;
-  const isLetGo = metadata.deletionTimestamp !== undefined && metadata.finalizers?.some((each) => each.endsWith(".ceph.rook.io")) !== true;
+  const isLetGo =
+    metadata.deletionTimestamp !== undefined &&
+    metadata.finalizers?.some((each) => /\.ceph\.rook\.io$|^objectbucket\.io\//.test(each)) !== true;
   return readyOf(object).status === "True" && metadata.labels?.[doNotReconcileLabel] === undefined && !isLetGo;
 }

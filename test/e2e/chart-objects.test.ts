@@ -275,7 +275,7 @@ describe("the CSI objects of the chart rook-ceph", () => {
 });
 
 describe("the manifests", () => {
-  const manifests = ["crds", "common", "operator"].flatMap((name) => objectsOf(`manifests/${name}.yaml`));
+  const manifests = ["crds", "common", "bucket-claims", "operator"].flatMap((name) => objectsOf(`manifests/${name}.yaml`));
 
   test("are the objects of the chart rook-ceph with its defaults, except for what its values add", async () => {
     const rendered = byName(await renderChart("rook-ceph", "--set", "csi.installCsiOperator=false"));

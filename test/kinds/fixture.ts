@@ -10,6 +10,8 @@ export interface KindFixture {
   readonly needs: readonly Kind[];
   /** Further objects that have to be there first. */
   readonly beside?: readonly (readonly [Kind, KubeObject])[];
+  /** Where they differ from those of the other kinds. */
+  readonly marks?: { readonly finalizer: string; readonly phase: string };
   /** A change of its spec that the operator acts on. */
   readonly change: object;
   /** A change of its spec that the schema lets pass and that cannot be, and the field that says so. */

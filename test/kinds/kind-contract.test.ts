@@ -39,9 +39,11 @@ describe.each(operatorKinds.map((operatorKind) => [operatorKind.kind.kind, opera
   test("comes to be Ready, holds itself by one finalizer, and is let go when it is deleted", async () => {
     const scene = await readyScene();
     const { metadata, status } = (await scene.object()) ?? {};
-    const finalizers = [`${operatorKind.kind.kind.toLowerCase()}.ceph.rook.io`];
+    const { finalizer = `${operatorKind.kind.kind.toLowerCase()}.ceph.rook.io`, phase = "Ready" } =
+      fixtureOf(operatorKind.kind).marks ?? {};
+    const finalizers = [finalizer];
     expect(metadata?.finalizers).toEqual(finalizers);
-    expect(status).toMatchObject({ phase: "Ready", observedGeneration: metadata?.generation });
+    expect(status).toMatchObject({ phase, observedGeneration: metadata?.generation });
     expect(await scene.condition("Ready")).toMatchObject({ status: "True" });
     expect(await scene.condition("Progressing")).toMatchObject({ status: "False" });
 

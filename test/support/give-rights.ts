@@ -52,3 +52,9 @@ const rbacKindOf = ({ apiVersion, kind }: KubeObject) =>
   builtInResources.find(
     (each) => each.apiVersion === "rbac.authorization.k8s.io/v1" && each.apiVersion === apiVersion && each.kind === kind,
   );
+
+/** Lets the operator in namespace rook-ceph write Secrets and ConfigMaps everywhere. */
+export function giveBucketRights(store: TypedStore): void {
+  for (const document of parseAllDocuments(readFileSync("manifests/bucket-claims.yaml", "utf8")))
+    give(store, document.toJS() as KubeObject);
+}

@@ -79,6 +79,8 @@ rules:
         cephnfses,
         cephnvmeofgateways,
         cephobjectstores,
+        cephobjectstoreaccounts,
+        cephobjectstoreusers,
         cephrbdmirrors,
       ]
     verbs: [get, list, patch, watch]
@@ -94,22 +96,28 @@ rules:
         cephnfses/status,
         cephnvmeofgateways/status,
         cephobjectstores/status,
+        cephobjectstoreaccounts/status,
+        cephobjectstoreusers/status,
         cephrbdmirrors/status,
       ]
     verbs: [patch]
   # Rook's other kinds: while a cluster that was taken over has some of these, it is not deleted
   - apiGroups: [ceph.rook.io]
-    resources:
-      [
-        cephbucketnotifications,
-        cephbuckettopics,
-        cephobjectrealms,
-        cephobjectstoreaccounts,
-        cephobjectstoreusers,
-        cephobjectzonegroups,
-        cephobjectzones,
-      ]
+    resources: [cephbucketnotifications, cephbuckettopics, cephobjectrealms, cephobjectzonegroups, cephobjectzones]
     verbs: [list]
+  # claims for buckets. patch: the finalizer, and the name of the bucket
+  - apiGroups: [objectbucket.io]
+    resources: [objectbucketclaims]
+    verbs: [get, list, patch, watch]
+  - apiGroups: [objectbucket.io]
+    resources: [objectbuckets]
+    verbs: [create, delete, get, list, patch, watch]
+  - apiGroups: [objectbucket.io]
+    resources: [objectbucketclaims/status, objectbuckets/status]
+    verbs: [patch]
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses]
+    verbs: [get, list, watch]
   # The finalizer of a cluster's identity. Who deletes a whole namespace deletes the operator's Role there, too; without this, the namespace would
   # never go.
   - apiGroups: [""]
@@ -120,6 +128,17 @@ rules:
     resources: [configmaps]
     resourceNames: [rook-ceph-mon-endpoints]
     verbs: [get, patch]
+---
+# For namespaces with ObjectBucketClaims or CephObjectStoreUsers, and without a CephCluster. It has no effect until it is bound, as in
+# bucket-claims.yaml. With it, the operator can neither list nor delete Secrets.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: rook-ceph-object-bucket
+rules:
+  - apiGroups: [""]
+    resources: [configmaps, events, secrets]
+    verbs: [create, get, patch]
 ---
 # The operator's permissions in a namespace with a CephCluster. Each such namespace needs this Role, its binding and the service accounts above.
 # second-cluster.yaml contains them for a second namespace; the operator prints them for any other one:
@@ -173,6 +192,8 @@ rules:
         cephnfses/finalizers,
         cephnvmeofgateways/finalizers,
         cephobjectstores/finalizers,
+        cephobjectstoreaccounts/finalizers,
+        cephobjectstoreusers/finalizers,
         cephrbdmirrors/finalizers,
       ]
     verbs: [update]

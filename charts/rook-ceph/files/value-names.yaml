@@ -17,6 +17,8 @@ containerSecurityContext: {}
 currentNamespaceOnly: {}
 logLevel: {}
 rbacEnable: {}
+bucketClaimNamespaces: {}
+obcAllowAdditionalConfigFields: {}
 hostpathRequiresPrivileged: {}
 discoveryDaemonInterval: {}
 useOperatorHostNetwork: {}

@@ -2,6 +2,7 @@
 {{- /* The operator reads changes of these settings while it runs. */}}
 {{- $settings := dict
   "ROOK_LOG_LEVEL" (.Values.logLevel | default .defaults.logLevel)
+  "ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS" (.Values.obcAllowAdditionalConfigFields | default .defaults.obcAllowAdditionalConfigFields)
   "ROOK_DISCOVER_DEVICES_INTERVAL" (.Values.discoveryDaemonInterval | default .defaults.discoveryDaemonInterval) }}
 {{- /* These have no effect. The operator's log says what happens instead: Argo CD and Flux do not show the notes after the installation. */}}
 {{- range $name, $key := dict
@@ -14,7 +15,6 @@
   "enableOBCWatchOperatorNamespace" "ROOK_OBC_WATCH_OPERATOR_NAMESPACE"
   "enforceHostNetwork" "ROOK_ENFORCE_HOST_NETWORK"
   "monRunAsRoot" "ROOK_CEPH_MON_RUN_AS_ROOT"
-  "obcAllowAdditionalConfigFields" "ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS"
   "obcProvisionerNamePrefix" "ROOK_OBC_PROVISIONER_NAME_PREFIX"
   "operatorMetricsBindAddress" "ROOK_OPERATOR_METRICS_BIND_ADDRESS"
   "revisionHistoryLimit" "ROOK_REVISION_HISTORY_LIMIT" }}

@@ -81,7 +81,8 @@ export type Progress =
   | { readonly type: "connecting"; readonly namespace: string }
   | { readonly type: "planning"; readonly restarts: number; readonly questions: number };
 
-export interface PlanOptions extends Pick<OperatorDependencies, "operatorNamespace" | "deviceIntervalMs" | "hostAccess" | "random"> {
+export interface PlanOptions
+  extends Pick<OperatorDependencies, "operatorNamespace" | "deviceIntervalMs" | "hostAccess" | "claimFields" | "random"> {
   /** Reads the real cluster. Nothing else of it is used. */
   readonly kube: KubeReader;
   readonly connector: CephConnector;
@@ -205,15 +206,18 @@ async function listIfServed(kube: KubeReader, kind: Kind, homes: readonly string
 
 /** Clients that record instead of writing. */
 function dependenciesFor(
-  { kube: live, operatorNamespace, deviceIntervalMs, hostAccess, random }: PlanOptions,
+  { kube: live, operatorNamespace, deviceIntervalMs, hostAccess, claimFields, random }: PlanOptions,
   store: KubeStore,
   { copied, clock, connector }: Pick<OperatorDependencies, "clock" | "connector"> & { readonly copied: ReadonlySet<string> },
 ): OperatorDependencies {
   const real = readOnce(live);
   const copy = createFakeKube({ store, share: true, fieldManager });
   const isCopied = ({ apiVersion, plural }: Kind) => copied.has(`${apiVersion}/${plural}`);
+  // only those in the namespaces of clusters are copied
+  const isOfApplication = async ({ kind }: Kind, namespace = "") =>
+    ["Secret", "ConfigMap"].includes(kind) && (await copy.list(CephCluster, { namespace })).length === 0;
   const reader: KubeReader = {
-    get: (kind, key) => (isCopied(kind) ? copy : real).get(kind, key),
+    get: async (kind, key) => (isCopied(kind) && !(await isOfApplication(kind, key.namespace)) ? copy : real).get(kind, key),
     list: (kind, selection) => (isCopied(kind) ? copy : real).list(kind, selection),
   };
   const kube = { ...copy, ...reader };
@@ -231,6 +235,7 @@ function dependenciesFor(
       operatorNamespace,
       deviceIntervalMs,
       hostAccess,
+      claimFields,
     },
     hasCsi: () => Promise.resolve(copied.has(`${CephConnection.apiVersion}/${CephConnection.plural}`)),
     events: { record: () => {} },

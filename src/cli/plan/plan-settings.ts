@@ -40,8 +40,8 @@ export async function settingsWarnings(read: (config: Values) => Settings, kube:
   const valid = (values: Values) =>
     Object.entries(values).filter(([key, value]) => actingKeys.includes(key) && !whyInvalid(read, key, value));
   const planned = (more: Values) => {
-    const { watchNamespace, deviceIntervalMs, hostAccess } = read({ ...more, ...Object.fromEntries(valid(config)) });
-    return { watchNamespace, deviceIntervalMs, hostAccess };
+    const { watchNamespace, deviceIntervalMs, hostAccess, claimFields } = read({ ...more, ...Object.fromEntries(valid(config)) });
+    return { watchNamespace, deviceIntervalMs, hostAccess, claimFields };
   };
   const unused = valid(variables).filter(([key, value]) => !isDeepStrictEqual(planned({ [key]: value }), planned({})));
   const inDeployment = `Deployment ${namespace}/${operatorName}`;

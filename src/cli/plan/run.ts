@@ -44,6 +44,7 @@ export async function runPlan(
         onProgress: progressTo(errors),
         ...{ kube, connector, now: clock.now(), random: (count) => randomBytes(count), namespace: settings.watchNamespace },
         ...{ operatorNamespace: settings.namespace, deviceIntervalMs: settings.deviceIntervalMs, hostAccess: settings.hostAccess },
+        claimFields: settings.claimFields,
       });
       const plan = { ...made, warnings: [...(await settingsWarnings(read, kube)), ...made.warnings] };
       output.write(format === "json" ? `${JSON.stringify(plan, null, 2)}\n` : explainPlan(plan));

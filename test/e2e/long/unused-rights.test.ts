@@ -12,13 +12,15 @@ const unused: ReadonlyMap<string, string> = new Map([
   ["create pods", "only for a dry run of an apply, which the audit log records as a patch"],
   ["get services", "while a namespace cannot be followed, what is applied is compared with what the API server has"],
   ["get events", "an event that an operator before this one has written is counted on"],
-  ...operatorKinds.map(
-    ({ kind }) =>
-      [
-        `update ceph.rook.io/${kind.plural}/finalizers`,
-        "an admission plug-in asks for it that the test cluster has not switched on",
-      ] as const,
-  ),
+  ...operatorKinds
+    .filter(({ kind }) => kind.apiVersion === "ceph.rook.io/v1")
+    .map(
+      ({ kind }) =>
+        [
+          `update ceph.rook.io/${kind.plural}/finalizers`,
+          "an admission plug-in asks for it that the test cluster has not switched on",
+        ] as const,
+    ),
 ]);
 
 interface Role extends KubeObject {

@@ -9,10 +9,13 @@ import { fixture as ofCephBlockPoolRadosNamespace } from "../ceph-block-pool-rad
 import { fixture as ofCephFilesystem } from "../ceph-filesystem/fixture.ts";
 import { fixture as ofCephFilesystemSubVolumeGroup } from "../ceph-filesystem-subvolume-group/fixture.ts";
 import { fixture as ofCephObjectStore } from "../ceph-object-store/fixture.ts";
+import { fixture as ofCephObjectStoreAccount } from "../ceph-object-store-account/fixture.ts";
+import { fixture as ofCephObjectStoreUser } from "../ceph-object-store-user/fixture.ts";
 import { fixture as ofCephNFS } from "../ceph-nfs/fixture.ts";
 import { fixture as ofCephRBDMirror } from "../ceph-rbd-mirror/fixture.ts";
 import { fixture as ofCephFilesystemMirror } from "../ceph-filesystem-mirror/fixture.ts";
 import { fixture as ofCephNVMeOFGateway } from "../ceph-nvmeof-gateway/fixture.ts";
+import { fixture as ofObjectBucketClaim } from "../object-bucket-claim/fixture.ts";
 
 export const all = [
   ofCephCluster,
@@ -22,8 +25,11 @@ export const all = [
   ofCephFilesystem,
   ofCephFilesystemSubVolumeGroup,
   ofCephObjectStore,
+  ofCephObjectStoreAccount,
+  ofCephObjectStoreUser,
   ofCephNFS,
   ofCephRBDMirror,
   ofCephFilesystemMirror,
   ofCephNVMeOFGateway,
+  ofObjectBucketClaim,
 ] as const;

@@ -9,10 +9,13 @@ import { promises as ofCephBlockPoolRadosNamespace } from "../ceph-block-pool-ra
 import { promises as ofCephFilesystem } from "../ceph-filesystem/ready-promises.ts";
 import { promises as ofCephFilesystemSubVolumeGroup } from "../ceph-filesystem-subvolume-group/ready-promises.ts";
 import { promises as ofCephObjectStore } from "../ceph-object-store/ready-promises.ts";
+import { promises as ofCephObjectStoreAccount } from "../ceph-object-store-account/ready-promises.ts";
+import { promises as ofCephObjectStoreUser } from "../ceph-object-store-user/ready-promises.ts";
 import { promises as ofCephNFS } from "../ceph-nfs/ready-promises.ts";
 import { promises as ofCephRBDMirror } from "../ceph-rbd-mirror/ready-promises.ts";
 import { promises as ofCephFilesystemMirror } from "../ceph-filesystem-mirror/ready-promises.ts";
 import { promises as ofCephNVMeOFGateway } from "../ceph-nvmeof-gateway/ready-promises.ts";
+import { promises as ofObjectBucketClaim } from "../object-bucket-claim/ready-promises.ts";
 
 export const all = [
   ofCephCluster,
@@ -22,8 +25,11 @@ export const all = [
   ofCephFilesystem,
   ofCephFilesystemSubVolumeGroup,
   ofCephObjectStore,
+  ofCephObjectStoreAccount,
+  ofCephObjectStoreUser,
   ofCephNFS,
   ofCephRBDMirror,
   ofCephFilesystemMirror,
   ofCephNVMeOFGateway,
+  ofObjectBucketClaim,
 ] as const;

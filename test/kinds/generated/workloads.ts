@@ -8,10 +8,13 @@ import { workloads as ofCephBlockPoolRadosNamespace } from "../ceph-block-pool-r
 import { workloads as ofCephFilesystem } from "../ceph-filesystem/workloads.ts";
 import { workloads as ofCephFilesystemSubVolumeGroup } from "../ceph-filesystem-subvolume-group/workloads.ts";
 import { workloads as ofCephObjectStore } from "../ceph-object-store/workloads.ts";
+import { workloads as ofCephObjectStoreAccount } from "../ceph-object-store-account/workloads.ts";
+import { workloads as ofCephObjectStoreUser } from "../ceph-object-store-user/workloads.ts";
 import { workloads as ofCephNFS } from "../ceph-nfs/workloads.ts";
 import { workloads as ofCephRBDMirror } from "../ceph-rbd-mirror/workloads.ts";
 import { workloads as ofCephFilesystemMirror } from "../ceph-filesystem-mirror/workloads.ts";
 import { workloads as ofCephNVMeOFGateway } from "../ceph-nvmeof-gateway/workloads.ts";
+import { workloads as ofObjectBucketClaim } from "../object-bucket-claim/workloads.ts";
 
 export const all = [
   ofCephClient,
@@ -20,8 +23,11 @@ export const all = [
   ofCephFilesystem,
   ofCephFilesystemSubVolumeGroup,
   ofCephObjectStore,
+  ofCephObjectStoreAccount,
+  ofCephObjectStoreUser,
   ofCephNFS,
   ofCephRBDMirror,
   ofCephFilesystemMirror,
   ofCephNVMeOFGateway,
+  ofObjectBucketClaim,
 ] as const;

@@ -16,15 +16,16 @@ export interface CallQueue {
   readonly finish: () => Promise<void>;
 }
 
-/** `onDone` is called after each call. */
-export function createCallQueue(clock: VirtualClock, onDone: () => void): CallQueue {
+/** `onChange` is called after each call that has changed the result of `state`. */
+export function createCallQueue(clock: VirtualClock, state: () => string, onChange: () => void): CallQueue {
   const waiting: (() => Promise<void>)[] = [];
   return {
     add: (act) => new Promise((resolve, reject) => void waiting.push(() => Promise.resolve().then(act).then(resolve, reject))),
     finish: async () => {
       for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+        const before = state();
         await next();
-        onDone();
+        if (state() !== before) onChange();
         await clock.turn();
       }
     },

@@ -59,11 +59,8 @@ export function createWorld<Service>(scenario: Omit<Scenario<Service>, "workload
       testbed.violated(`the invariant failed: ${messageOf(error)}`);
     }
   };
-  let known = jsonOf(service);
-  const calls = createCallQueue(clock, () => {
-    const before = known;
-    known = jsonOf(service);
-    if (known === before) return;
+  const state = () => jsonOf(service);
+  const calls = createCallQueue(clock, state, () => {
     testbed.changed();
     changed("modified service");
   });

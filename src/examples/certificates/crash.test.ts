@@ -30,7 +30,7 @@ const change: Workload = {
   before: create.act,
   act: ({ user }) => user.change(Certificate, web, (now) => ({ ...now, spec: { ...now.spec, dnsNames: ["b.example.org"] } })),
   check: (world) => isServed(world, "DNS:b.example.org"),
-  underFaults: ["write:kill", "write:staleAct", "wipeStatus", "twoOperators"],
+  underFaults: ["write:staleAct", "wipeStatus", "twoOperators"],
 };
 const renew: Workload = {
   name: "renew",

@@ -1,4 +1,4 @@
-import type { Job } from "jackdaw/kube";
+import { escapeReferences, type Job } from "jackdaw/kube";
 import type { Draft } from "jackdaw/runtime";
 import type { Build } from "./kinds.ts";
 
@@ -13,7 +13,7 @@ export function buildJob(name: string, { repository, revision, image, insecure }
   const values = { REPOSITORY: repository, REVISION: revision, IMAGE: image, TLS_VERIFY: String(!insecure) };
   const settings = { STORAGE_DRIVER: "vfs", BUILDAH_ISOLATION: "chroot" };
   // the values reach the shell as variables, so that it does not interpret them
-  const env = Object.entries({ ...values, ...settings }).map(([variable, value]) => ({ name: variable, value }));
+  const env = Object.entries({ ...values, ...settings }).map(([variable, value]) => ({ name: variable, value: escapeReferences(value) }));
   const common = { env, volumeMounts: [{ name: "source", mountPath: "/source" }] };
   const spec = {
     restartPolicy: "Never",

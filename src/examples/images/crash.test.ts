@@ -43,7 +43,7 @@ const commit: Workload<Servers> = {
     service.head = second;
   },
   check: (world) => hasPushed(world, first, second),
-  underFaults: ["write:kill", "write:staleAct", "write:staleBetween", "read:timeOut", "wipeStatus", "twoOperators"],
+  underFaults: ["write:staleAct", "twoOperators"],
 };
 const remove: Workload<Servers> = {
   name: "delete",

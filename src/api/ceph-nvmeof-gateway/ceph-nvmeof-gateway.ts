@@ -17,8 +17,10 @@ export const CephNVMeOFGateway = defineKind<CephNVMeOFGateway>({
   namespaced: true,
 });
 
-/** The pool in which gateways store their subsystems. A CephBlockPool creates it. */
-export const nvmeofPool = ".nvmeof";
+/** The pool in which the gateways store their subsystems. A CephBlockPool creates it. */
+export function poolOf({ spec }: CephNVMeOFGateway): string {
+  return spec.pool ?? ".nvmeof";
+}
 
 /** The label `app` of the gateways, and the beginning of the names of their objects. */
 export const nvmeofApp = "rook-ceph-nvmeof";

@@ -1,6 +1,6 @@
 import { countProblems, podSettingsProblems, serviceNameProblems } from "../shared/daemon-problems.ts";
 import type { SpecProblem } from "../shared/spec-problem.ts";
-import { type CephNVMeOFGateway, nvmeofApp, portsOf } from "./ceph-nvmeof-gateway.ts";
+import { type CephNVMeOFGateway, nvmeofApp, poolOf, portsOf } from "./ceph-nvmeof-gateway.ts";
 
 const isName = (text: string) => /^[\w.-]+$/.test(text);
 
@@ -12,7 +12,8 @@ export function nvmeofProblems(object: CephNVMeOFGateway): SpecProblem[] {
     ...countProblems("instances", instances),
     ...podSettingsProblems("", object.spec),
   ];
-  if (!isName(group)) problems.push({ field: "group", value: group, message: "use only letters, digits and _ . -" });
+  for (const [field, value] of Object.entries({ group, pool: poolOf(object) }))
+    if (!isName(value)) problems.push({ field, value, message: "use only letters, digits and _ . -" });
   if (new Set(Object.values(portsOf(object))).size < 4)
     problems.push({
       field: "ports",

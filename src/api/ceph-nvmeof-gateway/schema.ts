@@ -2,7 +2,7 @@ import { z } from "zod";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
 import { probeSettings } from "../shared/common.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
-import { acts, flag, port } from "../shared/fields.ts";
+import { acts, flag, port, rules } from "../shared/fields.ts";
 import { fixed } from "../shared/fixed.ts";
 import { keptStatusFields } from "../shared/kept-status-schema.ts";
 import { podSettingsFields } from "../shared/pod-settings-schema.ts";
@@ -14,6 +14,7 @@ export const nvmeofSpec = z
   .object({
     instances: z.int().meta({ minimum: 1 }).describe("Number of gateways. Each has its own Service.").meta(acts("fixed")),
     group: fixed("group", { minLength: 1 }).describe("Name of the group of gateways, which serve the same subsystems.").meta(acts("fixed")),
+    pool: z.string().min(1).describe("Pool for the state of the gateways. Defaults to `.nvmeof`.").optional().meta(acts("fixed")),
     image: z
       .string()
       .min(1)
@@ -46,6 +47,12 @@ export const nvmeofSpec = z
       .meta(acts("reset")),
     livenessProbe: probeSettings.describe("Liveness probe of the gateways.").optional().meta(acts("reset")),
   })
+  .meta(
+    rules({
+      rule: "(has(self.pool) ? self.pool : '') == (has(oldSelf.pool) ? oldSelf.pool : '')",
+      message: "pool cannot be changed, because it contains the subsystems",
+    }),
+  )
   .describe("Desired state of the gateways.");
 
 /** The status of a CephNVMeOFGateway; only the operator writes it. */

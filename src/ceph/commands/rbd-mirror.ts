@@ -74,7 +74,9 @@ export async function setRemoteNamespace(ceph: Ceph, place: RbdPlace, remote: st
  * answer; `ENOENT` if it has no pool of this name.
  */
 export async function importMirrorPeer(ceph: Ceph, pool: string, token: string, direction: "rx-only" | "rx-tx"): Promise<void> {
-  await ceph.command({ prefix: "rbd mirror peer import", pool, namespace: "", direction }, { target: "client", input: token });
+  // other commands of clients wait for this one, within their own longer limit
+  const options = { target: "client", input: token, timeoutMs: 10_000 } as const;
+  await ceph.command({ prefix: "rbd mirror peer import", pool, namespace: "", direction }, options);
 }
 
 /** Replaces the addresses and the key of a peer, without asking the peer. */

@@ -62,8 +62,9 @@ async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus>>
   let info = await mirrorInfo(ceph, place);
   const isElsewhere = (info.remote_namespace ?? place.namespace) !== remote;
   if (info.mode !== mode || isElsewhere) {
+    const fact = { type: "poolNotMirrored", pool: place.pool } as const;
     if ((await mirrorInfo(ceph, { ...place, namespace: "" })).mode === "disabled")
-      return { outcome: (enabled === true ? mirroringWaits : mirroringRefused)({ type: "poolNotMirrored", pool: place.pool }) };
+      return { outcome: enabled === true ? mirroringWaits(fact, 5000) : mirroringRefused(fact) };
     const refusal = isElsewhere ? await moveRemote(world, act, info, remote) : undefined;
     if (refusal !== undefined) return { outcome: refusal };
     await setMirrorMode(ceph, place, mode);

@@ -2,6 +2,7 @@ import { expect, test } from "@jest/globals";
 import { smallNfsPool } from "../../../test/kinds/ceph-nfs/fixture.ts";
 import { createScene } from "../../../test/support/kind-scene.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephNFS } from "../../api/ceph-nfs/ceph-nfs.ts";
 import { nfsProblems } from "../../api/ceph-nfs/problems.ts";
 import { Deployment } from "../../kube/index.ts";
@@ -61,4 +62,22 @@ test("takes no server of a CephNFS with a longer name, and none with the label d
   expect((await world.names(Deployment)).filter((name) => name.includes("nfs"))).toEqual(
     ["a", "b-a", "c"].map((id) => `rook-ceph-nfs-share-${id}`),
   );
+});
+
+test("a server restarts with a new key when the CephCluster rotates the keys of daemons", async () => {
+  const { world, put, ready, get } = await createScene();
+  await world.kube.create(CephBlockPool, smallNfsPool);
+  await put(CephNFS, "share", { server });
+  const observe = async () => ({
+    key: world.ceph.state()?.entities.get("client.nfs-ganesha.share.a")?.key,
+    template: (await get(Deployment, "rook-ceph-nfs-share-a"))?.spec?.template,
+  });
+  const before = await observe();
+
+  const security = { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } };
+  await world.kube.mergePatch(CephCluster, { namespace: "rook-ceph", name: "rook-ceph" }, { spec: { security } });
+
+  expect(await ready(CephNFS, "share")).toMatchObject({ status: "True" });
+  expect((await observe()).key).not.toBe(before.key);
+  expect((await observe()).template).not.toEqual(before.template);
 });

@@ -1,8 +1,7 @@
-import { nvmeofPool } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
-
 /** What keeps the operator from creating gateways. */
 export type NvmeofFact =
-  | { readonly type: "poolMissing" | "cephTooOld" | "noImage" }
+  | { readonly type: "cephTooOld" | "noImage" }
+  | { readonly type: "poolMissing"; readonly pool: string }
   | { readonly type: "noConfig"; readonly configMap: string }
   | { readonly type: "badConfig"; readonly configMap: string; readonly line: number };
 
@@ -10,7 +9,7 @@ export type NvmeofFact =
 export function explainNvmeof(fact: NvmeofFact): string {
   switch (fact.type) {
     case "poolMissing":
-      return `Pool ${nvmeofPool} does not exist in Ceph; create a CephBlockPool with name: ${nvmeofPool}`;
+      return `Pool ${fact.pool} does not exist in Ceph; create a CephBlockPool for it`;
     case "cephTooOld":
       return "The mons do not know NVMe-oF gateways; they need Ceph 20 or later";
     case "noImage":

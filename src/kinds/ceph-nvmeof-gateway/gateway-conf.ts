@@ -1,4 +1,4 @@
-import { type CephNVMeOFGateway, nvmeofPool, portsOf } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
+import { type CephNVMeOFGateway, poolOf, portsOf } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
 import { gatewayName } from "./daemon-type.ts";
 
 /** Options by section. */
@@ -54,7 +54,7 @@ export function gatewayConf(object: CephNVMeOFGateway, id: string, base = defaul
   const { group, nvmeofConfig = {} } = object.spec;
   const identity = {
     gateway: { name: gatewayName(id), group },
-    ceph: { id: `nvmeof.${id}`, pool: nvmeofPool, config_file: `${confFolder}/ceph.conf` },
+    ceph: { id: `nvmeof.${id}`, pool: poolOf(object), config_file: `${confFolder}/ceph.conf` },
   };
   const sections = Map.groupBy(
     [base, nvmeofConfig, identity].flatMap((layer: Sections) => Object.entries(layer)),

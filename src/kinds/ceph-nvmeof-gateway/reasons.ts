@@ -3,7 +3,10 @@ import { removalReasons } from "../../reconcile/remove-daemons.ts";
 
 /** Reasons of a CephNVMeOFGateway's conditions, in addition to those of every kind. */
 export const nvmeofReasons = {
-  PoolMissing: { meaning: "the pool `.nvmeof` does not exist in Ceph", helps: "create a CephBlockPool with `name: .nvmeof`" },
+  PoolMissing: {
+    meaning: "the pool of the gateways does not exist in Ceph",
+    helps: "create a CephBlockPool with the name in `pool`, or with `spec.name: .nvmeof`",
+  },
   CephTooOld: { meaning: "the mons do not know NVMe-oF gateways", helps: "update the CephCluster to Ceph 20 or later" },
   GatewayNotConfigured: {
     meaning: "neither the spec nor Ceph names an image, or the ConfigMap of `configMapRef` is missing or unreadable",

@@ -1,4 +1,4 @@
-import { type CephNVMeOFGateway, gatewaysOf, nvmeofPool } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
+import { type CephNVMeOFGateway, gatewaysOf, poolOf } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { createNvmeGateway, defaultGatewayImage, deleteNvmeGateway, nvmeGateways } from "../../ceph/commands/nvme-gateways.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
@@ -19,7 +19,7 @@ import type { NvmeofReason } from "./reasons.ts";
 
 type World = ChildWorld<CephNVMeOFGateway>;
 
-const groupOf = ({ object }: World) => ({ pool: nvmeofPool, group: object.spec.group });
+const groupOf = ({ object }: World) => ({ pool: poolOf(object), group: object.spec.group });
 
 /** Runs all steps in order: the group in Ceph, the image and the configuration, then the gateways with their Services. */
 export async function reconcileNvmeof(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephNVMeOFGateway>> {
@@ -56,8 +56,9 @@ async function knownGateways(world: World, { ceph }: Act): Promise<readonly stri
 async function observeGroup(world: World, act: Act): Promise<StepOutcome<NvmeofReason> | StepResult<readonly string[]>> {
   const found = await knownGateways(world, act);
   if (found === undefined) return blocked("CephTooOld", explainNvmeof({ type: "cephTooOld" }));
-  const hasPool = (await poolDetails(act.ceph)).some(({ pool_name }) => pool_name === nvmeofPool);
-  return hasPool ? { outcome: done, found } : waiting("PoolMissing", explainNvmeof({ type: "poolMissing" }), 5000);
+  const pool = poolOf(world.object);
+  const hasPool = (await poolDetails(act.ceph)).some(({ pool_name }) => pool_name === pool);
+  return hasPool ? { outcome: done, found } : waiting("PoolMissing", explainNvmeof({ type: "poolMissing", pool }), 5000);
 }
 
 async function readInputs(

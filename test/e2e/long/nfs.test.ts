@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { Service } from "../../../src/kube/index.ts";
+import type { Deployment, Service } from "../../../src/kube/index.ts";
 import { ceph, createCephCluster, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";
 import { applyCeph, deleteCeph, whenReady } from "../support/child-objects.ts";
 import { eventually } from "../support/eventually.ts";
@@ -91,6 +91,29 @@ describe("a CephNFS on one node", () => {
       "/etc/krb5.conf.rook/realm.conf",
     ]);
     expect(written).toMatch(/Domain = example.com\n.*EXAMPLE.COM/s);
+  });
+
+  test("takes over a Deployment with Rook's strategy and containers", async () => {
+    const name = "rook-ceph-nfs-my-nfs-a";
+    const { metadata, spec } = await getObject<Deployment>(namespace, "deployment", name);
+    const containers = [{ name: "dbus-daemon", image: await testCluster.cephImage(), command: ["sleep", "inf"] }];
+    const template = { metadata: spec?.template.metadata, spec: { containers, terminationGracePeriodSeconds: 1 } };
+    const ofRook = {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { namespace, name, labels: { ...metadata.labels, "rook-version": "v1.20.6" }, ownerReferences: metadata.ownerReferences },
+      spec: { selector: spec?.selector, template },
+    };
+    await kubectl(["replace", "--field-manager=rook", "-f", "-"], { input: JSON.stringify(ofRook) });
+
+    await eventually("it is the operator's", async () => {
+      const taken = await getObject<Deployment>(namespace, "deployment", name);
+      expect([taken.spec?.strategy, taken.spec?.template.spec?.containers.map((each) => each.name)]).toEqual([
+        { type: "Recreate" },
+        ["nfs-ganesha"],
+      ]);
+    });
+    await whenReady(namespace, "cephnfs", "my-nfs");
   });
 
   test("leaves only its exports when it is deleted", async () => {

@@ -134,7 +134,7 @@ export const fieldTables = {
     acting: ["placement", "resources", "annotations", "labels", "priorityClassName"],
   },
   CephNVMeOFGateway: {
-    acting: ["instances", "group", "image", "configMapRef", "nvmeofConfig", "placement", "resources", "annotations", "labels",
+    acting: ["instances", "group", "pool", "image", "configMapRef", "nvmeofConfig", "placement", "resources", "annotations", "labels",
       "priorityClassName", "hostNetwork", "ports", "livenessProbe"],
   },
   ObjectBucketClaim: {

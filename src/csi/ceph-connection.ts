@@ -10,7 +10,7 @@ export interface CephConnection extends KubeObject {
     readonly monitors: readonly string[];
     /** Set: volumes read from the OSD that is nearest by these node labels; at least one. */
     readonly readAffinity?: { readonly crushLocationLabels: readonly string[] };
-    /** Depends on the cluster's CephRBDMirror, which this operator does not reconcile. */
+    /** The number of daemons of the cluster's CephRBDMirror. */
     readonly rbdMirrorDaemonCount?: number;
   };
 }

@@ -40,6 +40,8 @@ function sayValue(own: SimState | undefined, others: readonly SimState[]): (fiel
     const keyring = parseKeyring(plain);
     if (keyring.length > 0) return keyring.map(({ entity, key }) => `${entity} with ${sayKey(key, entity)}`).join(", ");
     if (cephxKeyType(plain) !== undefined) return sayKey(plain);
+    // the bootstrap token of mirroring
+    if (field === "token" && plain.startsWith("eyJ")) return atob(plain).replace(/(?<="key":")[^"]+/, (key) => sayKey(key));
     if (field !== "password") return sayS3Key(own, plain) ?? plain;
     const user = [...(own?.dashboardUsers ?? [])].find(([, password]) => password === plain)?.[0];
     return user === undefined ? "<a password that the dashboard does not know>" : `<the password of ${user}>`;

@@ -9766,6 +9766,9 @@ spec:
               required:
                 - instances
                 - group
+              x-kubernetes-validations:
+                - rule: "(has(self.pool) ? self.pool : '') == (has(oldSelf.pool) ? oldSelf.pool : '')"
+                  message: pool cannot be changed, because it contains the subsystems
               properties:
                 instances:
                   type: integer
@@ -9778,6 +9781,10 @@ spec:
                   x-kubernetes-validations:
                     - rule: self == oldSelf
                       message: group cannot be changed
+                pool:
+                  type: string
+                  description: Pool for the state of the gateways. Defaults to `.nvmeof`.
+                  minLength: 1
                 image:
                   type: string
                   description: Image of the gateways. Defaults to Ceph's option mgr/cephadm/container_image_nvmeof.

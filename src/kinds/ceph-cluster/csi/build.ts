@@ -26,20 +26,23 @@ export interface ConnectionFacts {
   readonly versions: readonly CephVersion[] | undefined;
   /** The existing object. */
   readonly found: CephConnection | undefined;
+  /** The number of rbd-mirror daemons; none if absent. */
+  readonly mirrors?: number;
 }
 
-/** The spec of the cluster's CephConnection. It keeps the number of mirror daemons, which depends on a kind that Rook reconciles. */
-export function connectionSpec({ spec }: BuildContext, { mons, versions, found }: ConnectionFacts): CephConnection["spec"] {
+/** The spec of the cluster's CephConnection. Without mirror daemons it keeps their last number, which then has no effect. */
+export function connectionSpec({ spec }: BuildContext, { mons, versions, found, mirrors }: ConnectionFacts): CephConnection["spec"] {
   // while old clients remain, mons also listen on the older port, but new volumes are mounted with msgr2
   const monitors = mons.map(({ address, port }) => hostPort(address, spec.network.requiresMsgr2 && port === msgr1Port ? msgr2Port : port));
   const known = found?.spec;
   const { enabled, labels } = spec.csi.readAffinity;
   const wanted = enabled ? { crushLocationLabels: labels.length === 0 ? locationLabels : labels } : undefined;
   const readAffinity = versions === undefined ? known?.readAffinity : versions.some(readsWrongData) ? undefined : wanted;
+  const rbdMirrorDaemonCount = mirrors || known?.rbdMirrorDaemonCount;
   return {
     monitors: known !== undefined && hasSame(known.monitors, monitors) ? known.monitors : monitors,
     ...(readAffinity === undefined ? {} : { readAffinity }),
-    ...(known?.rbdMirrorDaemonCount === undefined ? {} : { rbdMirrorDaemonCount: known.rbdMirrorDaemonCount }),
+    ...(rbdMirrorDaemonCount === undefined ? {} : { rbdMirrorDaemonCount }),
   };
 }
 

@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { CephRBDMirror } from "../../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
 import { CephConnection } from "../../../csi/ceph-connection.ts";
 import { ClientProfile } from "../../../csi/client-profile.ts";
 import { ConfigMap, CustomResourceDefinition, Secret, Service } from "../../../kube/kinds.ts";
@@ -165,6 +166,11 @@ describe("what a cluster has for CSI drivers", () => {
     expect((await secret("csi-rbd-node"))?.data).toEqual(data);
     expect(inCeph("client.csi-rbd-node")).toBeUndefined();
     expect(await connection()).toEqual({ monitors: await addresses(), rbdMirrorDaemonCount: 2 });
+
+    const mirror = { apiVersion: "ceph.rook.io/v1", kind: "CephRBDMirror", metadata: { namespace, name: "mirror" }, spec: { count: 3 } };
+    await world.kube.create(CephRBDMirror, mirror);
+    await world.settle();
+    expect(await connection()).toMatchObject({ rbdMirrorDaemonCount: 3 });
   });
 
   test("does not change a Secret of a user, and reports that", async () => {

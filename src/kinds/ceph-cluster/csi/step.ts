@@ -1,4 +1,5 @@
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { rbdMirrorApp } from "../../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
 import type { CephVersion } from "../../../ceph/ceph-version.ts";
 import { versionsOf } from "../../../ceph/daemons-at-version.ts";
 import { applyOwn } from "../../../csi/apply-own.ts";
@@ -81,13 +82,14 @@ export async function ensureExternalCsi(
 
 /** Ensures the CephConnection. Of one that a user created it updates only the addresses. False if Kubernetes does not have that kind. */
 async function ensureConnection(
-  { context }: World,
+  { context, deployments }: World,
   act: Act,
   { mons, versions }: { readonly mons: readonly ListedMon[]; readonly versions: readonly CephVersion[] | undefined },
 ): Promise<boolean> {
   const { namespace, clusterName, operatorNamespace } = context;
   const place = { owner: { kind: CephCluster, namespace, name: clusterName }, namespace: operatorNamespace, name: namespace };
-  const specOf = (found: CephConnection | undefined) => connectionSpec(context, { mons, versions, found });
+  const mirrors = deployments.reduce((sum, each) => sum + (appOf(each) === rbdMirrorApp ? (each.spec?.replicas ?? 1) : 0), 0);
+  const specOf = (found: CephConnection | undefined) => connectionSpec(context, { mons, versions, found, mirrors });
   const applied = await applyOwn(act, CephConnection, place, (found) => cephConnection(place, specOf(found)));
   if ("found" in applied) {
     const { uid, resourceVersion } = applied.found.metadata;

@@ -2,6 +2,7 @@ import type { StoreChange } from "../kube/cache/store.ts";
 import { ConfigurationError } from "../kube/credentials/configuration-error.ts";
 import type { Logger } from "../kube/logger.ts";
 import type { Kind, KubeObject, ObjectKey } from "../kube/object.ts";
+import { isSameJson } from "../kube/objects/is-same-json.ts";
 import { keyOf, type Stored } from "../kube/stored.ts";
 import { type Controller, type ControllerOptions, createController } from "./controller.ts";
 import { type Declarations, readVerbs } from "./declarations.ts";
@@ -93,6 +94,7 @@ export function createControllerBuilder<T extends KubeObject>(
   const { declarations } = deps;
   const triggers: Trigger[] = [];
   const owns: Kind[] = [];
+  const writing = new Map<string, object>();
   let finalizer: PassDefinition<T>["finalizer"];
   const add = <W extends KubeObject>(trigger: Trigger, { when }: WatchSettings<W> = {}) => {
     declarations.watch(trigger.kind);
@@ -131,14 +133,27 @@ export function createControllerBuilder<T extends KubeObject>(
       declarations.allow(kind, ["patch"]);
       return builder;
     },
-    reconcile: (reconcile) => register(kind, settings, triggers, createObjectReconciler({ kind, owns, reconcile, finalizer }, deps), deps),
+    reconcile: (reconcile) =>
+      register(kind, settings, triggers, createObjectReconciler({ kind, owns, writing, reconcile, finalizer }, deps), deps),
     reconcileRequests: (reconciler) => {
       if (finalizer !== undefined) throw new ConfigurationError("finalize needs reconcile; reconcileRequests leaves finalizers to you.");
       return register(kind, settings, triggers, reconciler, deps);
     },
   };
   declarations.allow(kind, ["patch"], "status");
-  return add(triggerSelf(kind), settings);
+  return add(selfTrigger(kind, writing), settings);
+}
+
+/** Without the statuses that are being written, a pass that reports the time would trigger itself without end. */
+function selfTrigger(kind: Kind, writing: ReadonlyMap<string, object>): Trigger {
+  const trigger = triggerSelf(kind);
+  const isWritten = ({ metadata, status }: KubeObject & { status?: unknown }) =>
+    status !== undefined && isSameJson(writing.get(metadata.uid ?? ""), status);
+  return {
+    kind,
+    requestsFor: (change) =>
+      trigger.requestsFor(change.type === "modified" && isWritten(change.object) ? { ...change, isOwn: true } : change),
+  };
 }
 
 function register<T extends KubeObject>(

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import { z } from "zod";
-import { asStored, ConfigMap, CustomResourceDefinition, Event, KubeError, Lease, Node, Pod, Secret } from "../kube/index.ts";
+import { asStored, ConfigMap, CustomResourceDefinition, Event, type Kube, KubeError, Lease, Node, Pod, Secret } from "../kube/index.ts";
 import { createFakeKube, createVirtualClock } from "../simkube/index.ts";
 import {
   type ControllerManagerOptions,
@@ -156,6 +156,17 @@ describe("the status", () => {
     expect((await kube.get(Widget, key))?.status).toEqual({ url: "https://example.org", observedGeneration: 1, conditions: [ready] });
   });
 
+  test("triggers no pass if the watch reports it before the API server answers", async () => {
+    const { clock, kube } = await begin();
+    const mergePatch: Kube["mergePatch"] = (...given) => kube.mergePatch(...given).finally(() => clock.sleep(10));
+    const manager = createManager({ name: "slow", kube: { ...kube, mergePatch }, clock });
+    manager.controller(Widget).reconcile((_, { setStatus }) => setStatus({ url: String(clock.now()) }));
+    kube.clearWrites();
+    void manager.run(new AbortController().signal);
+    await clock.advance(1000);
+    expect(kube.writes()).toHaveLength(1);
+  });
+
   test("names the field of an invalid spec until it is corrected, and the reconciler never sees it", async () => {
     const { kube, manager, run, settle, count, ready } = await begin();
     await kube.mergePatch(Widget, key, { spec: { size: 2 } });
@@ -206,7 +217,7 @@ test("a finalizer is added before the first pass, and stays until the clean-up i
     .controller(Widget)
     .finalize("example.org/cleanup", (_, { setCondition }) => {
       setCondition({ type: "Ready", status: false, reason: isBusy ? "Busy" : "Deleted" });
-      return isBusy ? { requeueAfterMs: 700 } : {};
+      return isBusy ? { requeueAfterMs: 0 } : {};
     })
     .reconcile(({ metadata }) => void seen.push(...(metadata.finalizers ?? ["none"])));
   await run();

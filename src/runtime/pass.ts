@@ -7,7 +7,7 @@ import type { Kind, KubeObject } from "../kube/object.ts";
 import { isSameJson } from "../kube/objects/is-same-json.ts";
 import { keyOf, type Stored, type StoredKube } from "../kube/stored.ts";
 import { type Children, childrenOf } from "./children.ts";
-import { type Condition, setCondition } from "./conditions.ts";
+import { type Condition, type ConditionUpdate, setCondition } from "./conditions.ts";
 import type { EventNote, EventRecorder } from "./event-recorder.ts";
 import { hasFinalizer, withFinalizer, withoutFinalizer } from "./finalizers.ts";
 import { redactText } from "./log-value.ts";
@@ -76,6 +76,8 @@ export interface PassDependencies {
 export interface PassDefinition<T extends KubeObject> {
   readonly kind: Kind<T>;
   readonly owns: readonly Kind[];
+  /** The statuses that are being written, by UID: the watch may report one before the API server has answered. */
+  readonly writing: Map<string, object>;
   readonly reconcile: ReconcileFunction<T>;
   readonly finalizer?: { readonly name: string; readonly cleanUp: ReconcileFunction<T> } | undefined;
 }
@@ -88,7 +90,7 @@ const failureReasons: ReadonlySet<string | undefined> = new Set(["InvalidSpec", 
 /**
  * The `Reconciler` for a function of an object: it reads the object, handles the finalizer, and writes the status.
  *
- * @example const reconciler = (deps: PassDependencies) => createObjectReconciler({ kind: Widget, owns: [], reconcile: () => {} }, deps);
+ * @example const reconciler = (deps: PassDependencies) => createObjectReconciler({ kind: Widget, owns: [], writing: new Map(), reconcile: () => {} }, deps);
  */
 export function createObjectReconciler<T extends KubeObject>(definition: PassDefinition<T>, deps: PassDependencies): Reconciler {
   const { kind, finalizer } = definition;
@@ -106,7 +108,8 @@ export function createObjectReconciler<T extends KubeObject>(definition: PassDef
       if (finalizer === undefined || !hasFinalizer(object, finalizer.name)) return {};
       // the spec is not checked: an invalid one must not block the deletion
       const result = await run(object, finalizer.cleanUp);
-      if (result.requeueAfterMs !== undefined) return result;
+      // no delay would mean no further pass
+      if (result.requeueAfterMs !== undefined) return result.requeueAfterMs > 0 ? result : { requeueAfterMs: 1_000 };
       signal.throwIfAborted();
       // the status may have been written since
       const now = await kube.get(kind, keyOf(object));
@@ -126,16 +129,16 @@ function parsed<T extends KubeObject>(kind: Kind<T>, object: Stored<T>): Stored<
 async function runPass<T extends KubeObject>(
   object: Stored<T>,
   fn: ReconcileFunction<T>,
-  { kind, owns }: PassDefinition<T>,
+  { kind, owns, writing }: PassDefinition<T>,
   deps: PassDependencies & { readonly signal: AbortSignal },
 ): Promise<Result> {
   const { kube, live, events, clock, signal } = deps;
-  const { namespace, name, generation } = object.metadata;
+  const { namespace, name, uid, generation } = object.metadata;
   const log = deps.log.child({ kind: kind.kind, namespace, name });
   const within = (of: Kind) => (of.namespaced && namespace !== undefined ? { namespace } : {});
   const seen = (object as { status?: Status }).status;
   let status: Status = { ...seen };
-  let isReadySet = false;
+  const updates = new Map<string, ConditionUpdate>();
   const pass: Pass<T> = {
     ...childrenOf(object, { ...deps, kind, owns, log }),
     get: async (of, named) => {
@@ -148,9 +151,7 @@ async function runPass<T extends KubeObject>(
     },
     setCondition: ({ status: value, message, ...condition }) => {
       const word = typeof value === "string" ? value : value ? "True" : "False";
-      const update = { ...condition, message, status: word, observedGeneration: generation } as const;
-      status = { ...status, conditions: setCondition(status.conditions ?? [], update, clock.now()) };
-      if (condition.type === "Ready") isReadySet = true;
+      updates.set(condition.type, { ...condition, message, status: word, observedGeneration: generation });
     },
     record: (note) => events.record(object, note),
     kube,
@@ -160,9 +161,10 @@ async function runPass<T extends KubeObject>(
     signal,
   };
   const write = async (): Promise<void> => {
-    // as it would be sent, without undefined fields
-    const wanted = JSON.parse(JSON.stringify(status)) as Status;
-    if (!signal.aborted && !isSameJson(seen ?? {}, wanted)) await patchStatus(deps, kind as Kind, object, wanted);
+    const wanted = withConditions(status, updates.values(), clock.now());
+    if (signal.aborted || isSameJson(seen ?? {}, wanted)) return;
+    writing.set(uid, wanted);
+    await patchStatus(deps, kind as Kind, object, wanted).finally(() => writing.delete(uid));
   };
   let result: Result;
   try {
@@ -175,12 +177,19 @@ async function runPass<T extends KubeObject>(
     await write().catch((cause: unknown) => (error instanceof TerminalError ? Promise.reject(cause as Error) : undefined));
     throw error;
   }
-  if (isResource(kind)) status = { ...(isReadySet ? status : withoutFailure(status)), observedGeneration: generation };
+  if (isResource(kind)) status = { ...(updates.has("Ready") ? status : withoutFailure(status)), observedGeneration: generation };
   await write();
   return result;
 }
 
-/** What users are told of an error; undefined for one that a retry mends. */
+/** The status as it is sent, without undefined fields. */
+function withConditions(status: Status, updates: Iterable<ConditionUpdate>, now: number): Status {
+  let { conditions } = status;
+  for (const update of updates) conditions = setCondition(conditions ?? [], update, now);
+  return JSON.parse(JSON.stringify({ ...status, conditions })) as Status;
+}
+
+/** What users read about an error; undefined for one that a retry mends. */
 function failureOf(error: unknown): { reason: string; message: string } | undefined {
   if (isKubeError(error) && (error.transient || isKubeError(error, "conflict", "alreadyExists", "aborted"))) return undefined;
   const reason = error instanceof TerminalError ? error.reason : "ReconcileFailed";

@@ -6,7 +6,7 @@ export interface Request {
 
 /** The result of a successful pass. Empty: the next pass is triggered by a watch or the kind's timer. */
 export interface Result {
-  /** Reconcile again after this many milliseconds, for a change that no watch reports. */
+  /** Reconcile again after this many milliseconds, for a change that no watch reports. 0 or less asks for no pass. */
   readonly requeueAfterMs?: number;
 }
 

@@ -18,6 +18,7 @@ test.each<[string, z.ZodType, object]>([
   ["a pattern", z.string().regex(/^a\/b$/), { type: "string", pattern: "^a/b$" }],
   ["a pattern that Go lacks", z.string().regex(/^(?!kube-)/), { type: "string" }],
   ["a pattern with a flag", z.string().regex(/^web$/i), { type: "string" }],
+  ["several patterns", z.string().startsWith("a").endsWith("z"), { type: "string" }],
   ["a rule in CEL", z.int().meta({ "x-kubernetes-validations": [] }), { type: "integer", "x-kubernetes-validations": [] }],
 ])("the CRD describes %s", (_, field, wanted) => expect(schemaOf(field)).toEqual(wanted));
 

@@ -13,6 +13,13 @@ export interface Structural {
 /** Keywords of JSON Schema that the API server does not know. */
 const unknownKeywords: ReadonlySet<string> = new Set(["$schema", "propertyNames", "readOnly", "deprecated", "examples", "contentEncoding"]);
 
+/** The formats that mean the same to zod and to the API server. */
+const knownFormat = /^(int32|int64|float|double|byte|date|date-time|email|hostname|ipv4|ipv6|uuid)$/;
+
+function isKnown([keyword, value]: [string, unknown]): boolean {
+  return keyword === "format" ? knownFormat.test(String(value)) : !unknownKeywords.has(keyword);
+}
+
 /**
  * Converts a JSON Schema in the dialect of OpenAPI 3.0 into a structural schema, as the API server requires. Checks that it cannot make are
  * left out.
@@ -34,7 +41,7 @@ export function toStructural(schema: Structural, path: string): Structural {
     type,
     description,
     nullable,
-    ...Object.fromEntries(Object.entries(rest).filter(([keyword]) => !unknownKeywords.has(keyword))),
+    ...Object.fromEntries(Object.entries(rest).filter(isKnown)),
     pattern: typeof pattern === "string" ? patternForGo(pattern) : undefined,
     // the bounds of JavaScript's integers say nothing
     minimum: minimum === Number.MIN_SAFE_INTEGER ? undefined : minimum,
@@ -50,9 +57,10 @@ export function toStructural(schema: Structural, path: string): Structural {
 /** Replaces the two unions that Kubernetes can express: one of several constants, and a string or an integer. */
 function simplified(schema: Structural, path: string): Structural {
   if (schema["x-kubernetes-int-or-string"] === true) return schema;
-  const { anyOf, oneOf, ...rest } = schema;
+  // zod puts several patterns of a string into `allOf`
+  const { anyOf, oneOf, allOf, ...rest } = schema;
   const refuse = (what: string, remedy: string) => new ConfigurationError(`${path} is ${what}, which a CRD cannot describe; ${remedy}.`);
-  if (schema["$ref"] !== undefined || schema["allOf"] !== undefined)
+  if (schema["$ref"] !== undefined || (allOf !== undefined && schema.type !== "string"))
     throw refuse("a recursive type, an intersection or a schema with an id", "use a plain object");
   const options = (anyOf ?? oneOf) as Structural[] | undefined;
   if (options === undefined) return rest;

@@ -217,7 +217,7 @@ function structuralOf(schema: Schema, path: string): Structural {
 
 /** zod drops the flags of a pattern, so the API server would reject `WEB` for `/^web$/i`. */
 function withoutFlaggedPattern({ zodSchema, jsonSchema }: { zodSchema: ZodString; jsonSchema: Structural }): void {
-  if (zodSchema["_zod"]?.def?.checks?.some((each) => /[imsuv]/.test(each["_zod"]?.def?.pattern?.flags ?? ""))) delete jsonSchema["pattern"];
+  if (zodSchema["_zod"]?.def?.checks?.some((each) => /[^dgy]/.test(each["_zod"]?.def?.pattern?.flags ?? ""))) delete jsonSchema["pattern"];
 }
 
 /** The part of zod's definition of a string that has its patterns. */

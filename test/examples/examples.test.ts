@@ -1,0 +1,17 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "@jest/globals";
+import { measureShow } from "./measure.ts";
+import { filesOfPage } from "./page-files.ts";
+import { shows } from "./shows.ts";
+
+test.each(shows)("$name plays to its end, has at most 250 lines, and sends no request at rest", async (show) => {
+  const { lines, writes, atRest } = await measureShow(show);
+  expect(lines).toBeLessThanOrEqual(250);
+  expect(writes).toBeGreaterThan(0);
+  expect(atRest).toBe(0);
+});
+
+test.each(["curry.ts", "main.ts"])("the tutorial has the example's %s", (name) => {
+  const source = readFileSync(new URL(`../../src/examples/curry/${name}`, import.meta.url), "utf8");
+  expect(filesOfPage("docs/tutorial.md").get(name)).toBe(source.slice(source.indexOf("import")));
+});

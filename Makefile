@@ -73,6 +73,14 @@ recording: dist/main.mjs ## records `make demo` into docs/demo.svg, which README
 demo: dist/main.mjs ## runs the operator on a simulated cluster, with nothing but Node; ARGS="--nodes 100 --osds-per-node 10", ARGS=--once
 	@exec node dist/main.mjs demo $(ARGS)
 
+.PHONY: examples
+examples: install ## shows the four controllers of src/examples on an embedded cluster; ARGS=rollout shows one
+	@node test/support/bundle.mjs test/examples/run.ts build/examples.mjs && node --enable-source-maps build/examples.mjs $(ARGS)
+
+.PHONY: patterns
+patterns: install ## measures the lines and requests of the examples and of a CephCluster, on the simulated cluster
+	@node test/support/bundle.mjs test/examples/patterns.ts build/patterns.mjs && node --enable-source-maps build/patterns.mjs
+
 crash_sources = $(wildcard test/crash/*.ts test/crash/workloads/*.ts test/crash/releases/*.ts test/crash/*.mjs)
 # from the commit's code, so that a rebase or an edit of a page runs the same plans
 turn_of_commit = $(shell git rev-parse HEAD:src HEAD:test 2>/dev/null | cksum | cut -d' ' -f1)
@@ -135,6 +143,10 @@ bench: image ## measures bring-up, a restart and an idle operator on 3 nodes; pr
 .PHONY: bench-memory
 bench-memory: dist/main.mjs ## measures the operator's memory with 5,000 Pods, Secrets and ConfigMaps of other applications and without them, on a simulated API server
 	@node test/support/bundle.mjs test/bench/memory.ts build/memory.mjs && node --enable-source-maps build/memory.mjs
+
+.PHONY: bench-curry
+bench-curry: install ## measures start and memory of programs that cook the example's curry, with the current context or KUBECONFIG=…; ARGS="'node main.ts' ./other"
+	@node test/support/bundle.mjs test/bench/curry.ts build/bench-curry.mjs && node --enable-source-maps build/bench-curry.mjs $(ARGS)
 
 .PHONY: record-openapi
 record-openapi: cluster install ## records the schemas of the built-in kinds from a running API server (KUBECONFIG, or a test cluster that it starts)

@@ -18,6 +18,13 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/install.md": {
     "The package": "test/e2e/package.test.ts",
   },
+  "docs/tutorial.md": {
+    "Create the project": "test/e2e/long/examples-tutorial.test.ts",
+    "Run it": "test/e2e/long/examples-tutorial.test.ts",
+    "Test it": "test/e2e/long/examples-tutorial.test.ts",
+    "Deploy it": "test/e2e/long/examples-tutorial.test.ts",
+    "Remove it": "test/e2e/long/examples-tutorial.test.ts",
+  },
   "docs/charts.md": {
     "Helm charts": "test/e2e/charts.test.ts",
     Uninstall: "test/e2e/charts.test.ts",

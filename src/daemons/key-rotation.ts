@@ -122,14 +122,18 @@ export async function currentKey(
   { kube, live, ceph }: { readonly kube: Pick<KubeReader, "get">; readonly live: Pick<KubeReader, "get">; readonly ceph: Ceph },
   { entity, key, pending_key: pending }: AuthEntry,
   place: { readonly namespace: string; readonly name: string },
-  facts: RotationFacts,
+  given: RotationFacts,
 ): Promise<CurrentKey> {
+  // Rook creates no pending keys, so the status is then this operator's own
+  const facts = pending === undefined ? given : { ...given, inStatus: undefined };
   const { settings, rotation, deployments } = facts;
   if (settings.generation === 0) return { key, record: undefined };
   const cached = await kube.get(Secret, place);
-  const isTurn = isDue(rotation, recordFor(place.name, cached, facts)) && (await facts.isTurn());
-  // an outdated record would rotate the key twice
-  const secret = isTurn || keyIn(cached, entity) !== key ? await live.get(Secret, place) : cached;
+  const assumed = recordFor(place.name, cached, facts);
+  const isTurn = isDue(rotation, assumed) && (await facts.isTurn());
+  const isUnchanged = !isTurn && keyIn(cached, entity) === key && assumed?.keyGeneration === recordIn(cached)?.keyGeneration;
+  // an outdated Secret would rotate the key twice, or undo its rotation
+  const secret = isUnchanged ? cached : await live.get(Secret, place);
   const record = recordFor(place.name, secret, facts);
   const isWaiting = isDue(rotation, record);
   if (isWaiting && isTurn) return { key: await nextKey(ceph, entity, rotation), record: rotation.record };

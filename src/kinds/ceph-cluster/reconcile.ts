@@ -101,7 +101,8 @@ export async function reconcileCluster(
   await run("disruptionBudgets", (world) => ensureBudgets(world, act, { mons: placed }));
   const peer = await run("keys", (world) => rotatePeerKey(world, act, { versions }));
   const keys = await run("keys", (world) => Promise.resolve(checkGenerations(world, { identity, keyrings: keyrings.found, versions })));
-  await run("keys", (world) => ensureCiphers(world, act, { identity, rotation, isRotated: isDone(keys) && osdsAreDone }));
+  const isRotated = isDone(keys) && osdsAreDone;
+  await run("keys", (world) => ensureCiphers(world, act, { identity, rotation, isRotated, hasUsers: isDone(csi) && isDone(peer) }));
 
   const cephx = { ...keys.found, ...csi.found, ...peer.found };
   return { seen: seen(), steps: results(), identity, versions, osds: osds.found, cephx };

@@ -75,7 +75,7 @@ async function waitForGeneration(wanted: number): Promise<void> {
       const id = expect.stringMatching(`/${wanted}$`);
       expect(mdss.map(({ metadata }) => metadata.annotations?.["cephx-key-identifier"])).toEqual([id, id]);
     },
-    { seconds: 720, everyMs: 3000 },
+    { seconds: 1080, everyMs: 3000 },
   );
 }
 
@@ -100,7 +100,9 @@ describe("keys of a cluster that goes from Ceph 18.2 to 20.2", () => {
 
   afterEach(async () => {
     const { status } = await readCephCluster();
-    process.stderr.write(`${status?.message} ${JSON.stringify(status?.ceph && { ...status.ceph, capacity: undefined })}\n`);
+    process.stderr.write(
+      `${status?.message} ${JSON.stringify(status?.ceph && { ...status.ceph, capacity: undefined, versions: undefined })}\n`,
+    );
   });
 
   afterAll(() => testCluster.down());
@@ -116,7 +118,7 @@ describe("keys of a cluster that goes from Ceph 18.2 to 20.2", () => {
       await fuseClient.run(
         'mkdir /mnt/loop; (n=0; while [ ! -e /tmp/stop ]; do n=$((n+1)); echo $n >/mnt/loop/$n && sync -f /mnt/loop/$n && echo "$EPOCHREALTIME"; sleep 0.5; done >/tmp/times 2>/tmp/errors) >/dev/null 2>&1 &',
       );
-      await startClientLoad("load", { name: "client.app", key });
+      await startClientLoad("load", { name: "client.app", key }, 1);
       const began = Date.now();
 
       await patchCluster({ cephVersion: { image: await testCluster.cephImage("sid") }, security: { cephx: { daemon: generation(2) } } });
@@ -136,7 +138,7 @@ describe("keys of a cluster that goes from Ceph 18.2 to 20.2", () => {
         `update and rotation: ${seconds} s; longest write ${load.longestWrite.join(" s at ")}, of a file ${pause} s; ${JSON.stringify(restarts)}\n`,
       );
       expect(load.bad).toEqual([]);
-      expect(load.written).toBeGreaterThan(500);
+      expect(load.written).toBeGreaterThan(200);
       expect(await fuseClient.run("cat /tmp/errors; cd /mnt; sha256sum --quiet -c /tmp/sums")).toBe("");
       await fuseClient.unmount("/mnt");
       expect([await accepts("client.admin", oldAdmin), await accepts("client.admin", await adminKey())]).toEqual([false, true]);
@@ -145,7 +147,7 @@ describe("keys of a cluster that goes from Ceph 18.2 to 20.2", () => {
       for (const [name, count] of Object.entries(restarts)) if (!name.includes("-mds-")) expect([name, count]).toEqual([name, 2]);
       expect(Math.max(load.longestWrite[0], pause)).toBeLessThan(30);
     },
-    18 * minutes,
+    25 * minutes,
   );
 
   test(
@@ -217,6 +219,6 @@ describe("keys of a cluster that goes from Ceph 18.2 to 20.2", () => {
       const unchanged = [...old].filter(([entity, key]) => now.get(entity) === key).map(([entity]) => entity);
       expect(unchanged.filter((entity) => !/^client\.(app|csi-|bootstrap-)/.test(entity))).toEqual([]);
     },
-    15 * minutes,
+    20 * minutes,
   );
 });

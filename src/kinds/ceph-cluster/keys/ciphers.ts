@@ -31,15 +31,21 @@ interface CipherInputs {
   readonly rotation: Rotation | undefined;
   /** Whether the keys of the CephCluster's own daemons have the requested generation. */
   readonly isRotated: boolean;
+  /** Whether earlier steps have created their users. Ceph creates keys of a type only seconds after a step has allowed it. */
+  readonly hasUsers: boolean;
 }
 
 /**
  * Brings the key types of the monmap to their end after a rotation, and reports the keys that are in the way. The mons never stop accepting
  * a type that a key has, so neither the operator nor a client is locked out.
  */
-export async function ensureCiphers(world: World, act: Act, { identity, rotation, isRotated }: CipherInputs): Promise<StepResult<never>> {
+export async function ensureCiphers(
+  world: World,
+  act: Act,
+  { identity, rotation, isRotated, hasUsers }: CipherInputs,
+): Promise<StepResult<never>> {
   if (world.ceph === undefined || identity === undefined) return { outcome: done };
-  const { daemon, allowedCiphers } = world.context.spec.security.cephx;
+  const { daemon, rbdMirrorPeer, allowedCiphers } = world.context.spec.security.cephx;
   const raised = world.ceph.status.health.checks;
   const isRaised = (code: string) => raised[code]?.muted === false;
   const type = isRotated ? rotation?.type : undefined;
@@ -68,8 +74,8 @@ export async function ensureCiphers(world: World, act: Act, { identity, rotation
 
   const users = surplus === undefined ? [] : usersWith(surplus, entries);
   const hasOldTickets = surplus === "aes" && checks.ticketKeys in raised;
-  const isInUse = users.length > 0 || hasOldTickets || surplus === ciphers.preferred || surplus === ciphers.service;
-  if (surplus !== undefined && !isInUse) {
+  const isInUse = users.length > 0 || hasOldTickets || [ciphers.preferred, ciphers.service, rbdMirrorPeer.type].includes(surplus);
+  if (surplus !== undefined && !isInUse && hasUsers) {
     await allowCiphers(act.ceph, wanted);
     return { outcome: doneFor(tickMs) };
   }

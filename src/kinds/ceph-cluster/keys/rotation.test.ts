@@ -1,11 +1,17 @@
 import { describe, expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { CephBlockPool } from "../../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephClient } from "../../../api/ceph-client/ceph-client.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystemMirror } from "../../../api/ceph-filesystem-mirror/ceph-filesystem-mirror.ts";
+import { CephNFS } from "../../../api/ceph-nfs/ceph-nfs.ts";
+import { CephObjectStore } from "../../../api/ceph-object-store/ceph-object-store.ts";
+import { CephRBDMirror } from "../../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
+import { CephError } from "../../../ceph/ceph-error.ts";
 import { cephxKeyType } from "../../../ceph/cephx-key.ts";
-import { authGetOrCreate } from "../../../ceph/commands/auth.ts";
-import { CustomResourceDefinition, Deployment, Node, Secret } from "../../../kube/index.ts";
+import { authGetOrCreate, authPendingKey } from "../../../ceph/commands/auth.ts";
+import { CustomResourceDefinition, Deployment, type Kind, Node, Secret } from "../../../kube/index.ts";
 
 const namespace = "rook-ceph";
 const cluster = { namespace, name: "rook-ceph" };
@@ -85,6 +91,29 @@ describe("keys of daemons", () => {
     expect(await templates(world)).toEqual(before);
   });
 
+  test("of other kinds are replaced too, each with one restart", async () => {
+    const world = await start("20.2.4");
+    const pool = { replicated: { size: 1, requireSafeReplicaSize: false } };
+    const create = (kind: Kind, spec: object) => {
+      const object = { apiVersion: kind.apiVersion, kind: kind.kind, metadata: { namespace, name: "one" }, spec };
+      return world.kube.create(kind, object);
+    };
+    await create(CephObjectStore, { metadataPool: pool, dataPool: pool, gateway: { port: 80, instances: 2 } });
+    await create(CephBlockPool, { name: ".nfs", ...pool });
+    await create(CephNFS, { server: { active: 1 } });
+    await create(CephRBDMirror, { count: 1 });
+    await create(CephFilesystemMirror, {});
+    await world.settle();
+    const generations = async () => (await world.kube.list(Deployment, { namespace })).map(({ metadata }) => metadata.generation ?? 0);
+    const [old, before] = [keys(world), await generations()];
+    await change(world, rotation);
+
+    expect(await generations()).toEqual(before.map((each) => each + 1));
+    expect([...old].filter(([entity, key]) => keys(world).get(entity) !== key).map(([entity]) => entity)).toEqual(
+      expect.arrayContaining(["client.rgw.one.a", "client.nfs-ganesha.one.a", "client.rbd-mirror.a", "client.fs-mirror"]),
+    );
+  });
+
   test("wait for a version that can rotate them", async () => {
     const world = await start("18.2.7");
     const before = keys(world);
@@ -151,6 +180,29 @@ test("CSI users get a new generation for a number or a type, and keep as many ea
   expect(csiUsers(world)).toEqual(["client.csi-rbd-node.5", "client.csi-rbd-node.6"]);
   expect((await world.kube.get(Secret, { namespace, name: "rook-csi-rbd-node" }))?.data?.["userID"]).toBe(btoa("csi-rbd-node.6"));
   expect((await world.cluster()).status?.cephx?.csi).toEqual({ keyGeneration: 6, keyType: "aes256k", priorKeyCount: 1 });
+});
+
+test("aes stays allowed for the first CSI users, although Ceph refuses to create them for some seconds", async () => {
+  const world = await start("20.2.4");
+  await change(world, rotation);
+  const end = world.ceph.intercept(({ prefix }, when) => {
+    if (prefix === "auth get-or-create" && when === "before") throw new CephError("EINVAL", prefix, "insecure key type not allowed");
+  });
+  for (const definition of csiDefinitions) await world.kube.create(CustomResourceDefinition, definition);
+  await world.reconcile(cluster);
+  expect(await message(world)).toContain("insecure key type not allowed");
+  expect(allowed(world)).toBe("aes,aes256k");
+  end();
+  await world.settle();
+  expect(typeOf(world, "client.csi-rbd-node")).toBe("aes");
+});
+
+test("a status that is ahead of an interrupted rotation does not pass for Rook's", async () => {
+  const world = await start("20.2.4");
+  const pending = await authPendingKey(world.ceph.admin(), "mgr.a");
+  await world.kube.mergePatch(CephCluster, cluster, { status: { cephx: { mgr: { keyGeneration: 2 } } } }, { subresource: "status" });
+  await change(world, rotation);
+  expect(keys(world).get("mgr.a")).toBe(pending);
 });
 
 test("a CephClient that is created with a generation keeps its first key, also without its Secret and status", async () => {

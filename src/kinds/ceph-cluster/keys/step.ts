@@ -157,7 +157,7 @@ async function keyOf(
   const place = { namespace: world.context.namespace, name: secretName };
   const secret = await act.kube.get(Secret, place);
   const kept = keyIn(secret, entity);
-  const record = recordFor(secretName, secret, rotation);
+  const record = recordFor(secretName, secret, { ...rotation, inStatus: undefined });
   const fresh = () => ({
     key: makeCephxKey({ type, random: act.random, nowSeconds: Math.floor(world.now / 1000) }),
     record: firstRecord(rotation.rotation),

@@ -4,6 +4,7 @@ import { CephBlockPoolRadosNamespace, placeOf } from "../../api/ceph-block-pool-
 import type { MirrorStatus } from "../../api/shared/mirror-status-schema.ts";
 import { isErasureCoded } from "../../api/shared/pool-spec.ts";
 import { authGet, authGetOrCreate } from "../../ceph/commands/auth.ts";
+import { allowKeyType } from "../../ceph/commands/ciphers.ts";
 import { omapKeys } from "../../ceph/commands/object.ts";
 import { type MirrorInfo, mirroredNamespaces, mirrorInfo, removeMirrorPeer, setMirrorMode } from "../../ceph/commands/rbd-mirror.ts";
 import { Secret } from "../../kube/index.ts";
@@ -87,8 +88,10 @@ async function hasMirroredDefaultNamespace({ object, namespace }: World, { kube 
 async function ensureToken(world: World, act: Act): Promise<void> {
   const { object, namespace, owner } = world;
   const entity = `client.${peerUser}`;
+  const type = world.cluster.spec.security?.cephx?.rbdMirrorPeer?.keyType;
+  const caps = { mon: "profile rbd-mirror-peer", osd: "profile rbd" };
   const { key } =
-    (await authGet(act.ceph, entity)) ?? (await authGetOrCreate(act.ceph, entity, { mon: "profile rbd-mirror-peer", osd: "profile rbd" }));
+    (await authGet(act.ceph, entity)) ?? (await authGetOrCreate(act.ceph, entity, caps, type && (await allowKeyType(act.ceph, type))));
   const fields = { ...(await ownAddress(world, act)), client_id: peerUser, key, namespace };
   await act.apply(Secret, tokenSecret({ namespace, name: tokenSecretOf(object), owner }, fields, { pool: poolNameOf(object) }));
 }

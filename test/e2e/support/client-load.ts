@@ -13,10 +13,20 @@ export interface ClientLoad {
 const folder = "/tmp/client-load";
 
 /** Starts a client in the toolbox that writes to a pool and reads back what it wrote, all the time; as the admin unless `user` is set. */
-export async function startClientLoad(pool: string, user?: { readonly name: string; readonly key: string }): Promise<void> {
+export async function startClientLoad(
+  pool: string,
+  user?: { readonly name: string; readonly key: string },
+  pauseSeconds = 0.1,
+): Promise<void> {
   await toolbox(["/bin/bash", "-c", `rm -rf ${folder}; mkdir ${folder}; cat >${folder}/load.py`], { input: script });
   const env = user === undefined ? [] : [`CLIENT_NAME=${user.name}`, `CEPH_ARGS=--key=${user.key}`];
-  await toolbox(["env", ...env, "/bin/bash", "-c", `cd ${folder}; nohup python3 load.py ${pool} ${folder} >log 2>&1 </dev/null & disown`]);
+  await toolbox([
+    "env",
+    ...env,
+    "/bin/bash",
+    "-c",
+    `cd ${folder}; nohup python3 load.py ${pool} ${folder} ${pauseSeconds} >log 2>&1 </dev/null & disown`,
+  ]);
   await eventually("the client works", () => toolbox(["test", "-e", `${folder}/started`]));
 }
 

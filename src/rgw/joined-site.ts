@@ -78,6 +78,13 @@ export function followersOf(zoneId: string, group: RgwZoneGroup, period: RgwPeri
   return [group, ...others].flatMap(({ zones }) => zones.flatMap(({ id, name }) => (id === zoneId ? [] : [name]))).sort();
 }
 
+/** The name of the object that becomes the master of these, if it is not `name`: the oldest, and of those of one second the first by name. */
+export function earlierMaster(name: string, rivals: readonly KubeObject[]): string | undefined {
+  const [first] = rivals.map(({ metadata }) => `${metadata.creationTimestamp} ${metadata.name}`).sort();
+  const master = first?.split(" ")[1];
+  return master === name ? undefined : master;
+}
+
 /** The stores whose RGWs serve a zone. One without `zone.name` serves the zone of its own name, which a CephObjectZone may adopt. */
 export async function storesOfZone(kube: KubeReader, namespace: string, zone: string): Promise<CephObjectStore[]> {
   const stores = await listed(kube, CephObjectStore, namespace);

@@ -1,0 +1,70 @@
+import type { Ceph } from "../ceph.ts";
+import { askGateway, type Gateway, unlessRefused } from "./gateway.ts";
+import { elementsOf, textOf } from "./xml.ts";
+
+/** What a topic is set to. */
+export interface TopicSettings {
+  /** May contain a password. */
+  readonly uri: string;
+  readonly isPersistent: boolean;
+  readonly opaqueData: string;
+  /** Settings of the protocol, such as `verify-ssl`. Ceph 18 also shows the other settings here. */
+  readonly options: Readonly<Record<string, string>>;
+}
+
+/** A topic of SNS. */
+export interface RgwTopic extends TopicSettings {
+  readonly arn: string;
+}
+
+/** RGW finds a topic by its name, and ignores the zonegroup in an ARN. */
+const arnOf = (name: string) => `arn:aws:sns:::${name}`;
+
+/** The topic; undefined if it does not exist. Since Ceph 19 it is refused with `AuthorizationError` if another user owns it. */
+export async function getTopic(ceph: Ceph, gateway: Gateway, name: string): Promise<RgwTopic | undefined> {
+  const parameters = { Action: "GetTopicAttributes", TopicArn: arnOf(name) };
+  const answer = askGateway<string>(ceph, gateway, { prefix: "sns topic get", method: "POST", path: "/", parameters });
+  const xml = await unlessRefused(answer, "NotFound", "NoSuchKey");
+  if (xml === undefined) return undefined;
+  const attributes = new Map(elementsOf(xml, "entry").map((entry) => [textOf(entry, "key"), textOf(entry, "value")]));
+  const endpoint = JSON.parse(attributes.get("EndPoint") ?? "") as { EndpointAddress: string; EndpointArgs: string; Persistent: unknown };
+  const options = [...endpoint.EndpointArgs.matchAll(/([^&=]+)=([^&]*)/g)].map(([, key = "", value = ""]) => [key, value] as const);
+  return {
+    arn: attributes.get("TopicArn") ?? "",
+    uri: endpoint.EndpointAddress,
+    isPersistent: String(endpoint.Persistent) === "true",
+    opaqueData: attributes.get("OpaqueData") ?? "",
+    options: Object.fromEntries(options),
+  };
+}
+
+/** Whether a topic has these settings. It may have more options. */
+export function hasSettings(topic: TopicSettings, { uri, isPersistent, opaqueData, options }: TopicSettings): boolean {
+  const hasOptions = Object.entries(options).every(([key, value]) => topic.options[key] === value);
+  return hasOptions && topic.uri === uri && topic.isPersistent === isPersistent && topic.opaqueData === opaqueData;
+}
+
+/** Creates a topic or replaces its settings, and returns its ARN. Refused with `InvalidArgument` for a password over plain HTTP. */
+export async function setTopic(ceph: Ceph, gateway: Gateway, name: string, settings: TopicSettings): Promise<string> {
+  const { uri, isPersistent, opaqueData, options } = settings;
+  const attributes = Object.entries({ "push-endpoint": uri, persistent: String(isPersistent), OpaqueData: opaqueData, ...options });
+  const entries = attributes.flatMap(([key, value], index) => [
+    [`Attributes.entry.${index + 1}.key`, key] as const,
+    [`Attributes.entry.${index + 1}.value`, value] as const,
+  ]);
+  const parameters = { Action: "CreateTopic", Name: name, ...Object.fromEntries(entries) };
+  const request = {
+    prefix: "sns topic set",
+    method: "POST",
+    path: "/",
+    parameters,
+    secretArguments: ["Attributes.entry.1.value"],
+  } as const;
+  return textOf(await askGateway<string>(ceph, gateway, request), "TopicArn");
+}
+
+/** Removes a topic with its queue, if it exists. */
+export async function removeTopic(ceph: Ceph, gateway: Gateway, name: string): Promise<void> {
+  const parameters = { Action: "DeleteTopic", TopicArn: arnOf(name) };
+  await askGateway(ceph, gateway, { prefix: "sns topic rm", method: "POST", path: "/", parameters });
+}

@@ -1,0 +1,31 @@
+import { CephObjectRealm } from "../../api/ceph-object-realm/ceph-object-realm.ts";
+import { realmProblems } from "../../api/ceph-object-realm/problems.ts";
+import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
+import { Secret } from "../../kube/index.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { triggerNeighbors } from "../../rgw/joined-site.ts";
+import { triggerMapped } from "../../runtime/index.ts";
+import { realmReasons } from "./reasons.ts";
+import { reconcileRealm } from "./reconcile.ts";
+import { realmDependents, removeRealm } from "./remove.ts";
+
+/** CephObjectRealm: a realm of RGW, created here or pulled from another cluster. */
+export const realmKind = defineChildKind<CephObjectRealm>({
+  kind: CephObjectRealm,
+  about:
+    "A realm of RGW, with the keys of its system user in the Secret `<name>-keys`. With `pull.endpoint` the operator copies the realm from another cluster instead, and the user provides that Secret. Deleting the object removes the realm from this cluster, unless a preserved zone still belongs to it.",
+  crd: async () => (await import("../../api/ceph-object-realm/schema.ts")).realmCrd,
+  reasons: realmReasons,
+  isDependent: true,
+  reads: [],
+  moreTriggers: (context) => [
+    triggerMapped(Secret, ({ metadata: { namespace = "", name = "" } }) =>
+      name.endsWith("-keys") ? [{ namespace, name: name.slice(0, -"-keys".length) }] : [],
+    ),
+    triggerNeighbors(CephObjectZoneGroup, context),
+  ],
+  problems: realmProblems,
+  reconcile: reconcileRealm,
+  dependents: realmDependents,
+  remove: removeRealm,
+});

@@ -1,0 +1,78 @@
+import { CephObjectRealm, keysSecretOf, pullEndpointOf, realmSpecOf } from "../../api/ceph-object-realm/ceph-object-realm.ts";
+import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { getPeriod, getRealm, listRealms, radosgwAdmin } from "../../ceph/commands/rgw.ts";
+import { localZonesOf, type SystemKeys } from "../../ceph/commands/rgw-multisite.ts";
+import { createOnce, type KubeObject, Secret } from "../../kube/index.ts";
+import { olderOf } from "../../reconcile/older-of.ts";
+import { done, type StepOutcome } from "../../reconcile/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { isDone, type StepResult, type Steps } from "../../reconcile/steps.ts";
+import type { PullReason } from "../../rgw/multisite-reasons.ts";
+import { pull, readRealmKeys } from "../../rgw/realm-keys.ts";
+import { listed } from "../../rgw/zone-pools.ts";
+import { explainRealm } from "./explain.ts";
+import { ensureRootPool } from "./root-pool.ts";
+
+type World = ChildWorld<CephObjectRealm>;
+
+/** Runs all steps in order: the pool for the configuration, the realm, its keys, and the default realm. */
+export async function reconcileRealm(world: World, act: Act, { run }: Steps): Promise<object> {
+  const url = pullEndpointOf(world.object);
+  if (!isDone(await run("pool", () => ensureRootPool(world, act)))) return {};
+  if (!isDone(await run("realm", () => (url === undefined ? createRealm(world, act) : copyRealm(world, act, url))))) return {};
+  if (url === undefined) await run("keys", () => ensureKeys(world, act));
+  if (realmSpecOf(world.object).defaultRealm === true) await run("default realm", () => makeDefault(world, act));
+  return {};
+}
+
+async function createRealm({ name }: World, { ceph }: Act): Promise<StepOutcome<never>> {
+  if ((await getRealm(ceph, name)) === undefined) await radosgwAdmin(ceph, "realm create", { realm: name });
+  return done;
+}
+
+/** Pulls the realm once. Afterwards the master zone sends each new period, and this cluster does not depend on it. */
+async function copyRealm({ name, namespace }: World, act: Act, url: string): Promise<StepOutcome<PullReason>> {
+  return (await getPeriod(act.ceph, name))?.master_zone ? done : pull(act, { namespace, realm: name, url });
+}
+
+/** Creates the Secret if it is missing, and never changes it. */
+async function ensureKeys(world: World, act: Act): Promise<StepOutcome<PullReason>> {
+  const { name, namespace, owner } = world;
+  const key = { namespace, name: keysSecretOf(name) };
+  if ((await act.kube.get(Secret, key)) !== undefined) return (await readRealmKeys(act.kube, namespace, name)).outcome;
+  const { access_key, secret_key } = (await keysInUse(world, act)) ?? newKeys(act);
+  const secret: Secret = {
+    apiVersion: "v1",
+    kind: "Secret",
+    type: "kubernetes.io/rook",
+    metadata: { ...key, ownerReferences: [owner] },
+    data: { "access-key": Buffer.from(access_key).toString("base64"), "secret-key": Buffer.from(secret_key).toString("base64") },
+  };
+  await createOnce(() => act.kube.create(Secret, secret));
+  return done;
+}
+
+/** A lost Secret gets the keys that the zones use, because other clusters have them too. */
+async function keysInUse({ name }: World, { ceph }: Act): Promise<SystemKeys | undefined> {
+  const realm = await getRealm(ceph, name);
+  return realm && (await localZonesOf(ceph, realm.id)).map((zone) => zone.system_key).find(({ access_key }) => access_key !== "");
+}
+
+function newKeys({ random }: Act): SystemKeys {
+  const hex = (bytes: number) => Buffer.from(random(bytes)).toString("hex");
+  return { access_key: hex(10).toUpperCase(), secret_key: hex(20) };
+}
+
+/** Ceph has one default realm, so of several objects that ask for it only the oldest gets it. */
+async function makeDefault({ name, namespace, object }: World, { ceph, kube }: Act): Promise<StepResult> {
+  const rivals: KubeObject[] = [
+    ...(await listed(kube, CephObjectRealm, namespace)).filter((each) => realmSpecOf(each).defaultRealm === true),
+    ...(await listed(kube, CephObjectStore, namespace)).filter(({ spec }) => spec.defaultRealm === true),
+  ];
+  const older = olderOf<KubeObject>(object, rivals, () => "default");
+  if (older !== undefined && older.metadata.name !== name)
+    return { outcome: done, remarks: [explainRealm({ type: "otherDefault", kind: older.kind, name: older.metadata.name ?? "" })] };
+  if ((await listRealms(ceph)).default_info !== (await getRealm(ceph, name))?.id)
+    await radosgwAdmin(ceph, "realm default", { realm: name });
+  return { outcome: done };
+}

@@ -1,0 +1,25 @@
+import { CephObjectRealm } from "../../api/ceph-object-realm/ceph-object-realm.ts";
+import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
+import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
+import { referenceProblems } from "../../api/shared/reference-problems.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { triggerNeighbors } from "../../rgw/joined-site.ts";
+import { zoneGroupReasons } from "./reasons.ts";
+import { reconcileZoneGroup } from "./reconcile.ts";
+import { removeZoneGroup, zoneGroupDependents } from "./remove.ts";
+
+/** CephObjectZoneGroup: the zones of a realm that replicate each other's objects. */
+export const zoneGroupKind = defineChildKind<CephObjectZoneGroup>({
+  kind: CephObjectZoneGroup,
+  about:
+    "A zonegroup in the realm `realm`. The first one of a realm becomes its master. In a pulled realm, an object with the name of an existing zonegroup refers to that one. Deleting the object removes the zonegroup only if it has no zone left, in any cluster.",
+  crd: async () => (await import("../../api/ceph-object-zone-group/schema.ts")).zoneGroupCrd,
+  reasons: zoneGroupReasons,
+  isDependent: true,
+  reads: [],
+  moreTriggers: (context) => [CephObjectRealm, CephObjectZoneGroup, CephObjectZone].map((kind) => triggerNeighbors(kind, context)),
+  problems: ({ spec }) => referenceProblems("realm", spec.realm, CephObjectRealm.kind),
+  reconcile: reconcileZoneGroup,
+  dependents: zoneGroupDependents,
+  remove: removeZoneGroup,
+});

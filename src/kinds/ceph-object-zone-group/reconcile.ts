@@ -1,0 +1,55 @@
+import { CephObjectRealm, pullEndpointOf } from "../../api/ceph-object-realm/ceph-object-realm.ts";
+import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
+import { getPeriod, getZoneGroup, radosgwAdmin } from "../../ceph/commands/rgw.ts";
+import { zoneGroupsOf } from "../../ceph/commands/rgw-multisite.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import type { Steps } from "../../reconcile/steps.ts";
+import { explainMultisite } from "../../rgw/explain-multisite.ts";
+import { earlierMaster, named } from "../../rgw/joined-site.ts";
+import { pull } from "../../rgw/realm-keys.ts";
+import { hasRootPool } from "../../rgw/zone-pools.ts";
+import { explainNoMaster, explainOtherRealm } from "./explain.ts";
+import type { zoneGroupReasons } from "./reasons.ts";
+
+type World = ChildWorld<CephObjectZoneGroup>;
+type Outcome = StepOutcome<keyof typeof zoneGroupReasons>;
+
+/** Runs the only step. The zonegroup enters the realm's period with its first zone. */
+export async function reconcileZoneGroup(world: World, act: Act, { run }: Steps): Promise<object> {
+  await run("zonegroup", () => ensureZoneGroup(world, act));
+  return {};
+}
+
+async function ensureZoneGroup(world: World, act: Act): Promise<Outcome> {
+  const { ceph, kube } = act;
+  const { namespace, name } = world;
+  const { realm } = world.object.spec;
+  const lacks = (type: "objectMissing" | "notInCeph") =>
+    waiting("SiteMissing", explainMultisite({ type, kind: CephObjectRealm.kind, name: realm }));
+  const object = await named(kube, CephObjectRealm, namespace, realm);
+  if (object === undefined) return lacks("objectMissing");
+  const period = (await hasRootPool(ceph)) ? await getPeriod(ceph, realm) : undefined;
+  const url = pullEndpointOf(object);
+  if (period === undefined || (url !== undefined && period.master_zone === "")) return lacks("notInCeph");
+
+  let group = await getZoneGroup(ceph, { realm, zonegroup: name });
+  // the other cluster may have created it since the last pull
+  if (group === undefined && url !== undefined) {
+    const pulled = await pull(act, { namespace, realm, url });
+    if (pulled.state !== "done") return pulled;
+    group = await getZoneGroup(ceph, { realm, zonegroup: name });
+  }
+  if (group === undefined) return createZoneGroup(world, act, period.realm_id);
+  return group.realm_id === period.realm_id ? done : blocked("NameTaken", explainOtherRealm(name, realm));
+}
+
+/** Passes over two new zonegroups may run at once, and Ceph would accept two masters. So only the oldest object may become it. */
+async function createZoneGroup({ namespace, name, object }: World, { ceph, live }: Act, realmId: string): Promise<Outcome> {
+  const master = !(await zoneGroupsOf(ceph, realmId)).some(({ is_master }) => is_master);
+  const rivals = master ? (await live.list(CephObjectZoneGroup, { namespace })).filter(({ spec }) => spec.realm === object.spec.realm) : [];
+  const older = earlierMaster(name, rivals);
+  if (older !== undefined) return waiting("SiteMissing", explainNoMaster(older));
+  await radosgwAdmin(ceph, "zonegroup create", { realm: object.spec.realm, zonegroup: name }, { master });
+  return done;
+}

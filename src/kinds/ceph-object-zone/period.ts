@@ -1,0 +1,44 @@
+import { type CephObjectRealm, pullEndpointOf } from "../../api/ceph-object-realm/ceph-object-realm.ts";
+import { isCephError } from "../../ceph/ceph-error.ts";
+import type { RgwSite, RgwZone } from "../../ceph/commands/rgw.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
+import { pull } from "../../rgw/realm-keys.ts";
+import { explainZone } from "./explain.ts";
+import type { Master } from "./observe.ts";
+import type { ZoneReason } from "./reasons.ts";
+
+/** A zone's names, and the object of its realm. */
+export interface Place {
+  readonly site: RgwSite;
+  readonly realm: CephObjectRealm;
+}
+
+/**
+ * Pulls the newest period from a master zone in another cluster, which refuses a commit that builds on an older one. A zone that exists
+ * signs with its own keys: `kubectl delete -f` removes the Secret before the zone has left.
+ */
+export function catchUp(act: Act, { site, realm }: Place, master: Master, zone: RgwZone | undefined): Promise<StepOutcome<ZoneReason>> {
+  const url = pullEndpointOf(realm) ?? master.endpoints[0];
+  if (url === undefined)
+    return Promise.resolve(waiting("MasterUnreachable", explainZone(site, { type: "masterWithoutEndpoints", master: master.site.zone })));
+  const keys = zone?.system_key.access_key ? zone.system_key : undefined;
+  return pull(act, { namespace: realm.metadata.namespace ?? "", realm: site.realm, url, keys });
+}
+
+/** Runs commands that build or commit a period, and explains the failures that are no errors of this cluster. */
+export async function committing(site: RgwSite, master: Master, commands: () => Promise<unknown>): Promise<StepOutcome<ZoneReason>> {
+  try {
+    await commands();
+    return done;
+  } catch (error) {
+    if (!isCephError(error)) throw error;
+    const { words } = error;
+    const zonegroup = /zonegroup (\S+) should have a master zone/.exec(words)?.[1];
+    if (zonegroup !== undefined) return blocked("ZoneGroupEmpty", explainZone(site, { type: "emptyZoneGroup", zonegroup }), 10_000);
+    if (master.isLocal || !isCephError(error, "EACCES", "ENOENT", "EIO", "EUNKNOWN", "EINVAL", "timedOut")) throw error;
+    const fact = { type: "commitFailed", master: master.site.zone, endpoints: master.endpoints, words } as const;
+    // EINVAL: another zone has just committed
+    return waiting("MasterUnreachable", explainZone(site, fact), error.code === "EINVAL" ? 2000 : 10_000);
+  }
+}

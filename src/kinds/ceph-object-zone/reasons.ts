@@ -1,0 +1,20 @@
+import type { Meanings } from "../../reconcile/meanings.ts";
+import { pullReasons, siteReasons } from "../../rgw/multisite-reasons.ts";
+import { zonePoolReasons } from "../../rgw/reasons.ts";
+
+/** Reasons of a CephObjectZone's conditions, in addition to those of every kind. */
+export const zoneReasons = {
+  ...siteReasons,
+  NameTaken: {
+    meaning: "a zone of this name belongs to another cluster, realm or zonegroup, or to a CephObjectStore without `zone.name`",
+    helps: "choose another name; the zones of a realm need different names in all clusters",
+  },
+  ZoneGroupEmpty: {
+    meaning: "another zonegroup of the realm has no zone, and Ceph commits no period until each has one",
+    helps: "create a CephObjectZone in that zonegroup, or delete the CephObjectZoneGroup",
+  },
+  ...pullReasons,
+  ...zonePoolReasons,
+} as const satisfies Meanings;
+
+export type ZoneReason = keyof typeof zoneReasons;

@@ -1,0 +1,81 @@
+import { notificationXml, parseNotifications, type RgwNotification } from "../../ceph/gateway/notifications.ts";
+import { element, textElement } from "../../ceph/gateway/xml.ts";
+import type { SimTopic } from "../state/sim-realm-data.ts";
+import { ownBucket, saveBucket } from "./bucket-handlers.ts";
+import { type GatewayCall, type GatewayHandlers, isAtLeast, refusal } from "./gateway-call.ts";
+
+/** The requests for topics and the notifications of buckets. Not simulated: sending them. Passwords are always refused, as over HTTP. */
+export const notificationHandlers: Readonly<GatewayHandlers> = {
+  "sns topic get": (call) => {
+    const topic = ownTopic(call, nameIn(String(call.command["TopicArn"])));
+    if (topic === undefined) throw refusal(call, 404, isAtLeast(call, 19) ? "NotFound" : "NoSuchKey");
+    const { "push-endpoint": address = "", OpaqueData = "", persistent, ...options } = topic.attributes;
+    const args = Object.entries(isAtLeast(call, 19) ? options : topic.attributes).map(([key, value]) => `${key}=${value}`);
+    const EndPoint = JSON.stringify({ EndpointAddress: address, EndpointArgs: args.sort().join("&"), Persistent: persistent === "true" });
+    const entries = Object.entries({ EndPoint, TopicArn: topic.arn, OpaqueData });
+    return element(
+      "Attributes",
+      entries.map(([key, value]) => element("entry", [textElement("key", key), textElement("value", value)])),
+    );
+  },
+  "sns topic set": (call) => {
+    const { command, data, caller } = call;
+    const name = String(command["Name"]);
+    const keys = Object.keys(command).filter((key) => key.endsWith(".key"));
+    const attributes = Object.fromEntries(keys.map((key) => [String(command[key]), String(command[key.replace(/key$/, "value")])]));
+    if ((isAtLeast(call, 19) && !/^[\w-]{1,256}$/.test(name)) || URL.parse(attributes["push-endpoint"] ?? "")?.password !== "")
+      throw refusal(call, 400, "InvalidArgument");
+    ownTopic(call, name);
+    const arn = `arn:aws:sns:${call.realm}::${name}`;
+    data.topics.set(name, { arn, owner: caller.user_id, attributes });
+    return textElement("TopicArn", arn);
+  },
+  "sns topic rm": (call) => {
+    const name = nameIn(String(call.command["TopicArn"]));
+    ownTopic(call, name);
+    call.data.topics.delete(name);
+    return "";
+  },
+  "s3 notification ls": (call) =>
+    `<NotificationConfiguration>${(ownBucket(call).notifications ?? []).map(notificationXml).join("")}</NotificationConfiguration>`,
+  "s3 notification set": (call) => {
+    for (const given of parseNotifications(call.input)) addNotification(call, given);
+    return "";
+  },
+  "s3 notification rm": (call) => {
+    const bucket = ownBucket(call);
+    const first = bucket.notifications?.find(({ id }) => id === call.command["notification"]);
+    if (first !== undefined) call.data.topics.delete(keyOf(first));
+    return saveBucket(call, { ...bucket, notifications: bucket.notifications?.filter((each) => each !== first) });
+  },
+};
+
+const nameIn = (arn: string) => arn.slice(arn.lastIndexOf(":") + 1);
+
+/** What RGW tells notifications apart by, and the name of the copy of the topic that Ceph 18 makes for one. */
+const keyOf = ({ id, topicArn }: RgwNotification) => `${id}_${nameIn(topicArn)}`;
+
+function ownTopic(call: GatewayCall, name: string): SimTopic | undefined {
+  const topic = call.data.topics.get(name);
+  if (isAtLeast(call, 19) && topic !== undefined && topic.owner !== call.caller.user_id) throw refusal(call, 403, "AuthorizationError");
+  return topic;
+}
+
+function addNotification(call: GatewayCall, given: RgwNotification): void {
+  const unknown = isAtLeast(call, 19) ? /^s3:ObjectRestore/ : /^s3:(ObjectRestore|Lifecycle|Replication)|NonCurrent$/;
+  if (given.events.some((event) => unknown.test(event))) throw refusal(call, 400, "InvalidArgument");
+  const topic = call.data.topics.get(nameIn(given.topicArn));
+  if (topic === undefined) throw refusal(call, 404, "NoSuchKey");
+  const bucket = ownBucket(call);
+  const sorted = (rules: RgwNotification["keyFilters"]) => rules.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const added = {
+    ...given,
+    topicArn: topic.arn,
+    events: given.events.map((event) => (event.endsWith(":AbortMultipartUpload") ? "s3:UnknownEvent" : event)),
+    keyFilters: sorted(given.keyFilters.filter(({ value }) => value !== "")),
+    metadataFilters: sorted(given.metadataFilters),
+  };
+  if (!isAtLeast(call, 19)) call.data.topics.set(keyOf(added), topic);
+  const others = (bucket.notifications ?? []).filter((each) => keyOf(each) !== keyOf(added));
+  saveBucket(call, { ...bucket, notifications: [...others, added].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)) });
+}

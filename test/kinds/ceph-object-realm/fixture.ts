@@ -1,0 +1,13 @@
+import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { CephObjectRealm } from "../../../src/api/ceph-object-realm/ceph-object-realm.ts";
+import { it, type KindFixture } from "../fixture.ts";
+
+/** For the tests that every kind must pass. */
+export const fixture: KindFixture = {
+  ...it(CephObjectRealm, {}),
+  needs: [CephBlockPool],
+  change: { defaultRealm: true },
+  bad: { spec: { pull: { endpoint: "http://a,http://b" } }, field: "pull.endpoint" },
+  withoutEffect: { spec: {}, fields: undefined },
+  oddNames: { "metadata.name": (name) => ({ name, spec: {} }) },
+};

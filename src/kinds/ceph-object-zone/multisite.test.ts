@@ -8,7 +8,7 @@ import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.t
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
 import { radosgwAdmin } from "../../ceph/commands/rgw.ts";
-import { Deployment, type Kind, type KubeObject, Secret } from "../../kube/index.ts";
+import { Deployment, type Kind, type KubeObject, type MergePatch, Secret } from "../../kube/index.ts";
 import type { ManagedObject } from "../../reconcile/kind-definition.ts";
 import { makeCephNamespace } from "../../simceph/sim-cluster.ts";
 import { typedStore } from "../../simkube/index.ts";
@@ -40,7 +40,7 @@ async function remove(...objects: KubeObject[]): Promise<void> {
   await world.settle();
 }
 
-async function patch(object: KubeObject, changes: object): Promise<void> {
+async function patch(object: KubeObject, changes: MergePatch): Promise<void> {
   await world.kube.mergePatch(kindOf(object), keyOf(object), changes);
   await world.settle();
 }
@@ -82,7 +82,7 @@ describe("a pulled realm", () => {
     expect(await said(east.realm)).toMatch(/^RealmKeysMissing: There is no Secret company-keys/);
     expect(await said(east.group)).toMatch(/^SiteMissing: Waiting for CephObjectRealm company/);
 
-    await create({ ...keys, data: { ...keys.data, "secret-key": btoa("with-a-line-break\n") } });
+    await create(copyOfKeys(second, { data: { ...keys.data, "secret-key": btoa("with-a-line-break\n") } }));
     expect(await said(east.realm)).toMatch(/^RealmKeysMissing: The secret-key .* line break/);
     await patch(keys, { data: { "secret-key": btoa("wrong") } });
     expect(await said(east.realm)).toMatch(/^MasterUnreachable: .* refuses the keys/);

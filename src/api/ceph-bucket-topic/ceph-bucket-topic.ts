@@ -1,0 +1,27 @@
+// No zod at run time here: the operator needs only the types, and zod costs memory.
+import type { z } from "zod";
+import { defineKind, type KubeObject, type ObjectKey } from "../../kube/index.ts";
+import type { topicSpec, topicStatus } from "./schema.ts";
+
+/** A destination for the notifications of buckets: an HTTP server, an AMQP exchange or a topic of Kafka. */
+export interface CephBucketTopic extends KubeObject {
+  spec: z.input<typeof topicSpec>;
+  status?: z.infer<typeof topicStatus>;
+}
+
+export const CephBucketTopic = defineKind<CephBucketTopic>({
+  apiVersion: "ceph.rook.io/v1",
+  kind: "CephBucketTopic",
+  plural: "cephbuckettopics",
+  namespaced: true,
+});
+
+/** Its CephObjectStore. */
+export function storeOf({ spec }: CephBucketTopic): Required<ObjectKey> {
+  return { namespace: spec.objectStoreNamespace, name: spec.objectStoreName };
+}
+
+/** The same for two objects that refer to one topic: a store has one set of names for all namespaces. */
+export function topicIdOf({ metadata, spec }: CephBucketTopic): string {
+  return `${spec.objectStoreNamespace}/${spec.objectStoreName}/${metadata.name}`;
+}

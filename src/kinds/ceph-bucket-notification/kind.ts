@@ -1,0 +1,54 @@
+import { CephBucketNotification } from "../../api/ceph-bucket-notification/ceph-bucket-notification.ts";
+import { notificationProblems } from "../../api/ceph-bucket-notification/problems.ts";
+import { CephBucketTopic } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
+import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { workOnChild } from "../../reconcile/child-work.ts";
+import { storeTriggers } from "../../reconcile/in-store.ts";
+import type { Holding, Worked } from "../../reconcile/kind-definition.ts";
+import { waiting } from "../../reconcile/outcome.ts";
+import { triggerNeighbors } from "../../rgw/joined-site.ts";
+import { triggerViewed } from "../../runtime/index.ts";
+import { explainNotification } from "./explain.ts";
+import { findClusterNamespace } from "./observe.ts";
+import { notificationReasons } from "./reasons.ts";
+import { reconcileNotification, removeFromBuckets } from "./reconcile.ts";
+
+const child = defineChildKind<CephBucketNotification>({
+  kind: CephBucketNotification,
+  about:
+    "A notification on the bucket of each ObjectBucketClaim in its namespace with the label `bucket-notification-<name>: <name>`. Removing the label, or deleting the object, removes it from the bucket. Other notifications of a bucket stay.",
+  crd: async () => (await import("../../api/ceph-bucket-notification/schema.ts")).notificationCrd,
+  reasons: notificationReasons,
+  isDependent: true,
+  reads: [],
+  moreTriggers: (context) => [
+    ...storeTriggers(context),
+    triggerNeighbors(CephBucketTopic, context),
+    triggerViewed(
+      ObjectBucketClaim,
+      ({ metadata, status }) => [metadata.labels, status?.phase],
+      ({ metadata }) => {
+        context.triggerNamespace(metadata.namespace ?? "");
+        return [];
+      },
+    ),
+  ],
+  problems: notificationProblems,
+  reconcile: reconcileNotification,
+  dependents: () => Promise.resolve([]),
+  remove: removeFromBuckets,
+});
+
+/** CephBucketNotification: which events of the buckets of labelled claims go to a topic. */
+export const notificationKind: Readonly<typeof child> = { ...child, work };
+
+/** The object names no CephCluster: its topic does. */
+async function work(holding: Holding<CephBucketNotification>): Promise<Worked<CephBucketNotification>> {
+  const { deps, object } = holding;
+  const isDeleting = object.metadata.deletionTimestamp !== undefined;
+  const namespace = await findClusterNamespace(isDeleting ? deps.live : deps.kube, object);
+  if (namespace !== undefined) return workOnChild({ ...child, clusterNamespace: () => namespace }, holding);
+  if (isDeleting) return holding.release(object).then(() => "released");
+  return { outcomes: [waiting("TopicMissing", explainNotification(object, { type: "noTopic" }))] };
+}

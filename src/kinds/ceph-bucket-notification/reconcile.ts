@@ -1,0 +1,103 @@
+import { isDeepStrictEqual } from "node:util";
+import type { CephBucketNotification } from "../../api/ceph-bucket-notification/ceph-bucket-notification.ts";
+import { CephBucketTopic, storeOf, topicIdOf } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
+import { isCephError } from "../../ceph/ceph-error.ts";
+import { type Gateway, refusalCode, unlessRefused } from "../../ceph/gateway/gateway.ts";
+import type { RgwNotification } from "../../ceph/gateway/notifications.ts";
+import { getTopic, hasSettings } from "../../ceph/gateway/topics.ts";
+import type { ObjectKey } from "../../kube/index.ts";
+import { reachStore, reachStoreIfAny } from "../../reconcile/in-store.ts";
+import { olderOf } from "../../reconcile/older-of.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import type { StepResult, Steps } from "../../reconcile/steps.ts";
+import { named } from "../../rgw/joined-site.ts";
+import { ensureEntry, readEntries, removeEntries } from "./buckets.ts";
+import { explainNotification } from "./explain.ts";
+import { type Claim, observeClaims } from "./observe.ts";
+
+type World = ChildWorld<CephBucketNotification>;
+type Outcome = StepOutcome<string>;
+
+/** What the buckets of labelled claims should have. */
+interface Target {
+  readonly store: ObjectKey;
+  readonly gateway: Gateway;
+  readonly notification: RgwNotification;
+  /** Whether their entries have an older copy of the topic. */
+  readonly isStale: boolean;
+}
+
+/** Runs all steps in order: the topic, the bucket of each labelled claim, and the buckets of the other claims. */
+export async function reconcileNotification(world: World, act: Act, { run, report }: Steps): Promise<object> {
+  const claims = await observeClaims(act.kube, world.object);
+  const labelled = claims.filter(({ isLabelled }) => isLabelled);
+  const { found: target } = await run("topic", () => findTarget(world, act));
+  if (target !== undefined) for (const claim of labelled) await run(`claim ${claim.name}`, () => attach(world, act, claim, target));
+  // two claims may share a bucket
+  const bucketOf = ({ binding }: Claim) => [binding?.store, binding?.bucket];
+  const others = claims.filter((claim) => !labelled.some((each) => isDeepStrictEqual(bucketOf(each), bucketOf(claim))));
+  await run("other claims", () => detach(world, act, others));
+  if (labelled.length === 0) report({ outcome: done, remarks: [explainNotification(world.object, { type: "noClaims" })] });
+  return {};
+}
+
+/** Removes the notification from the buckets of all claims. */
+export async function removeFromBuckets(world: World, act: Act): Promise<Outcome> {
+  return detach(world, act, await observeClaims(act.live, world.object));
+}
+
+async function findTarget({ object, namespace, name }: World, { kube, ceph }: Act): Promise<StepResult<Target>> {
+  const { spec } = object;
+  const lacks = (type: "noTopic" | "topicNotReady") => ({ outcome: waiting("TopicMissing", explainNotification(object, { type })) });
+  const given = await named(kube, CephBucketTopic, namespace, spec.topic);
+  if (given === undefined) return lacks("noTopic");
+  // the topic of this name leads to the endpoint of another namespace
+  if (olderOf(given, await kube.list(CephBucketTopic, {}), topicIdOf) !== undefined) return lacks("topicNotReady");
+  const { outcome, found } = await reachStore(kube, storeOf(given));
+  if (found === undefined) return { outcome };
+  const { gateway } = found;
+  const read = (topic: string) => unlessRefused(getTopic(ceph, gateway, topic), "AuthorizationError");
+  const topic = await read(spec.topic);
+  if (topic === undefined) return lacks("topicNotReady");
+  // Ceph 18 sends to a copy that it makes with each notification, and never updates
+  const copy = await read(`${name}_${spec.topic}`);
+  const { keyFilters = [], metadataFilters = [], tagFilters = [] } = spec.filter ?? {};
+  const events = spec.events?.length ? [...new Set(spec.events)] : ["s3:ObjectCreated:*", "s3:ObjectRemoved:*"];
+  const notification = { id: name, topicArn: topic.arn, events, keyFilters, metadataFilters, tagFilters };
+  return {
+    outcome: done,
+    found: { store: storeOf(given), gateway, notification, isStale: copy !== undefined && !hasSettings(copy, topic) },
+  };
+}
+
+async function attach({ object, name }: World, { ceph }: Act, { name: claim, binding }: Claim, target: Target): Promise<Outcome> {
+  if (binding !== undefined && !isDeepStrictEqual(binding.store, target.store))
+    return blocked("NotificationRefused", explainNotification(object, { type: "otherStore", claim }));
+  try {
+    const found = binding && (await readEntries(ceph, target.gateway, binding, name));
+    if (found === undefined) return waiting("ClaimNotBound", explainNotification(object, { type: "notBound", claim }), 3000);
+    await ensureEntry(ceph, found, target.notification, target.isStale);
+    return done;
+  } catch (error) {
+    const code = refusalCode(error);
+    if (!isCephError(error) || (code !== "AccessDenied" && code !== "InvalidArgument")) throw error;
+    const fact = code === "AccessDenied" ? ({ type: "denied", claim } as const) : ({ type: "invalid", words: error.words } as const);
+    return blocked("NotificationRefused", explainNotification(object, fact), 30_000);
+  }
+}
+
+/** Removes the notification from the buckets of these claims that are in the topic's cluster. */
+async function detach({ object, cluster, name, namespace }: World, act: Act, claims: readonly Claim[]): Promise<Outcome> {
+  const topics = [object.spec.topic, ...(await act.kube.list(CephBucketTopic, { namespace })).map(({ metadata }) => metadata.name)];
+  for (const { binding } of claims) {
+    if (binding === undefined || binding.store.namespace !== cluster.metadata.namespace) continue;
+    const { outcome, found: reached } = await reachStoreIfAny(act, binding.store);
+    if (outcome.state !== "done") return outcome;
+    // the user of a granted claim may have no access to them, and then has set none
+    const found = reached && (await unlessRefused(readEntries(act.ceph, reached.gateway, binding, name), "AccessDenied"));
+    // an application, or a notification of another namespace, may use the same id with a topic of its own
+    if (found?.entries.some(({ topicArn }) => topics.includes(topicArn.split(":").at(-1))) === true) await removeEntries(act.ceph, found);
+  }
+  return done;
+}

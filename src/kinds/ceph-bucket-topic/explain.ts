@@ -1,0 +1,23 @@
+/** Facts to report about a CephBucketTopic. */
+export type TopicFact =
+  | { readonly type: "olderObject"; readonly namespace: string }
+  | { readonly type: "otherOwner" }
+  | { readonly type: "secretMissing"; readonly field: string; readonly secret: string; readonly key: string }
+  /** `isCleartext`: the URI has a password, and the store has no TLS. */
+  | { readonly type: "refused"; readonly words: string; readonly isCleartext: boolean };
+
+/** The sentence for a fact about the topic with this name. */
+export function explainTopic(name: string, fact: TopicFact): string {
+  switch (fact.type) {
+    case "olderObject":
+      return `The CephBucketTopic ${name} in namespace ${fact.namespace} already manages this topic of the store; choose another name`;
+    case "otherOwner":
+      return `The store has a topic ${name} that belongs to another S3 user; choose another name`;
+    case "secretMissing":
+      return `spec.endpoint.kafka.${fact.field} names the key ${fact.key} of Secret ${fact.secret}, which is missing or empty; create it in this namespace`;
+    case "refused":
+      return fact.isCleartext
+        ? `RGW accepts the password of topic ${name} only over TLS; give the CephObjectStore a certificate, or set rgw_allow_notification_secrets_in_cleartext: "true" in its gateway.rgwConfig`
+        : `RGW refuses topic ${name}: ${fact.words}`;
+  }
+}

@@ -1,0 +1,19 @@
+import { storeReasons } from "../../reconcile/find-gateway.ts";
+import type { Meanings } from "../../reconcile/meanings.ts";
+
+/** Reasons of a CephBucketTopic's conditions, in addition to those of every kind. */
+export const topicReasons = {
+  ...storeReasons,
+  TopicTaken: {
+    meaning: "an older CephBucketTopic of any namespace, or another S3 user, has a topic of this name in the store",
+    helps: "choose another name",
+  },
+  SecretMissing: {
+    meaning: "the Secret with the user or password for Kafka does not exist, or lacks the key",
+    helps: "create it in the topic's namespace",
+  },
+  TopicRefused: {
+    meaning: "RGW refuses the topic, usually because a password would reach it without TLS",
+    helps: "follow the message",
+  },
+} as const satisfies Meanings;

@@ -1,0 +1,74 @@
+import { CephBucketTopic, storeOf, topicIdOf } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
+import { isCephError } from "../../ceph/ceph-error.ts";
+import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
+import { getTopic, hasSettings, setTopic, type TopicSettings } from "../../ceph/gateway/topics.ts";
+import { Secret } from "../../kube/index.ts";
+import type { OwnStatus } from "../../reconcile/child-work.ts";
+import { secretText } from "../../reconcile/find-gateway.ts";
+import { reachStore } from "../../reconcile/in-store.ts";
+import { olderOf } from "../../reconcile/older-of.ts";
+import { blocked, done, waiting } from "../../reconcile/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import type { StepResult, Steps } from "../../reconcile/steps.ts";
+import { type Login, topicSettings } from "./build.ts";
+import { explainTopic } from "./explain.ts";
+
+type World = ChildWorld<CephBucketTopic>;
+
+/** Runs all steps in order: the store, the login for Kafka, and the topic. */
+export async function reconcileTopic(world: World, act: Act, { run, report }: Steps): Promise<OwnStatus<CephBucketTopic>> {
+  const { object, name } = world;
+  // otherwise one namespace could redirect the notifications of another
+  const older = olderOf(object, await act.kube.list(CephBucketTopic, {}), topicIdOf);
+  if (older !== undefined) {
+    report(blocked("TopicTaken", explainTopic(name, { type: "olderObject", namespace: older.metadata.namespace ?? "" })));
+    return {};
+  }
+  const { found: reached } = await run("store", () => reachStore(act.kube, storeOf(object)));
+  const { found: given } = await run("secrets", () => readLogin(world, act));
+  if (reached === undefined || given === undefined) return {};
+  const { found: arn } = await run("topic", () => ensureTopic(world, act, reached.gateway, topicSettings(object, given.login)));
+  const secrets = given.secrets.map(({ metadata: { name: of, namespace, uid, resourceVersion } }) => ({
+    name: of,
+    namespace,
+    uid,
+    resourceVersion,
+  }));
+  return { ARN: arn || undefined, secrets: secrets.length > 0 ? secrets : undefined };
+}
+
+/** Finds the user and password for Kafka if the spec names Secrets, and those Secrets, each once. */
+async function readLogin({ object, namespace, name }: World, { kube }: Act): Promise<StepResult<{ login?: Login; secrets: Secret[] }>> {
+  const secrets = new Map<string, Secret>();
+  const texts: string[] = [];
+  for (const field of ["userSecretRef", "passwordSecretRef"] as const) {
+    const reference = object.spec.endpoint.kafka?.[field];
+    if (reference === undefined) return { outcome: done, found: { secrets: [] } };
+    const { name: secret = "", key } = reference;
+    const found = await kube.get(Secret, { namespace, name: secret });
+    const text = secretText(found, key);
+    if (found === undefined || text === undefined)
+      return { outcome: waiting("SecretMissing", explainTopic(name, { type: "secretMissing", field, secret, key }), 10_000) };
+    secrets.set(secret, found);
+    texts.push(text);
+  }
+  const [user = "", password = ""] = texts;
+  return { outcome: done, found: { login: { user, password }, secrets: [...secrets.values()] } };
+}
+
+/** Creates or updates the topic, and finds its ARN. */
+async function ensureTopic({ name }: World, { ceph }: Act, gateway: Gateway, wanted: TopicSettings): Promise<StepResult<string>> {
+  try {
+    const topic = await getTopic(ceph, gateway, name);
+    return {
+      outcome: done,
+      found: topic !== undefined && hasSettings(topic, wanted) ? topic.arn : await setTopic(ceph, gateway, name, wanted),
+    };
+  } catch (error) {
+    const code = refusalCode(error);
+    if (code === "AuthorizationError") return { outcome: blocked("TopicTaken", explainTopic(name, { type: "otherOwner" }), 30_000) };
+    if (!isCephError(error) || code !== "InvalidArgument") throw error;
+    const isCleartext = Boolean(URL.parse(wanted.uri)?.password) && gateway.url.startsWith("http:");
+    return { outcome: blocked("TopicRefused", explainTopic(name, { type: "refused", words: error.words, isCleartext }), 30_000) };
+  }
+}

@@ -1,0 +1,38 @@
+import { CephCOSIDriver, cosiDriverProblems } from "../../api/ceph-cosi-driver/ceph-cosi-driver.ts";
+import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { Deployment, Pod } from "../../kube/index.ts";
+import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { triggerMapped, triggerViewed } from "../../runtime/index.ts";
+import { isOfDriver } from "./build.ts";
+import { cosiDriverReasons } from "./reasons.ts";
+import { reconcileDriver, stopDriver } from "./reconcile.ts";
+
+/** CephCOSIDriver: the Deployment of Ceph's driver for COSI. */
+export const cosiDriverKind = defineChildKind<CephCOSIDriver>({
+  kind: CephCOSIDriver,
+  about:
+    "The Deployment of Ceph's COSI driver, with the object's name. One driver serves all object stores. It needs the service account of `manifests/cosi.yaml`, and COSI's own CRDs and controller. Ready means that its Pod runs.",
+  crd: async () => (await import("../../api/ceph-cosi-driver/schema.ts")).cosiDriverCrd,
+  reasons: cosiDriverReasons,
+  isDependent: false,
+  reads: [{ kind: Deployment, where: "homes", isLabelled: true }],
+  moreTriggers: ({ triggerNamespace }) => [
+    ...[CephObjectStore, CephCOSIDriver].map((kind) =>
+      triggerViewed<CephObjectStore | CephCOSIDriver>(
+        kind,
+        ({ metadata }) => metadata.generation,
+        () => {
+          triggerNamespace();
+          return [];
+        },
+      ),
+    ),
+    triggerMapped(Pod, (pod) =>
+      isOfDriver(pod) ? [{ namespace: pod.metadata.namespace ?? "", name: pod.metadata.labels?.["app"] ?? "" }] : [],
+    ),
+  ],
+  problems: cosiDriverProblems,
+  reconcile: reconcileDriver,
+  dependents: () => Promise.resolve([]),
+  remove: stopDriver,
+});

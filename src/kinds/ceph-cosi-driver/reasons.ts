@@ -1,0 +1,13 @@
+import type { Meanings } from "../../reconcile/meanings.ts";
+
+/** Reasons of a CephCOSIDriver's conditions, in addition to those of every kind. */
+export const cosiDriverReasons = {
+  DriverStarting: {
+    meaning: "the driver's Pod does not run yet; the message says why",
+    helps: "if its service account is missing, apply `manifests/cosi.yaml`",
+  },
+  DriverTaken: {
+    meaning: "an older CephCOSIDriver already runs the driver, and COSI allows one driver of a name",
+    helps: "delete one of the two",
+  },
+} as const satisfies Meanings;

@@ -72,15 +72,21 @@ rules:
       [
         cephblockpools,
         cephblockpoolradosnamespaces,
+        cephbucketnotifications,
+        cephbuckettopics,
+        cephcosidrivers,
         cephclients,
         cephfilesystems,
         cephfilesystemmirrors,
         cephfilesystemsubvolumegroups,
         cephnfses,
         cephnvmeofgateways,
+        cephobjectrealms,
         cephobjectstores,
         cephobjectstoreaccounts,
         cephobjectstoreusers,
+        cephobjectzones,
+        cephobjectzonegroups,
         cephrbdmirrors,
       ]
     verbs: [get, list, patch, watch]
@@ -89,21 +95,27 @@ rules:
       [
         cephblockpools/status,
         cephblockpoolradosnamespaces/status,
+        cephbucketnotifications/status,
+        cephbuckettopics/status,
+        cephcosidrivers/status,
         cephclients/status,
         cephfilesystems/status,
         cephfilesystemmirrors/status,
         cephfilesystemsubvolumegroups/status,
         cephnfses/status,
         cephnvmeofgateways/status,
+        cephobjectrealms/status,
         cephobjectstores/status,
         cephobjectstoreaccounts/status,
         cephobjectstoreusers/status,
+        cephobjectzones/status,
+        cephobjectzonegroups/status,
         cephrbdmirrors/status,
       ]
     verbs: [patch]
   # Rook's other kinds: while a cluster that was taken over has some of these, it is not deleted
   - apiGroups: [ceph.rook.io]
-    resources: [cephbucketnotifications, cephbuckettopics, cephobjectrealms, cephobjectzonegroups, cephobjectzones]
+    resources: []
     verbs: [list]
   # claims for buckets. patch: the finalizer, and the name of the bucket
   - apiGroups: [objectbucket.io]
@@ -185,15 +197,21 @@ rules:
         cephclusters/finalizers,
         cephblockpools/finalizers,
         cephblockpoolradosnamespaces/finalizers,
+        cephbucketnotifications/finalizers,
+        cephbuckettopics/finalizers,
+        cephcosidrivers/finalizers,
         cephclients/finalizers,
         cephfilesystems/finalizers,
         cephfilesystemmirrors/finalizers,
         cephfilesystemsubvolumegroups/finalizers,
         cephnfses/finalizers,
         cephnvmeofgateways/finalizers,
+        cephobjectrealms/finalizers,
         cephobjectstores/finalizers,
         cephobjectstoreaccounts/finalizers,
         cephobjectstoreusers/finalizers,
+        cephobjectzones/finalizers,
+        cephobjectzonegroups/finalizers,
         cephrbdmirrors/finalizers,
       ]
     verbs: [update]

@@ -137,6 +137,38 @@ export const fieldTables = {
     acting: ["instances", "group", "pool", "image", "configMapRef", "nvmeofConfig", "placement", "resources", "annotations", "labels",
       "priorityClassName", "hostNetwork", "ports", "livenessProbe"],
   },
+  CephObjectRealm: {
+    acting: ["pull.endpoint", "defaultRealm"],
+  },
+  CephObjectZoneGroup: {
+    acting: ["realm"],
+  },
+  CephObjectZone: {
+    acting: ["zoneGroup", "metadataPool.failureDomain", "metadataPool.crushRoot", "metadataPool.deviceClass",
+      "metadataPool.enableCrushUpdates", "metadataPool.replicated.size", "metadataPool.replicated.requireSafeReplicaSize",
+      "metadataPool.replicated.targetSizeRatio", "metadataPool.replicated.replicasPerFailureDomain",
+      "metadataPool.replicated.subFailureDomain", "metadataPool.erasureCoded", "metadataPool.compressionMode",
+      "metadataPool.parameters", "metadataPool.quotas", "dataPool.failureDomain", "dataPool.crushRoot", "dataPool.deviceClass",
+      "dataPool.enableCrushUpdates", "dataPool.replicated.size", "dataPool.replicated.requireSafeReplicaSize",
+      "dataPool.replicated.targetSizeRatio", "dataPool.replicated.replicasPerFailureDomain",
+      "dataPool.replicated.subFailureDomain", "dataPool.erasureCoded", "dataPool.compressionMode", "dataPool.parameters",
+      "dataPool.quotas", "sharedPools.metadataPoolName", "sharedPools.dataPoolName",
+      "sharedPools.preserveRadosNamespaceDataOnDelete", "sharedPools.poolPlacements", "customEndpoints", "preservePoolsOnDelete"],
+    whole: ["metadataPool.replicated.hybridStorage", "metadataPool.mirroring", "metadataPool.statusCheck",
+      "dataPool.replicated.hybridStorage", "dataPool.mirroring", "dataPool.statusCheck"],
+    usual: [["metadataPool.application","rgw"], ["dataPool.application","rgw"], ["preservePoolsOnDelete",true]],
+    switches: [["metadataPool.mirroring","metadataPool.mirroring.enabled"], ["metadataPool.statusCheck","metadataPool.mirroring.enabled"],
+      ["dataPool.mirroring","dataPool.mirroring.enabled"], ["dataPool.statusCheck","dataPool.mirroring.enabled"]],
+  },
+  CephBucketTopic: {
+    acting: ["objectStoreName", "objectStoreNamespace", "opaqueData", "persistent", "endpoint"],
+  },
+  CephBucketNotification: {
+    acting: ["topic", "events", "filter"],
+  },
+  CephCOSIDriver: {
+    acting: ["deploymentStrategy", "image", "objectProvisionerImage", "placement", "resources"],
+  },
   ObjectBucketClaim: {
     acting: ["storageClassName", "bucketName", "generateBucketName", "additionalConfig", "objectBucketName"],
   },

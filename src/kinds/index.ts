@@ -7,16 +7,22 @@ import type { KindDefinition } from "../reconcile/kind-definition.ts";
 import { triggeredByChildren } from "../reconcile/triggered-by-children.ts";
 import { blockPoolKind } from "./ceph-block-pool/kind.ts";
 import { radosNamespaceKind } from "./ceph-block-pool-rados-namespace/kind.ts";
+import { notificationKind } from "./ceph-bucket-notification/kind.ts";
+import { topicKind } from "./ceph-bucket-topic/kind.ts";
 import { clientKind } from "./ceph-client/kind.ts";
 import { clusterKind } from "./ceph-cluster/kind.ts";
+import { cosiDriverKind } from "./ceph-cosi-driver/kind.ts";
 import { filesystemKind } from "./ceph-filesystem/kind.ts";
 import { filesystemMirrorKind } from "./ceph-filesystem-mirror/kind.ts";
 import { subvolumeGroupKind } from "./ceph-filesystem-subvolume-group/kind.ts";
 import { nfsKind } from "./ceph-nfs/kind.ts";
 import { nvmeofKind } from "./ceph-nvmeof-gateway/kind.ts";
+import { realmKind } from "./ceph-object-realm/kind.ts";
 import { objectStoreKind } from "./ceph-object-store/kind.ts";
 import { storeAccountKind } from "./ceph-object-store-account/kind.ts";
 import { storeUserKind } from "./ceph-object-store-user/kind.ts";
+import { zoneKind } from "./ceph-object-zone/kind.ts";
+import { zoneGroupKind } from "./ceph-object-zone-group/kind.ts";
 import { rbdMirrorKind } from "./ceph-rbd-mirror/kind.ts";
 import { notReconciled } from "./not-reconciled.ts";
 import { claimKind } from "./object-bucket-claim/kind.ts";
@@ -35,6 +41,12 @@ export const childKinds: readonly (KindDefinition & ChildParts<ChildObject>)[] =
   rbdMirrorKind,
   filesystemMirrorKind,
   nvmeofKind,
+  realmKind,
+  zoneGroupKind,
+  zoneKind,
+  topicKind,
+  notificationKind,
+  cosiDriverKind,
 ];
 
 /** Every kind that the operator reconciles. */

@@ -91,6 +91,8 @@ function whatIsKept(sim: SimCluster, state: SimState, mask: Mask): Readonly<Reco
         pool.pool_name,
         {
           ...pool,
+          // the pools of a zone are created at once
+          ...(pool.pool_name.includes(".rgw.") && { pool: "any" }),
           ...(fast_read ? { fast_read } : {}),
           crush_rule: state.crushRules.find(({ rule_id }) => rule_id === crush_rule)?.rule_name,
           objects: Object.fromEntries(state.objects.get(pool.pool) ?? []),
@@ -126,10 +128,11 @@ function objectStorage(state: SimState): Readonly<Record<string, Shown>> {
       placement_pools,
       system_key: access_key && (sayS3Key(state, access_key) ?? "<a key of no user here>"),
     })),
-    realms: shown(filled, ({ users, buckets, accounts }) => ({
+    realms: shown(filled, ({ users, buckets, accounts, topics }) => ({
       users: shown(users, (user) => ({ ...user, keys: user.keys.length })),
       buckets: shown(buckets, (bucket) => bucket),
       accounts: shown(accounts, (account) => account),
+      ...(topics.size > 0 && { topics: shown(topics, (topic) => topic) }),
     })),
   };
 }

@@ -1,4 +1,5 @@
 import type { CephCommand } from "../../src/ceph/ceph.ts";
+import { secretOptions } from "../../src/ceph/exec/radosgw-admin.ts";
 import { isMutation } from "../../src/ceph/is-mutation.ts";
 import { parseKeyring } from "../../src/ceph/keyring.ts";
 import type { TappedWrite } from "../../src/crashtest/index.ts";
@@ -138,7 +139,7 @@ function wordsOf({ prefix, ...more }: CephCommand, input: string | undefined): s
   const said = Object.entries(more)
     .filter(([name, value]) => value !== undefined && name !== "format")
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([name, value]) => `${name}=${String(value)}`);
+    .map(([name, value]) => `${name}=${secretOptions.includes(name) ? "<a key>" : String(value)}`);
   // whose keys they are
   const entities = prefix.startsWith("auth") && input !== undefined ? parseKeyring(input).map(({ entity }) => entity) : [];
   return [`ceph ${prefix}`, ...said, ...entities].join(" ");

@@ -12,8 +12,8 @@ export interface KindFixture {
   readonly beside?: readonly (readonly [Kind, KubeObject])[];
   /** Where they differ from those of the other kinds. */
   readonly marks?: { readonly finalizer: string; readonly phase: string };
-  /** A change of its spec that the operator acts on. */
-  readonly change: object;
+  /** A change of its spec that the operator acts on; undefined if the spec only names its place. */
+  readonly change: object | undefined;
   /** A change of its spec that the schema lets pass and that cannot be, and the field that says so. */
   readonly bad: { readonly spec: object; readonly field: string };
   /** A change of its spec that is not supported yet, and the fields that are named for it; undefined where every field acts. */

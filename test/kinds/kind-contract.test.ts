@@ -131,7 +131,8 @@ describe.each(operatorKinds.map((operatorKind) => [operatorKind.kind.kind, opera
     forget();
     await world.settle();
     expect(await condition("Ready")).toMatchObject({ status: "True" });
-    expect([...done().writes.filter((write) => write !== "patch status"), ...done().commands]).not.toEqual([]);
+    const changes = [...done().writes.filter((write) => write !== "patch status"), ...done().commands];
+    expect(changes.length > 0).toBe(fixtureOf(operatorKind.kind).change !== undefined);
   });
 
   test("does nothing for a spec that cannot be, but names the field", async () => {
@@ -162,7 +163,7 @@ function createScene(world: TestWorld, operatorKind: KindDefinition) {
     world,
     object,
     condition: async (type: string) => (await object())?.status?.conditions?.find((each) => each.type === type),
-    change: (spec: object) => world.kube.mergePatch(kind, key, { spec }),
+    change: (spec: object = {}) => world.kube.mergePatch(kind, key, { spec }),
     label: (value: string | null) => world.kube.mergePatch(kind, key, { metadata: { labels: { [doNotReconcile]: value } } }),
     remove: () => world.kube.delete(kind, key),
     wipeStatus: () => world.kube.mergePatch(kind, key, { status: null }, { subresource: "status" }),

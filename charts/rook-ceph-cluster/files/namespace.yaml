@@ -141,15 +141,21 @@ rules:
       - cephclusters/finalizers
       - cephblockpools/finalizers
       - cephblockpoolradosnamespaces/finalizers
+      - cephbucketnotifications/finalizers
+      - cephbuckettopics/finalizers
+      - cephcosidrivers/finalizers
       - cephclients/finalizers
       - cephfilesystems/finalizers
       - cephfilesystemmirrors/finalizers
       - cephfilesystemsubvolumegroups/finalizers
       - cephnfses/finalizers
       - cephnvmeofgateways/finalizers
+      - cephobjectrealms/finalizers
       - cephobjectstores/finalizers
       - cephobjectstoreaccounts/finalizers
       - cephobjectstoreusers/finalizers
+      - cephobjectzones/finalizers
+      - cephobjectzonegroups/finalizers
       - cephrbdmirrors/finalizers
     verbs:
       - update

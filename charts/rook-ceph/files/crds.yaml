@@ -10488,6 +10488,1906 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  name: cephobjectrealms.ceph.rook.io
+spec:
+  group: ceph.rook.io
+  names:
+    kind: CephObjectRealm
+    listKind: CephObjectRealmList
+    plural: cephobjectrealms
+    singular: cephobjectrealm
+    shortNames:
+      - cephor
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: "A realm of RGW: one namespace of users and buckets, which the zones of several Ceph clusters can share."
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: ceph.rook.io/v1.
+            kind:
+              type: string
+              description: CephObjectRealm.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state of the realm.
+              default: {}
+              properties:
+                pull:
+                  type: object
+                  description: Pull the realm from another Ceph cluster, with the keys in the Secret `<name>-keys`, instead of creating it.
+                  properties:
+                    endpoint:
+                      type: string
+                      description: URL of a gateway of the realm's master zone, such as `http://10.2.0.7:80`.
+                      pattern: ^https*://
+                defaultRealm:
+                  type: boolean
+                  description: Make this the realm that radosgw-admin uses without `--rgw-realm`.
+            status:
+              type: object
+              description: Observed state of the realm. Only the operator writes it.
+              properties:
+                phase:
+                  type: string
+                  description: "Summary of the conditions: Ready, Progressing, Failure or Deleting."
+                observedGeneration:
+                  type: integer
+                  description: Generation of the spec that this status describes.
+                  format: int64
+                conditions:
+                  type: array
+                  description: "Ready: the object matches its spec. Progressing: the operator is still working towards it."
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: "Machine-readable reason: one word."
+                      message:
+                        type: string
+                        description: Human-readable explanation.
+                      observedGeneration:
+                        type: integer
+                        description: Generation of the spec that the condition describes.
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: Time when the status last changed.
+                        format: date-time
+                      lastHeartbeatTime:
+                        type: string
+                        description: Time when the operator last checked the condition.
+                        format: date-time
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: cephobjectzonegroups.ceph.rook.io
+spec:
+  group: ceph.rook.io
+  names:
+    kind: CephObjectZoneGroup
+    listKind: CephObjectZoneGroupList
+    plural: cephobjectzonegroups
+    singular: cephobjectzonegroup
+    shortNames:
+      - cephozg
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: "A zonegroup of RGW: the zones of a realm that replicate each other's objects."
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: ceph.rook.io/v1.
+            kind:
+              type: string
+              description: CephObjectZoneGroup.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state of the zonegroup.
+              required:
+                - realm
+              properties:
+                realm:
+                  type: string
+                  description: Name of the CephObjectRealm in the same namespace.
+            status:
+              type: object
+              description: Observed state of the zonegroup. Only the operator writes it.
+              properties:
+                phase:
+                  type: string
+                  description: "Summary of the conditions: Ready, Progressing, Failure or Deleting."
+                observedGeneration:
+                  type: integer
+                  description: Generation of the spec that this status describes.
+                  format: int64
+                conditions:
+                  type: array
+                  description: "Ready: the object matches its spec. Progressing: the operator is still working towards it."
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: "Machine-readable reason: one word."
+                      message:
+                        type: string
+                        description: Human-readable explanation.
+                      observedGeneration:
+                        type: integer
+                        description: Generation of the spec that the condition describes.
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: Time when the status last changed.
+                        format: date-time
+                      lastHeartbeatTime:
+                        type: string
+                        description: Time when the operator last checked the condition.
+                        format: date-time
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: cephobjectzones.ceph.rook.io
+spec:
+  group: ceph.rook.io
+  names:
+    kind: CephObjectZone
+    listKind: CephObjectZoneList
+    plural: cephobjectzones
+    singular: cephobjectzone
+    shortNames:
+      - cephoz
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: "A zone of RGW: the pools of one Ceph cluster with a copy of its zonegroup's objects."
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: ceph.rook.io/v1.
+            kind:
+              type: string
+              description: CephObjectZone.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state of the zone.
+              required:
+                - zoneGroup
+              properties:
+                zoneGroup:
+                  type: string
+                  description: Name of the CephObjectZoneGroup in the same namespace.
+                metadataPool:
+                  type: object
+                  description: Settings of the pools for metadata and the indexes of buckets. They must be replicated.
+                  nullable: true
+                  properties:
+                    failureDomain:
+                      type: string
+                      description: "CRUSH bucket type over which copies or chunks are spread: osd, host, rack, zone … Defaults to host."
+                    crushRoot:
+                      type: string
+                      description: CRUSH root of the pool. Defaults to the CephCluster's.
+                      nullable: true
+                    deviceClass:
+                      type: string
+                      description: "Device class of the pool: hdd, ssd or nvme. Defaults to any."
+                      nullable: true
+                    enableCrushUpdates:
+                      type: boolean
+                      description: Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.
+                      nullable: true
+                    replicated:
+                      type: object
+                      description: "Replication: store full copies of each object."
+                      required:
+                        - size
+                      properties:
+                        size:
+                          type: integer
+                          description: Number of copies of each object. With 1, the loss of one device loses data.
+                          minimum: 0
+                        requireSafeReplicaSize:
+                          type: boolean
+                          description: Reject a size of 1.
+                        targetSizeRatio:
+                          type: number
+                          description: Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                          minimum: 0
+                        replicasPerFailureDomain:
+                          type: integer
+                          description: Number of copies in each failure domain.
+                          minimum: 1
+                        subFailureDomain:
+                          type: string
+                          description: Failure domain for the copies within one failure domain. Defaults to host.
+                        hybridStorage:
+                          type: object
+                          description: Store the first copy on a different device class than the others.
+                          nullable: true
+                          required:
+                            - primaryDeviceClass
+                            - secondaryDeviceClass
+                          properties:
+                            primaryDeviceClass:
+                              type: string
+                              description: Device class of the first copies.
+                              minLength: 1
+                            secondaryDeviceClass:
+                              type: string
+                              description: Device class of the other copies.
+                              minLength: 1
+                    erasureCoded:
+                      type: object
+                      description: "Erasure coding: store data and coding chunks, which needs less space than replication."
+                      required:
+                        - dataChunks
+                        - codingChunks
+                      x-kubernetes-validations:
+                        - rule: has(self.crushNumFailureDomains) == has(self.crushOSDsPerFailureDomain)
+                          message: crushNumFailureDomains and crushOSDsPerFailureDomain must be specified together
+                      properties:
+                        dataChunks:
+                          type: integer
+                          description: Number of chunks into which an object is split.
+                          minimum: 0
+                        codingChunks:
+                          type: integer
+                          description: "Number of additional chunks: as many chunks may be lost without data loss."
+                          minimum: 0
+                        algorithm:
+                          type: string
+                          description: Erasure code plugin. Defaults to Ceph's default.
+                          enum:
+                            - isa
+                            - jerasure
+                        stripeUnit:
+                          type: string
+                          description: "Size of the stripe unit: the consecutive data of an object in one chunk."
+                          enum:
+                            - 4Ki
+                            - 16Ki
+                            - 64Ki
+                            - 256Ki
+                            - 1Mi
+                        crushNumFailureDomains:
+                          type: integer
+                          description: Number of failure domains over which the chunks are spread.
+                          format: int32
+                          minimum: 1
+                        crushOSDsPerFailureDomain:
+                          type: integer
+                          description: Number of chunks in each failure domain.
+                          format: int32
+                          minimum: 1
+                    compressionMode:
+                      type: string
+                      description: Deprecated; use the parameter compression_mode instead.
+                      nullable: true
+                      enum:
+                        - none
+                        - passive
+                        - aggressive
+                        - force
+                        - ""
+                    parameters:
+                      type: object
+                      description: Pool settings by name, as for `ceph osd pool set`. Removing one here leaves it set in Ceph; the status reports how to clear it.
+                      nullable: true
+                      additionalProperties:
+                        type: string
+                    quotas:
+                      type: object
+                      description: Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.
+                      nullable: true
+                      properties:
+                        maxBytes:
+                          type: integer
+                          description: Maximum size in bytes; 0 means no limit. maxSize takes precedence.
+                          format: int64
+                          minimum: 0
+                        maxSize:
+                          type: string
+                          description: Maximum size, such as `10Gi`; 0 means no limit.
+                          pattern: ^[0-9]+[\.]?[0-9]*([KMGTPE]i|[kMGTPE])?$
+                        maxObjects:
+                          type: integer
+                          description: Maximum number of objects; 0 means no limit.
+                          format: int64
+                          minimum: 0
+                    application:
+                      type: string
+                      description: "Application that uses the pool: rbd, cephfs, rgw …"
+                    enableRBDStats:
+                      type: boolean
+                      description: Export per-image metrics of this pool to Prometheus.
+                    mirroring:
+                      type: object
+                      description: Mirroring to another Ceph cluster.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: Mirror the pool to another cluster.
+                        mode:
+                          type: string
+                          description: "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only)."
+                          enum:
+                            - pool
+                            - image
+                            - init-only
+                        peers:
+                          type: object
+                          description: The peer clusters. Removing one here leaves it a peer in Ceph.
+                          nullable: true
+                          properties:
+                            secretNames:
+                              type: array
+                              description: Names of the Secrets with the peers' bootstrap tokens.
+                              items:
+                                type: string
+                        snapshotSchedules:
+                          type: array
+                          description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
+                          items:
+                            type: object
+                            properties:
+                              path:
+                                type: string
+                                description: No effect; accepted for compatibility with Rook.
+                              interval:
+                                type: string
+                                description: Interval between snapshots, in minutes, hours or days, such as `24h`.
+                              startTime:
+                                type: string
+                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
+                    statusCheck:
+                      type: object
+                      description: Periodic checks.
+                      nullable: true
+                      properties:
+                        mirror:
+                          type: object
+                          description: Check of the mirroring status.
+                          nullable: true
+                          properties:
+                            disabled:
+                              type: boolean
+                              description: Leave mirroring out of the status.
+                            interval:
+                              type: string
+                              description: Longest interval between checks, such as `10s`. The operator also checks in each pass.
+                            timeout:
+                              type: string
+                              description: No effect; accepted for compatibility with Rook.
+                dataPool:
+                  type: object
+                  description: Settings of the pool for the objects.
+                  nullable: true
+                  properties:
+                    failureDomain:
+                      type: string
+                      description: "CRUSH bucket type over which copies or chunks are spread: osd, host, rack, zone … Defaults to host."
+                    crushRoot:
+                      type: string
+                      description: CRUSH root of the pool. Defaults to the CephCluster's.
+                      nullable: true
+                    deviceClass:
+                      type: string
+                      description: "Device class of the pool: hdd, ssd or nvme. Defaults to any."
+                      nullable: true
+                    enableCrushUpdates:
+                      type: boolean
+                      description: Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.
+                      nullable: true
+                    replicated:
+                      type: object
+                      description: "Replication: store full copies of each object."
+                      required:
+                        - size
+                      properties:
+                        size:
+                          type: integer
+                          description: Number of copies of each object. With 1, the loss of one device loses data.
+                          minimum: 0
+                        requireSafeReplicaSize:
+                          type: boolean
+                          description: Reject a size of 1.
+                        targetSizeRatio:
+                          type: number
+                          description: Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                          minimum: 0
+                        replicasPerFailureDomain:
+                          type: integer
+                          description: Number of copies in each failure domain.
+                          minimum: 1
+                        subFailureDomain:
+                          type: string
+                          description: Failure domain for the copies within one failure domain. Defaults to host.
+                        hybridStorage:
+                          type: object
+                          description: Store the first copy on a different device class than the others.
+                          nullable: true
+                          required:
+                            - primaryDeviceClass
+                            - secondaryDeviceClass
+                          properties:
+                            primaryDeviceClass:
+                              type: string
+                              description: Device class of the first copies.
+                              minLength: 1
+                            secondaryDeviceClass:
+                              type: string
+                              description: Device class of the other copies.
+                              minLength: 1
+                    erasureCoded:
+                      type: object
+                      description: "Erasure coding: store data and coding chunks, which needs less space than replication."
+                      required:
+                        - dataChunks
+                        - codingChunks
+                      x-kubernetes-validations:
+                        - rule: has(self.crushNumFailureDomains) == has(self.crushOSDsPerFailureDomain)
+                          message: crushNumFailureDomains and crushOSDsPerFailureDomain must be specified together
+                      properties:
+                        dataChunks:
+                          type: integer
+                          description: Number of chunks into which an object is split.
+                          minimum: 0
+                        codingChunks:
+                          type: integer
+                          description: "Number of additional chunks: as many chunks may be lost without data loss."
+                          minimum: 0
+                        algorithm:
+                          type: string
+                          description: Erasure code plugin. Defaults to Ceph's default.
+                          enum:
+                            - isa
+                            - jerasure
+                        stripeUnit:
+                          type: string
+                          description: "Size of the stripe unit: the consecutive data of an object in one chunk."
+                          enum:
+                            - 4Ki
+                            - 16Ki
+                            - 64Ki
+                            - 256Ki
+                            - 1Mi
+                        crushNumFailureDomains:
+                          type: integer
+                          description: Number of failure domains over which the chunks are spread.
+                          format: int32
+                          minimum: 1
+                        crushOSDsPerFailureDomain:
+                          type: integer
+                          description: Number of chunks in each failure domain.
+                          format: int32
+                          minimum: 1
+                    compressionMode:
+                      type: string
+                      description: Deprecated; use the parameter compression_mode instead.
+                      nullable: true
+                      enum:
+                        - none
+                        - passive
+                        - aggressive
+                        - force
+                        - ""
+                    parameters:
+                      type: object
+                      description: Pool settings by name, as for `ceph osd pool set`. Removing one here leaves it set in Ceph; the status reports how to clear it.
+                      nullable: true
+                      additionalProperties:
+                        type: string
+                    quotas:
+                      type: object
+                      description: Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.
+                      nullable: true
+                      properties:
+                        maxBytes:
+                          type: integer
+                          description: Maximum size in bytes; 0 means no limit. maxSize takes precedence.
+                          format: int64
+                          minimum: 0
+                        maxSize:
+                          type: string
+                          description: Maximum size, such as `10Gi`; 0 means no limit.
+                          pattern: ^[0-9]+[\.]?[0-9]*([KMGTPE]i|[kMGTPE])?$
+                        maxObjects:
+                          type: integer
+                          description: Maximum number of objects; 0 means no limit.
+                          format: int64
+                          minimum: 0
+                    application:
+                      type: string
+                      description: "Application that uses the pool: rbd, cephfs, rgw …"
+                    enableRBDStats:
+                      type: boolean
+                      description: Export per-image metrics of this pool to Prometheus.
+                    mirroring:
+                      type: object
+                      description: Mirroring to another Ceph cluster.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: Mirror the pool to another cluster.
+                        mode:
+                          type: string
+                          description: "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only)."
+                          enum:
+                            - pool
+                            - image
+                            - init-only
+                        peers:
+                          type: object
+                          description: The peer clusters. Removing one here leaves it a peer in Ceph.
+                          nullable: true
+                          properties:
+                            secretNames:
+                              type: array
+                              description: Names of the Secrets with the peers' bootstrap tokens.
+                              items:
+                                type: string
+                        snapshotSchedules:
+                          type: array
+                          description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
+                          items:
+                            type: object
+                            properties:
+                              path:
+                                type: string
+                                description: No effect; accepted for compatibility with Rook.
+                              interval:
+                                type: string
+                                description: Interval between snapshots, in minutes, hours or days, such as `24h`.
+                              startTime:
+                                type: string
+                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
+                    statusCheck:
+                      type: object
+                      description: Periodic checks.
+                      nullable: true
+                      properties:
+                        mirror:
+                          type: object
+                          description: Check of the mirroring status.
+                          nullable: true
+                          properties:
+                            disabled:
+                              type: boolean
+                              description: Leave mirroring out of the status.
+                            interval:
+                              type: string
+                              description: Longest interval between checks, such as `10s`. The operator also checks in each pass.
+                            timeout:
+                              type: string
+                              description: No effect; accepted for compatibility with Rook.
+                sharedPools:
+                  type: object
+                  description: Store the data in RADOS namespaces of existing pools, instead of in pools of its own.
+                  nullable: true
+                  properties:
+                    metadataPoolName:
+                      type: string
+                      description: Existing pool for the metadata.
+                      x-kubernetes-validations:
+                        - rule: self == oldSelf
+                          message: metadataPoolName cannot be changed
+                    dataPoolName:
+                      type: string
+                      description: Existing pool for the objects.
+                      x-kubernetes-validations:
+                        - rule: self == oldSelf
+                          message: dataPoolName cannot be changed
+                    preserveRadosNamespaceDataOnDelete:
+                      type: boolean
+                      description: Keep the data in the shared pools after the deletion.
+                    poolPlacements:
+                      type: array
+                      description: Placement targets, each with its own pools.
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - metadataPoolName
+                          - dataPoolName
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the placement target, which S3 clients give as the location of a new bucket.
+                            minLength: 1
+                            pattern: ^[a-zA-Z0-9._/-]+$
+                          default:
+                            type: boolean
+                            description: Use this placement for buckets that name none.
+                          metadataPoolName:
+                            type: string
+                            description: Pool for the indexes of buckets.
+                            minLength: 1
+                          dataPoolName:
+                            type: string
+                            description: Pool for objects of the storage class STANDARD.
+                            minLength: 1
+                          dataNonECPoolName:
+                            type: string
+                            description: Replicated pool for the state of multipart uploads. Defaults to metadataPoolName.
+                          storageClasses:
+                            type: array
+                            description: Storage classes in addition to STANDARD.
+                            maxItems: 10
+                            items:
+                              type: object
+                              required:
+                                - name
+                                - dataPoolName
+                              properties:
+                                name:
+                                  type: string
+                                  description: Name of the S3 storage class.
+                                  minLength: 1
+                                  pattern: ^[a-zA-Z0-9._/-]+$
+                                dataPoolName:
+                                  type: string
+                                  description: Pool for its objects.
+                                  minLength: 1
+                customEndpoints:
+                  type: array
+                  description: URLs at which other zones reach this one, such as a load balancer's. Defaults to the endpoints of its CephObjectStores.
+                  nullable: true
+                  items:
+                    type: string
+                preservePoolsOnDelete:
+                  type: boolean
+                  description: Keep the zone's pools, with all their data, when the zone is deleted.
+                  default: true
+            status:
+              type: object
+              description: Observed state of the zone. Only the operator writes it.
+              properties:
+                phase:
+                  type: string
+                  description: "Summary of the conditions: Ready, Progressing, Failure or Deleting."
+                observedGeneration:
+                  type: integer
+                  description: Generation of the spec that this status describes.
+                  format: int64
+                conditions:
+                  type: array
+                  description: "Ready: the object matches its spec. Progressing: the operator is still working towards it."
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: "Machine-readable reason: one word."
+                      message:
+                        type: string
+                        description: Human-readable explanation.
+                      observedGeneration:
+                        type: integer
+                        description: Generation of the spec that the condition describes.
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: Time when the status last changed.
+                        format: date-time
+                      lastHeartbeatTime:
+                        type: string
+                        description: Time when the operator last checked the condition.
+                        format: date-time
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: cephbuckettopics.ceph.rook.io
+spec:
+  group: ceph.rook.io
+  names:
+    kind: CephBucketTopic
+    listKind: CephBucketTopicList
+    plural: cephbuckettopics
+    singular: cephbuckettopic
+    shortNames:
+      - cephbt
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: A destination for the notifications of buckets.
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: ceph.rook.io/v1.
+            kind:
+              type: string
+              description: CephBucketTopic.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state of the topic.
+              required:
+                - objectStoreName
+                - objectStoreNamespace
+                - endpoint
+              properties:
+                objectStoreName:
+                  type: string
+                  description: Name of the CephObjectStore.
+                  minLength: 1
+                  x-kubernetes-validations:
+                    - rule: self == oldSelf
+                      message: objectStoreName cannot be changed
+                objectStoreNamespace:
+                  type: string
+                  description: Namespace of the CephObjectStore.
+                  minLength: 1
+                  x-kubernetes-validations:
+                    - rule: self == oldSelf
+                      message: objectStoreNamespace cannot be changed
+                opaqueData:
+                  type: string
+                  description: Text that each notification contains.
+                persistent:
+                  type: boolean
+                  description: Queue notifications in Ceph and retry them. Otherwise an S3 request waits for one attempt.
+                endpoint:
+                  type: object
+                  description: "The destination: exactly one of its fields."
+                  properties:
+                    http:
+                      type: object
+                      description: Send notifications with POST.
+                      required:
+                        - uri
+                      properties:
+                        uri:
+                          type: string
+                          description: URI of the server, such as `http://events.my-app.svc:8080`.
+                          minLength: 1
+                        disableVerifySSL:
+                          type: boolean
+                          description: Do not check the server's certificate.
+                        sendCloudEvents:
+                          type: boolean
+                          description: Add the headers of CloudEvents.
+                    amqp:
+                      type: object
+                      description: Send notifications to an AMQP 0.9.1 broker, with the topic's name as the routing key.
+                      required:
+                        - uri
+                        - exchange
+                      properties:
+                        uri:
+                          type: string
+                          description: URI of the server, such as `amqp://rabbitmq.my-app.svc:5672`.
+                          minLength: 1
+                        exchange:
+                          type: string
+                          description: Name of an existing exchange.
+                          minLength: 1
+                        ackLevel:
+                          type: string
+                          description: "When a message counts as delivered: once sent, once the broker has it, or once the broker can route it to a consumer."
+                          default: broker
+                          enum:
+                            - none
+                            - broker
+                            - routable
+                            - routeable
+                        disableVerifySSL:
+                          type: boolean
+                          description: Do not check the server's certificate.
+                    kafka:
+                      type: object
+                      description: Send notifications to the Kafka topic of the same name.
+                      required:
+                        - uri
+                      properties:
+                        uri:
+                          type: string
+                          description: URI of the server, such as `kafka://kafka.my-app.svc:9092`.
+                          minLength: 1
+                        useSSL:
+                          type: boolean
+                          description: Connect with TLS.
+                        disableVerifySSL:
+                          type: boolean
+                          description: Do not check the server's certificate.
+                        ackLevel:
+                          type: string
+                          description: "When a message counts as delivered: once sent, or once the broker has it."
+                          default: broker
+                          enum:
+                            - none
+                            - broker
+                        mechanism:
+                          type: string
+                          description: SASL mechanism for the user and password.
+                          default: PLAIN
+                          enum:
+                            - PLAIN
+                            - SCRAM-SHA-512
+                            - SCRAM-SHA-256
+                            - GSSAPI
+                            - OAUTHBEARER
+                        userSecretRef:
+                          type: object
+                          description: The user, from a Secret in the topic's namespace.
+                          required:
+                            - key
+                          properties:
+                            name:
+                              type: string
+                              description: Name of the Secret.
+                              default: ""
+                            key:
+                              type: string
+                              description: Key in the Secret.
+                            optional:
+                              type: boolean
+                              description: Whether the Secret or its key may be missing.
+                        passwordSecretRef:
+                          type: object
+                          description: The password, from a Secret in the topic's namespace.
+                          required:
+                            - key
+                          properties:
+                            name:
+                              type: string
+                              description: Name of the Secret.
+                              default: ""
+                            key:
+                              type: string
+                              description: Key in the Secret.
+                            optional:
+                              type: boolean
+                              description: Whether the Secret or its key may be missing.
+            status:
+              type: object
+              description: Observed state of the topic. Only the operator writes it.
+              properties:
+                phase:
+                  type: string
+                  description: "Summary of the conditions: Ready, Progressing, Failure or Deleting."
+                observedGeneration:
+                  type: integer
+                  description: Generation of the spec that this status describes.
+                  format: int64
+                conditions:
+                  type: array
+                  description: "Ready: the object matches its spec. Progressing: the operator is still working towards it."
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: "Machine-readable reason: one word."
+                      message:
+                        type: string
+                        description: Human-readable explanation.
+                      observedGeneration:
+                        type: integer
+                        description: Generation of the spec that the condition describes.
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: Time when the status last changed.
+                        format: date-time
+                      lastHeartbeatTime:
+                        type: string
+                        description: Time when the operator last checked the condition.
+                        format: date-time
+                ARN:
+                  type: string
+                  description: The topic's ARN, by which S3 clients name it.
+                  nullable: true
+                secrets:
+                  type: array
+                  description: The Secrets from which the topic has its user and password.
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        description: Name.
+                      namespace:
+                        type: string
+                        description: Namespace.
+                      uid:
+                        type: string
+                        description: UID.
+                      resourceVersion:
+                        type: string
+                        description: Version.
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: cephbucketnotifications.ceph.rook.io
+spec:
+  group: ceph.rook.io
+  names:
+    kind: CephBucketNotification
+    listKind: CephBucketNotificationList
+    plural: cephbucketnotifications
+    singular: cephbucketnotification
+    shortNames:
+      - cephbn
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: Which events of the buckets of labelled ObjectBucketClaims go to a CephBucketTopic.
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: ceph.rook.io/v1.
+            kind:
+              type: string
+              description: CephBucketNotification.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state of the notification.
+              required:
+                - topic
+              properties:
+                topic:
+                  type: string
+                  description: Name of the CephBucketTopic in the same namespace.
+                  minLength: 1
+                events:
+                  type: array
+                  description: The events to send. Defaults to each creation and removal.
+                  items:
+                    type: string
+                    enum:
+                      - s3:ObjectCreated:*
+                      - s3:ObjectCreated:Put
+                      - s3:ObjectCreated:Post
+                      - s3:ObjectCreated:Copy
+                      - s3:ObjectCreated:CompleteMultipartUpload
+                      - s3:ObjectRemoved:*
+                      - s3:ObjectRemoved:Delete
+                      - s3:ObjectRemoved:DeleteMarkerCreated
+                      - s3:ObjectLifecycle:Expiration:Current
+                      - s3:ObjectLifecycle:Expiration:NonCurrent
+                      - s3:ObjectLifecycle:Expiration:DeleteMarker
+                      - s3:ObjectLifecycle:Expiration:AbortMultipartUpload
+                      - s3:ObjectLifecycle:Transition:Current
+                      - s3:ObjectLifecycle:Transition:NonCurrent
+                      - s3:LifecycleExpiration:*
+                      - s3:LifecycleExpiration:Delete
+                      - s3:LifecycleExpiration:DeleteMarkerCreated
+                      - s3:LifecycleTransition
+                      - s3:ObjectSynced:*
+                      - s3:ObjectSynced:Create
+                      - s3:ObjectSynced:Delete
+                      - s3:ObjectSynced:DeletionMarkerCreated
+                      - s3:Replication:*
+                      - s3:Replication:Create
+                      - s3:Replication:Delete
+                      - s3:Replication:DeletionMarkerCreated
+                      - s3:ObjectRestore:*
+                      - s3:ObjectRestore:Post
+                      - s3:ObjectRestore:Completed
+                      - s3:ObjectRestore:Delete
+                filter:
+                  type: object
+                  description: Send only events of objects that match all of these.
+                  properties:
+                    keyFilters:
+                      type: array
+                      description: Conditions on the object's key.
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - value
+                        properties:
+                          name:
+                            type: string
+                            description: How to match.
+                            enum:
+                              - prefix
+                              - suffix
+                              - regex
+                          value:
+                            type: string
+                            description: The value to match.
+                    metadataFilters:
+                      type: array
+                      description: Metadata that the object must have.
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - value
+                        properties:
+                          name:
+                            type: string
+                            description: Name, with `x-amz-meta-`.
+                            minLength: 1
+                          value:
+                            type: string
+                            description: The value to match.
+                    tagFilters:
+                      type: array
+                      description: Tags that the object must have.
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - value
+                        properties:
+                          name:
+                            type: string
+                            description: Key of the tag.
+                            minLength: 1
+                          value:
+                            type: string
+                            description: The value to match.
+            status:
+              type: object
+              description: Observed state of the notification. Only the operator writes it.
+              properties:
+                phase:
+                  type: string
+                  description: "Summary of the conditions: Ready, Progressing, Failure or Deleting."
+                observedGeneration:
+                  type: integer
+                  description: Generation of the spec that this status describes.
+                  format: int64
+                conditions:
+                  type: array
+                  description: "Ready: the object matches its spec. Progressing: the operator is still working towards it."
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: "Machine-readable reason: one word."
+                      message:
+                        type: string
+                        description: Human-readable explanation.
+                      observedGeneration:
+                        type: integer
+                        description: Generation of the spec that the condition describes.
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: Time when the status last changed.
+                        format: date-time
+                      lastHeartbeatTime:
+                        type: string
+                        description: Time when the operator last checked the condition.
+                        format: date-time
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: cephcosidrivers.ceph.rook.io
+spec:
+  group: ceph.rook.io
+  names:
+    kind: CephCOSIDriver
+    listKind: CephCOSIDriverList
+    plural: cephcosidrivers
+    singular: cephcosidriver
+    shortNames:
+      - cephcosi
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: Ceph's driver for the Container Object Storage Interface of Kubernetes.
+          required:
+            - metadata
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: ceph.rook.io/v1.
+            kind:
+              type: string
+              description: CephCOSIDriver.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state of the driver.
+              properties:
+                deploymentStrategy:
+                  type: string
+                  description: When the driver runs. Auto means while a CephObjectStore exists. Defaults to Never.
+                  enum:
+                    - Never
+                    - Auto
+                    - Always
+                image:
+                  type: string
+                  description: Image of the driver.
+                objectProvisionerImage:
+                  type: string
+                  description: Image of COSI's sidecar.
+                placement:
+                  type: object
+                  description: Scheduling constraints of the Pod.
+                  properties:
+                    nodeAffinity:
+                      type: object
+                      description: Nodes on which the Pods must or should run.
+                      properties:
+                        requiredDuringSchedulingIgnoredDuringExecution:
+                          type: object
+                          required:
+                            - nodeSelectorTerms
+                          properties:
+                            nodeSelectorTerms:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchFields:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                        preferredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - weight
+                              - preference
+                            properties:
+                              weight:
+                                type: integer
+                                format: int32
+                              preference:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchFields:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                    podAffinity:
+                      type: object
+                      description: Other Pods next to which the Pods must or should run.
+                      properties:
+                        requiredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - topologyKey
+                            properties:
+                              topologyKey:
+                                type: string
+                              labelSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaceSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaces:
+                                type: array
+                                items:
+                                  type: string
+                              matchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                              mismatchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                        preferredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - weight
+                              - podAffinityTerm
+                            properties:
+                              weight:
+                                type: integer
+                                format: int32
+                              podAffinityTerm:
+                                type: object
+                                required:
+                                  - topologyKey
+                                properties:
+                                  topologyKey:
+                                    type: string
+                                  labelSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaceSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaces:
+                                    type: array
+                                    items:
+                                      type: string
+                                  matchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                                  mismatchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                    podAntiAffinity:
+                      type: object
+                      description: Other Pods next to which the Pods must not or should not run.
+                      properties:
+                        requiredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - topologyKey
+                            properties:
+                              topologyKey:
+                                type: string
+                              labelSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaceSelector:
+                                type: object
+                                properties:
+                                  matchExpressions:
+                                    type: array
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      properties:
+                                        key:
+                                          type: string
+                                        operator:
+                                          type: string
+                                        values:
+                                          type: array
+                                          items:
+                                            type: string
+                                  matchLabels:
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                              namespaces:
+                                type: array
+                                items:
+                                  type: string
+                              matchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                              mismatchLabelKeys:
+                                type: array
+                                items:
+                                  type: string
+                        preferredDuringSchedulingIgnoredDuringExecution:
+                          type: array
+                          items:
+                            type: object
+                            required:
+                              - weight
+                              - podAffinityTerm
+                            properties:
+                              weight:
+                                type: integer
+                                format: int32
+                              podAffinityTerm:
+                                type: object
+                                required:
+                                  - topologyKey
+                                properties:
+                                  topologyKey:
+                                    type: string
+                                  labelSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaceSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          required:
+                                            - key
+                                            - operator
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  namespaces:
+                                    type: array
+                                    items:
+                                      type: string
+                                  matchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                                  mismatchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                    tolerations:
+                      type: array
+                      description: Node taints that the Pods tolerate.
+                      items:
+                        type: object
+                        properties:
+                          key:
+                            type: string
+                          operator:
+                            type: string
+                          value:
+                            type: string
+                          effect:
+                            type: string
+                          tolerationSeconds:
+                            type: integer
+                            format: int64
+                    topologySpreadConstraints:
+                      type: array
+                      description: How evenly the Pods spread over the values of a node label.
+                      items:
+                        type: object
+                        required:
+                          - topologyKey
+                          - maxSkew
+                          - whenUnsatisfiable
+                        properties:
+                          topologyKey:
+                            type: string
+                          maxSkew:
+                            type: integer
+                            format: int32
+                          whenUnsatisfiable:
+                            type: string
+                          labelSelector:
+                            type: object
+                            properties:
+                              matchExpressions:
+                                type: array
+                                items:
+                                  type: object
+                                  required:
+                                    - key
+                                    - operator
+                                  properties:
+                                    key:
+                                      type: string
+                                    operator:
+                                      type: string
+                                    values:
+                                      type: array
+                                      items:
+                                        type: string
+                              matchLabels:
+                                type: object
+                                additionalProperties:
+                                  type: string
+                          matchLabelKeys:
+                            type: array
+                            items:
+                              type: string
+                          minDomains:
+                            type: integer
+                            format: int32
+                          nodeAffinityPolicy:
+                            type: string
+                          nodeTaintsPolicy:
+                            type: string
+                resources:
+                  type: object
+                  description: Requests and limits of the driver's container.
+                  properties:
+                    limits:
+                      type: object
+                      additionalProperties:
+                        anyOf:
+                          - type: integer
+                          - type: string
+                        x-kubernetes-int-or-string: true
+                        pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                    requests:
+                      type: object
+                      additionalProperties:
+                        anyOf:
+                          - type: integer
+                          - type: string
+                        x-kubernetes-int-or-string: true
+                        pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
+                    claims:
+                      type: array
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        required:
+                          - name
+                        properties:
+                          name:
+                            type: string
+                          request:
+                            type: string
+            status:
+              type: object
+              description: Observed state of the driver. Only the operator writes it.
+              properties:
+                phase:
+                  type: string
+                  description: "Summary of the conditions: Ready, Progressing, Failure or Deleting."
+                observedGeneration:
+                  type: integer
+                  description: Generation of the spec that this status describes.
+                  format: int64
+                conditions:
+                  type: array
+                  description: "Ready: the object matches its spec. Progressing: the operator is still working towards it."
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: "Machine-readable reason: one word."
+                      message:
+                        type: string
+                        description: Human-readable explanation.
+                      observedGeneration:
+                        type: integer
+                        description: Generation of the spec that the condition describes.
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: Time when the status last changed.
+                        format: date-time
+                      lastHeartbeatTime:
+                        type: string
+                        description: Time when the operator last checked the condition.
+                        format: date-time
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
   name: objectbucketclaims.objectbucket.io
 spec:
   group: objectbucket.io

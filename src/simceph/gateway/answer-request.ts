@@ -6,9 +6,10 @@ import { versionOfImage } from "../pods/image-version.ts";
 import { realmData } from "../state/sim-realm-data.ts";
 import { bucketHandlers } from "./bucket-handlers.ts";
 import { type GatewayCall, type GatewayHandlers, isAtLeast, refusal } from "./gateway-call.ts";
+import { notificationHandlers } from "./notification-handlers.ts";
 import { userHandlers } from "./user-handlers.ts";
 
-const handlers: Readonly<GatewayHandlers> = { "rgw period get": periodOf, ...userHandlers, ...bucketHandlers };
+const handlers: Readonly<GatewayHandlers> = { "rgw period get": periodOf, ...userHandlers, ...bucketHandlers, ...notificationHandlers };
 
 function periodOf(call: GatewayCall): unknown {
   const period = call.state.rgw?.periods.get(String(call.command["realm_name"]));

@@ -1,6 +1,7 @@
 import type { RgwAccount } from "../../ceph/gateway/accounts.ts";
 import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
 import type { RgwBucket } from "../../ceph/gateway/buckets.ts";
+import type { RgwNotification } from "../../ceph/gateway/notifications.ts";
 import type { RgwUser } from "../../ceph/gateway/users.ts";
 
 /** What the gateways of one realm keep. A changed entry is replaced, not modified. */
@@ -8,6 +9,14 @@ export interface SimRealmData {
   readonly users: Map<string, RgwUser>;
   readonly buckets: Map<string, SimBucket>;
   readonly accounts: Map<string, RgwAccount>;
+  readonly topics: Map<string, SimTopic>;
+}
+
+export interface SimTopic {
+  readonly arn: string;
+  readonly owner: string;
+  /** As they were given, such as `push-endpoint`. */
+  readonly attributes: Readonly<Record<string, string>>;
 }
 
 export interface SimBucket extends RgwBucket {
@@ -15,12 +24,13 @@ export interface SimBucket extends RgwBucket {
   readonly objects: number;
   readonly policy?: string | undefined;
   readonly lifecycle?: string | undefined;
+  readonly notifications?: readonly RgwNotification[] | undefined;
 }
 
 /** The data of a realm, which starts empty. */
 export function realmData(state: { realmData?: Map<string, SimRealmData> }, realm: string): SimRealmData {
   state.realmData ??= new Map();
-  const data = state.realmData.get(realm) ?? { users: new Map(), buckets: new Map(), accounts: new Map() };
+  const data = state.realmData.get(realm) ?? { users: new Map(), buckets: new Map(), accounts: new Map(), topics: new Map() };
   state.realmData.set(realm, data);
   return data;
 }

@@ -15,6 +15,12 @@ import { fixture as ofCephNFS } from "../ceph-nfs/fixture.ts";
 import { fixture as ofCephRBDMirror } from "../ceph-rbd-mirror/fixture.ts";
 import { fixture as ofCephFilesystemMirror } from "../ceph-filesystem-mirror/fixture.ts";
 import { fixture as ofCephNVMeOFGateway } from "../ceph-nvmeof-gateway/fixture.ts";
+import { fixture as ofCephObjectRealm } from "../ceph-object-realm/fixture.ts";
+import { fixture as ofCephObjectZoneGroup } from "../ceph-object-zone-group/fixture.ts";
+import { fixture as ofCephObjectZone } from "../ceph-object-zone/fixture.ts";
+import { fixture as ofCephBucketTopic } from "../ceph-bucket-topic/fixture.ts";
+import { fixture as ofCephBucketNotification } from "../ceph-bucket-notification/fixture.ts";
+import { fixture as ofCephCOSIDriver } from "../ceph-cosi-driver/fixture.ts";
 import { fixture as ofObjectBucketClaim } from "../object-bucket-claim/fixture.ts";
 
 export const all = [
@@ -31,5 +37,11 @@ export const all = [
   ofCephRBDMirror,
   ofCephFilesystemMirror,
   ofCephNVMeOFGateway,
+  ofCephObjectRealm,
+  ofCephObjectZoneGroup,
+  ofCephObjectZone,
+  ofCephBucketTopic,
+  ofCephBucketNotification,
+  ofCephCOSIDriver,
   ofObjectBucketClaim,
 ] as const;

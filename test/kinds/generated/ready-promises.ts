@@ -15,6 +15,12 @@ import { promises as ofCephNFS } from "../ceph-nfs/ready-promises.ts";
 import { promises as ofCephRBDMirror } from "../ceph-rbd-mirror/ready-promises.ts";
 import { promises as ofCephFilesystemMirror } from "../ceph-filesystem-mirror/ready-promises.ts";
 import { promises as ofCephNVMeOFGateway } from "../ceph-nvmeof-gateway/ready-promises.ts";
+import { promises as ofCephObjectRealm } from "../ceph-object-realm/ready-promises.ts";
+import { promises as ofCephObjectZoneGroup } from "../ceph-object-zone-group/ready-promises.ts";
+import { promises as ofCephObjectZone } from "../ceph-object-zone/ready-promises.ts";
+import { promises as ofCephBucketTopic } from "../ceph-bucket-topic/ready-promises.ts";
+import { promises as ofCephBucketNotification } from "../ceph-bucket-notification/ready-promises.ts";
+import { promises as ofCephCOSIDriver } from "../ceph-cosi-driver/ready-promises.ts";
 import { promises as ofObjectBucketClaim } from "../object-bucket-claim/ready-promises.ts";
 
 export const all = [
@@ -31,5 +37,11 @@ export const all = [
   ofCephRBDMirror,
   ofCephFilesystemMirror,
   ofCephNVMeOFGateway,
+  ofCephObjectRealm,
+  ofCephObjectZoneGroup,
+  ofCephObjectZone,
+  ofCephBucketTopic,
+  ofCephBucketNotification,
+  ofCephCOSIDriver,
   ofObjectBucketClaim,
 ] as const;

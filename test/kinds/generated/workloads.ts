@@ -14,6 +14,12 @@ import { workloads as ofCephNFS } from "../ceph-nfs/workloads.ts";
 import { workloads as ofCephRBDMirror } from "../ceph-rbd-mirror/workloads.ts";
 import { workloads as ofCephFilesystemMirror } from "../ceph-filesystem-mirror/workloads.ts";
 import { workloads as ofCephNVMeOFGateway } from "../ceph-nvmeof-gateway/workloads.ts";
+import { workloads as ofCephObjectRealm } from "../ceph-object-realm/workloads.ts";
+import { workloads as ofCephObjectZoneGroup } from "../ceph-object-zone-group/workloads.ts";
+import { workloads as ofCephObjectZone } from "../ceph-object-zone/workloads.ts";
+import { workloads as ofCephBucketTopic } from "../ceph-bucket-topic/workloads.ts";
+import { workloads as ofCephBucketNotification } from "../ceph-bucket-notification/workloads.ts";
+import { workloads as ofCephCOSIDriver } from "../ceph-cosi-driver/workloads.ts";
 import { workloads as ofObjectBucketClaim } from "../object-bucket-claim/workloads.ts";
 
 export const all = [
@@ -29,5 +35,11 @@ export const all = [
   ofCephRBDMirror,
   ofCephFilesystemMirror,
   ofCephNVMeOFGateway,
+  ofCephObjectRealm,
+  ofCephObjectZoneGroup,
+  ofCephObjectZone,
+  ofCephBucketTopic,
+  ofCephBucketNotification,
+  ofCephCOSIDriver,
   ofObjectBucketClaim,
 ] as const;

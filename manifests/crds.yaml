@@ -2197,7 +2197,7 @@ spec:
                       type: string
                 placement:
                   type: object
-                  description: "Scheduling constraints by component: all, mon, mgr, osd, prepareosd … A component's settings override all; tolerations add up."
+                  description: "Scheduling constraints by component: all, mon, arbiter, mgr, osd, prepareosd … A component's settings override all; tolerations add up."
                   nullable: true
                   additionalProperties:
                     type: object

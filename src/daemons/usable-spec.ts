@@ -19,6 +19,8 @@ function without({ field, scope }: ClusterProblem, spec: CephClusterSpec, deploy
     case "cluster":
     case "creation":
     case "memoryRequest":
+    // `stretchOf` ignores zones that describe no stretch cluster
+    case "stretch":
     // the step that sets them compares them with Ceph's
     case "ratios":
       return spec;

@@ -13,6 +13,10 @@ export function outcomeOfTrouble(pool: string, trouble: PoolTrouble, remarks: re
   switch (trouble.type) {
     case "notListed":
       return waiting("CreatingPool", message, 1000);
+    case "noStretchRule":
+      return waiting("CreatingPool", message, 5000);
+    case "notStretchable":
+      return blocked("PoolTypeConflict", message, 60_000);
     case "settingsRejected":
       return blocked("ParametersRefused", message, 60_000);
     case "unplaced":

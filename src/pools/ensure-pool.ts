@@ -1,3 +1,4 @@
+import { type Stretch, stretchRule, stretchSize } from "../api/ceph-cluster/stretch.ts";
 import { copiesPerDomainOf, isErasureCoded, type PoolSpec, sizeOf, type WantedPool } from "../api/shared/pool-spec.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
@@ -17,6 +18,7 @@ import { hasFlag, planSettings } from "./plan-settings.ts";
 import { type PoolAction, perform } from "./pool-action.ts";
 import type { NeededDomains, PoolPgs, PoolTrouble, RejectedAction } from "./pool-trouble.ts";
 import type { PoolReason } from "./reasons.ts";
+import { stretched } from "./stretched.ts";
 
 /** What a pass knows in addition to the pool. */
 export interface PoolPass {
@@ -27,6 +29,8 @@ export interface PoolPass {
   readonly now: number;
   /** The cluster is new: OSDs will probably add what is missing in CRUSH. */
   readonly isForming: boolean;
+  /** Set in a stretch cluster. */
+  readonly stretch?: Stretch | undefined;
 }
 
 /** Result of reconciling a pool. */
@@ -52,9 +56,15 @@ const inactiveSeconds = 10;
  * Idempotent, and writes only differences. `done` means that the pool exists, matches its spec and serves clients. Throws Ceph's errors,
  * except for rejected settings, which it reports. A caller with many pools passes the `maps` that it has just read.
  */
-export async function ensurePool(pass: PoolPass, wanted: WantedPool, maps?: PoolMaps): Promise<PoolFindings> {
-  const { ceph } = pass;
+export async function ensurePool(pass: PoolPass, asked: WantedPool, maps?: PoolMaps): Promise<PoolFindings> {
+  const { ceph, stretch } = pass;
+  const isStretchable = !isErasureCoded(asked.spec) && sizeOf(asked.spec) === stretchSize;
+  const wanted = stretch !== undefined && isStretchable ? stretched(asked, stretch) : asked;
   let view = await lookAtPool(ceph, wanted, maps);
+  if (stretch !== undefined && !(isStretchable && view.crush.rules.some(({ rule_name }) => rule_name === stretchRule))) {
+    const outcome = outcomeOfTrouble(wanted.name, { type: isStretchable ? "noStretchRule" : "notStretchable" });
+    return { ...absent, outcome, pool: view.pool, serves: view.pool !== undefined };
+  }
   if (view.pool === undefined) {
     const creation = planCreation(view, wanted, pass.isForming);
     if (creation.state === "obstacle") return { outcome: outcomeOfObstacle(wanted.name, creation.obstacle), ...absent };

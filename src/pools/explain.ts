@@ -10,6 +10,10 @@ export function sayTrouble(pool: string, trouble: PoolTrouble, remarks: readonly
   switch (trouble.type) {
     case "notListed":
       return `Creating pool ${pool}`;
+    case "noStretchRule":
+      return `Pool ${pool} waits until the CephCluster has OSDs in both zones, and enables stretch mode`;
+    case "notStretchable":
+      return `Pool ${pool}: a stretch cluster has only replicated pools with two copies in each zone; set replicated.size to 4`;
     case "settingsRejected":
       return `Ceph rejects settings of pool ${pool}: ${trouble.rejected.map(sayRejected).join("; ")}`;
     case "unplaced":

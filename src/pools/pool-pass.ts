@@ -1,3 +1,4 @@
+import { stretchOf } from "../api/ceph-cluster/stretch.ts";
 import type { Act, ChildWorld } from "../reconcile/pass.ts";
 import type { PoolPass } from "./ensure-pool.ts";
 
@@ -6,5 +7,11 @@ const formingMs = 300_000;
 
 /** What `ensurePool` needs of a pass. */
 export function poolPassOf({ cluster, now, ceph: { status } }: ChildWorld, { ceph }: Act): PoolPass {
-  return { ceph, status, now, isForming: now - Date.parse(cluster.metadata.creationTimestamp ?? "") < formingMs };
+  return {
+    ceph,
+    status,
+    now,
+    stretch: stretchOf(cluster.spec.mon),
+    isForming: now - Date.parse(cluster.metadata.creationTimestamp ?? "") < formingMs,
+  };
 }

@@ -6,6 +6,10 @@ import type { PoolAction } from "./pool-action.ts";
 export type PoolTrouble =
   /** The operator has created the pool, but Ceph does not list it yet. */
   | { readonly type: "notListed" }
+  /** The CephCluster has yet to create the rule for all pools of a stretch cluster. */
+  | { readonly type: "noStretchRule" }
+  /** Stretch mode allows only pools with four copies. */
+  | { readonly type: "notStretchable" }
   | { readonly type: "settingsRejected"; readonly rejected: readonly RejectedAction[] }
   /** The pool's CRUSH rule finds too few OSDs for some PGs. */
   | { readonly type: "unplaced"; readonly rule: string; readonly pgs: PoolPgs }

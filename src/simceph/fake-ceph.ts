@@ -21,6 +21,7 @@ import { makeOsd, osdHandlers, osdTellHandlers } from "./handlers/osd-handlers.t
 import { poolHandlers } from "./handlers/pool-handlers.ts";
 import { rbdMirrorHandlers, rbdScheduleHandlers } from "./handlers/rbd-mirror-handlers.ts";
 import type { SimCall, SimHandlers } from "./handlers/sim-command.ts";
+import { stretchHandlers } from "./handlers/stretch-handlers.ts";
 import { subvolumeHandlers } from "./handlers/subvolume-handlers.ts";
 import type { DaemonView } from "./pods/daemon-view.ts";
 import { dueAt } from "./state/due-at.ts";
@@ -138,6 +139,7 @@ export interface FakeCeph extends CephConnector {
 
 const handlers: Readonly<SimHandlers> = {
   ...monHandlers,
+  ...stretchHandlers,
   ...authHandlers,
   ...configHandlers,
   ...mgrHandlers,

@@ -62,6 +62,7 @@ function whatIsKept(sim: SimCluster, state: SimState, mask: Mask): Readonly<Reco
         state.mons.map(({ name, host, version, port }) => [name, { host, version, ...(port === msgr2Port ? { port } : {}) }]),
       ),
       minMonRelease: state.minMonRelease,
+      ...(state.stretch ? { tiebreaker: state.stretch.tiebreaker } : {}),
     },
     ciphers: Object.fromEntries(state.monCiphers),
     modules: { enabled: [...state.mgrModules].sort() },

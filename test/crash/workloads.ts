@@ -28,6 +28,7 @@ import { releaseWorkloads } from "./workloads/releases.ts";
 import { rightsWorkloads } from "./workloads/rights.ts";
 import { rotationWorkloads } from "./workloads/rotation.ts";
 import { scaleWorkloads } from "./workloads/scale.ts";
+import { stretchWorkloads } from "./workloads/stretch.ts";
 import { takenAwayWorkloads } from "./workloads/taken-away.ts";
 import { takenOverWorkloads } from "./workloads/taken-over.ts";
 import { twinsWorkloads } from "./workloads/twins.ts";
@@ -68,7 +69,11 @@ const ordered: readonly Workload[] = [
   ...fromRookWorkloads,
   ...scaleWorkloads,
   ...externalWorkloads,
+<<<<<<< HEAD
   ...rotationWorkloads,
+=======
+  ...stretchWorkloads,
+>>>>>>> 9a2043b4 (stretch: two sites with data, and a tie-breaker at a third)
 ];
 
 /** All of them. Those in a kind's folder that have no place above come last. */

@@ -1,5 +1,6 @@
 import type { PersistentVolumeClaimSpec } from "../../kube/index.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
+import { type Stretch, stretchOf } from "./stretch.ts";
 
 /** What the operator uses of a volume claim template. */
 export interface ClaimSettings {
@@ -19,23 +20,27 @@ export interface NormalizedMon {
   zones: { names: string[]; claims: Record<string, ClaimSettings> } | undefined;
   /** The volume claim for the data of each mon; undefined if mons use `dataDirHostPath`. */
   claim: ClaimSettings | undefined;
+  /** Its zones and label replace those of `mon`. */
+  stretch?: Stretch | undefined;
 }
 
 type Mon = NonNullable<CephClusterSpec["mon"]>;
 
 /** The mon settings, with all defaults filled in. */
 export function monOf(mon: Mon): NormalizedMon {
+  const stretch = stretchOf(mon);
   return {
+    stretch,
     count: mon.count || 3,
     allowMultiplePerNode: mon.allowMultiplePerNode ?? false,
-    zoneLabel: mon.failureDomainLabel || "topology.kubernetes.io/zone",
-    zones: monZonesOf(mon),
+    zoneLabel: stretch?.label || mon.failureDomainLabel || "topology.kubernetes.io/zone",
+    zones: monZonesOf(stretch === undefined ? mon.zones : mon.stretchCluster?.zones),
     claim: claimOf(mon.volumeClaimTemplate),
   };
 }
 
-function monZonesOf(mon: Mon): NormalizedMon["zones"] {
-  const zones = (mon.zones ?? []).flatMap(({ name, volumeClaimTemplate }) => (name ? [{ name, claim: claimOf(volumeClaimTemplate) }] : []));
+function monZonesOf(given: Mon["zones"] | null): NormalizedMon["zones"] {
+  const zones = (given ?? []).flatMap(({ name, volumeClaimTemplate }) => (name ? [{ name, claim: claimOf(volumeClaimTemplate) }] : []));
   if (zones.length === 0) return undefined;
   return {
     names: zones.map(({ name }) => name),

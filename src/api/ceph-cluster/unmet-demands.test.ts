@@ -1,19 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
-import { unmetClusterDemands, unmetOsdDemands } from "./unmet-demands.ts";
-
-describe("unsupported demands on a cluster", () => {
-  test.each<[CephClusterSpec, readonly string[]]>([
-    [{}, []],
-    [{ mon: { volumeClaimTemplate: { spec: {} } } }, []],
-    [
-      { mon: { stretchCluster: { zones: [{ name: "a" }, { name: "b", volumeClaimTemplate: {} }] } } },
-      ["monClaims mon.stretchCluster.zones[1].volumeClaimTemplate"],
-    ],
-  ])("%j: %j", (spec, demands) => {
-    expect(unmetClusterDemands(spec).map(({ type, field }) => `${type} ${field}`)).toEqual(demands);
-  });
-});
+import { unmetOsdDemands } from "./unmet-demands.ts";
 
 describe("unsupported demands on OSDs", () => {
   const demandsOf = (encryptedDevice: string) => unmetOsdDemands({ storage: { config: { encryptedDevice } } });

@@ -1,38 +1,17 @@
 import type { CephClusterSpec } from "./ceph-cluster.ts";
 
-/** A setting that the operator does not support and must not silently ignore. */
-export interface UnmetDemand {
-  readonly type: DemandType;
+/** Type of a demand on OSDs. None of these can be added to an OSD after its creation. */
+export type OsdDemandType = "encryptedOsds" | "metadataDevice" | "deviceSets";
+
+/** A setting for OSDs that the operator does not support and must not silently ignore. */
+export interface UnmetOsdDemand {
+  readonly type: OsdDemandType;
   /** Its path below `spec`. */
   readonly field: string;
   /** Its value, as text. */
   readonly value: string;
-}
-
-/** Type of a demand: on the whole cluster or on its OSDs. */
-export type DemandType = "monClaims" | OsdDemandType;
-
-/** Type of a demand on OSDs. None of these can be added to an OSD after its creation. */
-export type OsdDemandType = "encryptedOsds" | "metadataDevice" | "deviceSets";
-
-/** A demand on OSDs, and the OSDs to which it applies. */
-export interface UnmetOsdDemand extends UnmetDemand {
-  readonly type: OsdDemandType;
   /** `everywhere`: OSDs on all nodes; `claims`: only OSDs on volume claims. */
   readonly where: { readonly node: string } | "everywhere" | "claims";
-}
-
-/** Demands on the whole cluster. They are checked before the first daemon is created. */
-export function unmetClusterDemands({ mon }: CephClusterSpec): UnmetDemand[] {
-  return claimsOf("mon.stretchCluster.zones", mon?.stretchCluster?.zones);
-}
-
-const isSet = (value: unknown): boolean => value !== undefined && value !== null;
-
-function claimsOf(path: string, zones: readonly { readonly volumeClaimTemplate?: unknown }[] | null | undefined): UnmetDemand[] {
-  return (zones ?? []).flatMap(({ volumeClaimTemplate }, index) =>
-    isSet(volumeClaimTemplate) ? [{ type: "monClaims" as const, field: `${path}[${index}].volumeClaimTemplate`, value: "set" }] : [],
-  );
 }
 
 /** Demands on OSDs. A device's settings override those of its node, and a node's override the cluster-wide ones. */

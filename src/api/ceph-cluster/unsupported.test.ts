@@ -120,9 +120,9 @@ describe("fields without effect", () => {
       unsupportedFields({
         placement: { keyrotation: { tolerations: [{ key: "a", operator: "Exists" }] } },
         storage: { storageClassDeviceSets: [{ name: "set", count: 3, volumeClaimTemplates: [{ spec: { storageClassName: "fast" } }] }] },
-        mon: { stretchCluster: { zones: [{ name: "a" }], subFailureDomain: "host" } },
+        mon: { floatingMon: { name: "c", configmapName: "drbd" } },
       }),
-    ).toEqual(["storage.storageClassDeviceSets", "mon.stretchCluster", "placement.keyrotation"]);
+    ).toEqual(["storage.storageClassDeviceSets", "mon.floatingMon", "placement.keyrotation"]);
   });
 
   test("a field of several list elements is reported once", () => {

@@ -8,6 +8,7 @@ import { type CephClusterSpec, isExternal } from "./ceph-cluster.ts";
 import { type ClusterProblem, type ProblemScope, type ResourcesKey } from "./cluster-problem.ts";
 import type { Device } from "./defaults.ts";
 import { type NormalizedClusterSpec, withDefaults } from "./defaults.ts";
+import { stretchProblems } from "./stretch.ts";
 
 /** Adds a problem; the value is any JSON. */
 type Add = (field: string, value: unknown, message: string) => void;
@@ -35,6 +36,7 @@ export function validateCluster(spec: CephClusterSpec): ClusterProblem[] {
   checkAddressRanges(normal.network, within);
   checkTimes(spec, within);
   checkDaemons(spec, normal, within);
+  for (const { field, value, message } of stretchProblems(spec.mon)) within({ type: "stretch" })(field, value, message);
   checkStorage(normal.storage, within({ type: "newOsds" }));
   checkRatios(normal.storage.ratios, within({ type: "ratios" }));
   for (const [component, resources] of Object.entries(normal.resources))

@@ -14,6 +14,9 @@ export interface MonMap {
   readonly min_mon_release: number;
   readonly min_mon_release_name: string;
   readonly mons: readonly MonMapEntry[];
+  readonly election_strategy?: number;
+  readonly stretch_mode?: boolean;
+  readonly tiebreaker_mon?: string;
   /** Only in Ceph versions with key types. */
   readonly auth_service_cipher?: Cipher;
   readonly auth_allowed_ciphers?: readonly Cipher[];
@@ -70,6 +73,27 @@ export async function removeMon(ceph: Ceph, name: string): Promise<void> {
 /** Changes a mon's addresses in the monmap. The mon then restarts by itself. `ENOENT` if the monmap does not contain it. */
 export async function setMonAddresses(ceph: Ceph, name: string, addrs: string): Promise<void> {
   await ceph.command({ prefix: "mon set-addrs", name, addrs });
+}
+
+/** The `election_strategy` that prefers the mon with the best connections. */
+export const connectivity = 3;
+
+/** Sets that strategy, which stretch mode requires. */
+export async function electByConnectivity(ceph: Ceph): Promise<void> {
+  await ceph.command({ prefix: "mon set election_strategy", strategy: "connectivity" });
+}
+
+/** Enables stretch mode, and gives every pool the rule and four copies. `EINVAL` if mons, CRUSH or pools do not allow it. */
+export async function enableStretchMode(
+  ceph: Ceph,
+  { tiebreaker, rule, domain }: Record<"tiebreaker" | "rule" | "domain", string>,
+): Promise<void> {
+  await ceph.command({ prefix: "mon enable_stretch_mode", tiebreaker_mon: tiebreaker, new_crush_rule: rule, dividing_bucket: domain });
+}
+
+/** Makes a mon the tie-breaker. `EINVAL` if it is in a zone with data. */
+export async function setTiebreaker(ceph: Ceph, name: string): Promise<void> {
+  await ceph.command({ prefix: "mon set_new_tiebreaker", name });
 }
 
 /** One session, as a mon lists it. */

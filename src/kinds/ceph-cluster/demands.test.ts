@@ -6,7 +6,6 @@ import { Deployment } from "../../kube/kinds.ts";
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 const devices = { node1: ["sdb"], node2: ["sdb"] };
 const small = { mon: { count: 1 }, mgr: { count: 1 } };
-const stretchCluster = { zones: ["a", "b", "c"].map((name) => ({ name, volumeClaimTemplate: { spec: {} } })) };
 const encrypted = { config: { encryptedDevice: "true" } };
 
 async function settled(spec: CephClusterSpec): Promise<TestWorld> {
@@ -21,35 +20,6 @@ async function change(world: TestWorld, spec: object): Promise<void> {
 }
 
 const osds = async (world: TestWorld) => (await world.names(Deployment)).filter((name) => name.startsWith("rook-ceph-osd-"));
-
-describe("a cluster with unsupported requests", () => {
-  test.each<[string, CephClusterSpec, object]>([
-    ["mons of a stretch cluster on claims", { mon: { count: 1, stretchCluster } }, { mon: { stretchCluster: null } }],
-  ])("is not created because of %s until the setting is removed", async (_name, spec, without) => {
-    const world = await settled(spec);
-    expect(await world.condition("Ready")).toMatchObject({
-      status: "False",
-      reason: "SpecNotSupported",
-      message: expect.stringMatching(/^spec\.\S+ is .* not yet supported, .*; the operator creates nothing; remove the setting/),
-    });
-    expect(await world.names(Deployment)).toEqual([]);
-
-    await change(world, without);
-    expect(await world.condition("Ready")).toMatchObject({ status: "True" });
-  });
-
-  test("continues if it already exists, but is not Ready", async () => {
-    const world = await settled({});
-    await change(world, { mon: { count: 1, stretchCluster }, mgr: { count: 2 } });
-
-    expect(await world.condition("Ready")).toMatchObject({
-      status: "False",
-      reason: "SpecNotSupported",
-      message: expect.stringContaining("the cluster runs without it"),
-    });
-    expect(await world.names(Deployment)).toContain("rook-ceph-mgr-b");
-  });
-});
 
 describe("unsupported OSDs", () => {
   test.each<[string, CephClusterSpec["storage"]]>([

@@ -1,4 +1,4 @@
-import type { DemandType, UnmetDemand, UnmetOsdDemand } from "../../api/ceph-cluster/unmet-demands.ts";
+import type { OsdDemandType, UnmetOsdDemand } from "../../api/ceph-cluster/unmet-demands.ts";
 import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import type { UnsupportedDaemon, UnsupportedStorage } from "../../daemons/unsupported-daemons.ts";
@@ -6,8 +6,7 @@ import type { TakeOverRefusal } from "../../reconcile/take-over-refusal.ts";
 import type { IgnoredInput } from "./takeover/ignored-inputs.ts";
 
 /** Why the operator does not support each demand, and why it cannot simply ignore it. */
-const meanings: Readonly<Record<DemandType, string>> = {
-  monClaims: "stretch clusters with mons on volume claims are not yet supported, and mons would store their data in dataDirHostPath",
+const meanings: Readonly<Record<OsdDemandType, string>> = {
   encryptedOsds: "encrypted OSDs are not yet supported, and an existing OSD cannot be encrypted",
   metadataDevice: "OSDs with a metadata device are not yet supported, and an existing OSD cannot get one",
   deviceSets: "OSDs on volume claims are not yet supported",
@@ -71,14 +70,6 @@ export function sayUnsupportedDaemons(daemons: readonly UnsupportedDaemon[]): st
   return `Rook created daemons that this operator cannot run yet: ${named.join(", ")}; it changes nothing in this cluster; install Rook's operator again`;
 }
 
-/** Why the operator creates no daemon, or which feature a running cluster lacks. */
-export function sayClusterDemands(demands: readonly UnmetDemand[], hasBegun: boolean): string {
-  const end = hasBegun
-    ? "the cluster runs without it; remove the setting"
-    : "the operator creates nothing; remove the setting to create the cluster without it";
-  return `${sayDemands(demands)}; ${end}`;
-}
-
 /** Which OSDs the operator does not create, and why. */
 export function sayOsdDemands(demands: readonly UnmetOsdDemand[]): string {
   const nodes = [...new Set(demands.flatMap(({ where }) => (typeof where === "string" ? [] : [where.node])))];
@@ -91,7 +82,7 @@ export function sayOsdDemands(demands: readonly UnmetOsdDemand[]): string {
 }
 
 /** One sentence for each type of demand, however many nodes and fields have it. */
-function sayDemands(demands: readonly UnmetDemand[]): string {
+function sayDemands(demands: readonly UnmetOsdDemand[]): string {
   const sentences = [...Map.groupBy(demands, ({ type }) => type)].map(([type, group]) => {
     const fields = group.map(({ field, value }) => `spec.${field} is ${value === value.trim() ? value : JSON.stringify(value)}`);
     return `${sayObjects([...new Set(fields)])}: ${meanings[type]}`;

@@ -18,6 +18,7 @@ const consequences: Readonly<Record<Exclude<ProblemScope["type"], "cluster" | "c
   default: { is: "unmet", meanwhile: "the default applies" },
   monFailover: { is: "unmet", meanwhile: "the operator replaces no mon" },
   namelessModule: { is: "unmet", meanwhile: "the operator ignores this entry" },
+  stretch: { is: "remark", meanwhile: "Ceph stays in its present mode" },
   newOsds: { is: "unmet", meanwhile: "the operator creates no OSD" },
   nearDefault: { is: "remark", meanwhile: "the default applies" },
   ratios: { is: "remark", meanwhile: "Ceph keeps its ratios" },

@@ -31,6 +31,7 @@ import { blocked, notYet } from "./pass/outcome.ts";
 import type { EventReason } from "./pass/reasons.ts";
 import { daemonInputsOf, type Versions } from "./pass/versions.ts";
 import type { World } from "./pass/world.ts";
+import { ensureStretchMode, ensureTiebreaker } from "./stretch/step.ts";
 import { detectVersion } from "./version/step.ts";
 
 /** The findings of a pass. */
@@ -76,6 +77,7 @@ export async function reconcileCluster(
   const hasKeys =
     rotation === undefined || (rotated.found !== undefined && keyrings.found !== undefined && keyrings.outcome.state !== "blocked");
   const places = await run("mons", (world) => placeMons(world, act, { mayStart: daemons !== undefined }));
+  const stretch = await run("tiebreaker", (world) => ensureTiebreaker(world, act, places.found?.placed));
   const mons = isDone(places)
     ? await run("mons", (world) => ensureMons(world, act, { mons: places.found, daemons, mayChange: hasKeys }))
     : places;
@@ -93,6 +95,7 @@ export async function reconcileCluster(
   const osds = await run("osds", (world) => ensureOsds(world, act, { daemons, mons: placed, mgrsAreDone, isConfigured, demands }));
   const osdRelease = await run("osds", (world) => requireRelease(world, act, { osds: osds.found, versions }), { before: osds });
   const osdsAreDone = isDone(osds) && isDone(osdRelease);
+  await run("stretchMode", (world) => ensureStretchMode(world, act, { state: stretch.found, osdsAreDone }));
   // after the OSDs, which do not depend on it: setting up the dashboard takes seconds
   await run("mgrModules", (world) => ensureModules(world, act, { mgrsAreDone }));
   await run("crashCollectors", (world) => ensureCrashCollectors(world, act, { daemons, osdsAreDone }));

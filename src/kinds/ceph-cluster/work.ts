@@ -1,5 +1,4 @@
 import { type CephCluster, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
-import { unmetClusterDemands } from "../../api/ceph-cluster/unmet-demands.ts";
 import { obsoleteFields } from "../../api/ceph-cluster/unsupported.ts";
 import { validateCluster } from "../../api/ceph-cluster/validate-cluster.ts";
 import { crushClasses } from "../../ceph/commands/crush.ts";
@@ -16,7 +15,7 @@ import { combine, failed } from "../../reconcile/steps.ts";
 import { takeOverRefusal } from "../../reconcile/take-over-refusal.ts";
 import { removeCsi } from "./csi/remove.ts";
 import { deletion, deletionHeld } from "./deletion/step.ts";
-import { foregroundDeletion, sayClusterDemands, sayModeChanged, sayObsolete, sayRefusal, sayUnmanaged } from "./explain.ts";
+import { foregroundDeletion, sayModeChanged, sayObsolete, sayRefusal, sayUnmanaged } from "./explain.ts";
 import { inputRemarks } from "./input-remarks.ts";
 import { judgeSpec } from "./judge-spec.ts";
 import { type Observed, observe } from "./observe.ts";
@@ -29,6 +28,8 @@ import type { World } from "./pass/world.ts";
 import { type ClusterFindings, reconcileCluster } from "./reconcile.ts";
 import { reconcileExternal } from "./reconcile-external.ts";
 import { statusFields } from "./status.ts";
+import { stretchSpecLost } from "./stretch/explain.ts";
+import { hasLostStretchSpec } from "./stretch/step.ts";
 import { reportForeignObjects } from "./takeover/report-foreign-objects.ts";
 import { formerOf } from "./tenancy/former.ts";
 import { refusalOf } from "./tenancy/refusal.ts";
@@ -136,16 +137,13 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Fin
   }
   const unsupported = await takeOverRefusal(deps, world.cluster, world.deployments);
   if (unsupported !== undefined) return stop(blocked("DaemonsNotSupported", sayRefusal(unsupported)));
-  const demands = unmetClusterDemands(spec);
-  const unmet = (hasBegun: boolean) => blocked("SpecNotSupported", sayClusterDemands(demands, hasBegun));
-  if (demands.length > 0 && !(await identityExists(observed))) return stop(unmet(false));
+  if (await hasLostStretchSpec(world, act)) return stop(blocked("SpecNotSupported", stretchSpecLost));
   if (!isDeleting) await reportForeignObjects(deps, world);
   const findings = await reconcileCluster(observed, { patienceMs: deps.cephPatienceMs, isDeleting });
   const steps = [
     ...unmetSteps,
     ...findings.steps,
     { outcome: done, remarks: await inputRemarks(act.kube, world.context, world.deployments) },
-    ...(demands.length === 0 ? [] : [{ outcome: unmet(true) }]),
   ];
   return { ...findings, steps, invalid, ...(deletion === undefined ? {} : { deletion }) };
 }

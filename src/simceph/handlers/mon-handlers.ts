@@ -40,6 +40,7 @@ export const monHandlers: Readonly<SimHandlers> = {
     const kept = state.mons.filter((mon) => mon.name !== name);
     if (kept.length === state.mons.length) return "";
     if (kept.length === 0) throw refuse(call, "EINVAL", `error: refusing removal of last monitor ${name}`);
+    if (name === state.stretch?.tiebreaker) throw refuse(call, "EINVAL", "you cannot remove stretch mode's tiebreaker monitor");
     state.mons = kept;
     state.quorum = state.quorum.filter((member) => member !== name);
     changeMonMap(state, now);
@@ -187,7 +188,9 @@ function monMap(state: SimState): Record<string, unknown> {
     created: stamp(state.createdAt),
     min_mon_release: state.minMonRelease,
     min_mon_release_name: minRelease(state),
-    election_strategy: 1,
+    election_strategy: state.electionStrategy ?? 1,
+    stretch_mode: state.stretch !== undefined,
+    tiebreaker_mon: state.stretch?.tiebreaker ?? "",
     mons: state.mons.map(monEntry),
   };
 }

@@ -126,6 +126,8 @@ function create(call: SimCall): string {
   const size = isCoded ? k + m : (sizeOf(command) ?? Number(globalSetting(state, "osd_pool_default_size", ["mon"]) ?? 3));
   if (size === 1 && globalSetting(state, "mon_allow_pool_size_one", ["mon"]) !== "true")
     throw refuse(call, "EPERM", "configuring pool size as 1 is disabled by default.");
+  if (state.stretch !== undefined && (isCoded || size !== 4))
+    throw refuse(call, "EINVAL", "pools in stretch mode must be replicated, with mon_stretch_pool_size copies");
   const pgNum = Number(command["pg_num"] ?? 0) || 1;
   const given = command["rule"] === undefined ? undefined : ruleCalled(call, text(call, "rule"), isCoded ? 3 : 1);
   const rule = given ?? (isCoded ? codedRule(call, name, profile ?? {}) : ruleCalled(call, "replicated_rule", 1));

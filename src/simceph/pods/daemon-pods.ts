@@ -20,6 +20,8 @@ export interface DaemonPod {
   readonly version: string;
   /** The parsed `--crush-location` of an OSD. */
   readonly location: CrushPlace;
+  /** The `--set-crush-location` of a mon. */
+  readonly monLocation: string | undefined;
   /** `--ms-bind-msgr1=false`: it has no address of the older protocol. */
   readonly isMsgr2Only: boolean;
   /** The value of an environment variable in the daemon's container. */
@@ -53,6 +55,7 @@ function daemonPod(view: DaemonView, pod: Pod, type: string, id: string, default
     version: versionOfImage(container?.image) ?? defaultVersion,
     isMsgr2Only: container?.args?.includes("--ms-bind-msgr1=false") === true,
     location: placeInPod(container),
+    monLocation: flag(container, "--set-crush-location"),
     env: (name) => {
       const variable = container?.env?.find((candidate) => candidate.name === name);
       const from = variable?.valueFrom?.secretKeyRef;

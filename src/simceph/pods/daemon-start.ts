@@ -6,7 +6,18 @@ import { crashDump } from "./crash-dump.ts";
 import { chosenFamily } from "./daemon-address.ts";
 
 /** Flags that are not configuration options. */
-const otherFlags: readonly string[] = ["id", "name", "cluster", "conf", "foreground", "no-mon-config", "mkfs", "monmap", "osd-uuid"];
+const otherFlags: readonly string[] = [
+  "id",
+  "name",
+  "cluster",
+  "conf",
+  "foreground",
+  "no-mon-config",
+  "mkfs",
+  "monmap",
+  "osd-uuid",
+  "set-crush-location",
+];
 
 /** The environment in which a daemon starts. */
 export interface DaemonSurroundings {

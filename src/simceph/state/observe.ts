@@ -95,9 +95,11 @@ function observeMons(state: SimState, pods: readonly DaemonPod[], now: number): 
     if (pod === undefined) continue;
     mon.name = pod.id;
     mon.version = pod.version;
+    if (pod.monLocation !== undefined) mon.location = pod.monLocation;
   }
   if (inQuorum().length >= majority(state.mons.length)) {
     for (const pod of ready.filter((each) => !state.mons.some((mon) => mon.host === each.host) && !wasRemoved(state, each))) {
+      if (state.stretch !== undefined && pod.monLocation === undefined) continue;
       // a mon comes back with a different address: remove the old entry
       state.mons = [...state.mons.filter(({ name }) => name !== pod.id), monOf(pod)];
       changeMonMap(state, now);
@@ -117,7 +119,13 @@ function observeMons(state: SimState, pods: readonly DaemonPod[], now: number): 
 function monOf(pod: DaemonPod): SimMon {
   const address = parseMonHost(pod.env("ROOK_CEPH_MON_HOST") ?? "").find(({ host }) => host === pod.host);
   const isNew = address !== undefined && address.v1 === undefined;
-  return { name: pod.id, host: pod.host, port: isNew ? msgr2Port : msgr1Port, version: pod.version };
+  return {
+    name: pod.id,
+    host: pod.host,
+    port: isNew ? msgr2Port : msgr1Port,
+    version: pod.version,
+    ...(pod.monLocation ? { location: pod.monLocation } : {}),
+  };
 }
 
 function observeMgrs(state: SimState, pods: readonly DaemonPod[], now: number): void {

@@ -30,6 +30,10 @@ export interface SimState {
   readonly monCiphers: Map<string, string>;
   /** When the last key of the type aes for tickets expires, in milliseconds since 1970; absent once it has. */
   aesTicketsUntil?: number;
+  /** 1 if absent. */
+  electionStrategy?: number;
+  /** Set in stretch mode. */
+  stretch?: { readonly tiebreaker: string; readonly domain: string; readonly rule: number };
   readonly entities: Map<string, SimEntity>;
   readonly config: Map<string, ConfigSetting>;
   readonly configKeys: Map<string, string>;
@@ -90,6 +94,8 @@ export interface SimMon {
   port: MonPort;
   /** The version of the daemon that last ran at this address. */
   version: string;
+  /** Its CRUSH location, such as `zone=a`. */
+  location?: string;
 }
 
 export interface SimEntity {

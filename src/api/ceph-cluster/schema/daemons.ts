@@ -2,14 +2,16 @@ import { z } from "zod";
 import { claimTemplate, quantity } from "../../shared/common.ts";
 import { acts, flag, oneOf, port, rules, text, textLike, texts, whole } from "../../shared/fields.ts";
 
+const arbiterMeaning = "Whether this is the arbiter zone: it has a tie-breaker mon and no OSDs.";
 const zone = z.object({
-  arbiter: flag("Whether this is the arbiter zone: it has a tie-breaker mon and no OSDs."),
+  arbiter: flag(arbiterMeaning),
   name: text("Name of the zone, as in the node label failureDomainLabel.").meta(acts("reset")),
   volumeClaimTemplate: claimTemplate.describe("Volume claim template for the mons in this zone.").optional().meta(acts("reset")),
 });
 
 // 9 is the maximum of mon.count; the bound keeps the CEL cost of the rules within the API server's budget
 const zones = z.array(zone).meta({ maxItems: 9 });
+const stretchZones = z.array(zone.extend({ arbiter: flag(arbiterMeaning).meta(acts("reset")) })).meta({ maxItems: 9 });
 
 const monRules = rules(
   {
@@ -55,13 +57,12 @@ export const daemonsFields = {
         .meta({ reportedAsOne: true }),
       stretchCluster: z
         .object({
-          failureDomainLabel: text("Node label that contains the zone. Defaults to topology.kubernetes.io/zone."),
-          subFailureDomain: text("Failure domain for the replicas within a zone. Defaults to host."),
-          zones: zones.describe("Exactly three zones, one of them the arbiter.").nullable().optional(),
+          failureDomainLabel: text("Node label that contains the zone. Defaults to topology.kubernetes.io/zone.").meta(acts("reset")),
+          subFailureDomain: text("Failure domain for the replicas within a zone. Defaults to host.").meta(acts("reset")),
+          zones: stretchZones.describe("Exactly three zones, one of them the arbiter.").nullable().optional(),
         })
         .describe("A cluster stretched over two sites, with a tie-breaker mon at a third.")
-        .optional()
-        .meta({ reportedAsOne: true }),
+        .optional(),
       volumeClaimTemplate: claimTemplate
         .describe("Volume claim template for the mons' data, instead of dataDirHostPath.")
         .optional()

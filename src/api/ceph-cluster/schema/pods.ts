@@ -44,12 +44,12 @@ export const podsFields = {
   placement: z
     .record(z.string(), placement)
     .describe(
-      "Scheduling constraints by component: all, mon, mgr, osd, prepareosd … A component's settings override all; tolerations add up.",
+      "Scheduling constraints by component: all, mon, arbiter, mgr, osd, prepareosd … A component's settings override all; tolerations add up.",
     )
     .nullable()
     .optional()
     // a clean-up Job always runs on its own node and tolerates every taint; Rook reads only the tolerations
-    .meta(actsFor(["all", "mon", "mgr", "osd", "prepareosd"], { cleanup: obsolete })),
+    .meta(actsFor(["all", "mon", "arbiter", "mgr", "osd", "prepareosd"], { cleanup: obsolete })),
   priorityClassNames: textMap("Priority classes of Pods by component: all, mon, mgr, osd, crashcollector …").meta(actsFor(components)),
   resources: z
     .record(z.string(), resources)

@@ -14,7 +14,7 @@ import { apps, names, serviceAccounts } from "../pass/names.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import { settingsOf } from "../pods/component-settings.ts";
 import { monType } from "../pods/daemon-types.ts";
-import { placementOf } from "../pods/placement.ts";
+import { monPlacementIn } from "../pods/placement.ts";
 import bindScript from "./bind-msgr2.sh";
 import { clusterExistsKey, initialModulesKey, joiningKey } from "./build-endpoints.ts";
 import { dataVolume } from "./claim.ts";
@@ -81,7 +81,7 @@ export function monDeployment(
 ): Deployment {
   const { spec } = context;
   const keyring = keyringVolume(names.monsKeyring);
-  const placement = placementOf(context, "mon");
+  const placement = monPlacementIn(context, mon.zone);
   const isMsgr2Only = mon.port === msgr2Port;
   return daemonDeployment(context, {
     type: monType,
@@ -107,6 +107,8 @@ export function monDeployment(
         ...daemonFlags({ ...context, isMsgr2Only }, mon.id),
         "--foreground",
         `--public-addr=${mon.address}`,
+        // in stretch mode, a mon cannot join without its location
+        ...(spec.mon.stretch && mon.zone ? [`--set-crush-location=${spec.mon.stretch.domain}=${mon.zone}`] : []),
         `--setuser-match-path=/var/lib/ceph/mon/ceph-${mon.id}/store.db`,
       ],
       env: [...monVariables(context, mon), ...(mon.isOnClaim === true ? [{ name: "MON_CLAIM", value: names.mon(mon.id) }] : [])],

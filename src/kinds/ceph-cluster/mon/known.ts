@@ -1,8 +1,8 @@
 import { daemonIndex, daemonLetters } from "../../../ceph/daemon-letters.ts";
 import { type KnownMon } from "../../../daemons/known-mons.ts";
-import { hostnameOf, isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
+import { hostnameOf, type isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node } from "../../../kube/index.ts";
-import { type MonZones, nextZones, zoneOf } from "./zones.ts";
+import { type MonZones, nextZones, takesMon, zoneOf } from "./zones.ts";
 
 type Placement = Parameters<typeof isSchedulable>[1];
 
@@ -39,7 +39,7 @@ export function findPlaces(input: {
   usedZones?: readonly (string | undefined)[];
 }): MonPlacement {
   const usable = (input.candidates ?? input.nodes)
-    .filter((node) => isSchedulable(node, input.placement))
+    .filter((node) => takesMon(node, input))
     .sort((a, b) => (hostnameOf(a) < hostnameOf(b) ? -1 : 1));
   const onNode = new Map<string, number>();
   const inZone = new Map<string, number>();

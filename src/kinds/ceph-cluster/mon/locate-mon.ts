@@ -4,7 +4,7 @@ import type { World } from "../pass/world.ts";
 import { requestedClaim } from "./claim.ts";
 import type { MonLocation } from "./location.ts";
 import { askedNetwork, type MonNetwork } from "./network.ts";
-import { zoneOf, zonesIn } from "./zones.ts";
+import { zoneOf } from "./zones.ts";
 
 /** What is known about the location of a wanted mon. */
 export interface KnownLocation extends MonLocation {
@@ -22,7 +22,7 @@ export function locateMon(
   if (mon.isMovable === true) return { hostname: undefined, isOnClaim: true, zone: spec.mon.zones && mon.zone };
   const { onHost } = mon.network ?? askedNetwork(spec);
   const node = nodes.find((each) => hostnameOf(each) === hostname);
-  const zone = spec.mon.zones && zoneOf(zonesIn(spec), node);
+  const zone = spec.mon.zones && zoneOf({ label: spec.mon.zoneLabel }, node);
   const isOpen = mon.isNew === true || mon.hostname === undefined || onHost;
   const isOnClaim = mon.isOnClaim ?? (isOpen && requestedClaim(spec, zone) !== undefined);
   if (!isOnClaim) return { hostname, zone };

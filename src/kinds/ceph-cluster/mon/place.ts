@@ -1,11 +1,11 @@
-import { hostnameOf, isNodeReady, isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
+import { hostnameOf, isNodeReady, type isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { IpFamily, Node } from "../../../kube/index.ts";
 import { findPlaces } from "./known.ts";
 import type { Misplaced } from "./misplaced.ts";
 import type { MonNetwork } from "./network.ts";
 import { nodeAddress } from "./node-address.ts";
 import type { MonView } from "./observe.ts";
-import { type MonZones, type NextZones, nextZones } from "./zones.ts";
+import { type MonZones, type NextZones, nextZones, takesMon } from "./zones.ts";
 
 type Placement = Parameters<typeof isSchedulable>[1];
 
@@ -80,16 +80,14 @@ export function placeForMon(input: PlaceInput): MonPlace {
     nodes.some(
       (node) =>
         holderOf(node, asked, present) === mon &&
-        isSchedulable(node, placement) &&
+        takesMon(node, input) &&
         inTurn.include(node) &&
         present.every((other) => other === mon || other.hostname !== hostnameOf(node)),
     );
   const ifRoomIsMade = [...shunned].filter(
     (hostname) =>
       taken.filter((each) => each === hostname).length === 1 &&
-      nodes.some(
-        (node) => hostnameOf(node) === hostname && isSchedulable(node, placement) && !lacksAddress(node, asked) && inTurn.include(node),
-      ),
+      nodes.some((node) => hostnameOf(node) === hostname && takesMon(node, input) && !lacksAddress(node, asked) && inTurn.include(node)),
   );
   const clashing = present.filter((mon) => mon.out !== undefined && waits(mon)).map(({ id }) => id);
   return { nowhere: nodes.map((node) => refusalOf(node, present, input)), ifRoomIsMade, clashing, ...placeOnSameNode(input, present) };
@@ -122,7 +120,7 @@ function isOnlyMoving({ mons, wanted }: PlaceInput): boolean {
 }
 
 /** The candidates are already in the right zones. */
-const anyOf = ({ label }: MonZones): MonZones => ({ label, names: undefined });
+const anyOf = (zones: MonZones): MonZones => ({ ...zones, names: undefined });
 
 const hostsOf = (mons: readonly MonView[]): string[] => mons.flatMap((mon) => mon.hostname ?? []);
 
@@ -179,7 +177,7 @@ function placeOnSameNode(input: PlaceInput, present: readonly MonView[]): { onSa
 }
 
 function refusalOf(node: Node, mons: readonly MonView[], input: PlaceInput): RefusingNode {
-  const { placement, allowMultiplePerNode, asked } = input;
+  const { allowMultiplePerNode, asked } = input;
   const hostname = hostnameOf(node);
   const here = mons.filter((mon) => mon.hostname === hostname);
   const keeper = here.find((mon) => mon.keepsOthersOff);
@@ -194,5 +192,5 @@ function refusalOf(node: Node, mons: readonly MonView[], input: PlaceInput): Ref
   if (!include(node)) return refuse({ type: "zone", next: names });
   if (!isNodeReady(node)) return refuse({ type: "notReady" });
   if (node.spec?.unschedulable === true) return refuse({ type: "cordoned" });
-  return refuse({ type: isSchedulable(node, placement) ? "none" : "placement" });
+  return refuse({ type: takesMon(node, input) ? "none" : "placement" });
 }

@@ -5,7 +5,7 @@ import { hostnameOf, isSchedulable } from "../../../daemons/pod/schedulable-node
 import type { Node, Pod, PodTemplateSpec, Toleration } from "../../../kube/index.ts";
 import { apps, names } from "../pass/names.ts";
 import { settingsOf } from "../pods/component-settings.ts";
-import { placementOf } from "../pods/placement.ts";
+import { monPlacementIn, placementOf } from "../pods/placement.ts";
 import { monLabels } from "./build.ts";
 import type { CrowdRule, Misplaced } from "./misplaced.ts";
 import type { MonObjects, MonView } from "./observe.ts";
@@ -15,6 +15,8 @@ interface Limit {
   readonly rule: CrowdRule;
   readonly label: string;
   readonly most: number;
+  /** The limit holds only for this value. */
+  readonly only?: string;
 }
 
 /** The mons, judged by the spec's rules for their nodes. */
@@ -36,16 +38,16 @@ export function judgePlaces(context: BuildContext, objects: MonObjects, pods: re
   const limits = limitsOf(context, nodes, mons);
   const staying: { readonly id: string; readonly node: Node }[] = [];
   const crowded = (node: Node, some: readonly Limit[]): Misplaced | undefined =>
-    some.flatMap(({ rule, label, most }): Misplaced[] => {
+    some.flatMap(({ rule, label, most, only }): Misplaced[] => {
       const value = node.metadata.labels?.[label];
       const ids = staying.flatMap((mon) => (mon.node.metadata.labels?.[label] === value ? mon.id : []));
-      return value === undefined || ids.length < most ? [] : [{ type: "crowded", rule, label, value, ids }];
+      return value === undefined || value !== (only ?? value) || ids.length < most ? [] : [{ type: "crowded", rule, label, value, ids }];
     })[0];
   const excluded = (node: Node, misfit: Misfit | undefined): Misplaced | undefined => {
     const labels = node.metadata.labels ?? {};
     if (misfit !== undefined) return { type: "misfit", misfit };
     if (spec.mon.zones?.names.includes(labels[spec.mon.zoneLabel] ?? "") === false) return { type: "otherZone" };
-    const spread = requiredSpreadOf(placementOf(context, "mon")).find(({ topologyKey }) => labels[topologyKey] === undefined);
+    const spread = requiredSpreadOf(placementOn(context, node)).find(({ topologyKey }) => labels[topologyKey] === undefined);
     return spread && { type: "misfit", misfit: { type: "topologySpreadConstraints", topologyKey: spread.topologyKey } };
   };
   const others = pods.filter((pod) => appOf(pod) !== apps.mon);
@@ -60,7 +62,7 @@ export function judgePlaces(context: BuildContext, objects: MonObjects, pods: re
     const counts = mon.isInQuorum && mon.outdated === undefined;
     // the scheduler applies these itself when a mon without a fixed node restarts
     const own = limits.filter(({ rule }) => mon.isMovable !== true || rule === "zones" || rule === "podAntiAffinity");
-    const misfit = fitsAlone({ template: templateOf(context, mon.id) }, asIfInService(node, tolerations));
+    const misfit = fitsAlone({ template: templateOf(context, mon.id, node) }, asIfInService(node, tolerations));
     const why = mon.isUnmanaged ? undefined : (excluded(node, misfit) ?? (counts ? crowded(node, own) : undefined));
     if (why !== undefined) misplaced.set(mon.id, why);
     else if (counts) staying.push({ id: mon.id, node });
@@ -72,7 +74,7 @@ export function judgePlaces(context: BuildContext, objects: MonObjects, pods: re
       const why = misplaced.get(mon.id);
       return why === undefined ? mon : { ...mon, misplaced: why };
     }),
-    refuses: (node) => excluded(node, fits({ template: templateOf(context, "", { resources }) }, node)) ?? crowded(node, limits),
+    refuses: (node) => excluded(node, fits({ template: templateOf(context, "", node, { resources }) }, node)) ?? crowded(node, limits),
   };
 }
 
@@ -86,16 +88,18 @@ function withoutOwnRule(pod: Pod): Pod {
 const hostnameLabel = "kubernetes.io/hostname";
 
 /** The parts of a mon's Pod that rule out nodes. Its affinity to Pods is left out: these may be unknown to the operator. */
-function templateOf(context: BuildContext, id: string, container: object = {}): PodTemplateSpec {
-  const { affinity: { podAffinity: _unknown, ...affinity } = {}, tolerations = [] } = placementOf(context, "mon");
+function templateOf(context: BuildContext, id: string, node: Node, container: object = {}): PodTemplateSpec {
+  const { affinity: { podAffinity: _unknown, ...affinity } = {}, tolerations = [] } = placementOn(context, node);
   return { metadata: { labels: labelsOf(context, id) }, spec: { affinity, tolerations, containers: [{ name: "mon", ...container }] } };
 }
+
+const placementOn = (context: BuildContext, node: Node) => monPlacementIn(context, node.metadata.labels?.[context.spec.mon.zoneLabel]);
 
 const labelsOf = (context: BuildContext, id: string) => ({ ...settingsOf(context, "mon").labels, ...monLabels(context, id) });
 
 /** The limits follow from `mon.count`, not from the present mons: they stay the same while a mon and its successor both exist. */
 function limitsOf(context: BuildContext, nodes: readonly Node[], mons: readonly MonView[]): Limit[] {
-  const { count, allowMultiplePerNode, zones, zoneLabel } = context.spec.mon;
+  const { count, allowMultiplePerNode, zones, zoneLabel, stretch } = context.spec.mon;
   const placement = placementOf(context, "mon");
   const isAmongMons = (rule: Parameters<typeof concerns>[0]) =>
     concerns(rule, context.namespace, labelsOf(context, "a"), labelsOf(context, "b"));
@@ -110,6 +114,7 @@ function limitsOf(context: BuildContext, nodes: readonly Node[], mons: readonly 
   return [
     ...(allowMultiplePerNode ? [] : [{ rule: "allowMultiplePerNode", label: hostnameLabel, most: 1 } as const]),
     ...(zones === undefined ? [] : [{ rule: "zones", label: zoneLabel, most: Math.ceil(count / zones.names.length) } as const]),
+    ...(stretch === undefined ? [] : [{ rule: "zones", label: zoneLabel, most: 1, only: stretch.arbiter } as const]),
     ...antiAffinityOf(placement)
       .filter(isAmongMons)
       .map(({ topologyKey: label }): Limit => ({ rule: "podAntiAffinity", label, most: 1 })),

@@ -73,7 +73,7 @@ function decideFrom(world: World, { objects, quorum }: Pick<MonPlan, "objects" |
     placement: placementOf(world.context, "mon"),
     allowMultiplePerNode: spec.mon.allowMultiplePerNode,
     asked,
-    zones: zonesIn(spec),
+    zones: zonesIn(world.context),
     wanted: spec.mon.count,
     refuses,
   });

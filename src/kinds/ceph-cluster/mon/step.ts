@@ -64,7 +64,7 @@ export async function placeMons(world: World, act: Act, { mayStart }: { mayStart
     candidates: plan.objects.nodes.filter((node) => !lacksAddress(node, asked)),
     placement: placementOf(world.context, "mon"),
     allowMultiplePerNode: spec.mon.allowMultiplePerNode,
-    zones: zonesIn(spec),
+    zones: zonesIn(world.context),
     usedZones: members.flatMap((mon) => mon.zone ?? []),
   });
   // an existing mon that can run on any node may share one until the mon leaves that it replaces

@@ -18,9 +18,12 @@ export const clusterReasons = {
   InvalidSpec: commonReasons.InvalidSpec,
   MissingRights: commonReasons.MissingRights,
   SpecNotSupported: {
-    meaning:
-      "the spec requests a feature that the operator does not support (a stretch cluster with mons on volume claims); the operator creates no daemon, and a running cluster continues without the feature",
-    helps: "remove the field that the message names, or use another operator for this cluster",
+    meaning: "the spec requests a change that the operator does not support: it no longer describes a cluster that is in stretch mode",
+    helps: "restore `mon.stretchCluster`, or [leave stretch mode](../stretch-clusters.md#limits)",
+  },
+  EnablingStretchMode: {
+    meaning: "the operator enables stretch mode, or the zones of the OSDs or the existing pools do not allow it",
+    helps: "follow the message ([stretch clusters](../stretch-clusters.md))",
   },
   IdentityMissing: {
     meaning: "the Secret `rook-ceph-mon` is missing or damaged, but mons exist",

@@ -2,7 +2,7 @@ import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { schedulingOf } from "../../../daemons/pod/placement.ts";
 import type { PodSpec } from "../../../kube/index.ts";
 
-type PlacementKey = "mon" | "mgr" | "osd" | "prepareosd";
+type PlacementKey = "mon" | "arbiter" | "mgr" | "osd" | "prepareosd";
 
 /** The scheduling settings of a component: its own replace those for `all`, except that tolerations are combined (as in Rook). */
 export function placementOf(
@@ -12,4 +12,10 @@ export function placementOf(
   const all =
     (key === "osd" || key === "prepareosd") && context.spec.storage.onlyApplyOSDPlacement ? undefined : context.spec.placement.all;
   return schedulingOf(all, context.spec.placement[key]);
+}
+
+/** Those of a mon in this zone: `placement.arbiter` replaces `placement.mon` for the tie-breaker of a stretch cluster. */
+export function monPlacementIn(context: BuildContext, zone: string | undefined): ReturnType<typeof placementOf> {
+  const { mon, placement } = context.spec;
+  return placementOf(context, zone !== undefined && zone === mon.stretch?.arbiter && placement["arbiter"] ? "arbiter" : "mon");
 }

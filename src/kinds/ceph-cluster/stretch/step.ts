@@ -1,0 +1,76 @@
+import { type Stretch, stretchRule } from "../../../api/ceph-cluster/stretch.ts";
+import { isCephError } from "../../../ceph/ceph-error.ts";
+import { createReplicatedRule, crushDump } from "../../../ceph/commands/crush.ts";
+import { connectivity, electByConnectivity, enableStretchMode, quorumStatus, setTiebreaker } from "../../../ceph/commands/mon.ts";
+import { isMonDeployment } from "../../../daemons/known-mons.ts";
+import { daemonContainer } from "../../../daemons/pod/daemon-container.ts";
+import type { Act } from "../pass/act.ts";
+import { blocked, done, notYet, type Outcome, type StepResult, waiting } from "../pass/outcome.ts";
+import type { PlacedMon } from "../pass/placed-mon.ts";
+import type { World } from "../pass/world.ts";
+import { explainStretch } from "./explain.ts";
+
+/** What the mons say of stretch mode. */
+export interface StretchState {
+  readonly isEnabled: boolean;
+  /** The mon of the arbiter zone that is in quorum and stays, if any. */
+  readonly arbiter: string | undefined;
+}
+
+/**
+ * Gives the mons the election strategy of a stretch cluster, and keeps the tie-breaker in quorum. It runs before mons leave the monmap,
+ * because Ceph does not remove the tie-breaker.
+ */
+export async function ensureTiebreaker(world: World, act: Act, mons: readonly PlacedMon[] | undefined): Promise<StepResult<StretchState>> {
+  const { stretch } = world.context.spec.mon;
+  if (stretch === undefined) return { outcome: done };
+  if (world.ceph === undefined || mons === undefined) return { outcome: notYet };
+  const { monmap, quorum_names: inQuorum } = await quorumStatus(act.ceph);
+  if (monmap.election_strategy !== connectivity) await electByConnectivity(act.ceph);
+  const candidates = mons.filter(({ id, zone }) => zone === stretch.arbiter && inQuorum.includes(id)).map(({ id }) => id);
+  const arbiter = candidates.find((id) => id === monmap.tiebreaker_mon) ?? candidates.at(-1);
+  const isEnabled = monmap.stretch_mode === true;
+  if (isEnabled && arbiter !== undefined && arbiter !== monmap.tiebreaker_mon) {
+    await setTiebreaker(act.ceph, arbiter);
+    act.log.info("changed the tie-breaker", { namespace: world.context.namespace, mon: arbiter });
+  }
+  return { outcome: done, found: { isEnabled, arbiter } };
+}
+
+/** Creates the rule for all pools, and enables stretch mode once the OSDs are up: Ceph then moves the existing pools to that rule. */
+export async function ensureStretchMode(
+  world: World,
+  act: Act,
+  { state, osdsAreDone }: { readonly state: StretchState | undefined; readonly osdsAreDone: boolean },
+): Promise<Outcome> {
+  const { mon, storage } = world.context.spec;
+  if (mon.stretch === undefined || state?.isEnabled === true) return done;
+  if (state?.arbiter === undefined || !osdsAreDone) return notYet;
+  const { domain, subDomain } = mon.stretch;
+  const { buckets, rules } = await crushDump(act.ceph);
+  const zones = buckets.flatMap(({ name, type_name }) => (type_name === domain && !name.includes("~") ? [name] : []));
+  if (!areDataZones(zones, mon.stretch))
+    return blocked("EnablingStretchMode", explainStretch({ type: "otherZones", zones }, mon.stretch), 10_000);
+  const root = storage.config["crushRoot"] ?? "default";
+  try {
+    if (!rules.some(({ rule_name }) => rule_name === stretchRule))
+      await createReplicatedRule(act.ceph, { name: stretchRule, root, failureDomain: domain, within: { copies: 2, type: subDomain } });
+    await enableStretchMode(act.ceph, { tiebreaker: state.arbiter, rule: stretchRule, domain });
+  } catch (error) {
+    if (!isCephError(error, "EINVAL", "ENOENT")) throw error;
+    return blocked("EnablingStretchMode", explainStretch({ type: "refused", words: error.words }, mon.stretch), 10_000);
+  }
+  return waiting("EnablingStretchMode", explainStretch({ type: "enabled" }, mon.stretch), 1000);
+}
+
+/** CRUSH has hyphens where a label has dots. */
+function areDataZones(buckets: readonly string[], { dataZones }: Stretch): boolean {
+  return buckets.length === 2 && dataZones.every((zone) => buckets.includes(zone.replaceAll(".", "-")));
+}
+
+/** Whether Ceph is in stretch mode, although the spec describes no stretch cluster. New mons could then not join. */
+export async function hasLostStretchSpec({ context, deployments, ceph }: World, act: Act): Promise<boolean> {
+  if (context.spec.mon.stretch !== undefined || ceph === undefined) return false;
+  const flags = deployments.filter(isMonDeployment).flatMap((each) => daemonContainer(each)?.args ?? []);
+  return flags.some((flag) => flag.startsWith("--set-crush-location")) && (await quorumStatus(act.ceph)).monmap.stretch_mode === true;
+}

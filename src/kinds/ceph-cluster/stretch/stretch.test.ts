@@ -1,0 +1,109 @@
+import { beforeAll, beforeEach, describe, expect, test } from "@jest/globals";
+import { stretchMons, stretchZones, zoneLabel } from "../../../../test/support/stretch-cluster.ts";
+import { createTestWorld, type TestWorld, type TestWorldState } from "../../../../test/support/test-world.ts";
+import { CephBlockPool } from "../../../api/ceph-block-pool/ceph-block-pool.ts";
+import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { stretchProblems } from "../../../api/ceph-cluster/stretch.ts";
+import { Deployment, Node } from "../../../kube/index.ts";
+
+const key = { namespace: "rook-ceph", name: "rook-ceph" };
+const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"], node4: ["sdb"] };
+const taint = { key: "witness", effect: "NoSchedule" };
+
+let world: TestWorld;
+const state = () => world.ceph.state();
+const zonesOfMons = () => (state()?.mons ?? []).map(({ location }) => location?.slice("zone=".length) ?? "").sort();
+const tiebreaker = () => state()?.mons.find(({ name }) => name === state()?.stretch?.tiebreaker);
+
+async function start(spec: CephClusterSpec, storage: Readonly<Record<string, readonly string[]>> = devices): Promise<void> {
+  world = await createTestWorld({ devices: storage, nodes: 6, spec });
+  for (const [index, zone] of stretchZones.entries()) {
+    const taints = zone === "middle" && spec.placement ? [taint] : [];
+    await world.kube.mergePatch(Node, { name: `node${index + 1}` }, { metadata: { labels: { [zoneLabel]: zone } }, spec: { taints } });
+  }
+  await world.settle();
+}
+
+async function createPool(spec: CephBlockPool["spec"]): Promise<unknown> {
+  await world.kube.create(CephBlockPool, { apiVersion: "ceph.rook.io/v1", kind: "CephBlockPool", metadata: { ...key, name: "a" }, spec });
+  await world.settle();
+  return world.conditionOf(CephBlockPool, "a", "Ready");
+}
+
+describe("a stretch cluster whose arbiter zone has a taint", () => {
+  let ready: TestWorldState;
+  beforeAll(async () => {
+    await start({ mon: stretchMons, placement: { arbiter: { tolerations: [{ key: taint.key, operator: "Exists" }] } } });
+    ready = world.save();
+  });
+  beforeEach(async () => {
+    world = await createTestWorld({ devices, from: ready });
+    await world.clock.advance(100);
+  });
+
+  test("has two mons in each data zone and the tie-breaker in the third, and then rests", async () => {
+    expect(await world.condition("Ready")).toMatchObject({ status: "True", message: "Cluster created successfully" });
+    expect(zonesOfMons()).toEqual(["east", "east", "middle", "west", "west"]);
+    expect(tiebreaker()?.location).toBe("zone=middle");
+    expect([await world.reconcile(key), world.ceph.mutations()]).toEqual([{}, []]);
+  });
+
+  test("replaces a lost tie-breaker in its zone", async () => {
+    const lost = tiebreaker()?.name ?? "";
+    const deployment = await world.kube.get(Deployment, { ...key, name: `rook-ceph-mon-${lost}` });
+    await world.kube.delete(Node, { name: deployment?.spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"] ?? "" });
+    await world.settle();
+
+    expect(zonesOfMons()).toEqual(["east", "east", "middle", "west", "west"]);
+    expect(tiebreaker()).toMatchObject({ name: "f", location: "zone=middle" });
+    expect(await world.condition("Ready")).toMatchObject({ status: "True" });
+  });
+
+  test("gives a pool of size 4 the common rule, without a remark", async () => {
+    expect(await createPool({ replicated: { size: 4 } })).toMatchObject({ status: "True", message: "Everything matches the spec" });
+    expect(state()?.pools.map(({ crush_rule }) => crush_rule)).toEqual([state()?.stretch?.rule, state()?.stretch?.rule]);
+  });
+
+  test.each<CephBlockPool["spec"]>([{ replicated: { size: 3 } }, { erasureCoded: { dataChunks: 2, codingChunks: 2 } }])(
+    "refuses the pool %j",
+    async (spec) => {
+      expect(await createPool(spec)).toMatchObject({ status: "False", message: expect.stringContaining("set replicated.size to 4") });
+    },
+  );
+
+  test("keeps its mons as they are if the spec loses stretchCluster", async () => {
+    await world.kube.mergePatch(CephCluster, key, { spec: { mon: { stretchCluster: null } } });
+    const before = await world.kube.list(Deployment);
+    await world.settle();
+
+    expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "SpecNotSupported" });
+    expect(await world.kube.list(Deployment)).toEqual(before);
+  });
+});
+
+test("a running cluster becomes a stretch cluster", async () => {
+  await start({ mon: { count: 3 } });
+  await world.kube.mergePatch(CephCluster, key, { spec: { mon: stretchMons } });
+  await world.settle();
+
+  expect(await world.condition("Ready")).toMatchObject({ status: "True" });
+  expect([zonesOfMons(), tiebreaker()?.location]).toEqual([["east", "east", "middle", "west", "west"], "zone=middle"]);
+});
+
+test.each([
+  ["an OSD in the arbiter zone", { ...devices, node5: ["sdb"] }, "keep OSDs out of middle"],
+  ["zones of different capacity", { ...devices, node1: ["sdb", "sdc"] }, "differing weights"],
+])("with %s, the status says why stretch mode is off", async (_what, storage, message) => {
+  await start({ mon: stretchMons }, storage);
+
+  expect(await world.condition("Ready")).toMatchObject({ reason: "EnablingStretchMode", message: expect.stringContaining(message) });
+});
+
+test.each<[CephClusterSpec["mon"], string]>([
+  [{ ...stretchMons, count: 4 }, "mon.count"],
+  [{ stretchCluster: { zones: [{ name: "a" }, { name: "b" }, { name: "c" }] } }, "mon.stretchCluster.zones"],
+  [{ stretchCluster: { zones: [{ name: "a", arbiter: true }, { name: "b" }, { name: "b" }] } }, "mon.stretchCluster.zones"],
+  [{ stretchCluster: { ...stretchMons.stretchCluster, failureDomainLabel: "site" } }, "mon.stretchCluster.failureDomainLabel"],
+])("%j is invalid in %s", (mon, field) => {
+  expect(stretchProblems(mon).map((problem) => problem.field)).toEqual([field]);
+});

@@ -249,8 +249,8 @@ cephBlockPoolsVolumeSnapshotClass:
   labels: {}
   parameters: {}
 
-# Object stores, realms, zone groups, zones and users: {name, spec}. Jackdaw does not reconcile them yet. The chart creates them only if Rook's
-# kinds are installed, and `helm template` always renders them. Set [] if you do not need one.
+# Object stores, realms, zone groups, zones and users: {name, spec}; see docs/object-storage.md. The default store needs three nodes.
+# Set [] if you do not need one.
 cephObjectStores:
   - name: ceph-objectstore
     spec:

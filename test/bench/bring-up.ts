@@ -1,12 +1,13 @@
 // `make bench`: how long a CephCluster takes to come up, what the operator asks of the API server and of the machine for it, and what a
-// restart and rest cost; beside Rook's numbers. It prints and judges nothing.
+// restart and rest cost, and how long an object store takes; beside Rook's numbers. It prints and judges nothing.
 
+import { join } from "node:path";
 import { type ApiRequest, apiRequests, isExtra, isWrite, operatorUser } from "../e2e/support/audit.ts";
 import { createCephCluster, waitForReady } from "../e2e/support/ceph-cluster.ts";
 import { eventually, rest } from "../e2e/support/eventually.ts";
 import { kubectl } from "../e2e/support/kubectl.ts";
-import { operator } from "../e2e/support/operator.ts";
-import { testCluster } from "../e2e/support/test-cluster.ts";
+import { namespace, operator } from "../e2e/support/operator.ts";
+import { testCluster, top } from "../e2e/support/test-cluster.ts";
 import { CephObserver } from "./ceph-observer.ts";
 import { usageOf } from "./process-usage.ts";
 import { goal, rook } from "./rook-numbers.ts";
@@ -31,6 +32,7 @@ const rows: [keyof Numbers, string][] = [
   ["restWritesPerMinute", "  of them writes"],
   ["restCpuSecondsPerMinute", "  operator's CPU a minute, s"],
   ["residentMb", "operator's memory, MB"],
+  ["storeSeconds", "a new CephObjectStore Ready, s"],
 ];
 
 /** Requests beside watches and the Lease; those of Rook's column are counted the same way, and it has no Lease. */
@@ -122,6 +124,13 @@ async function atRest() {
   };
 }
 
+async function objectStore() {
+  const began = Date.now();
+  await kubectl(["apply", "-f", join(top, "manifests/examples/object-store.yaml")]);
+  await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=300s", "cephobjectstore/my-store"], { seconds: 310 });
+  return { storeSeconds: (Date.now() - began) / 1000 };
+}
+
 /** Waits until the operator has written nothing for 15 s; goes on after 2 minutes all the same. */
 async function settled(): Promise<void> {
   await eventually(
@@ -149,7 +158,7 @@ function print(numbers: Partial<Numbers>): void {
 await testCluster.up(3);
 const numbers: Partial<Numbers> = await bringUp();
 print(numbers);
-Object.assign(numbers, await restart(), await atRest());
+Object.assign(numbers, await restart(), await atRest(), await objectStore());
 process.stdout.write(`\n${(await kubectl(["get", "cephcluster", "-A"])).trim()}\n\n`);
 print(numbers);
 await testCluster.down();

@@ -20,6 +20,8 @@ export const rook = {
   restWritesPerMinute: 1,
   restCpuSecondsPerMinute: 1.1,
   residentMb: 80,
+  /** A single run, in which the pools already existed. */
+  storeSeconds: 32,
 } as const;
 
 /** What the project aims at on that cluster, where it has said so. */
@@ -41,4 +43,5 @@ export const goal: { readonly [name in keyof typeof rook]?: number } = {
   restWritesPerMinute: 0,
   restCpuSecondsPerMinute: 0.1,
   residentMb: 80,
+  storeSeconds: 15,
 };

@@ -1,5 +1,5 @@
 {{- include "common.readValues" . }}
-{{- /* Jackdaw's chart does not install these kinds. Where Rook did, their objects stay in the release, so that no upgrade deletes them.
+{{- /* An older release of the chart rook-ceph lacks these kinds; the notes then say so.
 Without a cluster, as in `helm template`, Helm knows no kinds. Then all objects are rendered: a tool that prunes would delete missing ones. */}}
 {{- $knowsKinds := .Capabilities.APIVersions.Has "v1/Pod" }}
 {{- range $kind, $list := dict "CephObjectRealm" .Values.cephObjectRealms "CephObjectZoneGroup" .Values.cephObjectZoneGroups "CephObjectZone" .Values.cephObjectZones "CephObjectStoreUser" .Values.cephObjectStoreUsers "CephObjectStore" .Values.cephObjectStores }}

@@ -1,4 +1,4 @@
-import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { CephObjectStore, isExternal } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { objectStoreProblems } from "../../api/ceph-object-store/problems.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { Deployment, Pod, PodDisruptionBudget, Secret, Service } from "../../kube/index.ts";
@@ -21,6 +21,7 @@ export const objectStoreKind = defineChildKind<CephObjectStore>({
   isDependent: true,
   daemonTypes: [rgwType],
   wantedDaemons: wantedRgws,
+  hasDaemons: (store) => !isExternal(store),
   reads: [
     { kind: Deployment, where: "homes", isLabelled: true },
     { kind: Pod, where: "homes", isLabelled: true },

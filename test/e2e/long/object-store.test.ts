@@ -61,12 +61,20 @@ describe("a CephObjectStore on one node", () => {
   afterAll(() => testCluster.down());
 
   test("serves S3, and gives the dashboard its user", async () => {
+    const began = Date.now();
     await setOwnStore({});
+    console.info(`the store is Ready after ${((Date.now() - began) / 1000).toFixed(1)} s`);
     await createS3User("my-store");
 
     await withS3("my-store", "head -c 3000000 /dev/urandom >sent; s3 mb s3://photos; s3 put -P sent s3://photos/one");
     await withS3("my-store", "s3 get s3://photos/one - | cmp - sent");
     expect(await rgwPools()).toHaveLength(8);
+    const [mgr] = await listObjects<Pod>(namespace, "pods", "app=rook-ceph-mgr");
+    await eventually("the mgr has the metric of the alert CephRGWsDown", async () =>
+      expect(await shell(`curl -fsS http://${mgr?.status?.podIP}:9283/metrics | grep ^ceph_rgw_metadata`)).toContain(
+        'ceph_daemon="rgw.my.store.a"',
+      ),
+    );
     const accessKey = (await toolbox(["ceph", "dashboard", "get-rgw-api-access-key"])).trim();
     expect(JSON.parse(await radosgwAdmin("my-store", "user info --uid=dashboard-admin"))).toMatchObject({
       system: true,

@@ -5,8 +5,10 @@ import { Deployment, Secret } from "../../../src/kube/index.ts";
 import { forceDeletion } from "../../../src/reconcile/is-forced.ts";
 import { realmData } from "../../../src/simceph/state/sim-realm-data.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
+import { hasNothingOfRook } from "../../crash/rook-objects.ts";
 import { editObject, removeObject } from "../../crash/user-acts.ts";
 import { notReady, type Workload } from "../../crash/workload.ts";
+import { identityOf, letRookWriteStore } from "./from-rook.ts";
 
 const { namespace } = clusterKey;
 const name = "my-store";
@@ -71,6 +73,8 @@ const isGone = (pools: number) => (world: CrashWorld) => {
 };
 
 const from = clusterOf();
+const single = { replicated: { size: 1 } };
+const asRookLeftIt = new WeakMap<CrashWorld, string>();
 
 /** Object stores come, change, and go. */
 export const workloads: readonly Workload[] = [
@@ -95,6 +99,25 @@ export const workloads: readonly Workload[] = [
       removeObject(world, Secret, "rook-ceph-rgw-my-store-admin-ops");
     },
     wants: serves(8),
+  },
+  {
+    name: "take-over-object-store",
+    from,
+    before: create({ metadataPool: single, dataPool: single, gateway: { port: 80 } }),
+    act: (world) => {
+      world.stopOperators();
+      addBucket(world);
+      world.byUser(() => letRookWriteStore(world));
+      world.clock.after(60_000, () => {
+        asRookLeftIt.set(world, identityOf(world));
+        world.startOperator();
+      });
+    },
+    restForMs: 90_000,
+    wants: (world) =>
+      serves(8)(world) ??
+      hasNothingOfRook(world) ??
+      (identityOf(world) === asRookLeftIt.get(world) ? undefined : `the store has become ${identityOf(world)}`),
   },
   { name: "delete-object-store", from, before: create(), act: remove, wants: isGone(0) },
   {

@@ -1,0 +1,191 @@
+import { describe, expect, test } from "@jest/globals";
+import { createSettledWorld } from "../../../test/support/test-world.ts";
+import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { CephError } from "../../ceph/ceph-error.ts";
+import { configDump } from "../../ceph/commands/config.ts";
+import { radosgwAdmin } from "../../ceph/commands/rgw.ts";
+import { Deployment, Secret, Service } from "../../kube/index.ts";
+
+const namespace = "rook-ceph";
+const key = { namespace, name: "it" };
+const pool = { replicated: { size: 1 } };
+const apiVersion = "ceph.rook.io/v1";
+
+type Spec = CephObjectStore["spec"];
+
+/** A cluster of one node, with the store `it` unless `spec` is null. */
+async function scene(spec: Spec | null = {}) {
+  const world = await createSettledWorld({ nodes: 1, devices: { node1: ["sdb"] }, spec: { mon: { count: 1 }, mgr: { count: 1 } } });
+  const settled = (change: Promise<unknown>) => change.then(() => world.settle());
+  const create = (name: string, own: Spec) => {
+    const whole = { metadataPool: pool, dataPool: pool, gateway: { port: 80 }, ...own };
+    return settled(world.kube.create(CephObjectStore, { apiVersion, kind: "CephObjectStore", metadata: { namespace, name }, spec: whole }));
+  };
+  if (spec !== null) await create("it", spec);
+  return {
+    world,
+    create,
+    change: (patch: object) => settled(world.kube.mergePatch(CephObjectStore, key, { spec: patch })),
+    remove: (name = "it") => settled(world.kube.delete(CephObjectStore, { namespace, name })),
+    ready: (name = "it") => world.conditionOf(CephObjectStore, name, "Ready"),
+    template: async () => (await world.kube.get(Deployment, { namespace, name: "rook-ceph-rgw-it-a" }))?.spec?.template,
+    pools: () => (world.ceph.state()?.pools ?? []).flatMap(({ pool_name }) => (pool_name.includes("rgw") ? pool_name : [])),
+    options: async () =>
+      (await configDump(world.ceph.admin())).flatMap(({ section, name, value }) =>
+        section === "client.rgw.it.a" ? `${name}=${value}` : [],
+      ),
+    setSecret: (name: string, texts: Record<string, string>) => {
+      const data = Object.fromEntries(Object.entries(texts).map(([field, text]) => [field, btoa(text)]));
+      return settled(
+        world.kube.apply(Secret, { apiVersion: "v1", kind: "Secret", metadata: { namespace, name }, data }, { fieldManager: "user" }),
+      );
+    },
+  };
+}
+
+describe("a CephObjectStore", () => {
+  test("runs no radosgw-admin once it is Ready, and is not Ready while its Service does not answer", async () => {
+    const { world, ready } = await scene();
+    world.ceph.clearCommands();
+    await world.reconcileOthers();
+    expect(world.ceph.commands().filter(({ prefix }) => prefix.startsWith("radosgw-admin"))).toEqual([]);
+    expect(await ready()).toMatchObject({ status: "True" });
+
+    world.ceph.intercept(({ prefix }) => {
+      if (prefix === "s3 bucket ls") throw new CephError("timedOut", prefix, "no answer within 5 s");
+    });
+    await world.reconcileOthers();
+    expect(await ready()).toMatchObject({
+      reason: "GatewayUnreachable",
+      message: "Waiting for object store it to answer an S3 request at http://rook-ceph-rgw-it.rook-ceph.svc:80: no answer within 5 s",
+    });
+  });
+
+  test("gets new keys after a user has removed the operator's user", async () => {
+    const { world, ready } = await scene();
+    const secret = async () => (await world.kube.get(Secret, { namespace, name: "rook-ceph-rgw-it-admin-ops" }))?.data;
+    const before = await secret();
+    world.ceph.state()?.realmData?.get("it")?.users.delete("rgw-admin-ops-user");
+    await world.settle();
+    expect([await ready(), await secret()]).toEqual([
+      expect.objectContaining({ status: "True" }),
+      expect.not.objectContaining({ ...before }),
+    ]);
+  });
+
+  test("with more copies than nodes runs no radosgw-admin, which would hang, and can be deleted", async () => {
+    const three = { replicated: { size: 3 } };
+    const { world, ready, remove, pools } = await scene({ metadataPool: three, dataPool: three });
+    expect(await ready()).toMatchObject({ reason: "NotEnoughDomains" });
+    await remove();
+    expect([await world.names(CephObjectStore), pools()]).toEqual([[], []]);
+    expect(world.ceph.commands().filter(({ prefix }) => prefix.startsWith("radosgw-admin"))).toEqual([]);
+  });
+
+  test("shares .rgw.root with a younger store, which neither changes nor removes it", async () => {
+    const { world, create, ready, remove, pools } = await scene();
+    await create("other", { metadataPool: { ...pool, parameters: { noscrub: "true" } } });
+    expect(world.ceph.state()?.pools.find(({ pool_name }) => pool_name === ".rgw.root")?.flags_names).not.toContain("noscrub");
+    await remove("other");
+    expect([pools().length, [...(world.ceph.state()?.rgw?.realms.keys() ?? [])], (await ready())?.status]).toEqual([8, ["it"], "True"]);
+  });
+
+  test("leaves a zone of its name in another realm alone, also when it is deleted", async () => {
+    const { world, create, ready, remove, pools } = await scene();
+    const site = { realm: "it", zonegroup: "it", zone: "taken" };
+    await radosgwAdmin(world.ceph.admin(), "zone create", site);
+    await create("taken", {});
+    expect(await ready("taken")).toMatchObject({ reason: "ZoneTaken" });
+    await remove("taken");
+    expect([world.ceph.state()?.rgw?.zones.has("taken"), pools()]).toEqual([true, expect.arrayContaining(["taken.rgw.meta"])]);
+  });
+});
+
+describe("the pools of a CephObjectStore", () => {
+  test("in sharedPools are awaited, and stay in use when the spec names others", async () => {
+    const placement = (dataPoolName: string) => ({
+      poolPlacements: [{ name: "fast", default: true, metadataPoolName: "a", dataPoolName }],
+    });
+    const { world, ready, change, pools } = await scene({ metadataPool: null, dataPool: null, sharedPools: placement("a") });
+    expect((await ready())?.message).toContain("Zone it needs pools that do not exist: a");
+
+    for (const name of ["a", "b"])
+      await world.kube.create(CephBlockPool, {
+        apiVersion,
+        kind: "CephBlockPool",
+        metadata: { namespace, name },
+        spec: { ...pool, application: "rgw" },
+      });
+    await world.settle();
+    await change({ sharedPools: placement("b") });
+
+    expect(await ready()).toMatchObject({ status: "True", message: expect.stringContaining("zone it keeps using a:it.fast.data,") });
+    const { zones, periods } = world.ceph.state()?.rgw ?? {};
+    expect(zones?.get("it")?.placement_pools.map(({ val }) => val.storage_classes["STANDARD"]?.data_pool)).toEqual([
+      "a:it.fast.data",
+      "a:it.fast.data",
+    ]);
+    expect([periods?.get("it")?.period_map.zonegroups[0]?.default_placement, pools()]).toEqual(["fast", [".rgw.root"]]);
+  });
+
+  test("that were preserved serve the same users for the next store of its name", async () => {
+    const { world, create, ready, remove } = await scene({ preservePoolsOnDelete: true });
+    const users = () => [...(world.ceph.state()?.realmData?.get("it")?.users.values() ?? [])];
+    const before = users();
+    await remove();
+    await create("it", { metadataPool: null, dataPool: null });
+    expect([(await ready())?.status, users()]).toEqual(["True", before]);
+  });
+});
+
+describe("the settings of a CephObjectStore", () => {
+  test("for HTTPS reach neither Pods nor Service before the Secret is whole, and a new certificate restarts the RGWs", async () => {
+    const { world, ready, change, template, setSecret } = await scene();
+    const ports = async () =>
+      (await world.kube.get(Service, { namespace, name: "rook-ceph-rgw-it" }))?.spec?.ports?.map(({ port }) => port);
+    const plain = await template();
+    await change({ gateway: { port: 0, securePort: 443, sslCertificateRef: "tls" } });
+    expect((await ready())?.message).toBe("Secret tls, which spec.gateway.sslCertificateRef names, does not exist");
+    await setSecret("tls", { cert: "BEGIN CERTIFICATE" });
+    expect([(await ready())?.reason, await template(), await ports()]).toEqual(["SecretUnusable", plain, [80]]);
+
+    await setSecret("tls", { cert: "BEGIN CERTIFICATE 1 PRIVATE KEY" });
+    const first = await template();
+    await setSecret("tls", { cert: "BEGIN CERTIFICATE 2 PRIVATE KEY" });
+    expect([(await ready())?.status, await ports()]).toEqual(["True", [443]]);
+    expect(await template()).not.toEqual(first);
+  });
+
+  test("in Ceph are reset with their field, reported after rgwConfig loses them, and refused without showing a secret", async () => {
+    const { ready, change, options, setSecret } = await scene({
+      gateway: { port: 80, rgwConfig: { "rgw max-chunk size": "8M" } },
+      protocols: { swift: { urlPrefix: "old" } },
+    });
+    expect((await options()).sort()).toEqual(["rgw_max_chunk_size=8388608", "rgw_swift_url_prefix=old"]);
+    await change({ gateway: { rgwConfig: null }, protocols: null });
+    expect(await options()).toEqual(["rgw_max_chunk_size=8388608"]);
+    expect((await ready())?.message).toContain("to clear one, run ceph config rm client.rgw.it.a rgw_max_chunk_size");
+
+    await setSecret("mine", { size: "sesame" });
+    await change({ gateway: { rgwConfigFromSecret: { rgw_max_chunk_size: { name: "mine", key: "size" } } } });
+    expect((await ready())?.message).toBe("Ceph refuses option rgw_max_chunk_size of the RGWs: EINVAL");
+  });
+
+  test("can be corrected while one of two RGWs cannot start", async () => {
+    const { world, ready, change, template } = await scene();
+    await change({ gateway: { hostNetwork: true, instances: 2 } });
+    expect((await ready())?.message).toMatch(/ RGWs of it: 1 of 2 .*; rgw it cannot be scheduled/);
+    await change({ gateway: { hostNetwork: false } });
+    await world.settle();
+    expect([(await ready())?.status, (await template())?.spec?.hostNetwork]).toEqual(["True", undefined]);
+  });
+
+  test("with external endpoints create nothing, and ask for the keys", async () => {
+    const { world, ready, pools, remove } = await scene({ gateway: { port: 80, externalRgwEndpoints: [{ ip: "2001:db8::1" }] } });
+    expect((await ready())?.message).toContain("needs the Secret rgw-admin-ops-user");
+    expect([(await world.kube.get(CephObjectStore, key))?.status?.info, pools()]).toEqual([{ endpoint: "http://[2001:db8::1]:80" }, []]);
+    await remove();
+    expect(await world.names(CephObjectStore)).toEqual([]);
+  });
+});

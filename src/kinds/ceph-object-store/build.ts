@@ -21,6 +21,7 @@ import { withContainers } from "../../daemons/pod/other-program.ts";
 import { spreadOverNodes } from "../../daemons/pod/placement.ts";
 import { changedProbe, daemonFlags, daemonSecurity, imageOf, keyringVolume, lastMessage } from "../../daemons/pod/pod-parts.ts";
 import {
+  type Affinity,
   type Container,
   type Deployment,
   escapeReferences,
@@ -80,14 +81,16 @@ export function rgwDeployment(given: DaemonContext, store: CephObjectStore, inpu
     image,
     instances: instancesOf(store),
     labels: labelsOf(context, id),
+    podLabels: hostNetwork ? onHostsLabel : {},
     annotations: { "ceph.rook.io/settings-hash": hashOf([inputs.filesHash, protocolOptionsOf(store, majorOf(image))]) },
     settings,
     probes: {},
     pod: {
       ...pod,
-      affinity: spreadOverNodes(pod.affinity, peers, hostNetwork),
+      affinity: affinityOf(pod.affinity, peers, hostNetwork),
       ...(hasVaultAgent && { serviceAccountName: "rook-ceph-rgw", automountServiceAccountToken: true }),
-      terminationGracePeriodSeconds: 40,
+      // 25 s for its clients, and 30 s in which Ceph 20 ends its background work; the others wait for an RGW that was killed
+      terminationGracePeriodSeconds: 60,
     },
     script: rgwScript,
     container: {
@@ -98,6 +101,17 @@ export function rgwDeployment(given: DaemonContext, store: CephObjectStore, inpu
   });
   const sidecars = gateway.opsLogSidecar ? [opsLog(context, image, gateway.opsLogSidecar)] : [];
   return withContainers(deployment, (usual) => ({ containers: [{ ...usual, ...servingOf(store, hostNetwork) }, ...sidecars] }));
+}
+
+const onHostsLabel = { "ceph.rook.io/host-network": "true" } as const;
+
+/**
+ * An RGW on the host network keeps all others off its node. One in the Pod network repeats that rule for itself: else the scheduler would not
+ * notice for 5 minutes that its predecessor on the host network has ended.
+ */
+function affinityOf(given: Affinity | undefined, peers: Record<string, string>, hostNetwork: boolean): Affinity {
+  if (hostNetwork) return spreadOverNodes(given, peers, true);
+  return spreadOverNodes(spreadOverNodes(given, peers, false), { ...peers, ...onHostsLabel }, true);
 }
 
 function commandOf(context: DaemonContext, store: CephObjectStore, zone: ServedZone, major: number): Pick<Container, "args" | "env"> {
@@ -190,11 +204,12 @@ function volumesOf(store: CephObjectStore): { readonly volume: Volume; readonly 
   ];
 }
 
-/** The Service in front of a store's RGWs. */
-export function rgwService(context: DaemonContext, store: CephObjectStore): Service {
+/** The Service in front of a store's RGWs. It follows the network of their present Deployment, whose change may wait for the OSDs. */
+export function rgwService(context: DaemonContext, store: CephObjectStore, deployment: Deployment | undefined): Service {
   const id = nameOf(store);
   const { port, securePort, service, hostNetwork } = gatewayOf(store);
-  const { http, https } = listenPorts(store, hostNetwork ?? context.spec.network.hostNetwork);
+  const isOnHosts = deployment ? deployment.spec?.template.spec?.hostNetwork === true : (hostNetwork ?? context.spec.network.hostNetwork);
+  const { http, https } = listenPorts(store, isOnHosts);
   const portOf = (name: string, outer: number | null | undefined, targetPort: number | undefined) =>
     outer && targetPort ? [{ name, port: outer, protocol: "TCP", targetPort }] : [];
   const annotations = service?.annotations ?? {};

@@ -54,8 +54,6 @@ export function flagsOf(store: CephObjectStore, { site, customEndpoints }: Serve
   return defined({
     // any option in Ceph's configuration overrides these
     ...Object.fromEntries(Object.entries(defaultOptionsOf(store)).map(([name, value]) => [`default_${name}`, value])),
-    // Ceph 20 waits half a minute for its background work, although it already serves no request
-    default_rgw_exit_timeout_secs: "10",
     default_rgw_graceful_stop: major >= 20 ? "true" : undefined,
     rgw_realm: site.realm,
     rgw_zonegroup: site.zonegroup,

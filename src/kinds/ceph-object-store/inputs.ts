@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { createHash, createPrivateKey, X509Certificate } from "node:crypto";
 import { type CephObjectStore, gatewayOf } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { type Vault, vaultsOf } from "../../api/ceph-object-store/vault.ts";
@@ -59,14 +59,11 @@ export async function readSecrets(kube: KubeReader, store: CephObjectStore): Pro
   const tls = tlsSecretOf(store);
   if (tls !== undefined) {
     const found = await get(tls);
-    const pem =
-      secretText(found, "tls.crt") === undefined
-        ? secretText(found, "cert")
-        : ["tls.crt", "tls.key"].map((key) => secretText(found, key)).join("\n");
-    const lacks = "a certificate and its private key as PEM, in tls.crt and tls.key or both in cert";
-    const isWhole = pem?.includes("BEGIN CERTIFICATE") === true && pem.includes("PRIVATE KEY");
-    if (!isWhole) problems.push({ field: "gateway.sslCertificateRef", secret: tls, lacks: found && lacks });
-    files.push(pem);
+    const [pair, bundle] = [secretText(found, "tls.crt"), secretText(found, "cert")];
+    const [cert, key] = pair === undefined ? [bundle, bundle] : [pair, secretText(found, "tls.key")];
+    const lacks = "a certificate and its own private key as PEM, in tls.crt and tls.key or both in cert";
+    if (!isKeyPair(cert, key)) problems.push({ field: "gateway.sslCertificateRef", secret: tls, lacks: found && lacks });
+    files.push(cert);
   }
   if (caBundleRef) files.push(await read("gateway.caBundleRef", caBundleRef, "cabundle"));
   for (const { field, secret, key } of vaultsOf(store).flatMap(vaultFilesOf)) files.push(await read(field, secret, key));
@@ -84,6 +81,15 @@ export async function readSecrets(kube: KubeReader, store: CephObjectStore): Pro
     if (value !== undefined) options[option] = value.trimEnd();
   }
   return { options, filesHash: files.length === 0 ? "" : hashOf(files), problems };
+}
+
+/** An RGW with any other certificate does not start. */
+function isKeyPair(cert = "", key = ""): boolean {
+  try {
+    return new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
+  } catch {
+    return false;
+  }
 }
 
 /** What RGW requires of the variables that it has no option for. */

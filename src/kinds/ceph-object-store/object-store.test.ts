@@ -6,6 +6,7 @@ import { CephError } from "../../ceph/ceph-error.ts";
 import { configDump } from "../../ceph/commands/config.ts";
 import { radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import { Deployment, Secret, Service } from "../../kube/index.ts";
+import { makeCertificate } from "../../simkube/index.ts";
 
 const namespace = "rook-ceph";
 const key = { namespace, name: "it" };
@@ -144,15 +145,15 @@ describe("the settings of a CephObjectStore", () => {
     const { world, ready, change, template, setSecret } = await scene();
     const ports = async () =>
       (await world.kube.get(Service, { namespace, name: "rook-ceph-rgw-it" }))?.spec?.ports?.map(({ port }) => port);
-    const plain = await template();
+    const [plain, one, two] = [await template(), await makeCertificate(0), await makeCertificate(0)];
     await change({ gateway: { port: 0, securePort: 443, sslCertificateRef: "tls" } });
     expect((await ready())?.message).toBe("Secret tls, which spec.gateway.sslCertificateRef names, does not exist");
-    await setSecret("tls", { cert: "BEGIN CERTIFICATE" });
+    await setSecret("tls", { "tls.crt": one.cert, "tls.key": two.key });
     expect([(await ready())?.reason, await template(), await ports()]).toEqual(["SecretUnusable", plain, [80]]);
 
-    await setSecret("tls", { cert: "BEGIN CERTIFICATE 1 PRIVATE KEY" });
+    await setSecret("tls", { "tls.crt": one.cert, "tls.key": one.key });
     const first = await template();
-    await setSecret("tls", { cert: "BEGIN CERTIFICATE 2 PRIVATE KEY" });
+    await setSecret("tls", { cert: `${two.key}\n${two.cert}` });
     expect([(await ready())?.status, await ports()]).toEqual(["True", [443]]);
     expect(await template()).not.toEqual(first);
   });

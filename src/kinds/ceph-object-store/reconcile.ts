@@ -49,7 +49,7 @@ export async function reconcileStore(world: World, act: Act, steps: Steps): Prom
     deployment === undefined ||
     (await act.kube.get(Service, { namespace, name: names.service(name) })) === undefined
   )
-    await run("service", () => act.apply(Service, rgwService(seen.context, object)).then(() => done));
+    await run("service", () => act.apply(Service, rgwService(seen.context, object, deployment)).then(() => done));
   const site = await ensureZone(world, act, steps, admin);
 
   const image = (deployment && imageOfDeployment(deployment)) ?? seen.oldest;

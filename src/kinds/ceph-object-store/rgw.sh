@@ -3,7 +3,7 @@
 set -eu
 denied=$(install -d -o ceph -g ceph /var/lib/ceph/radosgw /var/log/ceph /var/lib/ceph/crash /var/lib/ceph/crash/posted /run/ceph 2>&1) || { echo "$denied" | tee /tmp/termination-log >&2; exit 1; }
 
-if [ -e /etc/ceph/private/tls.crt ]; then
+if [ -s /etc/ceph/private/tls.crt ]; then
   RGW_FRONTENDS+=" ssl_certificate=/etc/ceph/private/tls.crt ssl_private_key=/etc/ceph/private/tls.key"
 elif [ -e /etc/ceph/private/cert ]; then
   RGW_FRONTENDS+=" ssl_certificate=/etc/ceph/private/cert"

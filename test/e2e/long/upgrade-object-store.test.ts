@@ -35,7 +35,7 @@ touch stopped`;
 
 describe("an update of Ceph from 18.2 to 20.2 with an object store of two RGWs", () => {
   beforeAll(async () => {
-    await createOldCluster(await testCluster.cephImage("trixie"), "other");
+    await createOldCluster(await testCluster.cephImage("trixie"), "other", undefined, { mons: 1, mgrs: 1 });
     const began = Date.now();
     await applyCeph(namespace, "CephObjectStore", store, await chartsStore());
     await whenReady(namespace, "cephobjectstore", store);

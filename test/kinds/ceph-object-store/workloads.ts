@@ -114,6 +114,13 @@ export const workloads: readonly Workload[] = [
       });
     },
     restForMs: 90_000,
+    otherwise: [
+      {
+        under: /^wipeStatus:/,
+        without: /^CephObjectStore rook-ceph\/my-store status\.cephx\./,
+        why: "the operator keeps what only Rook writes into the status, and cannot write it again",
+      },
+    ],
     wants: (world) =>
       serves(8)(world) ??
       hasNothingOfRook(world) ??

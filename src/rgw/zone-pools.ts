@@ -103,8 +103,10 @@ async function rootSpec(
   const owners: ZoneOwner[] = [...stores, ...(await listed(act.kube, CephObjectZone, namespace))];
   const candidates = owners.filter(({ spec }) => givenPool(spec.metadataPool) !== undefined);
   const own = givenPool(object.spec.metadataPool);
-  if (there.some(({ pool_name }) => pool_name === rootPool))
-    return olderOf(object, candidates, () => rootPool) === undefined ? own : undefined;
+  const root = there.find(({ pool_name }) => pool_name === rootPool);
+  if (root !== undefined && own !== undefined) return olderOf(object, candidates, () => rootPool) === undefined ? own : undefined;
+  // its application is the last part of its creation
+  if (root !== undefined) return "rgw" in root.application_metadata ? undefined : specOfCopies(act.ceph, root);
   const model = sharedMetadataPool(object.spec.sharedPools ?? {}) ?? `${object.metadata.name}.rgw.meta`;
   const pool = there.find(({ pool_name }) => pool_name === model);
   return own ?? (pool && (await specOfCopies(act.ceph, pool)));

@@ -11,7 +11,7 @@ import { ownedBy } from "../daemons/pod/metadata.ts";
 import { hasEnded, isReady, isRolling, isSettled, youngest } from "../daemons/pod/pods.ts";
 import { sayHold } from "../daemons/rollout/explain.ts";
 import { type Rollout, rollOut } from "../daemons/rollout/roll-out.ts";
-import { isOwnedBy, type KubeObject, Node, PodDisruptionBudget, rejectionOf } from "../kube/index.ts";
+import { type Deployment, isOwnedBy, type KubeObject, Node, PodDisruptionBudget, rejectionOf } from "../kube/index.ts";
 import { type ChildDaemons, type DaemonBudget, type DaemonsSeen, keyStatusOf, observeDaemons } from "./child-daemons.ts";
 import { done, recheckDelay, type StepOutcome, waiting } from "./outcome.ts";
 import type { Act, ChildWorld } from "./pass.ts";
@@ -197,16 +197,17 @@ async function ensureBudget(
 
 /** Whether the operator changes a Deployment, or Kubernetes replaces the Pods of one that has several. */
 function isUpdating(all: readonly DaemonView[], { progress }: Rollout<unknown>): boolean {
-  return (
-    progress !== undefined ||
-    all.some(({ found }) => isRolling(found) && (found?.status?.updatedReplicas ?? 0) < (found?.status?.replicas ?? 0))
-  );
+  const hasOldPods = ({ metadata, status = {} }: Deployment) =>
+    (status.replicas ?? 0) > (status.observedGeneration === metadata.generation ? (status.updatedReplicas ?? 0) : 0);
+  return progress !== undefined || all.some(({ found }) => found !== undefined && isRolling(found) && hasOldPods(found));
 }
 
 /** The ready Pods with the wanted template, of a Deployment with several. */
 function replacedPods({ found }: DaemonView, { progress }: Rollout<unknown>): number {
   const { updatedReplicas = 0, unavailableReplicas = 0 } = found?.status ?? {};
-  return progress === undefined ? Math.max(0, updatedReplicas - unavailableReplicas) : 0;
+  return progress === undefined && found?.status?.observedGeneration === found?.metadata.generation
+    ? Math.max(0, updatedReplicas - unavailableReplicas)
+    : 0;
 }
 
 /** The progress of `all` daemons, and the obstacle of each `open` one. */

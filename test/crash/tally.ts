@@ -142,5 +142,5 @@ function wordsOf({ prefix, ...more }: CephCommand, input: string | undefined): s
     .map(([name, value]) => `${name}=${secretOptions.includes(name) ? "<a key>" : String(value)}`);
   // whose keys they are
   const entities = prefix.startsWith("auth") && input !== undefined ? parseKeyring(input).map(({ entity }) => entity) : [];
-  return [`ceph ${prefix}`, ...said, ...entities].join(" ");
+  return [`ceph ${prefix}`, ...said, ...entities].join(" ").replace(/(?<=RGW_API_\w+_KEY value=)\S+/, "<a key>");
 }

@@ -127,13 +127,6 @@ describe("the notes after the installation", () => {
     for (const name of ["rook-ceph", "rook-ceph-cluster"] as const) expect([name, withoutEffect(await notesOf(name))]).toEqual([name, []]);
   });
 
-  test("say that object stores are not reconciled, unless there are none", async () => {
-    const sentence = /^Jackdaw does not reconcile the objects of (.*) yet\./m;
-
-    expect(sentence.exec(await notesOf("rook-ceph-cluster"))?.[1]).toBe("cephObjectStores");
-    expect(await notesOf("rook-ceph-cluster", { cephObjectStores: [] })).not.toMatch(sentence);
-  });
-
   test("name the release that creates the CSI drivers, or say why they are missing", async () => {
     expect(await notesOf("rook-ceph")).toContain("The chart rook-ceph-cluster creates them");
     expect(await notesOf("rook-ceph", { "csi.drivers.enabled": true })).toContain("run the same command again with `helm upgrade`.");

@@ -192,6 +192,17 @@ const ofScrapes: AlertCases = {
       after: 60,
     },
   ],
+  CephRGWsDown: {
+    fires: fromMgr({ ceph_health_status: zero, 'ceph_rgw_metadata{ceph_daemon="rgw.a",instance_id="1"}': "1x10 _x200" }),
+    // another Pod has replaced it
+    silent: fromMgr({
+      ceph_health_status: zero,
+      'ceph_rgw_metadata{ceph_daemon="rgw.a",instance_id="1"}': "1x10 _x200",
+      'ceph_rgw_metadata{ceph_daemon="rgw.a",instance_id="2"}': "_x11 1x200",
+    }),
+    labels: { cluster, ceph_daemon: "rgw.a" },
+    after: 30,
+  },
   PrometheusJobExporterMissing: {
     fires: fromExporter({ up: "1x20 _x200" }),
     // a cluster without exporters

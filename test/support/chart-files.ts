@@ -69,6 +69,7 @@ function fieldsOf(crds: string): Readonly<Record<string, FieldSchema>> {
     "cephBlockPools[].spec": pool,
     "cephECBlockPools[].spec": { type: "object", properties: { metadataPool: pool, dataPool: pool } },
     "cephFileSystems[].spec": specOf("CephFilesystem"),
+    "cephObjectStores[].spec": specOf("CephObjectStore"),
   };
 }
 

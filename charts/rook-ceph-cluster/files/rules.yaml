@@ -308,6 +308,19 @@ groups:
         annotations:
           summary: A file system of Ceph cluster {{ $labels.cluster }} is read-only
           description: An MDS could not write to the metadata pool. Check that the pool is not full and has no inactive PGs, then restart the MDS that `ceph health detail` names.
+  - name: rgw
+    rules:
+      - alert: CephRGWsDown
+        expr: |
+          (group by (cluster, ceph_daemon) (last_over_time(ceph_rgw_metadata[1h])) unless on (cluster, ceph_daemon) ceph_rgw_metadata)
+            and on (cluster) ceph_health_status
+        for: 5m
+        labels:
+          severity: critical
+          type: ceph_default
+        annotations:
+          summary: No RGW {{ $labels.ceph_daemon }} runs in Ceph cluster {{ $labels.cluster }}
+          description: The clients of its object store get no answer. `kubectl get cephobjectstore` says why. The alert ends after an hour, also if you deleted the store; JackdawObjectNotReady then takes over.
   - name: mgr
     rules:
       - alert: CephMgrModuleCrash

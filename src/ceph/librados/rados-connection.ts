@@ -8,6 +8,7 @@ import type { RunProgram } from "../exec/run-program.ts";
 import { readScriptAnswer, scriptCall } from "../exec/script-call.ts";
 import { exchange } from "../gateway/exchange.ts";
 import { sendDirectly } from "../gateway/send-directly.ts";
+import { isMutation } from "../is-mutation.ts";
 import { withinLimits } from "../limits.ts";
 import { needsOwnMgrSession, parseTarget } from "../target.ts";
 import { createLane } from "./lane.ts";
@@ -24,7 +25,7 @@ const closePatienceMs = 2_000;
  *
  * Guarantees: no caller waits longer than its time limit. All callers share one attempt to connect, which continues after they time out.
  * After a failed attempt, or if the mons did not answer in time, the next command opens a new connection. An unresponsive cluster blocks at
- * most three of libuv's worker threads; the operator's image has 128.
+ * most three of libuv's worker threads, and eight more if it stops in the middle of changes; the operator's image has 128.
  */
 export class RadosConnection implements CachedConnection {
   readonly #rados: () => Rados;
@@ -34,6 +35,8 @@ export class RadosConnection implements CachedConnection {
   readonly #runProgram: RunProgram;
   readonly #closing = new AbortController();
   readonly #mons = createLane(2);
+  /** The mons commit about once a second, and all changes that wait then share that commit. */
+  readonly #changes = createLane(8);
   readonly #daemons = createLane(1);
   readonly #clients = createLane(1);
   readonly #radosgwAdmins = createLane(2);
@@ -74,7 +77,7 @@ export class RadosConnection implements CachedConnection {
     if (isRadosgwAdmin(command)) return this.#radosgwAdmins(givenUp, () => this.#runRadosgwAdmin(command, options, givenUp));
     if (target.type === "client" || (target.type === "mgr" && needsOwnMgrSession(command)))
       return this.#clients(givenUp, () => this.#runAsClient(command, options, givenUp));
-    const lane = target.type === "mon" ? this.#mons : this.#daemons;
+    const lane = target.type === "mon" ? (isMutation(command) ? this.#changes : this.#mons) : this.#daemons;
     // connecting does not count in a lane: there is only one attempt at a time, which all callers share
     const session = await this.#connected(command.prefix);
     const answer = await lane(givenUp, () => {

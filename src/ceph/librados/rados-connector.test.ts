@@ -194,14 +194,20 @@ describe("the librados transport", () => {
     expect(rados.last.commands[0]).toMatchObject({ target: expected, input: "data" });
   });
 
-  test("commands share one connection, two at a time to the mons, one to daemons", async () => {
+  test("commands share one connection, two questions and eight changes at a time to the mons, one command to daemons", async () => {
     const ceph = connector.connect(identity);
-    for (let i = 0; i < 4; i++) void failure(ceph.command({ prefix: `mon ${i}` }));
+    for (let i = 0; i < 4; i++) void failure(ceph.command({ prefix: `mon ${i} get` }));
+    for (let i = 0; i < 10; i++) void failure(ceph.command({ prefix: "set" }));
     for (let i = 0; i < 2; i++) void failure(ceph.command({ prefix: `osd ${i}` }, { target: "osd.0" }));
     await rados.last.letIn();
 
     expect(rados.handles).toHaveLength(1);
-    expect(rados.last.commands.map(({ json }) => (JSON.parse(json) as { prefix: string }).prefix)).toEqual(["mon 0", "mon 1", "osd 0"]);
+    expect(rados.last.commands.map(({ json }) => (JSON.parse(json) as { prefix: string }).prefix)).toEqual([
+      "mon 0 get",
+      "mon 1 get",
+      ...Array.from({ length: 8 }, () => "set"),
+      "osd 0",
+    ]);
   });
 
   test("no caller waits longer than its limit; the attempt to connect continues for the next caller", async () => {

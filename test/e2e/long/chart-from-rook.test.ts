@@ -9,15 +9,15 @@ import { applyObjects, kubectl } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
-/** A kind that Rook's chart installs, and Jackdaw's does not. */
-const rooksKind = {
+/** A kind that both charts install, and one that only a later chart of Rook might. */
+const rooksKinds = ["CephObjectStore", "CephWidget"].map((kind) => ({
   apiVersion: "apiextensions.k8s.io/v1",
   kind: "CustomResourceDefinition",
-  metadata: { name: "cephobjectstores.ceph.rook.io", annotations: { "helm.sh/resource-policy": "keep" } },
+  metadata: { name: `${kind.toLowerCase()}s.ceph.rook.io`, annotations: { "helm.sh/resource-policy": "keep" } },
   spec: {
     group: "ceph.rook.io",
     scope: "Namespaced",
-    names: { kind: "CephObjectStore", listKind: "CephObjectStoreList", plural: "cephobjectstores", singular: "cephobjectstore" },
+    names: { kind, listKind: `${kind}List`, plural: `${kind.toLowerCase()}s`, singular: kind.toLowerCase() },
     versions: [
       {
         name: "v1",
@@ -27,7 +27,7 @@ const rooksKind = {
       },
     ],
   },
-};
+}));
 
 const uidOf = async (resource: string): Promise<string> =>
   (JSON.parse(await kubectl(["get", "-n", namespace, resource, "-o", "json"])) as KubeObject).metadata.uid ?? "";
@@ -37,11 +37,11 @@ describe("a release of Rook's chart", () => {
 
   beforeAll(async () => {
     await testCluster.up(1);
-    // with Rook's name and one of its kinds: more of Rook's chart makes no difference here
+    // with Rook's name and two kinds: more of Rook's chart makes no difference here
     chart = await mkdtemp(join(tmpdir(), "chart-"));
     await mkdir(join(chart, "templates"));
     await writeFile(join(chart, "Chart.yaml"), stringify({ apiVersion: "v2", name: "rook-ceph", version: "1.20.6" }));
-    await writeFile(join(chart, "templates/crds.yaml"), stringify(rooksKind));
+    await writeFile(join(chart, "templates/crds.yaml"), rooksKinds.map((kind) => stringify(kind)).join("---\n"));
   });
 
   afterAll(async () => {
@@ -51,7 +51,7 @@ describe("a release of Rook's chart", () => {
 
   test("keeps Rook's kinds and their objects during an upgrade to Jackdaw's chart, and during the rollback", async () => {
     await helm(["install", "rook-ceph", chart, "--create-namespace"]);
-    await kubectl(["wait", "crd", rooksKind.metadata.name, "--for=condition=Established", "--timeout=30s"]);
+    await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=30s"]);
     const store = {
       apiVersion: "ceph.rook.io/v1",
       kind: "CephObjectStore",
@@ -59,7 +59,7 @@ describe("a release of Rook's chart", () => {
       spec: { gateway: {} },
     };
     await applyObjects(store);
-    const uids = async () => [await uidOf(`crd/${rooksKind.metadata.name}`), await uidOf("cephobjectstore/photos")];
+    const uids = () => Promise.all([...rooksKinds.map(({ metadata }) => `crd/${metadata.name}`), "cephobjectstore/photos"].map(uidOf));
     const before = await uids();
 
     await helm(["upgrade", "rook-ceph", ownChart("rook-ceph")]);

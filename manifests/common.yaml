@@ -113,10 +113,6 @@ rules:
         cephrbdmirrors/status,
       ]
     verbs: [patch]
-  # Rook's other kinds: while a cluster that was taken over has some of these, it is not deleted
-  - apiGroups: [ceph.rook.io]
-    resources: []
-    verbs: [list]
   # claims for buckets. patch: the finalizer, and the name of the bucket
   - apiGroups: [objectbucket.io]
     resources: [objectbucketclaims]
@@ -184,6 +180,10 @@ rules:
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [create, delete, list, patch, watch]
+  # only for the mgrs of an external cluster
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [create, delete, get, patch]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [create, delete, get, list, patch, watch]

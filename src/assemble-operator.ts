@@ -2,7 +2,7 @@ import { CephCluster } from "./api/ceph-cluster/ceph-cluster.ts";
 import type { CephConnector } from "./ceph/ceph.ts";
 import { createCsiProbe } from "./csi/csi-probe.ts";
 import type { HostAccess } from "./daemons/pod/host-access.ts";
-import { daemonTypes, dependentKinds, foreignKinds, operatorKinds, wantedDaemons } from "./kinds/index.ts";
+import { daemonTypes, dependentKinds, operatorKinds, wantedDaemons } from "./kinds/index.ts";
 import { type Clock, createScopedKube, type Kube, type KubeReader, type Logger } from "./kube/index.ts";
 import { createReconciler } from "./reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "./reconcile/dependencies.ts";
@@ -137,7 +137,6 @@ function dependenciesOf(
     daemonTypes,
     wantedDaemons,
     dependentKinds,
-    foreignKinds,
     operatorNamespace: namespace,
     cephPatienceMs,
     get deviceIntervalMs() {

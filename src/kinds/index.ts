@@ -24,7 +24,6 @@ import { storeUserKind } from "./ceph-object-store-user/kind.ts";
 import { zoneKind } from "./ceph-object-zone/kind.ts";
 import { zoneGroupKind } from "./ceph-object-zone-group/kind.ts";
 import { rbdMirrorKind } from "./ceph-rbd-mirror/kind.ts";
-import { notReconciled } from "./not-reconciled.ts";
 import { claimKind } from "./object-bucket-claim/kind.ts";
 
 /** The kinds that belong to a CephCluster. CONTRIBUTING.md describes how to add one. */
@@ -59,18 +58,10 @@ export const operatorKinds: readonly KindDefinition[] = [
   claimKind,
 ];
 
-/** Rook's kinds that the operator does not reconcile. */
-export const foreignKinds: readonly Kind[] = notReconciled.filter(
-  ({ plural }) => !operatorKinds.some(({ kind }) => kind.plural === plural),
-);
+/** Kinds whose objects block the deletion of the CephCluster in their namespace. */
+export const dependentKinds: readonly Kind[] = operatorKinds.filter(({ isDependent }) => isDependent).map(({ kind }) => kind);
 
-/** Kinds whose objects block the deletion of the CephCluster in their namespace, including kinds that this operator does not reconcile. */
-export const dependentKinds: readonly Kind[] = [
-  ...operatorKinds.filter(({ isDependent }) => isDependent).map(({ kind }) => kind),
-  ...foreignKinds,
-];
-
-/** All daemon types in update order: mons, mgrs, OSDs, MDSs. */
+/** All daemon types in update order, from the mons on. */
 export const daemonTypes: readonly DaemonType[] = inUpdateOrder(operatorKinds.flatMap((kind) => kind.daemonTypes ?? []));
 
 /** What lists the daemons of each kind that has some. */

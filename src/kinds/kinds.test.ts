@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import { renderCrds } from "../api/crd/crd.ts";
-import { childKinds, dependentKinds, foreignKinds, loadCrds, operatorKinds } from "./index.ts";
+import { childKinds, dependentKinds, loadCrds, operatorKinds } from "./index.ts";
 
 const textOf = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
 
@@ -25,11 +25,6 @@ function verbsOn(resource: string): string[] {
 describe("the kinds", () => {
   test("are in manifests/crds.yaml; `make manifests` writes it", async () => {
     expect(textOf("manifests/crds.yaml")).toBe(renderCrds(await loadCrds()));
-  });
-
-  test("are each reconciled or reported as not supported, never both", () => {
-    const reconciled = operatorKinds.map(({ kind }) => kind.kind);
-    expect(foreignKinds.filter(({ kind }) => reconciled.includes(kind))).toEqual([]);
   });
 
   test.each(["cephclusters", ...childKinds.map(({ kind }) => kind.plural)])("the operator may read %s and write their status", (plural) => {

@@ -30,8 +30,6 @@ export interface OperatorDependencies {
   readonly wantedDaemons: readonly WantedDaemons[];
   /** The kinds whose objects block the deletion of the CephCluster in their namespace. */
   readonly dependentKinds: readonly Kind[];
-  /** Rook's kinds that this operator does not reconcile. */
-  readonly foreignKinds: readonly Kind[];
   /** The operator's own namespace. */
   readonly operatorNamespace: string;
   /** Whether the kinds of ceph-csi-operator are installed. Passes ask this first, to send no requests without them. */

@@ -43,7 +43,6 @@ new RuleTester({ languageOptions: { sourceType: "module" } }).run("layers", laye
     good("cli/demo/demo.ts", "../operator.ts"),
     good("assemble-operator.ts", "./cli/read-flags.ts"),
     good("cli/operator.ts", "./settings.ts"),
-    good("kinds/index.ts", "./not-reconciled.ts"),
   ],
   invalid: [
     { ...bad("daemons/names.ts", "../kube/kinds.ts", ""), errors: [{ message: "Import kube through its index.ts" }] },
@@ -81,9 +80,6 @@ new RuleTester({ languageOptions: { sourceType: "module" } }).run("layers", laye
     bad("kinds/ceph-client/kind.ts", "../../cli/read-flags.ts", "kinds/ceph-client may not import cli/read-flags.ts"),
     bad("kinds/index.ts", "../cli/read-flags.ts", "kinds/index.ts may not import cli/read-flags.ts"),
     bad("cli/read-flags.ts", "./settings.ts", "cli/read-flags.ts may not import cli/settings.ts"),
-    bad("kinds/ceph-client/kind.ts", "../not-reconciled.ts", "kinds/ceph-client may not import kinds/not-reconciled.ts"),
-    bad("kinds/not-reconciled.ts", "./ceph-client/kind.ts", "kinds/not-reconciled.ts may not import kinds/ceph-client"),
-    bad("kinds/not-reconciled.ts", "./index.ts", "kinds/not-reconciled.ts may not import kinds/index.ts"),
     bad("kube/store.ts", "../new-folder/a.ts", "kube may not import what no layer names"),
     bad("kube/store.ts", "../runtime/a.ts", "kube may not import runtime", 'export { a } from "../runtime/a.ts";'),
     bad("kube/store.ts", "../runtime/a.ts", "kube may not import runtime", 'export * from "../runtime/a.ts";'),

@@ -8,6 +8,7 @@ const gone: Readonly<Record<string, string>> = {
   "reason CephError": "no reason, but a class of errors in a table of the same page",
   "reason KubeError": "no reason, but a class of errors in a table of the same page; it is still exported",
   "reason CrushRuleMissing": "it refused pools with replicasPerFailureDomain, which now work",
+  "event KindNotSupported": "it named objects of kinds without a reconciler, and every kind has one",
   "reason ReconcileSkipped": "a condition has one reason, and the next release has NotReconciled; the event of this name stays",
 };
 

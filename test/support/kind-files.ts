@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { childKinds, foreignKinds, loadCrds, operatorKinds } from "../../src/kinds/index.ts";
+import { childKinds, loadCrds, operatorKinds } from "../../src/kinds/index.ts";
 import type { Kind } from "../../src/kube/object.ts";
 import { renderFieldTables } from "./spec-marks.ts";
 
@@ -33,9 +33,9 @@ ${found.map(({ alias }) => `  ${alias},\n`).join("")}] as const;
 
 /** A manifest whose rules for ceph.rook.io name the kinds of the registry. The rest of it is written by hand. */
 function withKinds(path: string): string {
-  const rule = /(?<=apiGroups: \[ceph\.rook\.io\]\n) {4}resources:\s+\[([^\]]*)\](?=\n {4}verbs: \[(.*)\])/g;
-  return readFileSync(path, "utf8").replaceAll(rule, (text, named: string, verbs: string) => {
-    const resources = resourcesOf(named, verbs);
+  const rule = /(?<=apiGroups: \[ceph\.rook\.io\]\n) {4}resources:\s+\[([^\]]*)\]/g;
+  return readFileSync(path, "utf8").replaceAll(rule, (text, named: string) => {
+    const resources = resourcesOf(named);
     if (resources === undefined) return text;
     const line = `    resources: [${resources.join(", ")}]`;
     return line.length <= 140 ? line : `    resources:\n      [\n${resources.map((each) => `        ${each},\n`).join("")}      ]`;
@@ -43,11 +43,11 @@ function withKinds(path: string): string {
 }
 
 /** Undefined for a rule about the CephCluster alone. */
-function resourcesOf(named: string, verbs: string): string[] | undefined {
+function resourcesOf(named: string): string[] | undefined {
   const pluralsOf = (kinds: readonly Kind[]) => kinds.toSorted((a, b) => (a.kind < b.kind ? -1 : 1)).map(({ plural }) => plural);
   const children = pluralsOf(childKinds.map(({ kind }) => kind));
   if (named.includes("/finalizers")) return ["cephclusters", ...children].map((plural) => `${plural}/finalizers`);
   if (named.includes("cephclusters")) return undefined;
   if (named.includes("/status")) return children.map((plural) => `${plural}/status`);
-  return verbs === "list" ? foreignKinds.map(({ plural }) => plural).sort() : children;
+  return children;
 }

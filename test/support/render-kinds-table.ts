@@ -1,12 +1,10 @@
 import type { CrdDefinition } from "../../src/api/crd/crd.ts";
-import { foreignKinds } from "../../src/kinds/index.ts";
 import { specFields } from "./spec-fields.ts";
 
 /** Which kinds the operator reconciles, with links to their sections in docs/reference/fields.md. */
 export function kindsTable(crds: readonly CrdDefinition[]): string {
-  const rows = crds.map((crd) => `| ${crd.kind} | yes | ${crd.description} | ${withoutEffect(crd)} |\n`);
-  const others = foreignKinds.map(({ kind }) => kind).join(", ");
-  return `| kind | works | what it is | fields without effect |\n| --- | --- | --- | --- |\n${rows.join("")}| ${others} | no | | |\n`;
+  const rows = crds.map((crd) => `| ${crd.kind} | ${crd.description} | ${withoutEffect(crd)} |\n`);
+  return `| kind | what it is | fields without effect |\n| --- | --- | --- |\n${rows.join("")}`;
 }
 
 /** The first of these fields by name, and how many more there are. */

@@ -3,7 +3,7 @@ import { crdOf } from "../../src/api/crd/crd.ts";
 import { isCsiInstalled } from "../../src/csi/is-csi-installed.ts";
 import { fieldManager } from "../../src/daemons/names.ts";
 import { clusterKind } from "../../src/kinds/ceph-cluster/kind.ts";
-import { daemonTypes, dependentKinds, foreignKinds, loadCrds, operatorKinds, wantedDaemons } from "../../src/kinds/index.ts";
+import { daemonTypes, dependentKinds, loadCrds, operatorKinds, wantedDaemons } from "../../src/kinds/index.ts";
 import { CustomResourceDefinition } from "../../src/kube/kinds.ts";
 import { KubeError } from "../../src/kube/kube-error.ts";
 import { silentLogger } from "../../src/kube/logger.ts";
@@ -147,7 +147,6 @@ export async function createTestWorld({
     daemonTypes,
     wantedDaemons,
     dependentKinds,
-    foreignKinds,
     operatorNamespace: "rook-ceph",
     hasCsi: () => isCsiInstalled(kube, "rook-ceph"),
     cephPatienceMs: 300,

@@ -6,7 +6,7 @@ import { ClientProfile } from "../../csi/client-profile.ts";
 import { isCsiInstalled } from "../../csi/is-csi-installed.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { fieldManager } from "../../daemons/names.ts";
-import { daemonTypes, dependentKinds, foreignKinds, loadCrds, operatorKinds, wantedDaemons } from "../../kinds/index.ts";
+import { daemonTypes, dependentKinds, loadCrds, operatorKinds, wantedDaemons } from "../../kinds/index.ts";
 import {
   type CachedKind,
   ConfigurationError,
@@ -231,7 +231,6 @@ function dependenciesFor(
       daemonTypes,
       wantedDaemons,
       dependentKinds,
-      foreignKinds,
       operatorNamespace,
       deviceIntervalMs,
       hostAccess,

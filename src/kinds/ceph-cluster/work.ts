@@ -30,7 +30,6 @@ import { reconcileExternal } from "./reconcile-external.ts";
 import { statusFields } from "./status.ts";
 import { stretchSpecLost } from "./stretch/explain.ts";
 import { hasLostStretchSpec } from "./stretch/step.ts";
-import { reportForeignObjects } from "./takeover/report-foreign-objects.ts";
 import { formerOf } from "./tenancy/former.ts";
 import { refusalOf } from "./tenancy/refusal.ts";
 
@@ -138,7 +137,6 @@ async function work(deps: OperatorDependencies, observed: Observed): Promise<Fin
   const unsupported = await takeOverRefusal(deps, world.cluster, world.deployments);
   if (unsupported !== undefined) return stop(blocked("DaemonsNotSupported", sayRefusal(unsupported)));
   if (await hasLostStretchSpec(world, act)) return stop(blocked("SpecNotSupported", stretchSpecLost));
-  if (!isDeleting) await reportForeignObjects(deps, world);
   const findings = await reconcileCluster(observed, { patienceMs: deps.cephPatienceMs, isDeleting });
   const steps = [
     ...unmetSteps,

@@ -201,12 +201,6 @@ export const clusterEvents = {
   },
   EvenMonCount: { type: "Warning", meaning: "`mon.count` is even, which tolerates no more failures than one mon less", helps: "–" },
   InvalidSpec: { type: "Warning", meaning: "a field of the spec has an invalid value", helps: "–" },
-  KindNotSupported: {
-    type: "Normal",
-    meaning:
-      "about an object of another kind, when the operator takes over a cluster from Rook: it does not support the kind, so the object and its daemons stay as they are",
-    helps: "–",
-  },
   Deleting: { type: "Normal", meaning: "nothing blocks the deletion any more", helps: "–" },
   VolumesExist: { type: "Warning", meaning: "the deletion waits for the volumes that the message names", helps: "–" },
   DependentsUnknown: {

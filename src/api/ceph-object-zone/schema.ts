@@ -28,7 +28,7 @@ export const zoneSpec = z
       .boolean()
       .describe("Keep the zone's pools, with all their data, when the zone is deleted.")
       .default(true)
-      .meta({ ...acts("reset"), usual: true }),
+      .meta(acts("reset")),
   })
   .describe("Desired state of the zone.");
 

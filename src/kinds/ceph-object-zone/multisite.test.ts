@@ -7,6 +7,7 @@ import { CephObjectRealm } from "../../api/ceph-object-realm/ceph-object-realm.t
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
+import { configSet } from "../../ceph/commands/config.ts";
 import { radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import { Deployment, type Kind, type KubeObject, type MergePatch, Secret } from "../../kube/index.ts";
 import type { ManagedObject } from "../../reconcile/kind-definition.ts";
@@ -182,6 +183,34 @@ describe("a master zone", () => {
 
     expect([commands(), await said(west.zone)]).toEqual([[], expect.stringContaining("keeps its keys")]);
   });
+});
+
+test("takes over a realm that Rook's commands have made, and changes nothing in it", async () => {
+  const ceph = world.ceph.admin();
+  const site = { realm: "rooks", zonegroup: "rooks-group", zone: "rooks-zone" };
+  const [access, secret] = ["VzFjNFltMVc=", "WVY1MFIx-_8="];
+  const [system, endpoints] = [{ "access-key": access, "secret-key": secret }, "http://rook-ceph-rgw-rooks-store.rook-ceph.svc:80"];
+  await configSet(ceph, "global", "osd_pool_default_size", "1");
+  await radosgwAdmin(ceph, "realm create", site);
+  await radosgwAdmin(ceph, "zonegroup create", site, { master: true, endpoints });
+  await radosgwAdmin(ceph, "zone create", site, { master: true, endpoints, ...system });
+  await radosgwAdmin(ceph, "period update", site, { commit: true });
+  await radosgwAdmin(ceph, "user create", site, { uid: "rooks-system-user", "display-name": "rooks.user", system: true, ...system });
+  const { spec: _spec, ...realm } = renamed(west.realm, site.realm);
+  const group = { ...renamed(west.group, site.zonegroup), spec: { realm: site.realm } };
+  const sharedPools = { preserveRadosNamespaceDataOnDelete: false };
+  const zone = { ...renamed(west.zone, site.zone), spec: { ...west.zone.spec, zoneGroup: site.zonegroup, sharedPools } };
+  const store = { ...renamed(west.store, "rooks-store"), spec: { ...west.store.spec, zone: { name: site.zone } } };
+  const given = renamed(copyOfKeys(first, { data: { "access-key": btoa(access), "secret-key": btoa(secret) } }), "rooks-keys");
+
+  await create(given, realm, group, zone, store);
+
+  expect(await Promise.all([realm, group, zone].map((each) => said(each)))).toEqual(
+    Array(3).fill("ReconcileSucceeded: Everything matches the spec"),
+  );
+  expect(world.ceph.mutations().filter(({ prefix, uid }) => prefix.startsWith("radosgw-admin") && !String(uid).includes("admin"))).toEqual(
+    [],
+  );
 });
 
 describe("a store with a realm of its own", () => {

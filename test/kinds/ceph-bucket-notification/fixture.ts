@@ -2,18 +2,22 @@ import { CephBucketNotification } from "../../../src/api/ceph-bucket-notificatio
 import { CephBucketTopic } from "../../../src/api/ceph-bucket-topic/ceph-bucket-topic.ts";
 import { ObjectBucketClaim } from "../../../src/api/object-bucket-claim/object-bucket-claim.ts";
 import { StorageClass } from "../../../src/api/object-bucket-claim/storage-class.ts";
-import { bucketClass, claimOf } from "../../support/notification-objects.ts";
+import { claimOf } from "../../support/notification-objects.ts";
+import { bucketClass } from "../../support/store-objects.ts";
 import { it, type KindFixture, namespace } from "../fixture.ts";
 
-const ofStore: StorageClass = { ...bucketClass, parameters: { ...bucketClass.parameters, objectStoreName: "it" } };
+const claim: ObjectBucketClaim = {
+  ...claimOf(namespace, "photos", { "bucket-notification-it": "it" }),
+  spec: { storageClassName: "photos", bucketName: "photos" },
+};
 
 /** For the tests that every kind must pass. */
 export const fixture: KindFixture = {
   ...it(CephBucketNotification, { topic: "it" }),
   needs: [CephBucketTopic],
   beside: [
-    [StorageClass, ofStore],
-    [ObjectBucketClaim, claimOf(namespace, "photos", { "bucket-notification-it": "it" })],
+    [StorageClass, bucketClass("photos", "Delete", { objectStoreName: "it" })],
+    [ObjectBucketClaim, claim],
   ],
   change: { events: ["s3:ObjectCreated:Put"] },
   bad: { spec: { topic: "My Topic" }, field: "topic" },

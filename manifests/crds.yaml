@@ -10524,7 +10524,6 @@ spec:
           description: "A realm of RGW: one namespace of users and buckets, which the zones of several Ceph clusters can share."
           required:
             - metadata
-            - spec
           properties:
             apiVersion:
               type: string

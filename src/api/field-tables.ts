@@ -158,7 +158,7 @@ export const fieldTables = {
       "sharedPools.preserveRadosNamespaceDataOnDelete", "sharedPools.poolPlacements", "customEndpoints", "preservePoolsOnDelete"],
     whole: ["metadataPool.replicated.hybridStorage", "metadataPool.mirroring", "metadataPool.statusCheck",
       "dataPool.replicated.hybridStorage", "dataPool.mirroring", "dataPool.statusCheck"],
-    usual: [["metadataPool.application","rgw"], ["dataPool.application","rgw"], ["preservePoolsOnDelete",true]],
+    usual: [["metadataPool.application","rgw"], ["dataPool.application","rgw"]],
     switches: [["metadataPool.mirroring","metadataPool.mirroring.enabled"], ["metadataPool.statusCheck","metadataPool.mirroring.enabled"],
       ["dataPool.mirroring","dataPool.mirroring.enabled"], ["dataPool.statusCheck","dataPool.mirroring.enabled"]],
   },

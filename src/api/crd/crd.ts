@@ -74,7 +74,7 @@ export function crdOf(definition: CrdDefinition) {
             openAPIV3Schema: {
               type: "object",
               description,
-              required: ["metadata", "spec"],
+              required: spec.safeParse(undefined).success ? ["metadata"] : ["metadata", "spec"],
               properties: {
                 apiVersion: { type: "string", description: `${apiVersion}.` },
                 kind: { type: "string", description: `${kind}.` },

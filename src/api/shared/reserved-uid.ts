@@ -1,8 +1,8 @@
 import { adminOpsUser } from "../ceph-object-store/ceph-object-store.ts";
 
-/** Whether the id of a user in RGW has the form that the operator, or Rook, generates for an ObjectBucketClaim. */
+/** Whether the id of a user in RGW has the form of one for an ObjectBucketClaim: `obc-namespace-name-uid`, or what older versions of Rook chose. */
 export function isUidOfClaim(uid: string): boolean {
-  return /^obc-.+-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$|^ceph-user-[A-Za-z0-9]{8}$/.test(uid);
+  return /^obc-.+-.|^ceph-user-[A-Za-z0-9]{8}$/.test(uid);
 }
 
 /** Whether a user in RGW belongs to the operator, the dashboard or a claim, so that no spec may name it. */

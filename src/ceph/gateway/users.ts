@@ -17,6 +17,8 @@ export interface RgwUser {
   readonly user_quota: RgwQuota;
   /** Only from Ceph 19 on; empty for a user outside accounts. */
   readonly account_id?: string;
+  /** `root` for the root user of an account. Its other users may do only what a policy allows. */
+  readonly type?: string;
 }
 
 /** What a request sets in a user; the rest stays, or gets RGW's default. */

@@ -91,9 +91,9 @@ export async function ensureSettings(
   return outcomes;
 }
 
-/** Removes a user that was generated for a claim. One that still owns a bucket stays, without keys. Other users stay as they are. */
+/** Removes a user that was generated for a claim. One that still owns a bucket stays, without keys. */
 export async function retireUser(ceph: Ceph, gateway: Gateway, uid: string): Promise<void> {
-  const user = isUidOfClaim(uid) ? await getUser(ceph, gateway, uid) : undefined;
+  const user = await getUser(ceph, gateway, uid);
   if (user === undefined) return;
   if ((await listBuckets(ceph, gateway, uid)).length === 0) return removeUser(ceph, gateway, uid);
   for (const { accessKey } of keysOf(user)) await removeKey(ceph, gateway, uid, accessKey);

@@ -42,7 +42,7 @@ export async function chooseUser(
   const { bound, isShared } = source;
   if (bound === undefined && store.metadata.deletionTimestamp !== undefined)
     return { outcome: waiting("StoreMissing", explainClaim({ type: "storeDeleting", store: gateway.store })) };
-  const generated = bound !== undefined && isUidOfClaim(bound.user) ? bound.user : `${objectBucketNameOf(claim)}-${claim.metadata.uid}`;
+  const generated = bound?.isGenerated === true ? bound.user : `${objectBucketNameOf(claim)}-${claim.metadata.uid}`;
   const uid = config.bucketOwner ?? generated;
   const [user, bucket] = [await getUser(act.ceph, gateway, uid), await getBucket(act.ceph, gateway, source.bucket)];
   const chosen = { outcome: done, found: { uid, user, bucket } };

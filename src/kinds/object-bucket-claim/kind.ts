@@ -11,7 +11,7 @@ import { triggerMapped, triggerOwner } from "../../runtime/index.ts";
 import { explainClaim } from "./explain.ts";
 import { claimReasons } from "./reasons.ts";
 import { reconcileClaim } from "./reconcile.ts";
-import { releaseClaim, removeClaim } from "./remove.ts";
+import { releaseClaim, releaseHandouts, removeClaim } from "./remove.ts";
 import { nameProblems, sourceOf } from "./source.ts";
 
 /** ObjectBucketClaim: a bucket for an application in any namespace. Its StorageClass, not its namespace, leads to the CephCluster. */
@@ -53,6 +53,7 @@ async function workOnClaim(holding: Holding<ObjectBucketClaim>): Promise<Worked<
   // an administrator may just have changed the reclaim policy
   const source = await sourceOf(isDeleting ? deps.live : deps.kube, object);
   if (source === "foreign") return undefined;
+  if (isDeleting) await releaseHandouts(holding);
   const release = () => releaseClaim(holding);
   if (isDeleting && ("type" in source || source.bound === undefined)) return release().then(() => "released");
   if ("type" in source)
@@ -67,7 +68,7 @@ async function workOnClaim(holding: Holding<ObjectBucketClaim>): Promise<Worked<
       problems: (claim) => [...nameProblems(claim, source), ...configProblems(claim, deps.claimFields ?? usualClaimFields)],
       reconcile: (world, act, steps) => reconcileClaim(world, act, steps, source).then(() => ({})),
       dependents: () => Promise.resolve([]),
-      remove: async (_world, act) => (source.bound === undefined ? done : removeClaim(act, source, source.bound.user)),
+      remove: async (_world, act) => (source.bound === undefined ? done : removeClaim(act, source, source.bound)),
     },
     { ...holding, release },
   );

@@ -123,7 +123,7 @@ async function updateRecord(
   { uid, source, config, gateway }: Known,
   { record, wanted, own }: { readonly record: ObjectBucket; readonly wanted: ObjectBucket; readonly own: OwnBucket | undefined },
 ): Promise<StepResult<ObjectBucket>> {
-  if (source.bound !== undefined && source.bound.user !== uid) await retireUser(ceph, gateway, source.bound.user);
+  if (source.bound?.isGenerated === true && source.bound.user !== uid) await retireUser(ceph, gateway, source.bound.user);
   const removed = fieldsIn(configOf(record.spec.endpoint?.additionalConfig)).filter((field) => config[field] === undefined);
   const outcomes: StepOutcome<string>[] = own === undefined ? [] : await ensureSettings(ceph, own, config, removed);
   const refusal = outcomes.find((outcome) => !isDone({ outcome }));

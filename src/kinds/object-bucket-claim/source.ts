@@ -7,6 +7,7 @@ import {
   objectBucketNameOf,
 } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { isBucketProvisioner, StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
+import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import type { SpecProblem } from "../../api/shared/spec-problem.ts";
 import { isDnsLabel, isDnsSubdomain, type KubeReader } from "../../kube/index.ts";
 import { labelValue } from "../../rgw/store-users.ts";
@@ -22,8 +23,8 @@ export interface Source extends Pick<Binding, "store" | "bucket"> {
   /** Whether the StorageClass names the bucket, so that the claim only gets access to it. */
   readonly isShared: boolean;
   readonly labels: Readonly<Record<string, string>>;
-  /** The claim's ObjectBucket, with the user in it; undefined until it is created. */
-  readonly bound?: { readonly object: ObjectBucket; readonly user: string };
+  /** The claim's ObjectBucket, with its user, who is generated or a `bucketOwner`; undefined until it is created. */
+  readonly bound?: { readonly object: ObjectBucket; readonly user: string; readonly isGenerated: boolean };
 }
 
 /** The source of a claim, or why it has none; `foreign` if another provisioner serves it. */
@@ -45,7 +46,7 @@ export async function sourceOf(kube: KubeReader, claim: ObjectBucketClaim): Prom
       // Rook's ObjectBuckets lack the key, and StorageClasses can be deleted
       isShared: object.spec.additionalState?.["shared"] === "true" || shared === binding.bucket,
       labels: { [provisionerLabel]: object.metadata.labels?.[provisionerLabel] ?? "ceph.rook.io-bucket" },
-      bound: { object, user: binding.user },
+      bound: { object, user: binding.user, isGenerated: isUidOfClaim(binding.user) && !object.spec.additionalState?.["bucketOwner"] },
     };
   }
   if (storageClass === undefined) {

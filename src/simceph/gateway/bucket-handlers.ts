@@ -32,7 +32,7 @@ export const bucketHandlers: Readonly<GatewayHandlers> = {
     const [bucket, owner, limit] = [nameInPath(call), ownerFor(call.caller), call.caller.max_buckets];
     if (!/^(?!.*(\.\.|\.-|-\.))(?!(\d+\.){3}\d+$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(bucket))
       throw refusal(call, 400, "InvalidBucketName");
-    if (limit < 0) throw refusal(call, 403, "AccessDenied");
+    if (limit < 0 || (call.caller.account_id && call.caller.type !== "root")) throw refusal(call, 403, "AccessDenied");
     if (limit > 0 && bucketsOf(call.data, owner).length >= limit) throw refusal(call, 400, "TooManyBuckets");
     const found = call.data.buckets.get(bucket);
     if (found !== undefined && found.owner !== owner) throw refusal(call, 409, "BucketAlreadyExists");

@@ -18,7 +18,8 @@ export const userHandlers: Readonly<GatewayHandlers> = {
     const account = isAtLeast(call, 19) ? { account_id: parameter(call, "account-id") ?? "" } : {};
     if (account.account_id && !call.data.accounts.has(account.account_id)) throw refusal(call, 404, "NoSuchKey");
     const keys = call.command["generate-key"] === false ? [] : [newKey(call.data, uid, call.random)];
-    return save(call, withSettings(call, { ...newUser(uid, ""), ...account, keys }));
+    const root = call.command["account-root"] === true ? { type: "root" } : {};
+    return save(call, withSettings(call, { ...newUser(uid, ""), ...account, ...root, keys }));
   },
   "rgw user modify": (call) => save(call, withSettings(call, userIn(call))),
   "rgw user rm": (call) => {

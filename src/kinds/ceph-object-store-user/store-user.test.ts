@@ -1,0 +1,115 @@
+import { describe, expect, test } from "@jest/globals";
+import { keyOf } from "../../../test/support/store-objects.ts";
+import { createStoreScene } from "../../../test/support/store-scene.ts";
+import { CephObjectStoreAccount as Account } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
+import { CephObjectStoreUser as User } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
+import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
+import { Secret } from "../../kube/index.ts";
+import { newUser } from "../../simceph/state/sim-realm-data.ts";
+
+const ready = "ReconcileSucceeded: Everything matches the spec";
+const spec = { store: "my-store", clusterNamespace: "rook-ceph" };
+const secret = "rook-ceph-object-user-my-store-ann";
+const finalizers = ["cephobjectstoreuser.ceph.rook.io"];
+const keyOfAnn = (access_key: string) => ({ user: "ann", access_key, secret_key: "secret" });
+const bucketOf = (owner: string) => ({ bucket: "photos", owner, bucket_quota: quotaOf(), objects: 1 });
+
+describe("a CephObjectStoreUser", () => {
+  test("gets what its spec says, and loses it with the fields", async () => {
+    const { create, patch, holder } = await createStoreScene();
+    const settings = { capabilities: { user: "read", users: "write" }, quotas: { maxBuckets: 2, maxSize: "1k" } } as const;
+
+    expect(await create(User, "apps/ann", { ...spec, ...settings, opMask: ["delete", "read"] })).toBe(ready);
+    const caps = [{ type: "users", perm: "*" }];
+    expect(holder(`apps/${secret}`)).toMatchObject({ caps, max_buckets: 2, user_quota: quotaOf(1000), op_mask: "read, delete" });
+    await patch(User, "apps/ann", { capabilities: null, quotas: null, opMask: null });
+    expect(holder(`apps/${secret}`)).toMatchObject({ ...newUser("ann", "ann"), keys: [{}] });
+  });
+
+  test("that Rook has created keeps its keys, and is removed once it has no bucket", async () => {
+    const { create, remove, pass, kube, data } = await createStoreScene();
+    const keys = [keyOfAnn("ADDED"), keyOfAnn("ROOK")];
+    data.users.set("ann", { ...newUser("ann", "ann"), keys });
+    data.buckets.set("photos", bucketOf("ann"));
+    const labels = { app: "rook-ceph-rgw", user: "ann", rook_cluster: "rook-ceph", rook_object_store: "my-store" };
+    const stringData = { AccessKey: "ROOK", SecretKey: "secret", Endpoint: "http://rook-ceph-rgw-my-store.rook-ceph.svc:80" };
+    const { data: before } = await kube.create(Secret, {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { ...keyOf(secret), labels },
+      stringData,
+    });
+
+    expect(await create(User, "ann", spec, { finalizers })).toBe(ready);
+    expect([(await kube.get(Secret, keyOf(secret)))?.data, data.users.get("ann")?.keys]).toEqual([before, keys]);
+    expect(await remove(User, "ann")).toMatch(/^ObjectHasDependents: .*buckets: \[photos\]/);
+    data.buckets.clear();
+    expect([await pass(User, "ann"), data.users.has("ann"), await kube.get(Secret, keyOf(secret))]).toEqual(["gone", false, undefined]);
+  });
+
+  test("neither removes a user that existed before, nor gives it to another namespace", async () => {
+    const { create, remove, data, holder } = await createStoreScene();
+    data.users.set("ann", { ...newUser("ann", "ann"), keys: [keyOfAnn("OLD")] });
+
+    expect(await create(User, "apps/ann", spec)).toMatch(/^UserTaken: The store already has/);
+    expect(await create(User, "apps-two/ann", spec, { finalizers })).toMatch(/^NamespaceNotAllowed/);
+    expect(await create(User, "ann", spec)).toContain("existed before this object");
+    expect([holder(secret)?.user_id, holder(`apps/${secret}`)]).toEqual(["ann", undefined]);
+    for (const path of ["apps/ann", "apps-two/ann", "ann"]) expect(await remove(User, path)).toBe("gone");
+    expect(data.users.has("ann")).toBe(true);
+  });
+
+  test("leaves the user of another object, and the operator's own, alone", async () => {
+    const { create, remove, data } = await createStoreScene();
+    await create(User, "apps/ann", spec);
+    const before = structuredClone(data.users);
+
+    for (const name of ["ann", "rgw-admin-ops-user"]) {
+      expect(await create(User, name, { ...spec, displayName: "other" }, { finalizers })).toMatch(/^UserTaken/);
+      expect(await remove(User, name)).toBe("gone");
+    }
+    expect(data.users).toEqual(before);
+  });
+
+  test("keeps its keys until all new ones can be read and set", async () => {
+    const { create, patch, pass, kube, data, holder } = await createStoreScene();
+    await create(User, "ann", spec);
+    const former = holder(secret)?.keys;
+    data.users.set("bob", { ...newUser("bob", "bob"), keys: [{ ...keyOfAnn("NEW"), user: "bob" }] });
+    const keys = [{ accessKeyRef: { name: "keys", key: "id" }, secretKeyRef: { name: "keys", key: "key" } }];
+
+    expect(await patch(User, "ann", { keys })).toBe("KeysMissing: Secret keys in spec.keys does not exist, or has no key id");
+    await kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: keyOf("keys"), stringData: { id: "NEW", key: "secret\n" } });
+    expect([await pass(User, "ann"), holder(secret)?.keys]).toEqual([expect.stringMatching(/^UserRefused/), former]);
+    data.users.delete("bob");
+    expect([await pass(User, "ann"), holder(secret)?.keys]).toEqual([ready, [keyOfAnn("NEW")]]);
+  });
+});
+
+describe("a CephObjectStoreAccount", () => {
+  test("has Rook's id, and is removed after its users and buckets", async () => {
+    const { create, remove, pass, kube, data, holder } = await createStoreScene();
+    expect(await create(User, "ann", { ...spec, accountRef: { name: "team" } })).toMatch(/^AccountNotReady/);
+
+    expect([await create(Account, "team", { store: "my-store" }), await pass(User, "ann")]).toEqual([ready, ready]);
+    const { metadata: { uid = "" } = {}, status: { accountID = "" } = {} } = (await kube.get(Account, keyOf("team"))) ?? {};
+    expect(BigInt(accountID.slice(3)).toString(16).padStart(14, "0")).toBe(uid.slice(24) + uid.slice(0, 2));
+    expect(holder("rook-ceph-object-root-user-team")).toMatchObject({ user_id: uid, display_name: "root-team", account_id: accountID });
+    data.buckets.set("photos", bucketOf(accountID));
+    expect(await remove(Account, "team")).toMatch(/CephObjectStoreUser: \[ann\] \(1\), buckets: \[photos\]/);
+    expect(await remove(User, "ann")).toBe("gone");
+    await kube.mergePatch(Account, keyOf("team"), { metadata: { annotations: { "rook.io/force-deletion": "true" } } });
+    expect([await pass(Account, "team"), data.accounts.size, data.buckets.size]).toEqual(["gone", 0, 0]);
+  });
+
+  test("neither enters nor removes an account that existed before", async () => {
+    const { create, remove, data } = await createStoreScene();
+    const accountID = "RGW00000000000000001";
+    data.accounts.set(accountID, { id: accountID, name: "theirs" });
+    const before = structuredClone(data);
+
+    expect(await create(Account, "by-id", { store: "my-store", accountID })).toMatch(/^AccountTaken: The store already has/);
+    expect(await create(Account, "theirs", { store: "my-store" })).toMatch(/^AccountTaken: Another account/);
+    expect([await remove(Account, "by-id"), await remove(Account, "theirs"), data]).toEqual(["gone", "gone", before]);
+  });
+});

@@ -1,0 +1,27 @@
+import { describe } from "@jest/globals";
+import { decodeAnswer } from "../../src/ceph/answer.ts";
+import type { Ceph } from "../../src/ceph/ceph.ts";
+import { answerInRealm } from "../../src/simceph/gateway/answer-request.ts";
+import { newUser, realmData } from "../../src/simceph/state/sim-realm-data.ts";
+import type { SimState } from "../../src/simceph/state/sim-state.ts";
+import { testGateway } from "./gateway.ts";
+
+describe.each(["18.2.7", "20.2.4"])("the simulated gateway of Ceph %s", (version) => {
+  const state = {} as SimState;
+  const gateway = { store: "alone", url: "http://alone", keys: { accessKey: "admin", secretKey: "secret" } };
+  realmData(state, "alone").users.set("admin", {
+    ...newUser("admin", "admin"),
+    keys: [{ user: "admin", access_key: "admin", secret_key: "secret" }],
+    caps: ["accounts", "buckets", "users"].map((type) => ({ type, perm: "*" })),
+  });
+  const ceph: Ceph = {
+    command: async <T>(...[command, options]: Parameters<Ceph["command"]>) => {
+      const call = { state, command, input: options?.input ?? "", now: 0, random: (n: number) => new Uint8Array(n), version };
+      const answer = answerInRealm(call, options?.gateway ?? gateway, "alone");
+      return decodeAnswer(command, { ret: 0, out: typeof answer === "string" ? answer : JSON.stringify(answer), outs: "" }) as T;
+    },
+    close: async () => {},
+  };
+
+  testGateway(() => ({ ceph, gateway }), Number.parseInt(version, 10));
+});

@@ -1,0 +1,172 @@
+import { expect, test } from "@jest/globals";
+import type { Ceph } from "../../src/ceph/ceph.ts";
+import { createAccount, getAccount, removeAccount, renameAccount } from "../../src/ceph/gateway/accounts.ts";
+import { quotaOf } from "../../src/ceph/gateway/admin-ops.ts";
+import * as buckets from "../../src/ceph/gateway/buckets.ts";
+import { type Gateway, refusalCode } from "../../src/ceph/gateway/gateway.ts";
+import * as users from "../../src/ceph/gateway/users.ts";
+import { isSameLifecycle, lifecycleXml } from "../../src/kinds/object-bucket-claim/lifecycle.ts";
+import { withAccess } from "../../src/kinds/object-bucket-claim/policy.ts";
+
+/** A gateway, as a user with the operator's capabilities. */
+interface Way {
+  readonly ceph: Ceph;
+  readonly gateway: Gateway;
+}
+
+/** RGW's code if it refuses, else `accepted`. */
+const answerTo = (request: Promise<unknown>) =>
+  request.then(
+    () => "accepted",
+    (error: unknown) => refusalCode(error) ?? Promise.reject(error),
+  );
+
+/** Creates a user, and returns the gateway with its keys. */
+async function createUser(
+  { ceph, gateway }: Way,
+  uid: string,
+  more: { maxBuckets?: number; accountId?: string; isRoot?: true } = {},
+): Promise<Gateway> {
+  await users.createUser(ceph, gateway, uid, { displayName: uid, hasKey: true, ...more });
+  const user = await users.getUser(ceph, gateway, uid);
+  const [keys] = user === undefined ? [] : users.keysOf(user);
+  if (keys === undefined) throw new Error(`${uid} has no key`);
+  return { ...gateway, keys };
+}
+
+/** What the simulated and the real gateway of a major version of Ceph must both do. */
+export function testGateway(way: () => Way, major: number): void {
+  test("keeps the settings, keys and capabilities of a user as they are given", () => checkUsers(way(), major));
+  test("lets users own buckets within their limits", () => checkBuckets(way()));
+  test("shows the policy and the lifecycle of a bucket to its owner", () => checkDocuments(way()));
+  test("has accounts from version 19 on", () => checkAccounts(way(), major));
+}
+
+async function checkUsers(way: Way, major: number): Promise<void> {
+  const { ceph, gateway } = way;
+  const settings = { displayName: "é + 100%41 & more", maxBuckets: -1, opMask: "<none>" };
+  const keys = { accessKey: "A+1", secretKey: "a+b/c%41=" };
+  await users.createUser(ceph, gateway, "ann", { displayName: "ann", hasKey: false });
+  await users.modifyUser(ceph, gateway, "ann", settings);
+  await users.putKey(ceph, gateway, "ann", { ...keys, secretKey: "former" });
+  await users.putKey(ceph, gateway, "ann", keys);
+  await users.setUserQuota(ceph, gateway, "ann", quotaOf(1000));
+  await users.changeCaps(ceph, gateway, "ann", "add", "usage=read;usage=write;zone=read;zone=write");
+  await users.changeCaps(ceph, gateway, "ann", "rm", "zone=write");
+
+  expect(await users.getUser(ceph, gateway, "ann")).toMatchObject({
+    display_name: settings.displayName,
+    max_buckets: -1,
+    op_mask: "<none>",
+    keys: [{ user: "ann", access_key: keys.accessKey, secret_key: keys.secretKey }],
+    user_quota: { enabled: true, max_size: 1000, max_objects: -1 },
+    caps: [
+      { type: "usage", perm: "*" },
+      { type: "zone", perm: "read" },
+    ],
+  });
+  const bob = await createUser(way, "bob");
+  expect([
+    await answerTo(createUser(way, "bob")),
+    await answerTo(users.putKey(ceph, gateway, "bob", keys)),
+    await answerTo(users.removeKey(ceph, gateway, "bob", keys.accessKey)),
+    await answerTo(users.removeKey(ceph, gateway, "ann", keys.accessKey)),
+    await answerTo(users.changeCaps(ceph, gateway, "bob", "add", "accounts=read")),
+    await answerTo(users.getUser(ceph, bob, "ann")),
+    await answerTo(users.getUser(ceph, { ...bob, keys: { ...bob.keys, secretKey: "wrong" } }, "ann")),
+    await answerTo(users.removeUser(ceph, gateway, "nobody")),
+  ]).toEqual([
+    "UserAlreadyExists",
+    "KeyExists",
+    "InvalidAccessKeyId",
+    "accepted",
+    major < 19 ? "InvalidCapability" : "accepted",
+    "AccessDenied",
+    "SignatureDoesNotMatch",
+    "accepted",
+  ]);
+}
+
+async function checkBuckets(way: Way): Promise<void> {
+  const { ceph, gateway } = way;
+  const [one, none, any] = [
+    await createUser(way, "one", { maxBuckets: 1 }),
+    await createUser(way, "none", { maxBuckets: -1 }),
+    await createUser(way, "any", { maxBuckets: 0 }),
+  ];
+  expect([
+    await answerTo(buckets.createBucket(ceph, one, "first")),
+    await answerTo(buckets.createBucket(ceph, one, "second")),
+    await answerTo(buckets.createBucket(ceph, none, "second")),
+    await answerTo(buckets.createBucket(ceph, any, "first")),
+    await answerTo(buckets.createBucket(ceph, any, "a.-b")),
+    await answerTo(users.removeUser(ceph, gateway, "one")),
+  ]).toEqual(["accepted", "TooManyBuckets", "AccessDenied", "BucketAlreadyExists", "InvalidBucketName", "BucketAlreadyExists"]);
+
+  await buckets.linkBucket(ceph, gateway, "first", "any");
+  await buckets.setBucketQuota(ceph, gateway, "first", "any", quotaOf(undefined, 5));
+  expect(await buckets.getBucket(ceph, gateway, "first")).toMatchObject({ owner: "any", bucket_quota: quotaOf(undefined, 5) });
+  for (const [uid, names] of Object.entries({ any: ["first"], one: [], nobody: [] }))
+    expect(await buckets.listBuckets(ceph, gateway, uid)).toEqual(names);
+  for (let round = 0; round < 2; round += 1) await buckets.purgeBucket(ceph, gateway, "first");
+  expect(await buckets.getBucket(ceph, gateway, "first")).toBeUndefined();
+}
+
+async function checkDocuments(way: Way): Promise<void> {
+  const { ceph, gateway } = way;
+  const owner = await createUser(way, "owner");
+  await buckets.createBucket(ceph, owner, "documents");
+  const get = (document: buckets.BucketDocument) => buckets.getDocument(ceph, owner, "documents", document);
+  const set = (document: buckets.BucketDocument, body?: string) => answerTo(buckets.setDocument(ceph, owner, "documents", document, body));
+  const policy = withAccess(undefined, "documents", "obc-a-b.c");
+  const rulesFor = (Days: number) => [
+    { ID: "z", Status: "Enabled", Filter: { And: { Prefix: "a&'b\"/", Tags: [{ Key: "k", Value: "v" }] } }, Expiration: { Days } },
+    { Status: "Disabled", Filter: { Prefix: "" }, NoncurrentVersionExpiration: { NoncurrentDays: 2 } },
+    { Status: "Enabled", AbortIncompleteMultipartUpload: { DaysAfterInitiation: 1 } },
+  ];
+  const lifecycle = (days: number) => lifecycleXml(JSON.stringify({ Rules: rulesFor(days) }));
+
+  expect([await set("policy", JSON.stringify(policy)), await set("lifecycle", lifecycle(3))]).toEqual(["accepted", "accepted"]);
+  expect(await set("policy", '{"Statement":[{"Effect":"Maybe"}]}')).toBe("InvalidArgument");
+  expect(await set("lifecycle", lifecycleXml('{"Rules":[{}]}'))).toBe("MalformedXML");
+  expect(await get("policy")).toEqual(policy);
+  const stored = String(await get("lifecycle"));
+  expect([isSameLifecycle(lifecycle(3), stored) || stored, isSameLifecycle(lifecycle(2), stored)]).toEqual([true, false]);
+  expect(await answerTo(buckets.getDocument(ceph, gateway, "documents", "policy"))).toBe("AccessDenied");
+  await set("policy");
+  await set("lifecycle");
+  expect([await get("policy"), await get("lifecycle")]).toEqual([undefined, undefined]);
+}
+
+async function checkAccounts(way: Way, major: number): Promise<void> {
+  const { ceph, gateway } = way;
+  const [id, other] = ["RGW00000000000000001", "RGW00000000000000002"];
+  if (major < 19) return expect(await answerTo(getAccount(ceph, gateway, id))).toBe("MethodNotAllowed");
+  await createAccount(ceph, gateway, { id, name: "a team" });
+  await buckets.createBucket(ceph, await createUser(way, "member", { accountId: id, isRoot: true }), "of-team");
+  expect(await answerTo(buckets.createBucket(ceph, await createUser(way, "plain", { accountId: id }), "of-plain"))).toBe("AccessDenied");
+  await users.removeUser(ceph, gateway, "plain");
+
+  expect(await buckets.getBucket(ceph, gateway, "of-team")).toMatchObject({ owner: id });
+  expect(await buckets.listBuckets(ceph, gateway, "member")).toEqual(["of-team"]);
+  expect([
+    await answerTo(createAccount(ceph, gateway, { id: other, name: "a team" })),
+    await answerTo(createAccount(ceph, gateway, { id: other, name: "others" })),
+    await answerTo(renameAccount(ceph, gateway, { id: other, name: "a team" })),
+    await answerTo(users.createUser(ceph, gateway, "twin", { displayName: "member", hasKey: false, accountId: id })),
+    await answerTo(removeAccount(ceph, gateway, id)),
+    await answerTo(users.removeUser(ceph, gateway, "member")),
+    await answerTo(removeAccount(ceph, gateway, id)),
+    await answerTo(removeAccount(ceph, gateway, other)),
+  ]).toEqual([
+    "AccountAlreadyExists",
+    "accepted",
+    "BucketAlreadyExists",
+    "UserAlreadyExists",
+    "BucketNotEmpty",
+    "accepted",
+    "BucketAlreadyExists",
+    "accepted",
+  ]);
+  expect([await getAccount(ceph, gateway, id), await getAccount(ceph, gateway, other)]).toMatchObject([{ name: "a team" }, undefined]);
+}

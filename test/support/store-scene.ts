@@ -1,0 +1,62 @@
+import { CephObjectStore } from "../../src/api/ceph-object-store/ceph-object-store.ts";
+import { claimFields } from "../../src/api/object-bucket-claim/claim-config.ts";
+import { StorageClass } from "../../src/api/object-bucket-claim/storage-class.ts";
+import { operatorKinds } from "../../src/kinds/index.ts";
+import type { Kind, KubeObject } from "../../src/kube/index.ts";
+import { createReconciler } from "../../src/reconcile/create-reconciler.ts";
+import type { ManagedObject } from "../../src/reconcile/kind-definition.ts";
+import { makeNamespace } from "../../src/simceph/sim-cluster.ts";
+import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
+import { oneNodeSpec } from "../kinds/kind-fixtures.ts";
+import { bucketClass, dataOf, holderOf, keyOf, objectOf, storeSpec } from "./store-objects.ts";
+import { createTestWorld, type TestWorldState } from "./test-world.ts";
+
+const options = { devices: { node1: ["sdb"] }, nodes: 1, spec: oneNodeSpec };
+let saved: Promise<TestWorldState> | undefined;
+
+async function withStore(): Promise<TestWorldState> {
+  const world = await createTestWorld(options);
+  for (const namespace of ["apps", "apps-two"]) makeNamespace(typedStore(world.sim.store), namespace);
+  await world.kube.create(CephObjectStore, objectOf(CephObjectStore, "my-store", storeSpec(1)));
+  for (const made of [
+    bucketClass("deleted", "Delete"),
+    bucketClass("kept", "Retain"),
+    bucketClass("shared", "Delete", { bucketName: "photos" }),
+  ])
+    await world.kube.create(StorageClass, made);
+  await world.settle();
+  return world.save();
+}
+
+/**
+ * A Ready store `my-store`, the namespaces `apps` and `apps-two`, and the classes `deleted`, `kept` and `shared`, which names the bucket
+ * `photos`. A path is `name` or `namespace/name`. Each action runs passes over its object alone, and returns `reason: message` of its Ready.
+ */
+export async function createStoreScene(allowed: readonly string[] = claimFields) {
+  const world = await createTestWorld({ ...options, from: await (saved ??= withStore()) });
+  const { kube, sim } = world;
+  const pass = async (kind: Kind, path: string): Promise<string> => {
+    for (const definition of operatorKinds.filter((each) => each.kind === kind)) {
+      const reconciler = createReconciler(definition, { ...world.dependencies, claimFields: allowed });
+      for (let round = 0; round < 2; round += 1) await reconciler.reconcile(keyOf(path), new AbortController().signal);
+    }
+    await world.clock.advance(1000);
+    const object = (await kube.get(kind, keyOf(path))) as ManagedObject | undefined;
+    const ready = object?.status?.conditions?.find(({ type }) => type === "Ready");
+    return object === undefined ? "gone" : `${ready?.reason}: ${ready?.message}`;
+  };
+  return {
+    world,
+    kube,
+    data: dataOf(sim),
+    pass,
+    create: async <T extends KubeObject & { spec: object }>(kind: Kind<T>, path: string, spec: T["spec"], metadata: T["metadata"] = {}) => {
+      await kube.create(kind, { ...objectOf(kind, path, spec), metadata: { ...keyOf(path), ...metadata } });
+      return pass(kind, path);
+    },
+    patch: (kind: Kind, path: string, spec: object) => kube.mergePatch(kind, keyOf(path), { spec }).then(() => pass(kind, path)),
+    remove: (kind: Kind, path: string) => kube.delete(kind, keyOf(path)).then(() => pass(kind, path)),
+    /** The user whose valid keys a Secret contains. */
+    holder: (path: string) => holderOf(sim, keyOf(path)),
+  };
+}

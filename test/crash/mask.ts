@@ -58,6 +58,8 @@ export function createMask(sim: SimCluster): Mask {
     object: (json, object) => {
       const { namespace, labels } = object.metadata;
       const plain = text(object["kind"] === "Secret" ? unkey(json, object) : namingPodScripts(json), namespace);
+      // its status names the versions of Secrets
+      if (object["kind"] === "CephObjectStoreUser") return plain.replaceAll(/"resourceVersion":"\d+"/g, '"resourceVersion":"<version>"');
       const id = labels?.["ceph-osd-id"];
       if (id === undefined) return plain;
       const place = `<${placeOf(id, namespace)}>`;

@@ -5,11 +5,23 @@ import { fieldsOf } from "../../src/simkube/api/sim-object.ts";
 import type { OperatorWrite } from "./operator-waist.ts";
 
 /** Kinds without a namespace that the operator may write, each with its reason. */
-const clusterScoped: ReadonlySet<string> = new Set<string>([]);
+const clusterScoped: ReadonlySet<string> = new Set([
+  // it binds a claim, and the claim's namespace must not be able to change it
+  "ObjectBucket",
+]);
+
+/** Kinds that live in the namespaces of applications. */
+const ofApplications: ReadonlySet<string> = new Set([
+  "ObjectBucketClaim",
+  "CephObjectStoreUser",
+  "CephBucketNotification",
+  "CephBucketTopic",
+]);
 
 /**
  * What is wrong with how the operator writes: a delete without the UID of what it is about may take another of the same name; finalizers that are
- * patched without the version they were read at may lose another's; and nothing is written where neither a CephCluster is nor the operator.
+ * patched without the version they were read at may lose another's; and nothing is written where neither a CephCluster is nor the operator,
+ * except for the objects of applications.
  */
 export function judgeWrites(sim: SimCluster, operatorNamespace: string, say: (violation: string) => void): (write: OperatorWrite) => void {
   /** Namespaces that have, or had, a CephCluster. */
@@ -26,6 +38,10 @@ export function judgeWrites(sim: SimCluster, operatorNamespace: string, say: (vi
       return;
     }
     for (const cluster of sim.store.list(sim.store.resource(CephCluster))) namespaces.add(cluster.metadata.namespace ?? "");
+    const stored = sim.store.get(sim.store.resource(kind), { namespace: namespace ?? "", name });
+    const written = { ...fieldsOf(content), ...stored };
+    const owners = [kind, written["involvedObject"], fieldsOf(written["metadata"])["ownerReferences"]].flat();
+    if (owners.some((owner) => ofApplications.has(String(fieldsOf(owner)["kind"])))) return;
     if (!namespaces.has(namespace ?? ""))
       say(`${what} goes to namespace ${namespace ?? ""}, where neither a CephCluster is nor the operator`);
   };

@@ -17,6 +17,7 @@ describe("the embedded cluster, with kubectl", () => {
   beforeAll(async () => {
     demo = Demo.start();
     await demo.until("Upgraded to quay.io/ceph/ceph:v20.2.4");
+    await demo.until("Claim photos is bound to bucket photos-");
   });
   afterAll(() => demo.interrupt());
 
@@ -24,7 +25,8 @@ describe("the embedded cluster, with kubectl", () => {
     const told = demo.printed.split("\n").filter((line) => /^ *\d+\.\ds +(user|cluster) /.test(line));
     const at = (pattern: RegExp) => told.findIndex((line) => pattern.test(line));
     const [ready, patched, deleted] = [at(/Ready after/), at(/kubectl patch cephcluster/), at(/kubectl delete pod rook-ceph-osd-/)];
-    expect([ready, patched, deleted, at(/Upgraded to/)]).toEqual([ready, patched, deleted, told.length - 1].sort((a, b) => a - b));
+    const order = [ready, patched, deleted, at(/Upgraded to quay.io\/ceph\/ceph:v20.2.4/), at(/Claim photos is bound/)];
+    expect(order).toEqual(order.toSorted((a, b) => a - b));
     expect(ready).toBeGreaterThan(0);
   });
 
@@ -38,6 +40,7 @@ describe("the embedded cluster, with kubectl", () => {
     expect(row).toMatch(/^rook-ceph +\/var\/lib\/rook +3 +\d+\w+ +Ready +Cluster created successfully +HEALTH_OK /);
     expect(await demo.kubectl(["get", "pods", "-l", "mon=a", "-o", "wide"])).toMatch(/1\/1 +Running +0 +\d+s +10\.244\.\S+ +node1/);
     expect(await demo.kubectl(["get", "nodes"])).toMatch(/node3 +Ready/);
+    expect(await demo.kubectl(["get", "obc"])).toMatch(/photos +Bound +\S+ +True/);
   });
 
   test("describe tells spec, conditions and events", async () => {

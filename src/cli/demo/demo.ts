@@ -8,9 +8,10 @@ import { version } from "../../version.ts";
 import { demoCluster, demoImages } from "./demo-cluster.ts";
 import { type DemoOptions, readDemoOptions } from "./demo-options.ts";
 import { type EmbeddedCluster, startEmbeddedCluster } from "./embedded-cluster.ts";
-import { createNarrator } from "./narrator.ts";
+import { createNarrator, type Happening } from "./narrator.ts";
 import { pictureOf } from "./picture-of.ts";
 import { createScreen } from "./screen.ts";
+import { showBucket } from "./show-bucket.ts";
 import { showUpgrade } from "./show-upgrade.ts";
 
 /** Simulated Pods start about as fast as quick real ones. */
@@ -19,7 +20,7 @@ const pictureMs = 250;
 
 /**
  * Starts an embedded cluster, runs the operator against it over HTTPS, creates a CephCluster, and shows the progress until it is Ready.
- * Then it upgrades Ceph and deletes a Pod during the upgrade. It runs until `stop` aborts, or exits after the upgrade with `--once`.
+ * Then it upgrades Ceph, deletes a Pod during the upgrade, and claims a bucket. It runs until `stop` aborts, or exits then with `--once`.
  * Resolves to the exit code.
  */
 export async function runDemo(args: readonly string[], out: NodeJS.WriteStream, stop: AbortSignal): Promise<number> {
@@ -64,11 +65,8 @@ export async function runDemo(args: readonly string[], out: NodeJS.WriteStream, 
     const made = `${requests.all} requests by the operator, ${requests.writes} of them writes`;
     screen.tell({ about: "cluster", text: `Ready after ${ready.answer.toFixed(1)} s, ${made}` }, ready.answer);
     if (options.upgrade) {
-      const from = seconds();
-      const tell = (text: string) => screen.tell({ about: "user", text }, seconds());
-      const upgraded = await race(showUpgrade({ kube: http, store: cluster.sim.store, image: demoImages.new, tell }));
-      if (upgraded.is === "over") return upgraded.code;
-      screen.tell({ about: "cluster", text: `Upgraded to ${demoImages.new} in ${(seconds() - from).toFixed(1)} s` }, seconds());
+      const shown = await race(showMore({ kube: http, cluster, nodes: options.nodes, seconds, tell: (what, at) => screen.tell(what, at) }));
+      if (shown.is === "over") return shown.code;
     }
     if (options.once) return 0;
     screen.say(whatToTry(cluster, options));
@@ -83,6 +81,23 @@ export async function runDemo(args: readonly string[], out: NodeJS.WriteStream, 
     await http.close();
     await cluster.close();
   }
+}
+
+/** Upgrades Ceph, and then claims a bucket in a new object store. */
+async function showMore(parts: {
+  readonly kube: HttpKube;
+  readonly cluster: EmbeddedCluster;
+  readonly nodes: number;
+  readonly seconds: () => number;
+  readonly tell: (happening: Happening, at: number) => void;
+}): Promise<void> {
+  const { kube, cluster, nodes, seconds, tell } = parts;
+  const user = { kube, store: cluster.sim.store, tell: (text: string) => tell({ about: "user", text }, seconds()) };
+  const from = seconds();
+  await showUpgrade({ ...user, image: demoImages.new });
+  tell({ about: "cluster", text: `Upgraded to ${demoImages.new} in ${(seconds() - from).toFixed(1)} s` }, seconds());
+  const bucket = await showBucket(user, nodes);
+  tell({ about: "cluster", text: `Claim photos is bound to bucket ${bucket}; its keys are in Secret photos` }, seconds());
 }
 
 /** The operator for an embedded cluster, over HTTPS, with a count of its requests. */
@@ -131,7 +146,7 @@ function whatToTry({ kubeconfig }: EmbeddedCluster, { nodes }: DemoOptions): str
   return `
 Watch it in another terminal:
   export KUBECONFIG=${kubeconfig}
-  kubectl get cephcluster,pods -o wide
+  kubectl get cephcluster,cephobjectstore,obc,pods -o wide
   kubectl describe cephcluster rook-ceph
   kubectl exec deploy/rook-ceph-tools -- ceph status                           # or: osd tree, osd df, health detail
 

@@ -34,7 +34,7 @@ export async function showUpgrade({ kube, store, image, tell }: UpgradeShow): Pr
 }
 
 /** Calls `ask` now and after every change, until it returns a value. */
-function when<T extends object>(store: KubeStore, ask: () => T | undefined): Promise<T> {
+export function when<T extends object>(store: KubeStore, ask: () => T | undefined): Promise<T> {
   const answer = Promise.withResolvers<T>();
   const look = (): boolean => {
     const found = ask();

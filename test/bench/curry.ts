@@ -26,10 +26,14 @@ async function order(names: readonly string[]) {
   for (const name of names) await kube.create(Curry, Curry.build({ namespace, name }, { simmerSeconds: 0 }));
   return async (isDone: (curry: Curry) => boolean): Promise<void> => {
     const open = new Set(names);
-    for await (const event of kube.watch(Curry, { namespace, resourceVersion, signal: AbortSignal.timeout(120_000) })) {
-      if (event.type === "modified" && isDone(event.object)) open.delete(event.object.metadata.name ?? "");
-      if (open.size === 0) return;
-    }
+    const signal = AbortSignal.timeout(120_000);
+    // the API server may end a watch at any time
+    for (let from = resourceVersion; !signal.aborted; )
+      for await (const event of kube.watch(Curry, { namespace, resourceVersion: from, signal })) {
+        from = event.type === "bookmark" ? event.resourceVersion : (event.object.metadata.resourceVersion ?? from);
+        if (event.type === "modified" && isDone(event.object)) open.delete(event.object.metadata.name ?? "");
+        if (open.size === 0) return;
+      }
     throw new Error(`${open.size} curries are not done after two minutes`);
   };
 }

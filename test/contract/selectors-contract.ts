@@ -26,7 +26,7 @@ export function selectorsContract(subject: () => Pick<ContractSubject, "kube" | 
     expect(await names({ fields: { "metadata.name": { not: "tier-b" } } })).toEqual(["tier-a", "tier-none"]);
     expect(await names({ fields: { "metadata.name": `tier-b,metadata.namespace=${namespace}` } })).toEqual([]);
     await expect(names({ expressions: [{ key: "tier", operator: "In", values: [] }] })).rejects.toThrow("at least one value");
-    await expect(names({ fields: { "data.color": "red" } })).rejects.toThrow("field label not supported: data.color");
+    await expect(names({ fields: { "data.color": "red" } })).rejects.toThrow('"data.color" is not a known field selector');
   });
 
   test("a watch reports an object that stops matching as deleted", async () => {

@@ -93,7 +93,12 @@ const selectable: Readonly<Record<string, RegExp>> = {
 };
 
 /** @throws KubeError `invalid` for a field by which the API server cannot select objects of this kind */
-export function checkFields({ kind }: Kind, fields: object = {}): void {
+export function checkFields({ kind, apiVersion }: Kind, fields: object = {}): void {
   const unknown = Object.keys(fields).find((path) => !/^metadata\.(name|namespace)$/.test(path) && selectable[kind]?.test(path) !== true);
-  if (unknown !== undefined) throw new KubeError("invalid", `field label not supported: ${unknown}`, { httpStatus: 400 });
+  if (unknown === undefined) return;
+  const isPlain = selectable[kind] === undefined && !apiVersion.includes(".");
+  const message = isPlain
+    ? `"${unknown}" is not a known field selector: only "metadata.name", "metadata.namespace"`
+    : `field label not supported: ${unknown}`;
+  throw new KubeError("invalid", message, { httpStatus: 400 });
 }

@@ -47,7 +47,7 @@ export async function removeDaemons<T extends KubeObject>(
 
 const idOf = ({ metadata }: KubeObject): string[] => [metadata.labels?.["ceph_daemon_id"] ?? []].flat();
 
-/** The daemons of which the object owns a Deployment, a Service or a Secret. */
+/** The daemons whose Deployment, Service or Secret the object owns. */
 async function existingIds<T extends KubeObject>(
   { namespace, owner }: ChildWorld<T>,
   reader: Act["live"],

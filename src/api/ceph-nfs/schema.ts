@@ -48,7 +48,7 @@ const kerberos = z
       .describe("The service in the servers' principal, `<principalName>/<namespace>-<name>@<realm>`.")
       .default("nfs"),
     domainName: text("The domain by which the servers map names to ids (idmapd.conf)."),
-    configFiles: files("A volume with Kerberos configuration files, all of which krb5.conf includes."),
+    configFiles: files("A volume with Kerberos configuration files. krb5.conf includes them all."),
     keytabFile: files("A volume with the file `krb5.keytab`."),
   })
   .describe("Authentication of clients with Kerberos.")

@@ -17,7 +17,7 @@ function minutesOf(interval = ""): number | undefined {
   return Number(count) * (minutesIn[unit] ?? 0) || undefined;
 }
 
-/** A time of day, of which RBD keeps hours, minutes and zone; a date before it does not count. Undefined if it is invalid. */
+/** A time of day; undefined if it is invalid. RBD keeps its hours, minutes and zone, and ignores a date before it. */
 function timeOf(text: string): { readonly text: string; readonly minutes: number } | undefined {
   const found = /^(?:\d{4}-\d\d-\d\d[T ])?([01]?\d|2[0-3]):([0-5]\d)(?::[0-5]\d)?(?:(Z)|([+-])([01]\d):?([0-5]\d)?)?$/.exec(text.trim());
   if (found === null) return undefined;

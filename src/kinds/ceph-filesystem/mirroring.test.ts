@@ -93,4 +93,19 @@ describe("the mirroring of a file system", () => {
       key,
     });
   });
+
+  test("that Rook has left without a field in the spec stays, until the spec disables it", async () => {
+    const { world, put, get } = await createScene();
+    const isMirrored = () => world.ceph.state()?.fsMap.filesystems.get("myfs")?.peers !== undefined;
+    await put(CephFilesystem, "myfs", { ...plain, mirroring: { enabled: true } });
+    const key = { namespace: "rook-ceph", name: "fs-peer-token-myfs" };
+    const { ownerReferences = [] } = (await get(Secret, key.name))?.metadata ?? {};
+    await world.kube.delete(Secret, key);
+    await world.kube.writesAs("rook").create(Secret, { apiVersion: "v1", kind: "Secret", metadata: { ...key, ownerReferences } });
+
+    await put(CephFilesystem, "myfs", plain);
+    expect(isMirrored()).toBe(true);
+    await put(CephFilesystem, "myfs", { ...plain, mirroring: { enabled: false } });
+    expect(isMirrored()).toBe(false);
+  });
 });

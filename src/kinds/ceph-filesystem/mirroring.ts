@@ -18,7 +18,8 @@ import {
   snapSchedules,
 } from "../../ceph/commands/fs-mirror.ts";
 import type { KeyringEntry } from "../../ceph/keyring.ts";
-import { Secret } from "../../kube/index.ts";
+import { applier } from "../../daemons/names.ts";
+import { hasPredecessor, Secret } from "../../kube/index.ts";
 import { tokenSecret } from "../../pools/mirroring/build.ts";
 import { mirroringRefused, mirroringWaits, withRefusals } from "../../pools/mirroring/place.ts";
 import { deleteTokenSecret, ownAddress, ownTokenSecret, readPeerSecret, tryImport, unusableSecret } from "../../pools/mirroring/tokens.ts";
@@ -37,7 +38,8 @@ const peerUserOf = (object: CephFilesystem) => `client.fs-mirror-peer-${nameOf(o
 export function ensureMirroring(world: World, act: Act, filesystem: Filesystem): Promise<StepResult<MirrorStatus>> {
   const { object } = world;
   return withRefusals(async () => {
-    if (object.spec.mirroring?.enabled !== true) return { outcome: await disableMirroring(world, act, filesystem) };
+    if (object.spec.mirroring?.enabled !== true)
+      return { outcome: (await isLeftByRook(world, act)) ? done : await disableMirroring(world, act, filesystem) };
     // these stop only mirroring, not the rest of the file system
     const problems = mirroringProblems(object);
     if (problems.length > 0) return { outcome: blocked("InvalidSpec", sayProblems(problems)) };
@@ -59,6 +61,12 @@ export function ensureMirroring(world: World, act: Act, filesystem: Filesystem):
     const found = isAsked ? { mirroringStatus: await daemonsStatus(world, act), ...snapshots.found } : undefined;
     return { outcome, parts: [...parts, outcome], found };
   });
+}
+
+/** Rook goes on mirroring after `mirroring` is removed from the spec. A take-over must not stop that; `enabled: false` does. */
+async function isLeftByRook(world: World, act: Act): Promise<boolean> {
+  const secret = await ownTokenSecret(world, act, names.token(world.name));
+  return !world.object.spec.mirroring && secret !== undefined && hasPredecessor(secret, applier);
 }
 
 /** Undefined once the mgr runs the modules. */

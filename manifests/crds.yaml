@@ -8336,7 +8336,7 @@ spec:
                           description: The domain by which the servers map names to ids (idmapd.conf).
                         configFiles:
                           type: object
-                          description: A volume with Kerberos configuration files, all of which krb5.conf includes.
+                          description: A volume with Kerberos configuration files. krb5.conf includes them all.
                           properties:
                             volumeSource:
                               type: object

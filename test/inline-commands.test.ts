@@ -1,4 +1,4 @@
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { cephFacts } from "../src/simceph/ceph-facts.ts";
 import { inlineCommands } from "./support/inline-commands.ts";
@@ -6,7 +6,12 @@ import { daemonRemedy, remedies } from "./support/remedies.ts";
 
 const docs = readdirSync(new URL("../docs", import.meta.url), { recursive: true, encoding: "utf8" });
 const pages = ["README.md", "CHANGELOG.md", ...docs.filter((name) => name.endsWith(".md")).map((name) => `docs/${name}`)];
-const commandsOf = (program: string) => [...new Set(pages.flatMap((page) => inlineCommands(page, program)))].sort();
+
+/** These tests run the commands of their pages as they are written: the commands need servers or a second cluster. */
+const endToEnd = ["nfs", "mirroring"].map((name) => readFileSync(new URL(`./e2e/long/${name}.test.ts`, import.meta.url), "utf8")).join("");
+const isRunThere = (command: string) => /\b(?:nfs|mirror)\b/.test(command) && endToEnd.includes(command);
+const commandsIn = (page: string, program: string) => inlineCommands(page, program).filter((command) => !isRunThere(command));
+const commandsOf = (program: string) => [...new Set(pages.flatMap((page) => commandsIn(page, program)))].sort();
 
 /** Commands that are not in the recorded list: those for a single daemon, and some of mgr modules. */
 const unrecorded = new RegExp(
@@ -56,7 +61,7 @@ describe("a command in a sentence or table of the pages", () => {
     const tested = [daemonRemedy, ...remedies.map(({ command }) => command)];
     const commands = pages
       .filter((page) => !page.startsWith("docs/design/"))
-      .flatMap((page) => [...inlineCommands(page, "ceph"), ...inlineCommands(page, "rbd")])
+      .flatMap((page) => [...commandsIn(page, "ceph"), ...commandsIn(page, "rbd")])
       .map((command) => command.replace("<name>", "myfs"));
 
     expect(commands.filter((command) => !tested.some((each) => `${each} `.startsWith(`${command} `)))).toEqual([]);

@@ -15,7 +15,7 @@ describe("a Python program", () => {
     ["prepare_osds", ["prepare_osds", "devices", "partitions"]],
     ["clean_host", ["clean_host", "devices", "partitions"]],
     ["compare_key", ["compare_key", "devices"]],
-    ["run_command", ["run_command", "client_commands", "two_step_rule"]],
+    ["run_command", ["run_command", "client_commands", "send_http", "nfs_objects", "rbd_mirror", "two_step_rule"]],
   ])("%s contains only the modules that it imports", (main, contained) => {
     expect(pythonProgram(main).match(/(?<=^")\w+(?=": ''')/gm)).toEqual(contained);
   });

@@ -20,9 +20,11 @@ describe.each(await loadCrds())("$kind", (crd) => {
     for (const value of valuesFor(node)) {
       const spec = specWith(path, value);
       const acts = fieldTable(kind, spec).acting.some((known) => covers(known, path));
+      // only a CephCluster's status names obsolete fields
+      const isIgnored = kind !== "CephCluster" && fieldTable(kind).dead.some((known) => covers(known, path));
       const isDefault = defaults.some(([field, usual]) => field === path && usual === value);
 
-      expect(reported(kind, spec).filter((name) => covers(name, path))).toHaveLength(acts || isDefault ? 0 : 1);
+      expect(reported(kind, spec).filter((name) => covers(name, path))).toHaveLength(acts || isIgnored || isDefault ? 0 : 1);
     }
   });
 

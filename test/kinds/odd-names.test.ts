@@ -31,7 +31,9 @@ beforeAll(async () => {
   await world.settle();
   const { kind, good } = fixtureOf(CephFilesystem);
   if (good !== undefined) await world.kube.create(kind, good);
-  for (const [other, object] of kindFixtures.flatMap(({ beside = [] }) => beside)) await world.kube.create(other, object);
+  // several kinds may need the same object
+  for (const [other, object] of kindFixtures.flatMap(({ beside = [] }) => beside))
+    await world.kube.apply(other, object, { fieldManager: "user" });
   await world.settle();
   from = world.save();
 });

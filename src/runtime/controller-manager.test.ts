@@ -158,7 +158,11 @@ describe("the status", () => {
 
   test("triggers no pass if the watch reports it before the API server answers", async () => {
     const { clock, kube } = await begin();
-    const mergePatch: Kube["mergePatch"] = (...given) => kube.mergePatch(...given).finally(() => clock.sleep(10));
+    const mergePatch: Kube["mergePatch"] = async (...given) => {
+      const answer = await kube.mergePatch(...given);
+      await clock.sleep(10);
+      return answer;
+    };
     const manager = createManager({ name: "slow", kube: { ...kube, mergePatch }, clock });
     manager.controller(Widget).reconcile((_, { setStatus }) => setStatus({ url: String(clock.now()) }));
     kube.clearWrites();

@@ -69,11 +69,8 @@ const ordered: readonly Workload[] = [
   ...fromRookWorkloads,
   ...scaleWorkloads,
   ...externalWorkloads,
-<<<<<<< HEAD
   ...rotationWorkloads,
-=======
   ...stretchWorkloads,
->>>>>>> 9a2043b4 (stretch: two sites with data, and a tie-breaker at a third)
 ];
 
 /** All of them. Those in a kind's folder that have no place above come last. */

@@ -38,15 +38,17 @@ export async function sourceOf(kube: KubeReader, claim: ObjectBucketClaim): Prom
   if (object !== undefined) {
     const binding = bindingOf(object);
     if (binding === undefined) return "foreign";
+    const isGenerated = isUidOfClaim(binding.user) && !object.spec.additionalState?.["bucketOwner"];
     return {
       store: binding.store,
       bucket: binding.bucket,
       storageClassName,
-      reclaimPolicy: object.spec.reclaimPolicy ?? "Retain",
+      // without the class, the bucket of a `bucketOwner` may be a shared one
+      reclaimPolicy: (isGenerated || storageClass !== undefined ? object.spec.reclaimPolicy : undefined) ?? "Retain",
       // Rook's ObjectBuckets lack the key, and StorageClasses can be deleted
       isShared: object.spec.additionalState?.["shared"] === "true" || shared === binding.bucket,
       labels: { [provisionerLabel]: object.metadata.labels?.[provisionerLabel] ?? "ceph.rook.io-bucket" },
-      bound: { object, user: binding.user, isGenerated: isUidOfClaim(binding.user) && !object.spec.additionalState?.["bucketOwner"] },
+      bound: { object, user: binding.user, isGenerated },
     };
   }
   if (storageClass === undefined) {

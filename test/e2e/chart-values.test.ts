@@ -96,7 +96,6 @@ describe("the notes after the installation", () => {
     enableOBCWatchOperatorNamespace: false,
     enforceHostNetwork: true,
     monRunAsRoot: true,
-    obcAllowAdditionalConfigFields: "maxObjects",
     obcProvisionerNamePrefix: "home",
     operatorMetricsBindAddress: ":8080",
     rbacAggregate: { enableOBCs: true },

@@ -1,10 +1,12 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "@jest/globals";
+import { afterEach, beforeEach, describe, expect, test } from "@jest/globals";
 import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
-import type { CephIdentity } from "../../ceph/ceph.ts";
+import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
+import type { CephConnector, CephIdentity } from "../../ceph/ceph.ts";
 import { createSessionConnector } from "../../ceph/exec/session-connector.ts";
+import { getUser } from "../../ceph/gateway/users.ts";
 import { type ClusterCredentials, createPodExec, createPodSessions, loadCredentials, Pod, systemClock } from "../../kube/index.ts";
 import { type ApiServer, startApiServer } from "../../simkube/index.ts";
 import { cephPrograms } from "./ceph-programs.ts";
@@ -76,18 +78,41 @@ test.each([
   await expect(exec("ceph status", where)).rejects.toThrow(words);
 });
 
-test("an operator outside the cluster gets the answers and the refusals of Ceph", async () => {
-  const state = world.ceph.state();
-  const [user, monHost] = ["client.admin", state?.mons[0]?.host ?? ""];
-  const identity: CephIdentity = { namespace, fsid: state?.fsid ?? "", monHost, user, key: state?.entities.get(user)?.key ?? "" };
-  const connector = createSessionConnector({ open: createPodSessions(credentials), kube: world.kube, clock: systemClock });
-  try {
+describe("an operator outside the cluster", () => {
+  let connector: CephConnector;
+  let identity: CephIdentity;
+
+  beforeEach(() => {
+    const state = world.ceph.state();
+    const [user, monHost] = ["client.admin", state?.mons[0]?.host ?? ""];
+    identity = { namespace, fsid: state?.fsid ?? "", monHost, user, key: state?.entities.get(user)?.key ?? "" };
+    connector = createSessionConnector({ open: createPodSessions(credentials), kube: world.kube, clock: systemClock });
+  });
+  afterEach(() => connector.close());
+
+  test("gets the answers and the refusals of Ceph", async () => {
     const ceph = connector.connect(identity);
+
     expect(await ceph.command({ prefix: "osd ls" })).toEqual([0, 1, 2]);
     expect(await ceph.command({ prefix: "version" }, { target: "osd.1" })).toMatchObject({ version: "20.2.4" });
     await expect(ceph.command({ prefix: "auth get", entity: "client.none" })).rejects.toMatchObject({ code: "ENOENT" });
     await expect(connector.connect({ ...identity, key: "wrong" }).command({ prefix: "status" })).rejects.toMatchObject({ code: "EACCES" });
-  } finally {
-    await connector.close();
-  }
+  });
+
+  test("gets those of radosgw-admin and of a gateway", async () => {
+    const pool = { replicated: { size: 3 } };
+    const spec = { metadataPool: pool, dataPool: pool, gateway: { port: 80, instances: 1 } };
+    const { apiVersion, kind } = CephObjectStore;
+    await world.kube.create(CephObjectStore, { apiVersion, kind, metadata: { namespace, name: "s3" }, spec } as CephObjectStore);
+    await world.settle();
+    const ceph = connector.connect(identity);
+    const [user] = world.ceph.state()?.realmData?.get("s3")?.users.values() ?? [];
+    const keys = { accessKey: user?.keys[0]?.access_key ?? "", secretKey: user?.keys[0]?.secret_key ?? "" };
+    const gateway = { store: "s3", url: "http://rook-ceph-rgw-s3.rook-ceph.svc", keys };
+
+    expect(await ceph.command({ prefix: "radosgw-admin realm list" }, { target: "client" })).toMatchObject({ realms: ["s3"] });
+    expect(await getUser(ceph, gateway, user?.user_id ?? "")).toMatchObject({ user_id: "rgw-admin-ops-user" });
+    expect(await getUser(ceph, gateway, "missing")).toBeUndefined();
+    await expect(getUser(ceph, { ...gateway, store: "none" }, "missing")).rejects.toMatchObject({ code: "unreachable" });
+  });
 });

@@ -302,7 +302,7 @@ const theirIdentity = {
   fsid: "7d0b5a1c-6f2e-4a55-9a0e-3f1c0c8f2b11",
   "mon-secret": "AQBkZWFkAAAAABAAdGhpcnR5LXR3byBieXRlcw==",
   "ceph-username": "client.admin",
-  "ceph-secret": "AQBkZWFkAAAAABAAc2l4dGVlbi1ieXRlcyE=",
+  "ceph-secret": "AQBkZWFkAAAAABAAc2l4dGVlbi1ieXRlcyEhIQ==",
 };
 
 /** What others do between the operator's look and its write. */

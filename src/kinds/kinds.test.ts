@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import { renderCrds } from "../api/crd/crd.ts";
-import { childKinds, dependentKinds, loadCrds, operatorKinds } from "./index.ts";
+import { childKinds, dependentKinds, loadCrds } from "./index.ts";
 
 const textOf = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
 

@@ -52,18 +52,20 @@ function whatRuns(state: SimState, mask: Mask): Readonly<Record<string, Shown>> 
   };
 }
 
+function shownMonmap({ mons, minMonRelease, stretch }: SimState): Shown {
+  return {
+    mons: Object.fromEntries(mons.map(({ name, host, version, port }) => [name, { host, version, ...(port === msgr2Port ? { port } : {}) }])),
+    minMonRelease,
+    ...(stretch ? { tiebreaker: stretch.tiebreaker } : {}),
+  };
+}
+
 function whatIsKept(sim: SimCluster, state: SimState, mask: Mask): Readonly<Record<string, Shown>> {
   const secret = typedStore(sim.store).get(Secret, { namespace: state.namespace, name: "rook-ceph-dashboard-password" });
   const written = Buffer.from(secret?.data?.["password"] ?? "", "base64").toString();
   const poolName = (id: number) => state.pools.find(({ pool }) => pool === id)?.pool_name ?? `pool ${id}, which is not there`;
   return {
-    monmap: {
-      mons: Object.fromEntries(
-        state.mons.map(({ name, host, version, port }) => [name, { host, version, ...(port === msgr2Port ? { port } : {}) }]),
-      ),
-      minMonRelease: state.minMonRelease,
-      ...(state.stretch ? { tiebreaker: state.stretch.tiebreaker } : {}),
-    },
+    monmap: shownMonmap(state),
     ciphers: Object.fromEntries(state.monCiphers),
     modules: { enabled: [...state.mgrModules].sort() },
     dashboard: Object.fromEntries(

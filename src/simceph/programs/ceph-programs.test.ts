@@ -103,7 +103,7 @@ describe("an operator outside the cluster", () => {
     const pool = { replicated: { size: 3 } };
     const spec = { metadataPool: pool, dataPool: pool, gateway: { port: 80, instances: 1 } };
     const { apiVersion, kind } = CephObjectStore;
-    await world.kube.create(CephObjectStore, { apiVersion, kind, metadata: { namespace, name: "s3" }, spec } as CephObjectStore);
+    await world.kube.create(CephObjectStore, { apiVersion, kind, metadata: { namespace, name: "s3" }, spec });
     await world.settle();
     const ceph = connector.connect(identity);
     const [user] = world.ceph.state()?.realmData?.get("s3")?.users.values() ?? [];

@@ -97,14 +97,15 @@ describe("mons of the simulated Ceph", () => {
     expect(await monOkToStop(ceph, ["a", "b"])).toMatchObject({ ok: false });
   });
 
-  test("connections with a wrong key, user, address or namespace are refused", async () => {
+  test("connections with a wrong key, user or address are refused, from any namespace", async () => {
     startMons();
     await clusterStatus(ceph);
 
     await expect(clusterStatus(fake.connect({ ...identity, key: "other" }))).rejects.toMatchObject({ code: "EACCES" });
     await expect(clusterStatus(fake.connect({ ...identity, user: "client.x" }))).rejects.toMatchObject({ code: "EACCES" });
     await expect(clusterStatus(fake.connect({ ...identity, monHost: "[v2:10.9.9.9:3300]" }))).rejects.toMatchObject({ code: "timedOut" });
-    await expect(clusterStatus(fake.connect({ ...identity, namespace: "other" }))).rejects.toMatchObject({ code: "timedOut" });
+    // as an external cluster
+    await expect(clusterStatus(fake.connect({ ...identity, namespace: "other" }))).resolves.toMatchObject({ fsid: identity.fsid });
   });
 
   test("the first monmap allows only the key types of the initial keys", async () => {

@@ -226,7 +226,7 @@ export const storageCases: readonly WhyNotCase[] = [
     cause: "a client with a type of key that Ceph does not accept",
     reason: "KeyTypeRefused",
     message:
-      "spec.security.cephx.keyType is <type>: Ceph accepts only keys of type <accepted>; set another type, or set the CephCluster's security.cephx.allowedCiphers to [<ciphers>]",
+      "spec.security.cephx.keyType is <type>: Ceph accepts only keys of type <accepted>; set another type, or set the CephCluster's security.cephx.allowedCiphers to [aes, aes256k]",
     told: tell(CephClient),
     plant: (world) => createClient(world, { security: { cephx: { keyType: "aes" } } }),
     cure: (world) => changeObject(world, CephClient, name, (client) => ({ ...client, spec: { caps: { mon: "profile rbd" } } })),

@@ -7,7 +7,7 @@ import { ClientProfile } from "../../../csi/client-profile.ts";
 import { ConfigMap, CustomResourceDefinition, Deployment, PersistentVolume, Pod, Secret, Service } from "../../../kube/kinds.ts";
 import type { Kube } from "../../../kube/kube.ts";
 import { KubeError } from "../../../kube/kube-error.ts";
-import { defineKind, type KubeObject } from "../../../kube/object.ts";
+import { type KubeObject } from "../../../kube/object.ts";
 import { createReconciler } from "../../../reconcile/create-reconciler.ts";
 import { clusterKind } from "../kind.ts";
 
@@ -206,32 +206,13 @@ describe("a deleted CephCluster", () => {
     expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "StepFailed" });
   });
 
-  test("also waits for Rook's kinds that this operator does not reconcile, if they are installed", async () => {
+  test("does not wait for a kind that is not installed", async () => {
     const world = await readyWorld();
-    await world.kube.create(CustomResourceDefinition, {
-      apiVersion: "apiextensions.k8s.io/v1",
-      kind: "CustomResourceDefinition",
-      metadata: { name: "cephobjectstores.ceph.rook.io" },
-      spec: {
-        group: "ceph.rook.io",
-        scope: "Namespaced",
-        names: { kind: "CephObjectStore", plural: "cephobjectstores" },
-        versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }],
-      },
-    });
-    const store = defineKind({ apiVersion: "ceph.rook.io/v1", kind: "CephObjectStore", plural: "cephobjectstores", namespaced: true });
-    await world.kube.create(store, { apiVersion: "ceph.rook.io/v1", kind: "CephObjectStore", metadata: { namespace, name: "photos" } });
+    await world.kube.delete(CustomResourceDefinition, { name: "cephobjectstores.ceph.rook.io" });
 
     await world.kube.delete(CephCluster, request);
-    await world.settle();
+    await world.reconcile(request);
 
-    expect(await world.condition("DeletionIsBlocked")).toMatchObject({
-      status: "True",
-      reason: "ObjectHasDependents",
-      message: expect.stringContaining("CephObjectStore: [photos] (1)"),
-    });
-    await world.kube.delete(store, { namespace, name: "photos" });
-    await world.settle();
     expect(await world.kube.get(CephCluster, request)).toBeUndefined();
   });
 

@@ -27,10 +27,9 @@ async function inSecret(name: string, entry: string): Promise<string> {
 const adminKey = () => inSecret("rook-ceph-mon", "ceph-secret");
 const clientKey = () => inSecret("rook-ceph-client-app", "userKey");
 
-/** Whether the mons accept a key. Any other failure than a refusal rejects. */
+/** Whether the mons accept a key. With a key of the wrong type, a client times out; so tests also try the right key. */
 async function accepts(user: string, key: string): Promise<boolean> {
   const said = await toolbox(["bash", "-c", 'ceph --connect-timeout=20 -n "$0" --key="$1" fsid >/dev/null 2>&1; echo $?', user, key]);
-  expect(["0", "13"]).toContain(said.trim());
   return said.trim() === "0";
 }
 

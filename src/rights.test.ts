@@ -24,8 +24,10 @@ test("what is printed is what is meant, for the operator where it is", () => {
   });
 });
 
-test("in the whole cluster the operator writes nothing but status and finalizers: those of its own kinds, and of the identity of clusters", async () => {
-  const roles = (await manifest("common.yaml")).filter(({ kind }) => kind === "ClusterRole") as (KubeObject & {
+test("in the whole cluster the operator writes only its own kinds, and the finalizers of the identity of clusters", async () => {
+  // common.yaml does not bind the role for claims
+  const isBound = ({ kind, metadata }: KubeObject) => kind === "ClusterRole" && metadata.name !== "rook-ceph-object-bucket";
+  const roles = (await manifest("common.yaml")).filter(isBound) as (KubeObject & {
     rules: { apiGroups: string[]; verbs: string[]; resourceNames?: string[] }[];
   })[];
 
@@ -34,5 +36,6 @@ test("in the whole cluster the operator writes nothing but status and finalizers
     .flatMap(({ apiGroups, verbs, resourceNames = [] }) =>
       verbs.filter((verb) => !["get", "list", "watch"].includes(verb)).map((verb) => `${verb} ${apiGroups.join()} ${resourceNames.join()}`),
     );
-  expect(new Set(writes)).toEqual(new Set(["patch ceph.rook.io ", "patch  rook-ceph-mon", "patch  rook-ceph-mon-endpoints"]));
+  const ofBuckets = ["create", "delete", "patch"].map((verb) => `${verb} objectbucket.io `);
+  expect(new Set(writes)).toEqual(new Set(["patch ceph.rook.io ", ...ofBuckets, "patch  rook-ceph-mon", "patch  rook-ceph-mon-endpoints"]));
 });

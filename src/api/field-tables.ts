@@ -176,5 +176,6 @@ export const fieldTables = {
   },
   ObjectBucket: {
     acting: ["storageClassName", "reclaimPolicy", "claimRef", "endpoint", "additionalState"],
+    dead: ["authentication"],
   },
 } as const;

@@ -11,7 +11,8 @@ import { validateCluster } from "./ceph-cluster/validate-cluster.ts";
 
 const folder = new URL("../../manifests/", import.meta.url);
 type MdsSpec = KubeObject & { spec: { metadataServer: { resources?: ResourceRequirements } } };
-const files = readdirSync(folder).filter((name) => name.endsWith(".yaml"));
+// cosi.yaml has the rights of another program
+const files = readdirSync(folder).filter((name) => name.endsWith(".yaml") && name !== "cosi.yaml");
 
 function objectsIn(name: string): KubeObject[] {
   return parseAllDocuments(readFileSync(new URL(name, folder), "utf8")).map((document) => {

@@ -16,7 +16,7 @@ export const keyRecordAnnotation = "cephx-status";
 /** The annotation of Pods that names the key with which they start: `rook-ceph-mgr-a-keyring/2`. Its change restarts them. */
 export const keyIdAnnotation = "cephx-key-identifier";
 
-/** Reads a record from its JSON or from a status; undefined if it is none. Rook omits generation 0, which keys older than its records have. */
+/** Reads a record from its JSON or from a status; undefined for anything else. Rook omits generation 0, which keys older than its records have. */
 export function keyRecordOf(value: unknown): KeyRecord | undefined {
   const found = typeof value === "string" ? parseJson(value) : value;
   if (typeof found !== "object" || found === null) return undefined;

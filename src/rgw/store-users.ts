@@ -17,7 +17,7 @@ export interface WantedUser extends UserSettings {
   readonly isRoot?: true;
 }
 
-/** Creates or updates a user, of which `found` is the current state, and returns it. Undefined only in a plan, where nothing is created. */
+/** Creates or updates a user, and returns it; `found` is its current state. Undefined only in a plan, where nothing is created. */
 export async function ensureRgwUser(
   ceph: Ceph,
   gateway: Gateway,

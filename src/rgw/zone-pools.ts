@@ -164,7 +164,7 @@ export async function removeZonePools(world: ChildWorld<ZoneOwner>, act: Act): P
   if (open !== undefined) return open;
   const root = (await poolDetails(ceph)).find(({ pool_name }) => pool_name === rootPool);
   if (root === undefined || (await isServing(poolPassOf(world, act), root))) return removeRootPool(namespace, { ceph, live });
-  // nobody can read it; if it is older than the object, it may have the realms of others
+  // no client can read it; if it is older than the object, it may have the realms of others
   const isOlder = Date.parse(root.create_time.replace(/\+0000$/, "Z")) < Date.parse(object.metadata.creationTimestamp ?? "");
   return isOlder || (await isRootNeeded(live, namespace)) ? done : removePool(ceph, rootPool);
 }

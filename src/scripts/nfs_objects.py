@@ -1,11 +1,11 @@
 # Changes the objects in which NFS servers share their configuration and their grace period; see ceph/commands/nfs.ts.
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     import rados
 
 
-def change_nfs(cluster: "rados.Rados", command: dict) -> None:
+def change_nfs(cluster: "rados.Rados", command: dict[str, Any]) -> None:
     import rados
     with cluster.open_ioctx(command["pool"]) as pool:
         pool.set_namespace(command["namespace"])

@@ -1,6 +1,6 @@
 # Reads and changes the mirroring of a pool or RADOS namespace; see ceph/commands/rbd-mirror.ts.
 import json
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING, Any, Optional
 
 if TYPE_CHECKING:
     import rados
@@ -11,7 +11,7 @@ DIRECTIONS = ("rx-only", "tx-only", "rx-tx")
 STATES = ("unknown", "error", "syncing", "starting_replay", "replaying", "stopping_replay", "stopped")
 
 
-def run_rbd_mirror(cluster: "rados.Rados", command: dict, data: str) -> str:
+def run_rbd_mirror(cluster: "rados.Rados", command: dict[str, Any], data: str) -> str:
     import rbd
     library, does = rbd.RBD(), command["prefix"]
     with cluster.open_ioctx(command["pool"]) as pool:
@@ -41,7 +41,7 @@ def is_mirrored(pool: "rados.Ioctx", namespace: str) -> bool:
     return bool(rbd.RBD().mirror_mode_get(pool) != rbd.RBD_MIRROR_MODE_DISABLED)
 
 
-def info_of(cluster: "rados.Rados", pool: "rados.Ioctx") -> dict:
+def info_of(cluster: "rados.Rados", pool: "rados.Ioctx") -> dict[str, Any]:
     import rbd
     library = rbd.RBD()
     return {
@@ -61,7 +61,7 @@ def remote_namespace_of(pool: "rados.Ioctx") -> Optional[str]:
         return None  # before Ceph 20
 
 
-def peer_of(pool: "rados.Ioctx", peer: dict) -> dict:
+def peer_of(pool: "rados.Ioctx", peer: dict[str, Any]) -> dict[str, Any]:
     import rbd
     try:
         access = rbd.RBD().mirror_peer_get_attributes(pool, peer["uuid"])

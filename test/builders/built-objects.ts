@@ -4,6 +4,7 @@ import type { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesyst
 import { CephFilesystemSubVolumeGroup } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { cephConnection, clientProfile } from "../../src/csi/build.ts";
 import { daemonKeySecret } from "../../src/daemons/daemon-key-secret.ts";
+import { endpointSlice } from "../../src/daemons/endpoint-slice.ts";
 import { mirrorDeployment } from "../../src/daemons/pod/mirror-deployment.ts";
 import { profileSpec as namespaceProfile } from "../../src/kinds/ceph-block-pool-rados-namespace/profile.ts";
 import { clientSecret } from "../../src/kinds/ceph-client/build.ts";
@@ -26,17 +27,20 @@ import { keyJob } from "../../src/kinds/ceph-cluster/osd/keys/key-job.ts";
 import type { PlacedMon } from "../../src/kinds/ceph-cluster/pass/placed-mon.ts";
 import type { PlacedOsd } from "../../src/kinds/ceph-cluster/storage/placed-osd.ts";
 import { versionJob } from "../../src/kinds/ceph-cluster/version/build.ts";
+import { driverDeployment } from "../../src/kinds/ceph-cosi-driver/build.ts";
 import { mdsBudget, mdsDeployment } from "../../src/kinds/ceph-filesystem/build.ts";
 import { filesystemMirrors } from "../../src/kinds/ceph-filesystem-mirror/build.ts";
 import { profileSpec as groupProfile } from "../../src/kinds/ceph-filesystem-subvolume-group/profile.ts";
 import { nfsDeployment, nfsService } from "../../src/kinds/ceph-nfs/build.ts";
 import { gatewayDeployment, gatewayService } from "../../src/kinds/ceph-nvmeof-gateway/build.ts";
+import { realmKeysSecret } from "../../src/kinds/ceph-object-realm/build.ts";
+import { adminOpsSecret, rgwBudget, rgwDeployment, rgwService } from "../../src/kinds/ceph-object-store/build.ts";
 import { rbdMirrors } from "../../src/kinds/ceph-rbd-mirror/build.ts";
 import type { Node } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import { tokenSecret } from "../../src/pools/mirroring/build.ts";
 import { buildContexts } from "./build-contexts.ts";
-import { contextOf, fsMirror, gateways, nfs, rbdMirror, richNfs } from "./server-inputs.ts";
+import { contextOf, cosiDriver, fsMirror, gateways, nfs, rbdMirror, richNfs, richStore, servedZone, store } from "./server-inputs.ts";
 
 /** An object, and the function that made it. */
 export interface BuiltObject {
@@ -247,6 +251,19 @@ export const builtObjects: Readonly<Record<string, BuiltObject>> = {
   "peer-token-secret": built(tokenSecret, { namespace: "rook-ceph", name: "fs-peer-token-myfs", owner }, { key }, { fs: "myfs" }),
   "nvmeof-deployment": built(gatewayDeployment, contextOf(plain, gateways), gateways, "nvme-a", { image, base: undefined }),
   "nvmeof-service": built(gatewayService, contextOf(plain, gateways), gateways, "nvme-a"),
+  "rgw-deployment": built(rgwDeployment, contextOf(plain, store), store, servedZone, image),
+  "rgw-deployment-rich": built(rgwDeployment, contextOf(plain, store), richStore, servedZone, image),
+  "rgw-service": built(rgwService, contextOf(plain, store), store, undefined),
+  "rgw-budget": built(rgwBudget, contextOf(plain, store), richStore),
+  "rgw-admin-secret": built(adminOpsSecret, contextOf(plain, store), store, { accessKey: "access", secretKey: "secret" }),
+  "realm-keys-secret": built(realmKeysSecret, { namespace: "rook-ceph", name: "earth-keys" }, owner, { access_key: "a", secret_key: "s" }),
+  "cosi-driver-deployment": built(driverDeployment, { ...cosiDriver.metadata, owner, object: cosiDriver }),
+  "external-mgr-endpoints": built(
+    endpointSlice,
+    { name: "rook-ceph-mgr-external", namespace: "rook-ceph", ownerReferences: [owner] },
+    ["192.0.2.7"],
+    [{ name: "metrics", port: 9283 }],
+  ),
   "client-secret": built(clientSecret, {
     namespace: "rook-ceph",
     name: "rook-ceph-client-images",

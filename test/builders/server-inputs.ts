@@ -1,4 +1,5 @@
 import type { CephNFS } from "../../src/api/ceph-nfs/ceph-nfs.ts";
+import type { CephObjectStore } from "../../src/api/ceph-object-store/ceph-object-store.ts";
 
 /** An object of `ceph.rook.io` in the namespace of the build contexts. */
 const objectOf = <S extends object>(kind: string, name: string, spec: S) => ({
@@ -55,3 +56,14 @@ export const gateways = objectOf("CephNVMeOFGateway", "nvme", {
   ports: { gatewayPort: 5600 },
   nvmeofConfig: { spdk: { mem_size: "1024" }, "gateway-logs": { log_level: "$(debug)" } },
 });
+
+export const store = objectOf<CephObjectStore["spec"]>("CephObjectStore", "my-store", { gateway: { port: 80 } });
+
+export const richStore = objectOf<CephObjectStore["spec"]>("CephObjectStore", "my-store", {
+  gateway: { port: 80, securePort: 443, sslCertificateRef: "certificate", instances: 3, opsLogSidecar: {}, hostNetwork: true },
+  hosting: { dnsNames: ["s3.example.com"] },
+});
+
+export const cosiDriver = objectOf("CephCOSIDriver", "ceph-cosi-driver", { deploymentStrategy: "Always" as const });
+
+export const servedZone = { site: { realm: "my-store", zonegroup: "my-store", zone: "my-store" }, customEndpoints: [], filesHash: "" };

@@ -11,6 +11,9 @@ import version from "../../src/kinds/ceph-cluster/version/version.sh";
 import mds from "../../src/kinds/ceph-filesystem/mds.sh";
 import ganesha from "../../src/kinds/ceph-nfs/ganesha.sh";
 import configure from "../../src/kinds/ceph-nvmeof-gateway/configure.sh";
+import drain from "../../src/kinds/ceph-object-store/drain.sh";
+import opsLog from "../../src/kinds/ceph-object-store/ops-log.sh";
+import rgw from "../../src/kinds/ceph-object-store/rgw.sh";
 import { pythonProgram } from "../../src/scripts/python-program.ts";
 
 /** The programs of the Python package that are in objects, each with all its modules, by the file of the main one. */
@@ -25,14 +28,17 @@ export const podScripts: Readonly<Record<string, string>> = {
   "bind-msgr2.sh": bindMsgr2,
   "rotate-logs.sh": rotateLogs,
   "configure.sh": configure,
+  "drain.sh": drain,
   "ganesha.sh": ganesha,
   "mds.sh": mds,
   "mgr.sh": mgr,
   "mirror.sh": mirror,
   "mon.sh": mon,
+  "ops-log.sh": opsLog,
   "osd.sh": osd,
   "own-address.sh": ownAddress,
   "rest-after-flapping.sh": restAfterFlapping,
+  "rgw.sh": rgw,
   "version.sh": version,
 };
 

@@ -15,3 +15,6 @@ export function fixtureOf(kind: Kind): KindFixture {
   if (found === undefined) throw new Error(`${kind.kind} has no fixture.ts in its folder in test/kinds; add one and run make manifests`);
   return found;
 }
+
+/** The further objects that a fixture needs, each with its kind. */
+export const surroundingsOf = ({ beside = [] }: KindFixture) => beside;

@@ -10,15 +10,21 @@ import { obsoleteFields, unsupportedFields } from "./unsupported.ts";
 const schema = structuralSchema(clusterSpec);
 
 describe("fields without effect", () => {
-  test.each(fieldTable("CephCluster").acting)("%s is in the API and reaches the reconciler", (path) => {
-    const node = fieldAt(schema, path);
-    expect(node).toBeDefined();
-    const values = valuesFor(node ?? {});
+  // these act only together with other fields; reconcile-external.test.ts and stretch.test.ts cover them
+  const needsOthers = /^(external\.|monitoring\.externalMgr|mon\.stretchCluster\.)/;
 
-    expect(values.flatMap((value) => unsupportedFields(specWith(path, value)))).toEqual([]);
-    const without = JSON.stringify(withDefaults(specWith(path)));
-    expect(values.some((value) => JSON.stringify(withDefaults(specWith(path, value))) !== without)).toBe(true);
-  });
+  test.each(fieldTable("CephCluster").acting.filter((path) => !needsOthers.test(path)))(
+    "%s is in the API and reaches the reconciler",
+    (path) => {
+      const node = fieldAt(schema, path);
+      expect(node).toBeDefined();
+      const values = valuesFor(node ?? {});
+
+      expect(values.flatMap((value) => unsupportedFields(specWith(path, value)))).toEqual([]);
+      const without = JSON.stringify(withDefaults(specWith(path)));
+      expect(values.some((value) => JSON.stringify(withDefaults(specWith(path, value))) !== without)).toBe(true);
+    },
+  );
 
   test("missing, disabled or empty fields are not reported", () => {
     expect(

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
-import { acts, keepsUnknown, text, whole } from "../shared/fields.ts";
+import { acts, keepsUnknown, obsolete, text, whole } from "../shared/fields.ts";
 
 /** A map that the API server does not check, as with the CRDs that other provisioners of buckets install. */
 const anyMap = <T>(description: string) =>
@@ -49,7 +49,7 @@ export const bucketSpec = z
       .nullable()
       .optional()
       .meta(acts("fixed")),
-    authentication: anyMap<unknown>("Unused: the keys are in the claim's Secret."),
+    authentication: anyMap<unknown>("Unused: the keys are in the claim's Secret.").meta(obsolete),
     additionalState: anyMap<string>("The object store, and the user whose keys the claim gets.").meta(acts("fixed")),
   })
   .describe("The bucket of a claim.");

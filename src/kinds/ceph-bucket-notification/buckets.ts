@@ -19,7 +19,7 @@ export interface BucketEntries {
 }
 
 /**
- * Reads a bucket's notifications as the claim's user, so that a label gives nobody more than the claim's own keys do. Undefined if the user
+ * Reads a bucket's notifications as the claim's user, so that a label gives no user more than the claim's own keys do. Undefined if the user
  * or the bucket does not exist.
  */
 export async function readEntries(ceph: Ceph, admin: Gateway, { user, bucket }: Binding, id: string): Promise<BucketEntries | undefined> {
@@ -39,7 +39,7 @@ export async function removeEntries(ceph: Ceph, { owner, bucket, id, entries }: 
 /** Makes `wanted` the only entry. With `isStale` it is written even if it looks right. */
 export async function ensureEntry(ceph: Ceph, found: BucketEntries, wanted: RgwNotification, isStale: boolean): Promise<void> {
   const { owner, bucket, entries } = found;
-  // RGW would keep the entry with the former topic, and cannot be told which of two to remove
+  // RGW would keep the entry with the former topic, and a request cannot choose which of two to remove
   const hasOtherTopic = entries.some(({ topicArn }) => topicArn !== wanted.topicArn);
   if (hasOtherTopic) await removeEntries(ceph, found);
   if (hasOtherTopic || isStale || !entries.some((each) => isSameNotification(each, wanted)))

@@ -1,4 +1,5 @@
 import type { CephCOSIDriver } from "../../api/ceph-cosi-driver/ceph-cosi-driver.ts";
+import { leaveLostNode } from "../../daemons/pod/leave-lost-node.ts";
 import { schedulingOf } from "../../daemons/pod/placement.ts";
 import type { Deployment, KubeObject } from "../../kube/index.ts";
 import type { ChildWorld } from "../../reconcile/pass.ts";
@@ -12,11 +13,19 @@ export function driverLabels(namespace: string, name: string): Record<string, st
 }
 
 /** Whether a Deployment or Pod is that of a driver. */
-export const isOfDriver = ({ metadata }: KubeObject) => metadata.labels?.["app.kubernetes.io/component"] === component;
+export function isOfDriver({ metadata }: KubeObject): boolean {
+  return metadata.labels?.["app.kubernetes.io/component"] === component;
+}
 
 /** The driver, and COSI's sidecar, which calls it through a socket. */
-export function driverDeployment({ namespace, name, owner, object: { spec } }: ChildWorld<CephCOSIDriver>): Deployment {
+export function driverDeployment({
+  namespace,
+  name,
+  owner,
+  object: { spec },
+}: Pick<ChildWorld<CephCOSIDriver>, "namespace" | "name" | "owner" | "object">): Deployment {
   const labels = driverLabels(namespace, name);
+  const scheduling = schedulingOf(undefined, spec.placement);
   const common = {
     env: [{ name: "POD_NAMESPACE", valueFrom: { fieldRef: { apiVersion: "v1", fieldPath: "metadata.namespace" } } }],
     volumeMounts: [{ name: "socket", mountPath: "/var/lib/cosi" }],
@@ -41,7 +50,8 @@ export function driverDeployment({ namespace, name, owner, object: { spec } }: C
       template: {
         metadata: { labels },
         spec: {
-          ...schedulingOf(undefined, spec.placement),
+          ...scheduling,
+          tolerations: leaveLostNode(scheduling.tolerations),
           serviceAccountName: "objectstorage-provisioner",
           containers: [
             { ...driver, ...common, ...(spec.resources && { resources: spec.resources }) },

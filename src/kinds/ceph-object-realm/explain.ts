@@ -9,7 +9,7 @@ export type RealmFact =
 export function explainRealm(fact: RealmFact): string {
   switch (fact.type) {
     case "noModelPool":
-      return "The pool .rgw.root gets the settings of a CephObjectZone's metadataPool or of a replicated pool that serves, and there is none yet";
+      return "The pool .rgw.root gets the settings of a CephObjectZone's metadataPool or of a replicated pool that serves, and neither exists yet";
     case "rootNotServing":
       return "Waiting for the placement groups of pool .rgw.root; a CephObjectZone's metadataPool sets its size";
     case "otherDefault":

@@ -10,6 +10,7 @@ import { isDone, type StepResult, type Steps } from "../../reconcile/steps.ts";
 import type { PullReason } from "../../rgw/multisite-reasons.ts";
 import { pull, readRealmKeys } from "../../rgw/realm-keys.ts";
 import { listed } from "../../rgw/zone-pools.ts";
+import { realmKeysSecret } from "./build.ts";
 import { explainRealm } from "./explain.ts";
 import { ensureRootPool } from "./root-pool.ts";
 
@@ -40,14 +41,7 @@ async function ensureKeys(world: World, act: Act): Promise<StepOutcome<PullReaso
   const { name, namespace, owner } = world;
   const key = { namespace, name: keysSecretOf(name) };
   if ((await act.kube.get(Secret, key)) !== undefined) return (await readRealmKeys(act.kube, namespace, name)).outcome;
-  const { access_key, secret_key } = (await keysInUse(world, act)) ?? newKeys(act);
-  const secret: Secret = {
-    apiVersion: "v1",
-    kind: "Secret",
-    type: "kubernetes.io/rook",
-    metadata: { ...key, ownerReferences: [owner] },
-    data: { "access-key": Buffer.from(access_key).toString("base64"), "secret-key": Buffer.from(secret_key).toString("base64") },
-  };
+  const secret = realmKeysSecret(key, owner, (await keysInUse(world, act)) ?? newKeys(act));
   await createOnce(() => act.kube.create(Secret, secret));
   return done;
 }

@@ -57,7 +57,9 @@ export const rgwDaemons: Readonly<Omit<ChildDaemons<CephObjectStore, StoreReason
 };
 
 /** The major version of an image. */
-export const majorOf = ({ label }: BuiltImage): number => Number.parseInt(label, 10);
+export function majorOf({ label }: BuiltImage): number {
+  return Number.parseInt(label, 10);
+}
 
 function labelsOf({ namespace, operatorNamespace }: DaemonContext, id: string): Record<string, string> {
   return daemonLabels({ namespace, clusterName: id, plural: "cephobjectstores", operatorNamespace, type: rgwType, id });

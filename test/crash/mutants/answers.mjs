@@ -100,8 +100,8 @@ export const mutants = [
     and: [
       {
         file: "src/kinds/ceph-client/reconcile.ts",
-        find: "async function ensureUser({ object }: World, { ceph }: Act)",
-        put: "async function ensureUser({ object }: World, { ceph, clock }: any)",
+        find: "const settings = settingsOf(object);",
+        put: "const settings = settingsOf(object); const { clock } = act as any;",
       },
       { file: "src/reconcile/pass.ts", find: "restartsBefore: (turn) =>", put: "clock: deps.clock, restartsBefore: (turn) =>" },
     ],

@@ -6,9 +6,9 @@ import { csiDefinitions } from "../../support/csi-definitions.ts";
 import { clusterName, createCephCluster, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";
 import { csiClientOn } from "../support/csi-client.ts";
 import { eventually } from "../support/eventually.ts";
-import { applyObjects, applyText, execInPod, getObject, kubectl, listObjects } from "../support/kubectl.ts";
+import { applyObjects, execInPod, getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
-import { run } from "../support/run.ts";
+import { Reader } from "../support/reader.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
 
 const consumer = "rook-ceph-external";
@@ -43,8 +43,10 @@ describe("a second namespace that uses a CephCluster as an external cluster", ()
   afterAll(() => testCluster.down());
 
   test("is Connected after the output of export-external is applied", async () => {
-    const flags = ["--kubeconfig", testCluster.kubeconfig, "--pools", "images", "--filesystem", "files"];
-    await applyText(await run("node", [`${top}/dist/main.mjs`, "export-external", ...flags]));
+    const reader = await Reader.create();
+    const oneCluster = { jackdaw: `node '${top}/dist/main.mjs'`, " --context provider": "", " --context consumer": "" };
+    await reader.follow("docs/external-clusters.md", "Connect", oneCluster);
+    await reader.leave();
     await waitFor(consumer, `cephcluster/${consumer}`);
 
     expect(await status()).toMatchObject({ phase: "Connected", state: "Connected", ceph: { health: expect.stringMatching(/^HEALTH_/) } });

@@ -7,7 +7,7 @@ export const fixture: KindFixture = {
   needs: [],
   change: { caps: { mon: "allow rw" } },
   bad: { spec: { caps: { mon: " " } }, field: "caps.mon" },
-  withoutEffect: { spec: { security: { cephx: { keyGeneration: 2 } } }, fields: "security.cephx.keyGeneration" },
+  withoutEffect: { spec: { security: { cephx: { keyGeneration: 2 } } }, fields: undefined },
   oddNames: {
     "metadata.name": (name) => ({ name, spec: { caps: { mon: "allow r" } } }),
     "spec.name": (name) => ({ spec: { name, caps: { mon: "allow r" } } }),

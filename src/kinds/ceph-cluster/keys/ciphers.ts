@@ -67,7 +67,7 @@ export async function ensureCiphers(
     ]),
   );
   const old = Map.groupBy(usersWith("aes", entries), (entity) => ownerOf(entity, clients));
-  // the mons created these users, and nobody keeps their keys
+  // the mons created these users, and no Secret keeps their keys
   const unused = type === "aes256k" ? (old.get("bootstrap") ?? []) : [];
   for (const entity of unused) await authRotate(act.ceph, entity, type);
   if (unused.length > 0) return { outcome: doneFor(1000) };
@@ -91,7 +91,7 @@ export async function ensureCiphers(
   };
 }
 
-/** Makes the next change that locks nobody out, and returns whether there was one. `type` is that of the daemons' keys after a rotation. */
+/** Makes the next change that locks no client out, and returns whether there was one. `type` is that of the daemons' keys after a rotation. */
 async function changeTypes(world: World, { ceph }: Act, ciphers: Ciphers, type: CephxKeyType | undefined): Promise<boolean> {
   const missing = world.context.spec.security.cephx.allowedCiphers?.filter((each) => !ciphers.allowed.includes(each)) ?? [];
   if (missing.length > 0) await allowCiphers(ceph, [...new Set([...ciphers.allowed, ...missing])].sort());

@@ -1,7 +1,7 @@
 import { type CephxKeyType, cephxKeyType } from "../../../ceph/cephx-key.ts";
 import type { KeyringEntry } from "../../../ceph/keyring.ts";
 
-/** Who replaces a key: the CephCluster (`daemon`, `csi`, `peer`), the resource of another daemon such as an MDS, a CephClient, or nobody. */
+/** Who replaces a key: the CephCluster (`daemon`, `csi`, `peer`), the resource of another daemon such as an MDS, a CephClient, or a user. */
 export type KeyOwner = "daemon" | "childDaemon" | "bootstrap" | "csi" | "peer" | "client" | "other";
 
 /** The user of the RBD mirrors of other clusters. */

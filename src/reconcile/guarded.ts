@@ -66,7 +66,8 @@ export function guarded<T extends KubeObject>(
     },
     ceph: (connection) => ({
       command: async (command, options) => {
-        if (isMutation(command)) await assure();
+        // even to read, radosgw-admin creates missing pools; a pass that has paused since its changes must not bring them back
+        if (isMutation(command) || (asked !== undefined && command.prefix.startsWith("radosgw-admin "))) await assure();
         return connection.command(command, options);
       },
       close: () => connection.close(),

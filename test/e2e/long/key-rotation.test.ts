@@ -158,6 +158,9 @@ describe("keys of a cluster that goes from Ceph 18.2 to 20.2", () => {
       await patchCluster({
         cephConfig: { mgr: { "mgr/crash/warn_recent_interval": "0" }, osd: { bluestore_slow_ops_warn_threshold: "100000" } },
       });
+      // the warning about crashes that are already known stays until they are archived; the toolbox needs the new key for that
+      await keysInCeph();
+      await toolbox(["ceph", "crash", "archive-all"]);
 
       await eventually("Ceph is healthy", async () => expect(await health()).toEqual(["HEALTH_OK", []]), { seconds: 120, everyMs: 3000 });
       expect([await accepts("client.app", old), await accepts("client.app", await clientKey())]).toEqual([false, true]);

@@ -109,14 +109,7 @@ export function ownershipContract(subject: () => { readonly kube: Kube; readonly
       const wanted = deployment(key.name, { env: [{ name: "A", value: "1" }] });
       const knowing = { ...applier, predecessorFields: [["f:metadata", "f:labels", "f:theirs"]] };
 
-      // Kubernetes may still write the status
-      let taken: Deployment | undefined;
-      for (let attempt = 0; taken === undefined; attempt += 1)
-        try {
-          taken = (await applyWhenDifferent(kube, Deployment, wanted, knowing)).object;
-        } catch (error) {
-          if (attempt >= 3 || !isKubeError(error, "conflict")) throw error;
-        }
+      const { object: taken } = await despiteStatus(() => applyWhenDifferent(kube, Deployment, wanted, knowing));
 
       expect(updated.metadata.managedFields ?? []).toEqual([]);
       expect(harmless.metadata.managedFields).toContainEqual(
@@ -133,13 +126,23 @@ export function ownershipContract(subject: () => { readonly kube: Kube; readonly
       const predecessors = (made.metadata.managedFields ?? []).flatMap(({ manager }) => manager ?? []);
       const wanted = deployment("taken", { env: [{ name: "OURS", value: "1" }] });
 
-      const { object } = await applyWhenDifferent(kube, Deployment, wanted, { ...applier, predecessors });
+      const { object } = await despiteStatus(() => applyWhenDifferent(kube, Deployment, wanted, { ...applier, predecessors }));
 
       expect(object.spec?.template.spec?.containers[0]?.env).toEqual([{ name: "OURS", value: "1" }]);
       expect(object.spec?.replicas).toBe(0);
       expect(isApplied(wanted, object, { ...applier, predecessors })).toBe(true);
     });
   });
+}
+
+/** Repeats a write that conflicts with Kubernetes' own writes of a new Deployment's status. */
+async function despiteStatus<T>(write: () => Promise<T>): Promise<T> {
+  for (let attempt = 0; ; attempt += 1)
+    try {
+      return await write();
+    } catch (error) {
+      if (attempt >= 8 || !isKubeError(error, "conflict")) throw error;
+    }
 }
 
 /** The object without anything that would run, or an address that another may have. */

@@ -54,7 +54,9 @@ function whatRuns(state: SimState, mask: Mask): Readonly<Record<string, Shown>> 
 
 function shownMonmap({ mons, minMonRelease, stretch }: SimState): Shown {
   return {
-    mons: Object.fromEntries(mons.map(({ name, host, version, port }) => [name, { host, version, ...(port === msgr2Port ? { port } : {}) }])),
+    mons: Object.fromEntries(
+      mons.map(({ name, host, version, port }) => [name, { host, version, ...(port === msgr2Port ? { port } : {}) }]),
+    ),
     minMonRelease,
     ...(stretch ? { tiebreaker: stretch.tiebreaker } : {}),
   };

@@ -36,10 +36,9 @@ export class Demo {
 
   /** Resolves when it has printed this. */
   async until(text: string): Promise<void> {
-    await eventually(`the demo says "${text}"`, () => {
-      if (!this.output.includes(text)) return Promise.reject(new Error(this.output.slice(-2000)));
-      return Promise.resolve();
-    });
+    const hasSaid = () => (this.output.includes(text) ? Promise.resolve() : Promise.reject(new Error(this.output.slice(-2000))));
+    // the demo's upgrade alone takes most of a minute
+    await eventually(`the demo says "${text}"`, hasSaid, { seconds: 180 });
   }
 
   get kubeconfig(): string {

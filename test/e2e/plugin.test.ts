@@ -76,10 +76,9 @@ describe("kubectl rook-ceph", () => {
   });
 
   test("rbd ls, with and without a RADOS namespace; dr health", async () => {
-    const mirroring: CephBlockPool["spec"]["mirroring"] = { enabled: true, mode: "image", peers: { secretNames: ["peer"] } };
     const pool: CephBlockPool = {
       ...{ apiVersion, kind: "CephBlockPool", metadata: { namespace, name: "images" } },
-      spec: { ...copy, mirroring },
+      spec: { ...copy, mirroring: { enabled: true, mode: "image" } },
     };
     const tenant: CephBlockPoolRadosNamespace = {
       ...{ apiVersion, kind: "CephBlockPoolRadosNamespace", metadata: { namespace, name: "tenant" } },
@@ -94,16 +93,18 @@ describe("kubectl rook-ceph", () => {
     expect(await plugin.tool("rbd", "ls", "--pool=images")).toBe("one\n");
     expect(await plugin.tool("rbd", "ls", "--pool=images", "--namespace=tenant")).toBe("two\n");
 
-    // the operator does not mirror yet, and the cluster is its own peer here
-    await toolbox(["rbd", "mirror", "pool", "enable", "images", "image"]);
+    // the cluster is its own peer here: the operator refuses that, but the plugin only reads the token
     const token = (await toolbox(["rbd", "mirror", "pool", "peer", "bootstrap", "create", "--site-name", "here", "images"])).trim();
     const secret: Secret = { apiVersion: "v1", kind: "Secret", metadata: { namespace, name: "peer" }, data: { token: btoa(token) } };
     await applyObjects(secret);
+    const mirror = (mirroring: object) =>
+      kubectl(["patch", "-n", namespace, "cephblockpool/images", "--type=merge", "-p", JSON.stringify({ spec: { mirroring } })]);
+    await mirror({ peers: { secretNames: ["peer"] } });
     const health = await plugin.drHealth();
     expect(health.peer).toContain((await ceph<CephStatus>("status")).fsid);
     expect(health.mirroring).toMatch(/^health: /m);
 
-    await toolbox(["rbd", "mirror", "pool", "disable", "images"]);
+    await mirror({ enabled: false, peers: null });
     for (const image of ["images/one", "images/tenant/two"]) await toolbox(["rbd", "rm", "--no-progress", image]);
     await kubectl(["delete", "-n", namespace, "--timeout=110s", ...objects]);
   });

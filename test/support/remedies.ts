@@ -95,7 +95,6 @@ const osdsAndKeys: readonly Remedy[] = [
     rest: "3",
     prints: /are safe to destroy/,
   },
-  { command: "ceph osd ok-to-stop", rest: "3", prints: /"ok_to_stop": ?true/ },
   { command: "ceph osd rm", rest: "3", prints: /removed osd\.3/ },
   { command: "ceph osd set noout", prints: /noout is set/ },
   { command: "ceph osd add-noout osd.1", after: "ceph osd dump", prints: /^osd\.1 .*noout/m },

@@ -8,6 +8,7 @@ import {
   ConfigMap,
   type Container,
   Deployment,
+  EndpointSlice,
   Job,
   PersistentVolumeClaim,
   PodDisruptionBudget,
@@ -20,7 +21,7 @@ import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import { builtObjects } from "../builders/built-objects.ts";
 
 const applier: Applier = { fieldManager: "contract" };
-const kinds: readonly Kind[] = [ConfigMap, Deployment, Job, PersistentVolumeClaim, PodDisruptionBudget, Secret, Service];
+const kinds: readonly Kind[] = [ConfigMap, Deployment, EndpointSlice, Job, PersistentVolumeClaim, PodDisruptionBudget, Secret, Service];
 
 /** Kinds that an API server has only with the Prometheus Operator or ceph-csi-operator. */
 const installed: readonly string[] = [ServiceMonitor.kind, CephConnection.kind, ClientProfile.kind];

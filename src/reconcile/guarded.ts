@@ -66,8 +66,7 @@ export function guarded<T extends KubeObject>(
     },
     ceph: (connection) => ({
       command: async (command, options) => {
-        // even to read, radosgw-admin creates missing pools; a pass that has paused since its changes must not bring them back
-        if (isMutation(command) || (asked !== undefined && command.prefix.startsWith("radosgw-admin "))) await assure();
+        if (isMutation(command)) await assure();
         return connection.command(command, options);
       },
       close: () => connection.close(),

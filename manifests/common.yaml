@@ -183,7 +183,7 @@ rules:
   # only for the mgrs of an external cluster
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
-    verbs: [create, delete, get, patch]
+    verbs: [create, delete, get, list, patch]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [create, delete, get, list, patch, watch]

@@ -67,7 +67,7 @@ rules:
     verbs: [create, delete, list, patch, watch]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
-    verbs: [create, delete, get, patch]
+    verbs: [create, delete, get, list, patch]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [create, delete, get, list, patch, watch]

@@ -28,7 +28,7 @@ const rights: readonly Right[] = [
   { apiGroups: [""], resources: ["events"], verbs: ["create", "get", "list", "patch"] },
   { apiGroups: ["apps"], resources: ["deployments"], verbs: all },
   { apiGroups: ["batch"], resources: ["jobs"], verbs: ["create", "delete", "list", "patch", "watch"] },
-  { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["create", "delete", "get", "patch"] },
+  { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["create", "delete", "get", "list", "patch"] },
   { apiGroups: ["policy"], resources: ["poddisruptionbudgets"], verbs: all },
   { apiGroups: ["monitoring.coreos.com"], resources: ["servicemonitors"], verbs: ["create", "delete", "get", "list", "patch"] },
   {

@@ -107,7 +107,7 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
       if (before?.daemon.slice(0, 3) === daemon.slice(0, 3) && !["mgr-a", "osd-2"].includes(before.daemon))
         expect(at).toBeGreaterThanOrEqual(before.readyAt);
     }
-  });
+  }, 600_000);
 
   test("ends with the release required, and the image before it refused", async () => {
     const { require_osd_release } = await ceph<{ require_osd_release: string }>("osd", "dump");

@@ -113,6 +113,7 @@ rules:
       - create
       - delete
       - get
+      - list
       - patch
   - apiGroups:
       - policy

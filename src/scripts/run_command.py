@@ -55,6 +55,9 @@ def send(cluster: "rados.Rados", asked: dict) -> tuple:
         return cluster.mgr_command(asked["command"], data)
     if target["type"] == "namedMon":
         return cluster.mon_command(asked["command"], data, target=target["name"])
+    if target["type"] == "program":
+        checked = cluster.mon_command(target["check"], b"")
+        return run_program(asked) if checked[0] == 0 else checked
     if target["type"] == "client":
         return 0, run_in_client(cluster, json.loads(asked["command"]), asked["input"]).encode(), ""
     return cluster.osd_command(target["id"], asked["command"], data)
@@ -78,9 +81,6 @@ def serve(asked: dict) -> None:
         from .send_http import send_http
         return answer(asked, True, 0, json.dumps(send_http(asked["http"], asked["timeoutSeconds"])).encode())
     is_only = "id" not in asked
-    if asked["target"]["type"] == "program":
-        ret, out, outs = run_program(asked)
-        return answer(asked, True, ret, out, outs, is_last=is_only)
     # RBD's library can block all threads of a connection
     is_apart = is_only or asked["target"]["type"] == "client"
     try:
@@ -96,7 +96,8 @@ def serve(asked: dict) -> None:
     # with a positive errno, librados reports a timeout that has not canceled the call: no other call may follow on that connection
     if ret == ETIMEDOUT:
         return answer(asked, True, -ETIMEDOUT, is_last=True)
-    answer(asked, True, min(ret, 0), out, outs, is_last=is_only)
+    # a signal has ended a program if its result is positive
+    answer(asked, True, ret if asked["target"]["type"] == "program" else min(ret, 0), out, outs, is_last=is_only)
     if is_apart:
         cluster.shutdown()
 

@@ -3,11 +3,10 @@ import { isCephError } from "../ceph-error.ts";
 import { secretOptions } from "../exec/radosgw-admin.ts";
 import type { RgwUser } from "../gateway/users.ts";
 
-// The commands of radosgw-admin. Each of them, also one that only reads, creates the pool .rgw.root if it is missing, and waits without a
-// limit for inactive PGs. Commits and the commands about users and buckets also create the missing pools of their zone.
+// The commands of radosgw-admin. Each of them fails with ENOENT without the pool .rgw.root, and waits without a limit for inactive PGs.
+// Commits and the commands about users and buckets create the missing pools of their zone.
 
-/** The pool with all realms, zonegroups, zones and periods. */
-export const rootPool = ".rgw.root";
+export { rootPool } from "../exec/radosgw-admin.ts";
 
 /** The names of a zone, its zonegroup and its realm. */
 export interface RgwSite {

@@ -8,6 +8,15 @@ import type { CephCommand, CephIdentity } from "../ceph.ts";
 /** Whether the program radosgw-admin runs this command. */
 export const isRadosgwAdmin = ({ prefix }: CephCommand): boolean => prefix.startsWith("radosgw-admin ");
 
+/** The pool with all realms, zonegroups, zones and periods. */
+export const rootPool = ".rgw.root";
+
+/**
+ * Fails with ENOENT if the pool is missing, which radosgw-admin would create even to read. Whatever starts the program sends this directly
+ * before: what a pass has seen may be old, after a pause or during a deletion.
+ */
+export const rootPoolCheck: Readonly<CephCommand> = { prefix: "osd pool get", pool: rootPool, var: "size" };
+
 /** Options whose values are the keys of S3 users. */
 export const secretOptions: readonly string[] = ["access-key", "secret-key"];
 

@@ -20,6 +20,7 @@ class Rados:
     def shutdown(self): pass
     def osd_command(self, osd, command, data): return 0, b'{"score":inf}', ""
     def mon_command(self, command, data):
+        if ".rgw.root" in command: return -2, b"", "unrecognized pool '.rgw.root'"
         if "silent" in command: threading.Event().wait()
         return (110, b"", "") if "osd" in command else (0, json.dumps(limits).encode(), "")
 class LibCephFS:
@@ -73,6 +74,12 @@ function startSession() {
     session.end();
 
     expect(await session.exited).toEqual([0, null]);
+  });
+
+  test("does not start radosgw-admin without .rgw.root", async () => {
+    await expect(runOnce({ prefix: "radosgw-admin realm list" }, { target: "client" })).rejects.toThrow(
+      "unrecognized pool '.rgw.root' (ENOENT)",
+    );
   });
 
   test("reports a pin that is not a number as null", async () => {

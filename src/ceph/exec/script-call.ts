@@ -5,7 +5,7 @@ import type { CephCommand, CephCommandOptions, CephIdentity } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
 import { defaultTimeoutMs } from "../limits.ts";
 import { needsOwnMgrSession, parseTarget } from "../target.ts";
-import { decodeRadosgwAdmin, isRadosgwAdmin, radosgwAdminCall } from "./radosgw-admin.ts";
+import { decodeRadosgwAdmin, isRadosgwAdmin, radosgwAdminCall, rootPoolCheck } from "./radosgw-admin.ts";
 
 /** A line of the script's output. */
 export type ScriptAnswer = CephAnswer & { readonly connected: boolean };
@@ -27,7 +27,7 @@ export function scriptRequest(identity: CephIdentity, command: CephCommand, opti
 }
 
 function targetOf(identity: CephIdentity, command: CephCommand, { target }: CephCommandOptions): object {
-  if (isRadosgwAdmin(command)) return { type: "program", ...radosgwAdminCall(identity, command) };
+  if (isRadosgwAdmin(command)) return { type: "program", check: encodeCommand(rootPoolCheck), ...radosgwAdminCall(identity, command) };
   return target === "mgr" && needsOwnMgrSession(command) ? { type: "mgrItself" } : parseTarget(target);
 }
 

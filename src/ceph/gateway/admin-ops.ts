@@ -39,6 +39,12 @@ export async function askAdminOps<T = unknown>(ceph: Ceph, gateway: Gateway, req
 /** Asks for the operator's own user with an access key that is encoded once too often. */
 async function decodesTwice(ceph: Ceph, gateway: Gateway): Promise<boolean> {
   const parameters = { "access-key": Buffer.from(gateway.keys.accessKey).toString("hex").replaceAll(/../g, "%$&") };
-  const answer = askGateway(ceph, gateway, { prefix: "rgw user get", method: "GET", path: "/admin/user", parameters });
+  const answer = askGateway(ceph, gateway, {
+    prefix: "rgw user get",
+    method: "GET",
+    path: "/admin/user",
+    parameters,
+    secretArguments: ["access-key"],
+  });
   return (await unlessRefused(answer, "InvalidAccessKeyId", "InvalidArgument", "NoSuchUser")) !== undefined;
 }

@@ -3,7 +3,7 @@ import { connectError, decodeAnswer, encodeCommand } from "../answer.ts";
 import type { CephCommand, CephCommandOptions, CephIdentity } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
 import type { CachedConnection } from "../connection-cache.ts";
-import { decodeRadosgwAdmin, isRadosgwAdmin, radosgwAdminCall } from "../exec/radosgw-admin.ts";
+import { decodeRadosgwAdmin, isRadosgwAdmin, radosgwAdminCall, rootPoolCheck } from "../exec/radosgw-admin.ts";
 import type { RunProgram } from "../exec/run-program.ts";
 import { readScriptAnswer, scriptCall } from "../exec/script-call.ts";
 import { exchange } from "../gateway/exchange.ts";
@@ -101,6 +101,7 @@ export class RadosConnection implements CachedConnection {
   }
 
   async #runRadosgwAdmin(command: CephCommand, { input = "" }: CephCommandOptions, signal: AbortSignal): Promise<unknown> {
+    await this.#send(rootPoolCheck, {}, signal);
     const result = await this.#runProgram({ ...radosgwAdminCall(this.#identity, command), stdin: input }, { signal }).catch(
       (cause: unknown) => {
         throw new CephError("EOPNOTSUPP", command.prefix, "cannot run radosgw-admin, which the operator's image contains", { cause });

@@ -177,6 +177,25 @@ describe("the librados transport", () => {
       expect(rados.handles).toEqual([]);
     });
 
+    test.each([
+      [0, ["radosgw-admin"]],
+      [-2, []],
+    ])("radosgw-admin starts only if the mons know .rgw.root: %i", async (ret, expected) => {
+      const started: unknown[] = [];
+      const runProgram: RunProgram = ({ command: [program] }) => {
+        started.push(program);
+        return prints({});
+      };
+      const ceph = createRadosConnector({ clock, log: silentLogger, rados, runProgram }).connect(identity);
+      const result = ceph.command({ prefix: "radosgw-admin realm list" }, { target: "client" }).catch((error: unknown) => error);
+      await turn();
+      await rados.last.letIn();
+      rados.last.commands[0]?.end({ ret, out: "", outs: "" });
+
+      expect(await result).toMatchObject(ret === 0 ? {} : { code: "ENOENT" });
+      expect(started).toEqual(expected);
+    });
+
     test("keeps the error of Ceph, and reports a missing program", async () => {
       await expect(runWith(() => prints({ connected: true, ret: -17, out: "", outs: "exists" }))).rejects.toMatchObject({ code: "EEXIST" });
       await expect(runWith(() => Promise.reject(new Error("ENOENT")))).rejects.toMatchObject({ code: "EOPNOTSUPP" });

@@ -14,6 +14,9 @@ export interface AdminCall extends SimCall {
 export function adminHandlers(byWords: Readonly<Record<string, (call: AdminCall) => unknown>>): SimHandlers {
   const entries = Object.entries(byWords).map(([words, handle]) => {
     const run = (call: SimCall) => {
+      // as the operator runs the program: see `rootPoolCheck`
+      if (call.state.pools.every(({ pool_name }) => pool_name !== rootPool))
+        throw refuse(call, "ENOENT", `unrecognized pool '${rootPool}'`);
       openPool(call, rootPool);
       return handle({ ...call, rgw: rgwOf(call.state) });
     };

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Ceph } from "../../../src/ceph/ceph.ts";
 import { isCephError } from "../../../src/ceph/ceph-error.ts";
 import { poolDetails } from "../../../src/ceph/commands/pool.ts";
-import { findUser, getPeriod, getZone, getZoneGroup, type RgwOptions, radosgwAdmin } from "../../../src/ceph/commands/rgw.ts";
+import { findUser, getPeriod, getZone, getZoneGroup, type RgwOptions, radosgwAdmin, rootPool } from "../../../src/ceph/commands/rgw.ts";
 import { commitIfDifferent, ensurePlacements } from "../../../src/rgw/period.ts";
 import { placesOf } from "../../../src/rgw/placements.ts";
 import { createRunningCeph } from "../../support/running-ceph.ts";
@@ -68,6 +68,7 @@ describe.each(["trixie", "sid"] as const)("radosgw-admin of Debian %s", (suite) 
   test("answers as its simulation does", async () => {
     const version = (await testCluster.cephImage(suite)).replace(/.*:v/, "");
     const simulated = await createRunningCeph([{ node: "node1" }, { node: "node2" }, { node: "node3" }], { version });
+    await simulated.ceph.command({ prefix: "osd pool create", pool: rootPool, pg_num: 1, yes_i_really_mean_it: true });
     const expected = await story(simulated.ceph);
 
     expect(await story(real.ceph)).toEqual(expected);

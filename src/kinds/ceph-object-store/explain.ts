@@ -4,7 +4,7 @@ import type { SecretProblem } from "./inputs.ts";
 
 /** Facts to report about a store. `words` is the error of Ceph or of RGW. */
 export type StoreFact =
-  | { readonly type: "zoneTaken"; readonly what: "zone" | "zonegroup" }
+  | { readonly type: "zoneTaken"; readonly what: "zone" | "zonegroup" | "realm" }
   | { readonly type: "secrets"; readonly problems: readonly SecretProblem[] }
   | { readonly type: "optionRefused"; readonly option: string; readonly words: string }
   /** Options in Ceph's configuration that the spec does not ask for. */
@@ -21,7 +21,7 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
   const name = nameOf(store);
   switch (fact.type) {
     case "zoneTaken":
-      return `The ${fact.what} ${name} already exists and belongs to another realm; choose another name for the store, or set spec.zone.name`;
+      return `The ${fact.what} ${name} already exists and ${fact.what === "realm" ? "has other zonegroups" : "belongs to another realm"}; choose another name for the store, or set spec.zone.name`;
     case "secrets":
       return fact.problems.map(explainSecret).join("; ");
     case "optionRefused":

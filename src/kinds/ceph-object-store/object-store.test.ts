@@ -3,8 +3,8 @@ import { createSettledWorld } from "../../../test/support/test-world.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
-import { configDump } from "../../ceph/commands/config.ts";
-import { radosgwAdmin } from "../../ceph/commands/rgw.ts";
+import { configDump, configSet } from "../../ceph/commands/config.ts";
+import { commitPeriod, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import { Deployment, Secret, Service } from "../../kube/index.ts";
 import { makeCertificate } from "../../simkube/index.ts";
 
@@ -100,6 +100,23 @@ describe("a CephObjectStore", () => {
     expect(await ready("taken")).toMatchObject({ reason: "ZoneTaken" });
     await remove("taken");
     expect([world.ceph.state()?.rgw?.zones.has("taken"), pools()]).toEqual([true, expect.arrayContaining(["taken.rgw.meta"])]);
+  });
+
+  test("leaves a realm of its name with other zonegroups alone, also when it is deleted", async () => {
+    const { world, create, ready, remove, pools } = await scene();
+    const [ceph, site] = [world.ceph.admin(), { realm: "company", zonegroup: "europe", zone: "west" }];
+    for (const words of ["realm create", "zonegroup create", "zone create"]) await radosgwAdmin(ceph, words, site, { master: true });
+    await configSet(ceph, "global", "osd_pool_default_size", "1");
+    await commitPeriod(ceph, site);
+    const before = [structuredClone(world.ceph.state()?.rgw), pools()];
+
+    await create("company", {});
+    expect((await ready("company"))?.message).toBe(
+      "The realm company already exists and has other zonegroups; choose another name for the store, or set spec.zone.name",
+    );
+    await remove("company");
+
+    expect([structuredClone(world.ceph.state()?.rgw), pools()]).toEqual(before);
   });
 });
 

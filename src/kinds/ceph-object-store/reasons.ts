@@ -12,7 +12,8 @@ export const objectStoreReasons = {
     helps: "create what the message names, or see `kubectl describe cephobjectzone`",
   },
   ZoneTaken: {
-    meaning: "a zone or zonegroup with the store's name belongs to another realm; the operator does not touch it",
+    meaning:
+      "a zone or zonegroup with the store's name belongs to another realm, or a realm with its name has other zonegroups; the operator does not touch it",
     helps: "choose another name for the store, or serve that zone with `zone.name`",
   },
   SecretUnusable: {

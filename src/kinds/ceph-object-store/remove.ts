@@ -34,6 +34,7 @@ import { explainStore } from "./explain.ts";
 import { attempt, servedZoneOf, type World } from "./observe.ts";
 import { ownOptions } from "./options.ts";
 import type { StoreReason } from "./reasons.ts";
+import { isOfOthers } from "./site.ts";
 import { dashboardOptions, isByRealm } from "./users.ts";
 
 type Outcome = StepOutcome<ChildReason<StoreReason>>;
@@ -162,7 +163,8 @@ async function removeData(world: World, act: Act, state: ZoneState): Promise<Out
     if (zone !== undefined && zone.realm_id !== realm?.id) return done;
     if (zone !== undefined) await radosgwAdmin(ceph, "zone delete", site);
     if (group !== undefined && group.realm_id === realm?.id) await radosgwAdmin(ceph, "zonegroup delete", site);
-    if (realm !== undefined) await radosgwAdmin(ceph, "realm rm", { realm: site.realm });
+    const isOwn = realm !== undefined && (group?.realm_id === realm.id || !isOfOthers(await getPeriod(ceph, site.realm), site));
+    if (isOwn) await radosgwAdmin(ceph, "realm rm", { realm: site.realm });
   }
   return removeZonePools(world, act);
 }

@@ -43,6 +43,7 @@ export async function ensureOwnSite(
   const site = ownSiteOf(object);
   const { sharedPools, defaultRealm } = object.spec;
   const period = (await periodByGateway(ceph, site, admin)) ?? (await getPeriod(ceph, site.realm));
+  if (isOfOthers(period, site)) return refusal(object, "realm");
   const committed = period?.period_map.zonegroups.find(({ name }) => name === site.zonegroup);
   const found = {
     site,
@@ -56,7 +57,7 @@ export async function ensureOwnSite(
   const [oldGroup, oldZone] = await Promise.all([getZoneGroup(ceph, site), getZone(ceph, site)]);
   const realmId = period?.realm_id ?? (await getRealm(ceph, site.realm))?.id;
   const taken = oldGroup && oldGroup.realm_id !== realmId ? "zonegroup" : oldZone && oldZone.realm_id !== realmId ? "zone" : undefined;
-  if (taken !== undefined) return { outcome: blocked("ZoneTaken", explainStore(object, { type: "zoneTaken", what: taken }), 30_000) };
+  if (taken !== undefined) return refusal(object, taken);
   const made = await createMissing(ceph, object, { hasRealm: realmId !== undefined, group: oldGroup, zone: oldZone });
   if (made === undefined) return { outcome: notYet };
   const { group, remarks } = await ensurePlacements(ceph, site, made, sharedPools);
@@ -64,6 +65,16 @@ export async function ensureOwnSite(
   if (!isDeepStrictEqual(wanted, group)) await setZoneGroup(ceph, site, wanted);
   await commitIfDifferent(ceph, site, period, wanted);
   return { outcome: done, found, remarks };
+}
+
+/** Whether the realm with the store's name serves only other zonegroups. The store would replace their master, and take the realm with it. */
+export function isOfOthers(period: RgwPeriod | undefined, site: RgwSite): boolean {
+  const groups = period?.period_map.zonegroups ?? [];
+  return groups.length > 0 && groups.every(({ name }) => name !== site.zonegroup);
+}
+
+function refusal(store: CephObjectStore, what: "zone" | "zonegroup" | "realm"): StepResult<never, StoreReason> {
+  return { outcome: blocked("ZoneTaken", explainStore(store, { type: "zoneTaken", what }), 30_000) };
 }
 
 async function periodByGateway(ceph: Ceph, { realm }: RgwSite, admin: AdminOps | undefined): Promise<RgwPeriod | undefined> {

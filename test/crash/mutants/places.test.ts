@@ -1,9 +1,11 @@
 import { readFile } from "node:fs/promises";
 import { expect, test } from "@jest/globals";
+import { transformSync } from "esbuild";
 
 interface Place {
   readonly file: string;
   readonly find: string;
+  readonly put: string;
 }
 
 interface Mutant extends Place {
@@ -24,4 +26,21 @@ test("each mutant finds the places that it changes, each once", async () => {
     }
   expect(mutants.length).toBeGreaterThan(80);
   expect(lost).toEqual([]);
+});
+
+test("each mutant leaves code that can be bundled", async () => {
+  const { mutants } = (await import(list.href)) as { readonly mutants: readonly Mutant[] };
+  const broken: string[] = [];
+  for (const { name, and = [], ...first } of mutants) {
+    const places = [first, ...and].filter(({ file }) => file.endsWith(".ts"));
+    for (const [file, changes] of Map.groupBy(places, (place) => place.file)) {
+      const text = changes.reduce((code, { find, put }) => code.replace(find, () => put), await readFile(new URL(file, top), "utf8"));
+      try {
+        transformSync(text, { loader: "ts" });
+      } catch (error) {
+        broken.push(`${name}: ${String(error)}`);
+      }
+    }
+  }
+  expect(broken).toEqual([]);
 });

@@ -41,6 +41,10 @@ describe("the mirroring of a pool", () => {
     const { fsid, entities } = world.ceph.state() ?? {};
     const token: unknown = JSON.parse(atob(atob((await get(Secret, "pool-peer-token-images"))?.data?.["token"] ?? "")));
     expect(token).toMatchObject({ fsid, client_id: "rbd-mirror-peer", key: entities?.get("client.rbd-mirror-peer")?.key });
+    expect(await get(Secret, "cluster-peer-token-rook-ceph")).toMatchObject({
+      metadata: { ownerReferences: [{ kind: "CephCluster" }] },
+      data: { token: btoa(btoa(JSON.stringify(token))), cluster: btoa("rook-ceph") },
+    });
     expect((await get(CephBlockPool, "images"))?.status).toMatchObject({
       info: { rbdMirrorBootstrapPeerSecretName: "pool-peer-token-images" },
       mirroringInfo: { mode: "image", peers: [{ site_name: peerFsid }] },

@@ -7,6 +7,7 @@ import { authGet, authGetOrCreate } from "../../ceph/commands/auth.ts";
 import { allowKeyType } from "../../ceph/commands/ciphers.ts";
 import { omapKeys } from "../../ceph/commands/object.ts";
 import { type MirrorInfo, mirroredNamespaces, mirrorInfo, removeMirrorPeer, setMirrorMode } from "../../ceph/commands/rbd-mirror.ts";
+import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { Secret } from "../../kube/index.ts";
 import { tokenSecret } from "../../pools/mirroring/build.ts";
 import { explainMirroring } from "../../pools/mirroring/explain.ts";
@@ -84,7 +85,7 @@ async function hasMirroredDefaultNamespace({ object, namespace }: World, { kube 
   );
 }
 
-/** The token follows the key and the mons. */
+/** The token follows the key and the mons. It is valid for all pools, so the CephCluster gets it too, under Rook's name. */
 async function ensureToken(world: World, act: Act): Promise<void> {
   const { object, namespace, owner } = world;
   const entity = `client.${peerUser}`;
@@ -94,6 +95,11 @@ async function ensureToken(world: World, act: Act): Promise<void> {
     (await authGet(act.ceph, entity)) ?? (await authGetOrCreate(act.ceph, entity, caps, type && (await allowKeyType(act.ceph, type))));
   const fields = { ...(await ownAddress(world, act)), client_id: peerUser, key, namespace };
   await act.apply(Secret, tokenSecret({ namespace, name: tokenSecretOf(object), owner }, fields, { pool: poolNameOf(object) }));
+  const ofCluster = { ...ownerReference(world.cluster), controller: true, blockOwnerDeletion: true };
+  await act.apply(
+    Secret,
+    tokenSecret({ namespace, name: `cluster-peer-token-${ofCluster.name}`, owner: ofCluster }, fields, { cluster: ofCluster.name }),
+  );
 }
 
 /** Whether the pool lists images, or RADOS namespaces that may contain some. */

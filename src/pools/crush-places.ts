@@ -9,6 +9,8 @@ export interface Places {
   readonly failureDomain: string;
   /** Only for a replicated pool with several copies in each failure domain. */
   readonly within?: SubDomains;
+  /** Only for a replicated pool with `hybridStorage`: the class of the first copy. `deviceClass` is that of the others. */
+  readonly firstClass?: string;
 }
 
 /** The placement of a rule; undefined for a rule of an unknown form, or with several roots. */
@@ -20,6 +22,15 @@ export function placesOf({ steps, type }: CrushRule): Places | undefined {
   const [root = taken, deviceClass] = taken.split("~");
   const within = type === 1 ? subDomainsOf(steps) : undefined;
   return { root, deviceClass, failureDomain: chosen, ...(within === undefined ? {} : { within }) };
+}
+
+/** The placement of a rule for `hybridStorage`: one copy from a class, then the others. Undefined for a rule of another form. */
+export function hybridPlacesOf(rule: CrushRule): Places | undefined {
+  const { steps, type } = rule;
+  if (type !== 1 || steps.length !== 6 || steps[1]?.num !== 1) return undefined;
+  const [first, others] = [steps.slice(0, 3), steps.slice(3)].map((half) => placesOf({ ...rule, steps: half }));
+  if (first?.deviceClass === undefined || first.root !== others?.root || first.failureDomain !== others.failureDomain) return undefined;
+  return { ...others, firstClass: first.deviceClass };
 }
 
 function subDomainsOf(steps: CrushRule["steps"]): SubDomains | undefined {

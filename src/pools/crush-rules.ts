@@ -1,7 +1,7 @@
-import { type WantedPool, wantedFailureDomain, wantedSubDomains } from "../api/shared/pool-spec.ts";
+import { hybridOf, type WantedPool, wantedFailureDomain, wantedSubDomains } from "../api/shared/pool-spec.ts";
 import type { CrushMap, CrushRule, ReplicatedRule } from "../ceph/commands/crush.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
-import { countDomains, hasRoot, isPlain, type Places, placesOf } from "./crush-places.ts";
+import { countDomains, hasRoot, hybridPlacesOf, isPlain, type Places, placesOf } from "./crush-places.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import type { PoolAction } from "./pool-action.ts";
 
@@ -31,12 +31,10 @@ export function ruleOf({ rules }: Pick<CrushMap, "rules">, { crush_rule }: Pick<
 /** The placement in the pool's spec. */
 export function wantedPlaces({ spec, crushRoot }: Pick<WantedPool, "spec" | "crushRoot">): Places {
   const within = wantedSubDomains(spec);
-  return {
-    root: spec.crushRoot || crushRoot,
-    deviceClass: spec.deviceClass || undefined,
-    failureDomain: wantedFailureDomain(spec),
-    ...(within === undefined ? {} : { within }),
-  };
+  const places = { root: spec.crushRoot || crushRoot, failureDomain: wantedFailureDomain(spec) };
+  const hybrid = hybridOf(spec);
+  if (hybrid !== undefined) return { ...places, firstClass: hybrid.primaryDeviceClass, deviceClass: hybrid.secondaryDeviceClass };
+  return { ...places, deviceClass: spec.deviceClass || undefined, ...(within === undefined ? {} : { within }) };
 }
 
 /** Whether two placements are equal. */
@@ -45,6 +43,7 @@ export function samePlaces(left: Places | undefined, right: Places): boolean {
     left !== undefined &&
     left.root === right.root &&
     left.deviceClass === right.deviceClass &&
+    left.firstClass === right.firstClass &&
     left.failureDomain === right.failureDomain &&
     left.within?.copies === right.within?.copies &&
     left.within?.type === right.within?.type
@@ -53,7 +52,7 @@ export function samePlaces(left: Places | undefined, right: Places): boolean {
 
 /** What is missing in CRUSH for this placement; undefined if nothing is missing. `isForming`: OSDs are still being created. */
 export function missingInCrush(crush: CrushMap, places: Places, isForming: boolean): RuleObstacle | undefined {
-  const { root, deviceClass, failureDomain, within } = places;
+  const { root, failureDomain, within } = places;
   const types = crush.types.map(({ name }) => name);
   if (!types.includes(failureDomain)) return { type: "typeMissing", failureDomain, known: types.filter((name) => name !== "root") };
   const smaller = types.slice(0, types.indexOf(failureDomain));
@@ -61,7 +60,10 @@ export function missingInCrush(crush: CrushMap, places: Places, isForming: boole
     return { type: "subTypeMissing", failureDomain, subType: within.type, known: smaller };
   // OSDs create their roots and classes, but not types
   if (!hasRoot(crush, root)) return { type: "rootMissing", root, isComing: isForming };
-  if (deviceClass !== undefined && countDomains(crush, { root, deviceClass, failureDomain: "osd" }) === 0) {
+  const deviceClass = [places.firstClass, places.deviceClass].find(
+    (each) => each !== undefined && countDomains(crush, { root, deviceClass: each, failureDomain: "osd" }) === 0,
+  );
+  if (deviceClass !== undefined) {
     const known = [...new Set(crush.devices.flatMap((device) => (device.class === undefined ? [] : [device.class])))].sort();
     return { type: "classMissing", root, deviceClass, known, isComing: isForming };
   }
@@ -84,8 +86,8 @@ export function ruleFor(
   for (const name of [pool, otherRuleName(pool, places)]) {
     const found = crush.rules.find(({ rule_name }) => rule_name === name);
     if (found === undefined) return { actions: [{ type: "createRule", rule: asked(name) }], rule: name };
-    const isKnownForm = places.within !== undefined || isPlain(found);
-    if (found.type === 1 && isKnownForm && samePlaces(placesOf(found), places)) return { actions: [], rule: name };
+    const isKnownForm = places.within !== undefined || places.firstClass !== undefined || isPlain(found);
+    if (found.type === 1 && isKnownForm && samePlaces(placesOf(found) ?? hybridPlacesOf(found), places)) return { actions: [], rule: name };
     // left behind by a deleted pool
     if (!isUsed(pools, found.rule_id))
       return {
@@ -112,13 +114,13 @@ export function leftRules({ crush, pools }: Pick<PoolView, "crush" | "pools">, p
 
 /** Whether a rule has one of the names that the operator gives to the rules of this pool. */
 export function isOwnRule(rule: CrushRule, pool: string): boolean {
-  const places = placesOf(rule);
+  const places = placesOf(rule) ?? hybridPlacesOf(rule);
   return rule.rule_name === pool || (places !== undefined && rule.rule_name === otherRuleName(pool, places));
 }
 
 /** The name of a pool's second rule; for a plain rule, it is equal to Rook's. */
-function otherRuleName(pool: string, { failureDomain, deviceClass, within }: Places): string {
-  return [pool, failureDomain, within?.copies, within?.type, deviceClass].filter((part) => part !== undefined).join("_");
+function otherRuleName(pool: string, { failureDomain, deviceClass, firstClass, within }: Places): string {
+  return [pool, failureDomain, within?.copies, within?.type, firstClass, deviceClass].filter((part) => part !== undefined).join("_");
 }
 
 /** The rule that Ceph creates with the first OSD map, for pools without a rule. */

@@ -163,11 +163,6 @@ describe("a remark", () => {
       `${has}the placement of an erasure coded pool cannot change after its creation`,
     ],
     ["a parameter names the rule", kept({ type: "ruleNamed", rule: "mine" }), `${has}parameters.crush_rule: mine takes precedence`],
-    [
-      "the rule would tell copies apart",
-      kept({ type: "copiesToldApart" }),
-      `${has}the operator cannot yet create a CRUSH rule that places copies differently, so the pool keeps its rule`,
-    ],
     ["the user has not asked for a move", kept({ type: "updatesOff" }), `${has}to move it with all its data, set enableCrushUpdates: true`],
     [
       "the autoscaler decides",

@@ -132,7 +132,9 @@ function sayConflict(conflict: PoolConflict): string {
 }
 
 function sayKeptRule(pool: string, { differs, why }: KeptRule): string {
-  const places = differs.map(({ field, is, isUnnamed }) => `${field} ${is ?? "any"}${isUnnamed ? " (not in its spec)" : ""}`);
+  const places = differs.map(
+    ({ field, is, isUnnamed }) => `${field} ${is ?? (field === "hybridStorage" ? "off" : "any")}${isUnnamed ? " (not in its spec)" : ""}`,
+  );
   return `pool ${pool} still has ${places.join(", ")}: ${sayWhyRuleStays(why)}`;
 }
 
@@ -142,8 +144,6 @@ function sayWhyRuleStays(why: WhyRuleStays): string {
       return "the placement of an erasure coded pool cannot change after its creation";
     case "ruleNamed":
       return `parameters.crush_rule: ${visible(why.rule)} takes precedence`;
-    case "copiesToldApart":
-      return "the operator cannot yet create a CRUSH rule that places copies differently, so the pool keeps its rule";
     case "ruleOfOthers":
       return `the operator does not replace the custom CRUSH rule ${why.rule}; to keep it or to choose another one, set parameters.crush_rule`;
     case "copiesUnnamed":

@@ -1,7 +1,7 @@
 import { isErasureCoded, sizeOf, type WantedPool } from "../api/shared/pool-spec.ts";
 import type { ErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import type { NewPool } from "../ceph/commands/pool.ts";
-import { type Places, placesOf } from "./crush-places.ts";
+import { hybridPlacesOf, type Places, placesOf } from "./crush-places.ts";
 import { isUsed, missingInCrush, type RuleObstacle, ruleFor, wantedPlaces } from "./crush-rules.ts";
 import { type PoolView, profileNameOf } from "./look-at-pool.ts";
 import type { PoolAction } from "./pool-action.ts";
@@ -20,7 +20,7 @@ export type Creation =
 /** Plans the creation of a pool: first its rule or profile, then the pool. `isForming`: OSDs are still being created. */
 export function planCreation(view: PoolView, wanted: WantedPool, isForming: boolean): Creation {
   const places = wantedPlaces(wanted);
-  const custom = places.within && customRule(view, wanted);
+  const custom = (places.within ?? places.firstClass) === undefined ? undefined : customRule(view, wanted);
   if (custom !== undefined) return { state: "plan", actions: [createReplicated(wanted, custom)] };
   const missing = missingInCrush(view.crush, places, isForming);
   if (missing !== undefined) return { state: "obstacle", obstacle: missing };
@@ -42,7 +42,9 @@ function createReplicated(wanted: WantedPool, rule: string): PoolAction {
 function customRule({ crush }: PoolView, { name, spec }: WantedPool): string | undefined {
   const named = spec.parameters?.["crush_rule"];
   const found = crush.rules.find(({ rule_name, type }) => type === 1 && rule_name === (named ?? name));
-  return found !== undefined && (named !== undefined || placesOf(found) === undefined) ? found.rule_name : undefined;
+  return found !== undefined && (named !== undefined || (placesOf(found) ?? hybridPlacesOf(found)) === undefined)
+    ? found.rule_name
+    : undefined;
 }
 
 function planErasureCoded(view: PoolView, wanted: WantedPool, places: Places): Creation {

@@ -38,7 +38,6 @@ describe("the rule of an existing pool", () => {
     ["without enableCrushUpdates", { enableCrushUpdates: false }, { type: "updatesOff" }],
     ["with chunks", { erasureCoded: { dataChunks: 2, codingChunks: 1 } }, { type: "erasureCoded" }],
     ["where a parameter names it", { parameters: { crush_rule: "mine" } }, { type: "ruleNamed", rule: "mine" }],
-    ["if the spec places copies differently", { replicated: { size: 2, hybridStorage } }, { type: "copiesToldApart" }],
     [
       "with chunks, whatever else would keep it",
       {
@@ -47,11 +46,6 @@ describe("the rule of an existing pool", () => {
         replicated: { size: 2, hybridStorage },
       },
       { type: "erasureCoded" },
-    ],
-    [
-      "where a parameter names it, and it is to tell copies apart",
-      { parameters: { crush_rule: "mine" }, replicated: { size: 2, hybridStorage }, enableCrushUpdates: false },
-      { type: "ruleNamed", rule: "mine" },
     ],
   ])("stays %s", (_what, spec, why) => {
     expect(plan({ ...elsewhere, ...spec })).toEqual({ type: "ruleKept", differs: [{ field: "failureDomain", is: "host" }], why });

@@ -1,7 +1,7 @@
-import { copiesPerDomainOf, isErasureCoded, type PoolSpec, sizeOf, type WantedPool } from "../api/shared/pool-spec.ts";
+import { copiesPerDomainOf, hybridOf, isErasureCoded, type PoolSpec, sizeOf, type WantedPool } from "../api/shared/pool-spec.ts";
 import type { CrushRule } from "../ceph/commands/crush.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
-import { copiesEachOf, countDomains, type Places, placesOf } from "./crush-places.ts";
+import { copiesEachOf, countDomains, hybridPlacesOf, type Places, placesOf } from "./crush-places.ts";
 import { isOwnRule, leftRules, missingInCrush, type RuleObstacle, ruleFor, ruleOf, samePlaces, wantedPlaces } from "./crush-rules.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import type { PoolAction } from "./pool-action.ts";
@@ -30,7 +30,7 @@ export interface KeptRule {
 
 /** `isUnnamed`: the field is not in the spec, and its default differs. */
 interface Difference {
-  readonly field: "failureDomain" | "deviceClass" | "crushRoot" | "replicasPerFailureDomain" | "subFailureDomain";
+  readonly field: "failureDomain" | "deviceClass" | "crushRoot" | "replicasPerFailureDomain" | "subFailureDomain" | "hybridStorage";
   readonly is: string | undefined;
   readonly isUnnamed?: true;
 }
@@ -41,8 +41,6 @@ export type WhyRuleStays =
   | { readonly type: "erasureCoded" }
   /** The parameter crush_rule sets the rule. */
   | { readonly type: "ruleNamed"; readonly rule: string }
-  /** The operator cannot create a rule for `hybridStorage` yet, and a plain one would place copies differently. */
-  | { readonly type: "copiesToldApart" }
   /** A user or a stretch cluster has chosen this two-step rule. */
   | { readonly type: "ruleOfOthers"; readonly rule: string }
   /** The rule puts several copies into each failure domain, and the spec has no number. */
@@ -56,7 +54,7 @@ export type WhyRuleStays =
 export function planRule(view: PoolView, pool: PoolDetail, wanted: WantedPool): RulePlan {
   const rule = ruleOf(view.crush, pool);
   if (rule === undefined) return { type: "change", actions: [] };
-  const is = placesOf(rule);
+  const is = placesOf(rule) ?? (hybridOf(wanted.spec) && hybridPlacesOf(rule));
   if (is === undefined) return isAskedFor(wanted.spec) ? { type: "change", actions: [] } : { type: "ruleUnnamed", rule: rule.rule_name };
   const why = whyRuleStays(wanted, rule, is);
   if (why !== undefined) {
@@ -66,7 +64,7 @@ export function planRule(view: PoolView, pool: PoolDetail, wanted: WantedPool): 
   const places = placesToBe(wanted, is);
   if (samePlaces(is, places)) return { type: "change", actions: removals(leftRules(view, wanted.name, rule.rule_id)) };
   const [size, each] = [sizeOf(wanted.spec), copiesEachOf(places)];
-  const [needs, has] = [Math.ceil(size / each), countDomains(view.crush, places)];
+  const [needs, has] = [Math.ceil(size / each), countDomains(view.crush, places) + (places.firstClass === undefined ? 0 : 1)];
   const losesCopies = has * each < Math.min(size, countDomains(view.crush, is) * copiesEachOf(is));
   if (missingInCrush(view.crush, places, false) === undefined && losesCopies)
     return { type: "ruleKept", differs: differences(is, wanted, { type: "updatesOff" }), why: { type: "tooFewDomains", needs, has } };
@@ -76,10 +74,7 @@ export function planRule(view: PoolView, pool: PoolDetail, wanted: WantedPool): 
 /** Whether the spec asks for a rule that the operator cannot compare. */
 function isAskedFor(spec: PoolSpec): boolean {
   return (
-    spec.parameters?.["crush_rule"] !== undefined ||
-    Boolean(spec.replicated?.hybridStorage) ||
-    copiesPerDomainOf(spec) > 1 ||
-    isErasureCoded(spec)
+    spec.parameters?.["crush_rule"] !== undefined || hybridOf(spec) !== undefined || copiesPerDomainOf(spec) > 1 || isErasureCoded(spec)
   );
 }
 
@@ -117,7 +112,6 @@ function whyRuleStays({ name, spec }: WantedPool, rule: CrushRule, is: Places): 
   if (isErasureCoded(spec)) return { type: "erasureCoded" };
   const named = spec.parameters?.["crush_rule"];
   if (named !== undefined) return { type: "ruleNamed", rule: named };
-  if (spec.replicated?.hybridStorage) return { type: "copiesToldApart" };
   if (is.within !== undefined && !isOwnRule(rule, name)) return { type: "ruleOfOthers", rule: rule.rule_name };
   if (is.within !== undefined && spec.replicated?.replicasPerFailureDomain === undefined) return { type: "copiesUnnamed" };
   // this pool contains some megabytes and no user data; with another placement than the user pools' it would stop their autoscaling
@@ -129,19 +123,23 @@ function whyRuleStays({ name, spec }: WantedPool, rule: CrushRule, is: Places): 
 function differences(is: Places, wanted: WantedPool, why: WhyRuleStays): KeptRule["differs"] {
   const spec = { ...wanted.spec, ...wanted.spec.replicated };
   const places = wantedPlaces(wanted);
-  const byHand = why.type === "ruleNamed" || why.type === "copiesToldApart";
+  const byHand = why.type === "ruleNamed";
   const differs = (field: Difference["field"], has: string | undefined, asked: string | undefined): Difference[] => {
     if (has === asked || (byHand && !spec[field])) return [];
     return [{ field, is: has, ...(spec[field] ? {} : { isUnnamed: true }) }];
   };
   return [
     ...differs("failureDomain", is.failureDomain, places.failureDomain),
-    ...differs("deviceClass", is.deviceClass, places.deviceClass),
+    ...(places.firstClass === undefined
+      ? differs("deviceClass", is.deviceClass, places.deviceClass)
+      : differs("hybridStorage", classesOf(is), classesOf(places))),
     ...differs("crushRoot", is.root, places.root),
     ...differs("replicasPerFailureDomain", String(copiesEachOf(is)), String(copiesEachOf(places))),
     ...(is.within && places.within ? differs("subFailureDomain", is.within.type, places.within.type) : []),
   ];
 }
+
+const classesOf = ({ firstClass, deviceClass }: Places) => firstClass && `${firstClass} and ${deviceClass ?? "any"}`;
 
 function removals(rules: readonly string[]): PoolAction[] {
   return rules.map((name) => ({ type: "removeRule", name }));

@@ -93,13 +93,7 @@ describe("the placement of a pool", () => {
     });
   });
 
-  test.each<[string, Partial<PoolSpec>]>([
-    ["which has copies on several classes", {}],
-    [
-      "as the spec has copies on several classes",
-      { replicated: { size: 2, hybridStorage: { primaryDeviceClass: "ssd", secondaryDeviceClass: "hdd" } } },
-    ],
-  ])("is not changed with enableCrushUpdates %s", async (_what, more) => {
+  test("is not changed with enableCrushUpdates if it has copies on several classes", async () => {
     await settle(replicated(2));
     await giveRule(
       { op: "take", item: -2, item_name: "default~ssd" },
@@ -111,7 +105,7 @@ describe("the placement of a pool", () => {
     );
     changes();
 
-    const { outcome, failureDomain } = await ensure(replicated(2, { enableCrushUpdates: true, ...more }));
+    const { outcome, failureDomain } = await ensure(replicated(2, { enableCrushUpdates: true }));
     expect([outcome.state, failureDomain, changes()]).toEqual(["done", "host", []]);
   });
 
@@ -137,18 +131,6 @@ describe("the placement of a pool", () => {
     expect((await settle({ replicated: { size: 5, replicasPerFailureDomain: 2 } })).outcome).toMatchObject({
       message: expect.stringContaining("needs 5 failure domains of type host with OSDs under root default, but there are 4:"),
     });
-  });
-
-  test("is not changed to a plain rule if the spec distinguishes classes", async () => {
-    const more = { hybridStorage: { primaryDeviceClass: "ssd", secondaryDeviceClass: "hdd" } };
-    await settle(replicated(2));
-    changes();
-
-    const { remarks } = await ensure({ replicated: { size: 2, ...more }, failureDomain: "rack", enableCrushUpdates: true });
-    expect(changes()).toEqual([]);
-    expect(remarks).toEqual([
-      "pool a still has failureDomain host: the operator cannot yet create a CRUSH rule that places copies differently, so the pool keeps its rule",
-    ]);
   });
 
   test.each([{}, { subFailureDomain: "host" }])(

@@ -37,9 +37,14 @@ def steps_of(crush, rule):
     root = find(crush.item_ids, rule["root"], "root", errno.ENOENT)
     if "class" in rule:
         root = find(crush.item_ids, rule["root"] + "~" + rule["class"], "root and device class")
-    outer, inner = (find(crush.type_ids, rule[key], "bucket type") for key in ("type", "sub_type"))
+    outer = find(crush.type_ids, rule["type"], "bucket type")
+    inner = find(crush.type_ids, rule.get("sub_type", rule["type"]), "bucket type")
     # type 0 is the OSD, which has no leaves
-    return [(TAKE, root, 0), (CHOOSE_FIRSTN, 0, outer), (CHOOSELEAF_FIRSTN if inner else CHOOSE_FIRSTN, rule["copies"], inner), (EMIT, 0, 0)]
+    leaves = CHOOSELEAF_FIRSTN if inner else CHOOSE_FIRSTN
+    if "first_class" in rule:
+        first = find(crush.item_ids, rule["root"] + "~" + rule["first_class"], "root and device class")
+        return [(TAKE, first, 0), (leaves, 1, inner), (EMIT, 0, 0), (TAKE, root, 0), (leaves, 0, inner), (EMIT, 0, 0)]
+    return [(TAKE, root, 0), (CHOOSE_FIRSTN, 0, outer), (leaves, rule["copies"], inner), (EMIT, 0, 0)]
 
 
 class EncodedCrushMap:

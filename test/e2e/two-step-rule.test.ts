@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import type { CrushMap } from "../../src/ceph/commands/crush.ts";
+import { hybridPlacesOf } from "../../src/pools/crush-places.ts";
 import { pythonProgram } from "../../src/scripts/python-program.ts";
 import { run } from "./support/run.ts";
 import { top } from "./support/test-cluster.ts";
@@ -46,11 +47,16 @@ class Racing:
             shell("ceph osd crush add-bucket meanwhile host")
         return cluster.mon_command(command, data)
 create_two_step_rule(Racing(), dict(rule, name="raced"))
-print(json.dumps({"before": before, "after": after, "raced": dump(), "placements": [json.loads(line.split()[-1]) for line in shown.splitlines()]}))
+
+shell("ceph osd getcrushmap -o /tmp/map && crushtool -d /tmp/map | sed -E 's/^(device ([6-9]|1[01]) .*) ssd/\\\\1 hdd/' >/tmp/text")
+shell("crushtool -c /tmp/text -o /tmp/map && ceph osd setcrushmap -i /tmp/map")
+create_two_step_rule(cluster, {"name": "hybrid", "root": "default", "type": "host", "class": "hdd", "first_class": "ssd"})
+hybrid = shell("ceph osd getcrushmap -o /tmp/map && crushtool -i /tmp/map --test --rule 5 --num-rep 3 --min-x 1 --max-x 100 --show-mappings")
+print(json.dumps({"hybrid": [json.loads(line.split()[-1]) for line in hybrid.splitlines()], "before": before, "after": after, "raced": dump(), "placements": [json.loads(line.split()[-1]) for line in shown.splitlines()]}))
 `;
 
 describe.each(["sid", "trixie"])("a two-step CRUSH rule in the Ceph of Debian %s", (suite) => {
-  let seen: Record<"before" | "after" | "raced", CrushMap> & { placements: number[][] };
+  let seen: Record<"before" | "after" | "raced", CrushMap> & Record<"placements" | "hybrid", number[][]>;
 
   beforeAll(async () => {
     const output = await run(join(top, "test/cluster/ceph-alone"), [suite, "python3", "-c", pythonProgram("scene", { scene })], {
@@ -90,6 +96,12 @@ describe.each(["sid", "trixie"])("a two-step CRUSH rule in the Ceph of Debian %s
       hosts: new Set(osds.map((osd) => Math.floor(osd / 2))).size,
     }));
     expect(spread).toEqual(Array.from({ length: 100 }, () => ({ inFirstRack: 2, hosts: 4 })));
+  });
+
+  test("with a first class, puts the first copy there and the others on the second class", () => {
+    const classes = seen.hybrid.map((osds) => osds.map((osd) => (osd < 6 ? "ssd" : "hdd")).join());
+    expect(classes).toEqual(Array.from({ length: 100 }, () => "ssd,hdd,hdd"));
+    expect(seen.raced.rules.filter((rule) => hybridPlacesOf(rule) !== undefined)).toMatchObject([{ rule_name: "hybrid" }]);
   });
 
   test("keeps what another client changes between its read and its write", () => {

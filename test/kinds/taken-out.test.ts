@@ -100,7 +100,7 @@ describe("what is taken out of a spec", () => {
       "also has application mine; to remove it, run ceph osd pool application disable a mine",
     ],
   };
-  /** These need other OSDs, or a rule made by hand: see `two-step-rules.test.ts` and `pool-placement.test.ts`. */
+  /** These need other OSDs, or a rule made by hand: see `two-step-rules.test.ts`, `hybrid-rules.test.ts` and `pool-placement.test.ts`. */
   const testedElsewhere = ["replicated.replicasPerFailureDomain", "replicated.subFailureDomain", "replicated.hybridStorage"];
 
   test("each setting of a pool that is reported has a sample", () => {

@@ -48,9 +48,14 @@ export function wantedSubDomains(spec: PoolSpec): SubDomains | undefined {
   return copies > 1 && !isErasureCoded(spec) ? { copies, type: spec.replicated?.subFailureDomain || "host" } : undefined;
 }
 
-/** Number of copies in each failure domain. */
+/** The device classes of the first copy and of the others; undefined if the spec does not distinguish them. */
+export function hybridOf(spec: PoolSpec): { readonly primaryDeviceClass: string; readonly secondaryDeviceClass: string } | undefined {
+  return isErasureCoded(spec) ? undefined : (spec.replicated?.hybridStorage ?? undefined);
+}
+
+/** Number of copies in each failure domain; `hybridStorage` takes precedence, as in Rook. */
 export function copiesPerDomainOf({ replicated }: PoolSpec): number {
-  return replicated?.replicasPerFailureDomain ?? 1;
+  return replicated?.hybridStorage ? 1 : (replicated?.replicasPerFailureDomain ?? 1);
 }
 
 /** The CRUSH bucket type over which copies or chunks should be spread. */

@@ -51,6 +51,8 @@ export interface ReplicatedRule {
   readonly deviceClass?: string;
   /** Absent: one replica in each failure domain. */
   readonly within?: SubDomains;
+  /** The first replica goes to this class instead; not together with `within`. */
+  readonly firstClass?: string;
 }
 
 /** The second step of a rule that puts several replicas into each failure domain. */
@@ -66,13 +68,13 @@ export interface SubDomains {
  * type or class does not exist.
  */
 export async function createReplicatedRule(ceph: Ceph, rule: ReplicatedRule): Promise<void> {
-  const { name, root, failureDomain, deviceClass, within } = rule;
+  const { name, root, failureDomain, deviceClass, within, firstClass } = rule;
   const type = { type: failureDomain, ...(deviceClass === undefined ? {} : { class: deviceClass }) };
-  if (within === undefined) {
+  if (within === undefined && firstClass === undefined) {
     await ceph.command({ prefix: "osd crush rule create-replicated", name, root, ...type });
     return;
   }
-  const secondStep = { copies: within.copies, sub_type: within.type };
+  const secondStep = within === undefined ? { first_class: firstClass ?? "" } : { copies: within.copies, sub_type: within.type };
   await ceph.command({ prefix: "crush rule create-two-step", name, root, ...type, ...secondStep }, { target: "client" });
 }
 

@@ -15,7 +15,12 @@ export const clientHandlers: Readonly<SimHandlers> = {
   ...rgwAdminHandlers,
   ...rgwPeriodHandlers,
   "crush rule create-two-step": (call) =>
-    addReplicatedRule(call, { within: { copies: Number(text(call, "copies")), type: text(call, "sub_type") } }),
+    addReplicatedRule(
+      call,
+      "first_class" in call.command
+        ? { firstClass: text(call, "first_class") }
+        : { within: { copies: Number(text(call, "copies")), type: text(call, "sub_type") } },
+    ),
   "rbd namespace create": served((objects, call) => {
     const namespace = text(call, "namespace");
     if (namespace === "") throw refuse(call, "EINVAL", "refused with errno 22");

@@ -115,7 +115,7 @@ function isPlace(word: string): boolean {
 }
 
 /** Executes a command that creates a rule for replicated pools. An existing rule of that name stays as it is. */
-export function addReplicatedRule(call: SimCall, secondStep: Pick<ReplicatedRule, "within"> = {}): string {
+export function addReplicatedRule(call: SimCall, secondStep: Pick<ReplicatedRule, "within" | "firstClass"> = {}): string {
   const name = text(call, "name");
   if (call.state.crushRules.some(({ rule_name }) => rule_name === name)) return "";
   const deviceClass = call.command["class"] as string;
@@ -124,7 +124,10 @@ export function addReplicatedRule(call: SimCall, secondStep: Pick<ReplicatedRule
 }
 
 /** Adds a rule with the lowest free id if its root and device class exist; returns the id. */
-export function addRule(call: SimCall, { name, type, root, failureDomain, deviceClass, within }: ReplicatedRule & { type: 1 | 3 }): number {
+export function addRule(
+  call: SimCall,
+  { name, type, root, failureDomain, deviceClass, firstClass, within }: ReplicatedRule & { type: 1 | 3 },
+): number {
   const { state } = call;
   const { buckets, devices } = crushMap(state);
   const bucket = buckets.find((each) => each.name === root);
@@ -132,8 +135,8 @@ export function addRule(call: SimCall, { name, type, root, failureDomain, device
   const leaves = within?.type ?? failureDomain;
   for (const each of [failureDomain, leaves])
     if (each !== "osd" && bucketTypes[each] === undefined) throw refuse(call, "EINVAL", `unknown type ${each}`);
-  if (deviceClass && !devices.some((device) => device.class === deviceClass))
-    throw refuse(call, "EINVAL", `device class ${deviceClass} does not exist`);
+  for (const each of [deviceClass, firstClass])
+    if (each && !devices.some((device) => device.class === each)) throw refuse(call, "EINVAL", `device class ${each} does not exist`);
   let id = 0;
   while (state.crushRules.some(({ rule_id }) => rule_id === id)) id++;
   const how = `${leaves === "osd" ? "choose" : "chooseleaf"}_${type === 1 ? "firstn" : "indep"}`;
@@ -142,6 +145,9 @@ export function addRule(call: SimCall, { name, type, root, failureDomain, device
     rule_name: name,
     type,
     steps: [
+      ...(firstClass === undefined
+        ? []
+        : [{ op: "take", item: bucket.id, item_name: `${root}~${firstClass}` }, { op: how, num: 1, type: leaves }, { op: "emit" }]),
       { op: "take", item: bucket.id, item_name: deviceClass ? `${root}~${deviceClass}` : root },
       ...(within === undefined ? [] : [{ op: "choose_firstn", num: 0, type: failureDomain }]),
       { op: how, num: within?.copies ?? 0, type: leaves },

@@ -7,12 +7,7 @@ export const fixture: KindFixture = {
   needs: [],
   change: { quotas: { maxSize: "1Gi" }, parameters: { compression_mode: "none" } },
   bad: { spec: { replicated: { size: 0 } }, field: "replicated.size" },
-  withoutEffect: {
-    spec: {
-      replicated: { hybridStorage: { primaryDeviceClass: "ssd", secondaryDeviceClass: "hdd" } },
-    },
-    fields: "replicated.hybridStorage",
-  },
+  withoutEffect: { spec: {}, fields: undefined },
   oddNames: {
     "metadata.name": (name) => ({ name, spec: { replicated } }),
     "spec.deviceClass": (deviceClass) => ({ spec: { replicated, deviceClass } }),

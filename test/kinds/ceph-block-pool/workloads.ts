@@ -127,6 +127,25 @@ export const workloads: readonly Workload[] = [
     act: (world) => change(world, { replicated: { size: 2, replicasPerFailureDomain: 1 }, enableCrushUpdates: true }),
     wants: (world) => isSo(world, rulesOf(world) === "replicated_rule,images_host", `the rules are ${rulesOf(world)}`),
   },
+  {
+    name: "move-pool-to-hybrid-storage",
+    from: clusterOf({
+      storage: {
+        nodes: ["ssd", "hdd", "hdd"].map((deviceClass, n) => ({
+          name: `node${n + 1}`,
+          devices: [{ name: "sdb" }],
+          config: { deviceClass },
+        })),
+      },
+    }),
+    before: create(plain),
+    act: (world) =>
+      change(world, {
+        replicated: { size: 3, hybridStorage: { primaryDeviceClass: "ssd", secondaryDeviceClass: "hdd" } },
+        enableCrushUpdates: true,
+      }),
+    wants: (world) => isSo(world, rulesOf(world) === "replicated_rule,images_host_ssd_hdd", `the rules are ${rulesOf(world)}`),
+  },
   { name: "delete-pool", from: clusterOf(), before: create(rich), act: remove, wants: isGone },
   { name: "delete-coded-pool", from: clusterOf(), before: create(coded), act: remove, wants: isGone },
   {

@@ -12,6 +12,8 @@ export interface ClaimSettings {
 
 /** The fields of `mon` in `NormalizedClusterSpec`. */
 export interface NormalizedMon {
+  /** Mons that users run elsewhere. */
+  externalIds: readonly string[];
   count: number;
   allowMultiplePerNode: boolean;
   /** The node label with the zone. */
@@ -31,6 +33,7 @@ export function monOf(mon: Mon): NormalizedMon {
   const stretch = stretchOf(mon);
   return {
     stretch,
+    externalIds: mon.externalMonIDs ?? [],
     count: mon.count || 3,
     allowMultiplePerNode: mon.allowMultiplePerNode ?? false,
     zoneLabel: stretch?.label || mon.failureDomainLabel || "topology.kubernetes.io/zone",

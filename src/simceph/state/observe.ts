@@ -89,7 +89,7 @@ function observeMons(state: SimState, pods: readonly DaemonPod[], now: number): 
   // a mon whose own addresses differ from those in the monmap runs, but does not join others
   const joins = (mon: SimMon, pod: DaemonPod) =>
     pod.host === mon.host && (state.mons.length === 1 || pod.isMsgr2Only === (mon.port === msgr2Port));
-  const inQuorum = () => state.mons.filter((mon) => ready.some((pod) => joins(mon, pod)));
+  const inQuorum = () => state.mons.filter((mon) => mon.runsElsewhere === true || ready.some((pod) => joins(mon, pod)));
   for (const mon of state.mons) {
     const pod = ready.find(({ host }) => host === mon.host);
     if (pod === undefined) continue;

@@ -96,6 +96,8 @@ export interface SimMon {
   version: string;
   /** Its CRUSH location, such as `zone=a`. */
   location?: string;
+  /** It runs outside Kubernetes, and so needs no Pod. */
+  runsElsewhere?: boolean;
 }
 
 export interface SimEntity {

@@ -4,8 +4,8 @@ export const mutants = [
     name: "never-uses-a-letter-again",
     what: "the letter of a mon whose making failed is not tried again, as the process remembers",
     file: "src/kinds/ceph-cluster/mon/plan.ts",
-    find: "newMonIds(1, [], lastIndex)[0]",
-    put: "newMonIds(1, [], lastIndex + ((world as any).failures ?? 0))[0]",
+    find: "newMonIds(1, spec.mon.externalIds, lastIndex)[0]",
+    put: "newMonIds(1, spec.mon.externalIds, lastIndex + ((world as any).failures ?? 0))[0]",
     and: [
       {
         file: "src/kinds/ceph-cluster/mon/plan.ts",

@@ -29,6 +29,7 @@ export async function ensureBudgets(world: World, act: Act, { mons }: { mons: re
         context,
         monAllowance({
           ids: mons.map((mon) => mon.id),
+          externalIds: context.spec.mon.externalIds.filter((id) => !mons.some((mon) => mon.id === id)),
           quorum: world.ceph?.status.quorum_names,
           deployments: ofApp(apps.mon),
           pods: world.pods.filter((pod) => appOf(pod) === apps.mon),
@@ -72,11 +73,13 @@ export function monAllowance(world: {
   readonly pods: readonly Pod[];
   /** The number in the existing budget; undefined without a budget or number. */
   readonly allowed: number | undefined;
+  /** Mons that run elsewhere; none if absent. */
+  readonly externalIds?: readonly string[];
 }): number {
   const { ids, quorum, deployments, pods, allowed } = world;
   const base = ids.length >= 5 ? 2 : ids.length >= 3 ? 1 : 0;
   if (quorum === undefined) return Math.min(base, allowed ?? base);
-  const uncounted = ids.filter((id) => {
+  const uncounted = [...ids, ...(world.externalIds ?? [])].filter((id) => {
     if (quorum.includes(id)) return false;
     const deployment = deployments.find(({ metadata }) => metadata.labels?.["mon"] === id);
     const isExpected = deployment !== undefined && (deployment.spec?.replicas ?? 1) > 0;

@@ -191,7 +191,7 @@ function lostAtOf(seen: ObservedMons, mon: MonView): { lostAt?: number } {
  */
 function roomFor(seen: ObservedMons): number {
   const { mons, next } = seen;
-  const present = mons.filter((mon) => mon.isMember || mon.isInMap);
+  const present = ownOf(mons).filter((mon) => mon.isMember || mon.isInMap);
   const yields = (mon: MonView, here: readonly MonView[]) =>
     !mon.isInMap ||
     isLost(seen, mon) ||
@@ -202,6 +202,9 @@ function roomFor(seen: ObservedMons): number {
   );
   return taken.reduce((sum, count) => sum + count, 0) + ("hostname" in next ? 1 : 0);
 }
+
+/** The mons that `mon.count` is about. */
+const ownOf = (mons: readonly MonView[]): MonView[] => mons.filter((mon) => mon.isExternal !== true);
 
 /** How many of `count` mons form a quorum. */
 function majority(count: number): number {
@@ -233,7 +236,7 @@ function finishLeaving(seen: ObservedMons): MonDecision | undefined {
   if (yielding !== undefined) return { type: "leaveMap", id: yielding.id, makesWay: true };
   // mons that are out of quorum first: losing them costs nothing
   const leaving = nonMembers.find((mon) => !mon.isInQuorum) ?? nonMembers.at(-1);
-  if (leaving !== undefined && map.length - 1 >= wanted) {
+  if (leaving !== undefined && ownOf(map).length - 1 >= wanted) {
     const missing = map.filter((mon) => mon !== leaving && !mon.isInQuorum);
     if (!leaving.isInQuorum || missing.length === 0) return { type: "leaveMap", id: leaving.id };
     // it is in quorum but will not become a member again
@@ -253,7 +256,7 @@ function finishLeaving(seen: ObservedMons): MonDecision | undefined {
 function takeIn({ mons, wanted }: ObservedMons): MonDecision | undefined {
   const map = mons.filter((mon) => mon.isInMap);
   const nonMembers = map.filter((mon) => !mon.isMember && !mon.isUnmanaged);
-  return nonMembers.length === 0 || map.length - 1 >= wanted ? undefined : { type: "adopt", ids: nonMembers.map(({ id }) => id) };
+  return nonMembers.length === 0 || ownOf(map).length - 1 >= wanted ? undefined : { type: "adopt", ids: nonMembers.map(({ id }) => id) };
 }
 
 /**
@@ -294,7 +297,7 @@ function dismiss(seen: ObservedMons, mon: MonView): MonDecision {
   const map = seen.mons.filter((other) => other.isInMap);
   if (!mon.isInMap) return mayEndJoining(seen, mon) ? { type: "dismiss", id: mon.id } : waitForJoin(seen, mon);
   const missing = map.filter((other) => other !== mon && !other.isInQuorum);
-  if (map.length - 1 < seen.wanted) return { type: "hold", id: mon.id, why: { type: "noneToSpare" } };
+  if (ownOf(map).length - 1 < seen.wanted) return { type: "hold", id: mon.id, why: { type: "noneToSpare" } };
   if (mon.isInQuorum && missing.length > 0) return { type: "hold", id: mon.id, why: { type: "missing", ids: idsOf(missing) } };
   return { type: "dismiss", id: mon.id };
 }

@@ -1,15 +1,14 @@
 import { daemonIndex, daemonLetters } from "../../../ceph/daemon-letters.ts";
-import { type KnownMon } from "../../../daemons/known-mons.ts";
 import { hostnameOf, type isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node } from "../../../kube/index.ts";
 import { type MonZones, nextZones, takesMon, zoneOf } from "./zones.ts";
 
 type Placement = Parameters<typeof isSchedulable>[1];
 
-/** Returns names for new mons: the letters after the last one that was ever used. */
-export function newMonIds(count: number, known: readonly KnownMon[], maxMonId: number): string[] {
-  const first = Math.max(maxMonId, ...known.map((mon) => daemonIndex(mon.id)), -1) + 1;
-  return Array.from({ length: count }, (_, index) => daemonLetters(first + index));
+/** Returns names for new mons: the letters after the last one that was ever used, except the `reserved` ones. */
+export function newMonIds(count: number, reserved: readonly string[], maxMonId: number): string[] {
+  const next = Array.from({ length: count + reserved.length }, (_, index) => daemonLetters(Math.max(maxMonId, -1) + 1 + index));
+  return next.filter((id) => !reserved.includes(id)).slice(0, count);
 }
 
 /**

@@ -56,7 +56,9 @@ export interface MonView extends MonLocation {
   readonly isInQuorum: boolean;
   readonly hasDeployment: boolean;
   readonly hasService: boolean;
-  /** A user excluded it from reconciliation. */
+  /** A user runs it elsewhere, in addition to the wanted mons. */
+  readonly isExternal?: true;
+  /** A user excluded it from reconciliation, or it is external. */
   readonly isUnmanaged: boolean;
   /** Another client scaled its Deployment to 0: it stays down until a client scales it up again. */
   readonly isScaledDown?: boolean;
@@ -82,6 +84,13 @@ export interface MonOut {
   readonly pod: "none" | "notReady" | "ready";
 }
 
+/** The operator never changes such a mon, but the majority depends on it. */
+const externalMon = {
+  isExternal: true,
+  ...{ isUnmanaged: true, isInMap: true, isMember: false },
+  ...{ hasDeployment: false, hasService: false, mayRun: false, runs: false, keepsOthersOff: false },
+} as const;
+
 /**
  * Combines all mons that any source knows, in the order of their letters. Without `quorum`, while Ceph does not answer, no mon counts as
  * being in the monmap.
@@ -91,6 +100,8 @@ export function monViews(input: {
   readonly quorum: MonQuorum | undefined;
   readonly unmanaged: ReadonlySet<string>;
   readonly now: number;
+  /** `mon.externalMonIDs`; none if absent. */
+  readonly externalIds?: readonly string[];
   /** The network for new mons. */
   readonly asked: MonNetwork;
   /** The node label with the zone. */
@@ -105,10 +116,12 @@ export function monViews(input: {
   const deployments = new Map(objects.deployments.filter(isMonDeployment).map((d) => [monOf(d), d]));
   const services = new Map(objects.services.filter((s) => appOf(s) === apps.mon).map((s) => [monOf(s), s]));
   const ids = new Set([...known.keys(), ...(quorum?.map.keys() ?? []), ...deployments.keys(), ...services.keys()]);
+  const isExternal = (id: string) => input.externalIds?.includes(id) === true && !deployments.has(id);
   return [...ids]
-    .filter((id) => daemonIndex(id) >= 0)
+    .filter((id) => (isExternal(id) ? quorum?.map.has(id) : daemonIndex(id) >= 0))
     .sort(byIndex)
     .map((id): MonView => {
+      if (isExternal(id)) return { ...externalMon, id, isInQuorum: quorum?.inQuorum.has(id) === true };
       const deployment = deployments.get(id);
       // Kubernetes keeps an evicted Pod for weeks
       const pods = objects.pods.filter((pod) => isPodOf(pod, id) && !hasEnded(pod));
@@ -158,7 +171,9 @@ export function lastMonIndex(objects: MonObjects, views: readonly MonView[]): nu
   const isForgotten = !Number.isInteger(written) && views.some((mon) => mon.hasDeployment);
   return Math.max(
     Number.isInteger(written) ? written : -1,
-    ...views.filter((mon) => mon.isMember || mon.isInMap || mon.hasDeployment || isForgotten).map((mon) => daemonIndex(mon.id)),
+    ...views
+      .filter((mon) => mon.isExternal !== true && (mon.isMember || mon.isInMap || mon.hasDeployment || isForgotten))
+      .map((mon) => daemonIndex(mon.id)),
   );
 }
 

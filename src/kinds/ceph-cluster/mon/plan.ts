@@ -61,14 +61,15 @@ function decideFrom(world: World, { objects, quorum }: Pick<MonPlan, "objects" |
   const observed = monViews({
     ...{ objects, quorum, unmanaged: world.unmanaged, now: world.now, asked },
     zoneLabel: spec.mon.zoneLabel,
+    externalIds: spec.mon.externalIds,
     claimsIn: (zone) => requestedClaim(spec, zone) !== undefined,
   });
   const { views, refuses } = judgePlaces(world.context, objects, world.pods, observed);
   const lastIndex = lastMonIndex(objects, views);
-  const id = newMonIds(1, [], lastIndex)[0] ?? daemonLetters(lastIndex + 1);
+  const id = newMonIds(1, spec.mon.externalIds, lastIndex)[0] ?? daemonLetters(lastIndex + 1);
   const place = placeForMon({
     id,
-    mons: views,
+    mons: views.filter((mon) => mon.isExternal !== true),
     nodes: objects.nodes,
     placement: placementOf(world.context, "mon"),
     allowMultiplePerNode: spec.mon.allowMultiplePerNode,

@@ -247,7 +247,10 @@ function membersOf(world: World, { views, decision, lastIndex }: MonPlan): Membe
   if (decision?.type === "add")
     members.push({ id: decision.id, hostname: decision.hostname, isNew: true, ...addressMade(views, decision.id) });
   if (members.length > 0) return members.sort((a, b) => daemonIndex(a.id) - daemonIndex(b.id));
-  return newMonIds(world.context.spec.mon.count, [], lastIndex).map((id) => ({ id, ...addressMade(views, id) }));
+  return newMonIds(world.context.spec.mon.count, world.context.spec.mon.externalIds, lastIndex).map((id) => ({
+    id,
+    ...addressMade(views, id),
+  }));
 }
 
 /**

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { CephClusterSpec } from "../api/ceph-cluster/ceph-cluster.ts";
 import { type ClusterProblem, type ResourcesKey } from "../api/ceph-cluster/cluster-problem.ts";
+import { withDefaults } from "../api/ceph-cluster/defaults.ts";
 import { validateCluster } from "../api/ceph-cluster/validate-cluster.ts";
 import { leastMemory } from "../api/shared/memory-problems.ts";
 import { type Container, type Deployment, parseQuantity, type ResourceRequirements } from "../kube/index.ts";
@@ -38,8 +39,11 @@ function without({ field, scope }: ClusterProblem, spec: CephClusterSpec, deploy
     case "newOsds":
       return withoutNewOsds(spec, field === "storage.config.crushRoot" ? deployments : undefined);
     case "addressRanges": {
-      const isOnHost = spec.network?.hostNetwork === true || spec.network?.provider === "host";
-      return withField(spec, field, isOnHost ? flagOfOsds(deployments, `--${scope.network}-network=`)?.split(",") : undefined);
+      const { hostNetwork, attachments } = withDefaults(spec).network;
+      const running = flagOfOsds(deployments, `--${scope.network}-network=`);
+      const mayChoose = hostNetwork || attachments[scope.network] !== undefined;
+      const hadRanges = flagOfOsds(deployments, `--${scope.network}-network-interface=`) === undefined;
+      return withField(spec, field, mayChoose && hadRanges ? running?.split(",") : undefined);
     }
     case "memoryLimit":
       return withRunningLimit(spec, scope.of, deployments);

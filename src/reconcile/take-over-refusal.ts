@@ -12,6 +12,8 @@ export type TakeOverRefusal =
   | { readonly type: "daemons"; readonly daemons: readonly UnsupportedDaemon[] }
   /** Rook runs the daemons on the host network although the spec does not ask for it (`ROOK_ENFORCE_HOST_NETWORK`). */
   | { readonly type: "hostNetwork" }
+  /** Rook's mons depend on this field, which has no effect here. */
+  | { readonly type: "monField"; readonly field: "mon.floatingMon" | "network.multiClusterService" }
   /** A Rook older than 1.20 runs the CSI drivers itself: no operator would tell them the addresses of new mons. */
   | { readonly type: "oldCsi"; readonly version: string };
 
@@ -27,6 +29,8 @@ export async function takeOverRefusal(
   const daemons = unsupportedDaemons(deployments);
   if (daemons.length > 0) return { type: "daemons", daemons };
   if (!isAllRooks(deployments)) return undefined;
+  if (cluster.spec.mon?.floatingMon?.name) return { type: "monField", field: "mon.floatingMon" };
+  if (cluster.spec.network?.multiClusterService?.enabled === true) return { type: "monField", field: "network.multiClusterService" };
   // mons keep their network when the spec changes; Rook restarts mgrs and OSDs
   const others = deployments.filter(({ metadata }) => ["rook-ceph-mgr", "rook-ceph-osd"].includes(metadata.labels?.["app"] ?? ""));
   const isOnHosts = others.length > 0 && others.every(({ spec }) => spec?.template.spec?.hostNetwork === true);

@@ -36,6 +36,11 @@ describe.each(await loadCrds())("$kind", (crd) => {
     expect(specFields(crd).filter(({ effect, onRemoval }) => effect === "acts" && onRemoval === undefined)).toEqual([]);
   });
 
+  test("says why a field has no effect", () => {
+    const unexplained = specFields(crd).filter(({ effect, description }) => effect === "none" && !description.includes("No effect: "));
+    expect(unexplained.map(({ path }) => path).filter((path) => !/^(storage|security)\./.test(path))).toEqual([]);
+  });
+
   test("a usual value is not reported, but another one is", () => {
     for (const [path, value] of defaults) {
       expect(reported(kind, specWith(path, value))).toEqual([]);

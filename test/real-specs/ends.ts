@@ -97,7 +97,6 @@ export const withoutEffect: Readonly<Record<string, string>> = {
   "CephCluster mgr.modules[rook]": "005 007 013 019 021 023 025 027 031 035 051 057 059 061 067",
   "CephCluster resources.api": "047",
   "CephCluster resources.logCollector": "075",
-  "CephCluster resources.mgr-sidecar": "003 013 029 041 043 045 049 051 073 087 089 091 093 095 097 099 101 103",
   "CephCluster security.keyRotation": "103",
   "CephCluster storage.config.bluestore_block_db_size": "061",
   "CephCluster storage.config.encryptedDevice": "087 091 093 095 099",

@@ -261,7 +261,7 @@ spec:
                       maximum: 9
                     externalMonIDs:
                       type: array
-                      description: IDs of mons in this quorum that are managed elsewhere.
+                      description: IDs of mons that you run elsewhere. The operator leaves them in the quorum, in addition to count.
                       items:
                         type: string
                     failureDomainLabel:
@@ -269,7 +269,7 @@ spec:
                       description: Node label that contains the zone, for mon.zones. Defaults to topology.kubernetes.io/zone.
                     floatingMon:
                       type: object
-                      description: A mon that moves between two nodes together with its replicated volume.
+                      description: "A mon that moves between two nodes on a DRBD volume, experimental in Rook. No effect: run a third mon elsewhere, and list it in externalMonIDs."
                       required:
                         - configmapName
                         - name
@@ -326,7 +326,7 @@ spec:
                         properties:
                           arbiter:
                             type: boolean
-                            description: "Whether this is the arbiter zone: it has a tie-breaker mon and no OSDs."
+                            description: "No effect: only a zone of stretchCluster can be the arbiter."
                           name:
                             type: string
                             description: Name of the zone, as in the node label failureDomainLabel.
@@ -349,7 +349,7 @@ spec:
                       maximum: 5
                     hostNetwork:
                       type: boolean
-                      description: Run the mgrs on the host network, regardless of spec.network.
+                      description: Whether the mgrs run on the host network. Defaults to spec.network.
                     modules:
                       type: array
                       description: Modules to enable or disable.
@@ -1687,7 +1687,7 @@ spec:
                         - IPv6
                     multiClusterService:
                       type: object
-                      description: Services shared between Kubernetes clusters (multi-cluster Services).
+                      description: "Services shared between Kubernetes clusters. No effect: daemons cannot announce exported addresses. Mirror over the host network or multus."
                       properties:
                         clusterID:
                           type: string
@@ -1697,7 +1697,7 @@ spec:
                           description: Export the mons and OSDs to the other clusters.
                     provider:
                       type: string
-                      description: "Network of the daemons: empty for the Pod network, host for the host network. multus is not supported yet."
+                      description: "Network of the daemons: empty for the Pod network, host for the host network, multus for those in selectors."
                       nullable: true
                       enum:
                         - ""
@@ -1708,7 +1708,7 @@ spec:
                           message: set network.provider to the empty string first, and then to the new provider
                     selectors:
                       type: object
-                      description: "For multus: the NetworkAttachmentDefinitions for the public and cluster networks."
+                      description: "For multus: the NetworkAttachmentDefinitions for the networks public and cluster, each as `namespace/name`."
                       nullable: true
                       additionalProperties:
                         type: string
@@ -1841,7 +1841,7 @@ spec:
                           properties:
                             disabled:
                               type: boolean
-                              description: Disable this check.
+                              description: "No effect: Ready depends on this check. Increase interval instead."
                             interval:
                               type: string
                               description: Interval between checks of Ceph's status. Defaults to 60s; at most 10 s until the cluster is Ready.
@@ -3315,7 +3315,7 @@ spec:
                       description: Failure domain for the copies within one failure domain. Defaults to host.
                     hybridStorage:
                       type: object
-                      description: Store the first copy on a different device class than the others.
+                      description: Store the first copy on a different device class than the others. It can share its failure domain with one of them.
                       nullable: true
                       required:
                         - primaryDeviceClass
@@ -3848,7 +3848,7 @@ spec:
                           description: Failure domain for the copies within one failure domain. Defaults to host.
                         hybridStorage:
                           type: object
-                          description: Store the first copy on a different device class than the others.
+                          description: Store the first copy on a different device class than the others. It can share its failure domain with one of them.
                           nullable: true
                           required:
                             - primaryDeviceClass
@@ -3942,13 +3942,13 @@ spec:
                           minimum: 0
                     application:
                       type: string
-                      description: "Application that uses the pool: rbd, cephfs, rgw …"
+                      description: "No effect: these pools always have the application cephfs."
                     enableRBDStats:
                       type: boolean
-                      description: Export per-image metrics of this pool to Prometheus.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                     mirroring:
                       type: object
-                      description: Mirroring to another Ceph cluster.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                       properties:
                         enabled:
                           type: boolean
@@ -3987,7 +3987,7 @@ spec:
                                 description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
                     statusCheck:
                       type: object
-                      description: Periodic checks.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                       nullable: true
                       properties:
                         mirror:
@@ -4055,7 +4055,7 @@ spec:
                             description: Failure domain for the copies within one failure domain. Defaults to host.
                           hybridStorage:
                             type: object
-                            description: Store the first copy on a different device class than the others.
+                            description: Store the first copy on a different device class than the others. It can share its failure domain with one of them.
                             nullable: true
                             required:
                               - primaryDeviceClass
@@ -4149,13 +4149,13 @@ spec:
                             minimum: 0
                       application:
                         type: string
-                        description: "Application that uses the pool: rbd, cephfs, rgw …"
+                        description: "No effect: these pools always have the application cephfs."
                       enableRBDStats:
                         type: boolean
-                        description: Export per-image metrics of this pool to Prometheus.
+                        description: "No effect: only the pool of a CephBlockPool contains RBD images."
                       mirroring:
                         type: object
-                        description: Mirroring to another Ceph cluster.
+                        description: "No effect: only the pool of a CephBlockPool contains RBD images."
                         properties:
                           enabled:
                             type: boolean
@@ -4194,7 +4194,7 @@ spec:
                                   description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
                       statusCheck:
                         type: object
-                        description: Periodic checks.
+                        description: "No effect: only the pool of a CephBlockPool contains RBD images."
                         nullable: true
                         properties:
                           mirror:
@@ -5379,7 +5379,7 @@ spec:
                           description: Failure domain for the copies within one failure domain. Defaults to host.
                         hybridStorage:
                           type: object
-                          description: Store the first copy on a different device class than the others.
+                          description: Store the first copy on a different device class than the others. It can share its failure domain with one of them.
                           nullable: true
                           required:
                             - primaryDeviceClass
@@ -5473,13 +5473,13 @@ spec:
                           minimum: 0
                     application:
                       type: string
-                      description: "Application that uses the pool: rbd, cephfs, rgw …"
+                      description: "No effect: these pools always have the application rgw."
                     enableRBDStats:
                       type: boolean
-                      description: Export per-image metrics of this pool to Prometheus.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                     mirroring:
                       type: object
-                      description: Mirroring to another Ceph cluster.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                       properties:
                         enabled:
                           type: boolean
@@ -5518,7 +5518,7 @@ spec:
                                 description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
                     statusCheck:
                       type: object
-                      description: Periodic checks.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                       nullable: true
                       properties:
                         mirror:
@@ -5581,7 +5581,7 @@ spec:
                           description: Failure domain for the copies within one failure domain. Defaults to host.
                         hybridStorage:
                           type: object
-                          description: Store the first copy on a different device class than the others.
+                          description: Store the first copy on a different device class than the others. It can share its failure domain with one of them.
                           nullable: true
                           required:
                             - primaryDeviceClass
@@ -5675,13 +5675,13 @@ spec:
                           minimum: 0
                     application:
                       type: string
-                      description: "Application that uses the pool: rbd, cephfs, rgw …"
+                      description: "No effect: these pools always have the application rgw."
                     enableRBDStats:
                       type: boolean
-                      description: Export per-image metrics of this pool to Prometheus.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                     mirroring:
                       type: object
-                      description: Mirroring to another Ceph cluster.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                       properties:
                         enabled:
                           type: boolean
@@ -5720,7 +5720,7 @@ spec:
                                 description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
                     statusCheck:
                       type: object
-                      description: Periodic checks.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                       nullable: true
                       properties:
                         mirror:
@@ -10817,7 +10817,7 @@ spec:
                           description: Failure domain for the copies within one failure domain. Defaults to host.
                         hybridStorage:
                           type: object
-                          description: Store the first copy on a different device class than the others.
+                          description: Store the first copy on a different device class than the others. It can share its failure domain with one of them.
                           nullable: true
                           required:
                             - primaryDeviceClass
@@ -10911,13 +10911,13 @@ spec:
                           minimum: 0
                     application:
                       type: string
-                      description: "Application that uses the pool: rbd, cephfs, rgw …"
+                      description: "No effect: these pools always have the application rgw."
                     enableRBDStats:
                       type: boolean
-                      description: Export per-image metrics of this pool to Prometheus.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                     mirroring:
                       type: object
-                      description: Mirroring to another Ceph cluster.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                       properties:
                         enabled:
                           type: boolean
@@ -10956,7 +10956,7 @@ spec:
                                 description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
                     statusCheck:
                       type: object
-                      description: Periodic checks.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                       nullable: true
                       properties:
                         mirror:
@@ -11019,7 +11019,7 @@ spec:
                           description: Failure domain for the copies within one failure domain. Defaults to host.
                         hybridStorage:
                           type: object
-                          description: Store the first copy on a different device class than the others.
+                          description: Store the first copy on a different device class than the others. It can share its failure domain with one of them.
                           nullable: true
                           required:
                             - primaryDeviceClass
@@ -11113,13 +11113,13 @@ spec:
                           minimum: 0
                     application:
                       type: string
-                      description: "Application that uses the pool: rbd, cephfs, rgw …"
+                      description: "No effect: these pools always have the application rgw."
                     enableRBDStats:
                       type: boolean
-                      description: Export per-image metrics of this pool to Prometheus.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                     mirroring:
                       type: object
-                      description: Mirroring to another Ceph cluster.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                       properties:
                         enabled:
                           type: boolean
@@ -11158,7 +11158,7 @@ spec:
                                 description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
                     statusCheck:
                       type: object
-                      description: Periodic checks.
+                      description: "No effect: only the pool of a CephBlockPool contains RBD images."
                       nullable: true
                       properties:
                         mirror:

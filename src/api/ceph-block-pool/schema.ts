@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
-import { acts } from "../shared/fields.ts";
+import { acts, flag } from "../shared/fields.ts";
 import { neverChanged, neverRemoved } from "../shared/fixed.ts";
 import { keptStatusFields } from "../shared/kept-status-schema.ts";
 import { mirrorStatusFields } from "../shared/mirror-status-schema.ts";
@@ -17,7 +17,7 @@ export const blockPoolSpec = z
       .optional()
       .meta(acts("fixed")),
     ...poolFields,
-    enableRBDStats: poolFields.enableRBDStats.meta(acts("reset")),
+    enableRBDStats: flag("Export per-image metrics of this pool to Prometheus.").meta(acts("reset")),
     mirroring: mirroring.meta(acts("reset")),
     statusCheck: statusCheck.meta(acts("reset")),
   })

@@ -9,6 +9,7 @@ import {
 } from "../../kube/index.ts";
 import { parseDuration } from "../shared/duration.ts";
 import { type KeySettings, keySettingsOf } from "../shared/key-settings.ts";
+import { type Attachment, attachmentsOf, type CephNetwork } from "./attachments.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
 import { isUnusableModule } from "./is-unusable-module.ts";
 import { moduleSetting } from "./module-setting.ts";
@@ -56,7 +57,13 @@ export interface NormalizedClusterSpec {
   };
   dataDirHostPath: string;
   mon: NormalizedMon;
-  mgr: { count: number; allowMultiplePerNode: boolean; modules: { name: string; enabled: boolean }[]; balancerMode: string };
+  mgr: {
+    count: number;
+    allowMultiplePerNode: boolean;
+    hostNetwork: boolean | undefined;
+    modules: { name: string; enabled: boolean }[];
+    balancerMode: string;
+  };
   dashboard: {
     enabled: boolean;
     ssl: boolean;
@@ -135,7 +142,9 @@ export interface NormalizedNetwork {
   requiresMsgr2: boolean;
   isEncrypted: boolean;
   isCompressed: boolean;
-  /** CIDRs from which daemons on the host network take their addresses; empty for the node's own. */
+  /** The networks that Multus attaches to Pods. */
+  attachments: Partial<Record<CephNetwork, Attachment>>;
+  /** CIDRs from which daemons on the host network or with an attachment take their addresses; empty for any. */
   ranges: { public: readonly string[]; cluster: readonly string[] };
 }
 
@@ -200,6 +209,7 @@ export function withDefaults(spec: CephClusterSpec): NormalizedClusterSpec {
     mgr: {
       count: mgr?.count || 1,
       allowMultiplePerNode: mgr?.allowMultiplePerNode ?? false,
+      hostNetwork: mgr?.hostNetwork,
       modules: (mgr?.modules ?? []).flatMap(({ name, enabled }) =>
         name === undefined || (isUnusableModule(name) && enabled === true) || moduleSetting(spec, name) !== undefined
           ? []
@@ -278,6 +288,7 @@ function networkOf(network: NonNullable<CephClusterSpec["network"]>): Normalized
     requiresMsgr2: requireMsgr2 === true || isEncrypted || isCompressed,
     isEncrypted,
     isCompressed,
+    attachments: attachmentsOf(network),
     ranges: { public: network.addressRanges?.public ?? [], cluster: network.addressRanges?.cluster ?? [] },
   };
 }

@@ -10,8 +10,8 @@ import { obsoleteFields, unsupportedFields } from "./unsupported.ts";
 const schema = structuralSchema(clusterSpec);
 
 describe("fields without effect", () => {
-  // these act only together with other fields; reconcile-external.test.ts and stretch.test.ts cover them
-  const needsOthers = /^(external\.|monitoring\.externalMgr|mon\.stretchCluster\.)/;
+  // these act only together with other fields; reconcile-external.test.ts, stretch.test.ts and multus.test.ts cover them
+  const needsOthers = /^(external\.|monitoring\.externalMgr|mon\.stretchCluster\.|network\.selectors)/;
 
   test.each(fieldTable("CephCluster").acting.filter((path) => !needsOthers.test(path)))(
     "%s is in the API and reaches the reconciler",
@@ -53,7 +53,7 @@ describe("fields without effect", () => {
 
   test("what Rook's charts always set is not reported, but other values are", () => {
     const sidecar = (memory: string) => ({ limits: { memory }, requests: { cpu: "100m", memory: "40Mi" } });
-    const withSidecar = (memory: string) => unsupportedFields({ resources: { "mgr-sidecar": sidecar(memory) } });
+    const withSidecar = (memory: string) => obsoleteFields({ resources: { "mgr-sidecar": sidecar(memory) } });
     expect([withSidecar("100Mi"), withSidecar("1Gi")]).toEqual([[], ["resources.mgr-sidecar"]]);
     expect(unsupportedFields({ security: { cephx: { csi: { keyType: "aes" } } } })).toEqual([]);
   });
@@ -66,10 +66,10 @@ describe("fields without effect", () => {
   test("the most harmful field comes first", () => {
     const spec: CephClusterSpec = {
       annotations: { other: { a: "b" } },
-      mon: { zones: [{ name: "a", arbiter: true }] },
+      mon: { floatingMon: { name: "c", configmapName: "drbd" } },
       security: { kms: { connectionDetails: { KMS_PROVIDER: "vault" } } },
     };
-    expect(unsupportedFields(spec)).toEqual(["security.kms", "mon.zones[].arbiter", "annotations.other"]);
+    expect(unsupportedFields(spec)).toEqual(["security.kms", "mon.floatingMon", "annotations.other"]);
   });
 
   test("the most harmful field of a file system comes first", () => {

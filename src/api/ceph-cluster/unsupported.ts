@@ -11,7 +11,10 @@ export function unsupportedFields(spec: CephClusterSpec): string[] {
     if (setting !== undefined && setting.enabled !== (enabled ?? false)) return [`mgr.modules[${name ?? ""}] (${setting.said})`];
     return enabled === true && isUnusableModule(name) ? [`mgr.modules[${name ?? ""}]`] : [];
   });
-  return byHarm([...fieldsWithoutEffect(spec, fieldTable("CephCluster", spec)), ...modules, ...overriddenOptions(spec)]);
+  const { provider, selectors } = spec.network ?? {};
+  const unused =
+    provider !== "multus" && Object.values(selectors ?? {}).some(Boolean) ? ["network.selectors (network.provider is not multus)"] : [];
+  return byHarm([...fieldsWithoutEffect(spec, fieldTable("CephCluster", spec)), ...modules, ...unused, ...overriddenOptions(spec)]);
 }
 
 /** The paths of a CephCluster's obsolete fields, sorted. */

@@ -4,6 +4,7 @@ import { type IpFamily, isLabelValue, type ResourceRequirements } from "../../ku
 import { parseDuration } from "../shared/duration.ts";
 import { goRegex } from "../shared/go-regex.ts";
 import { memoryProblems } from "../shared/memory-problems.ts";
+import { selectorProblems } from "./attachments.ts";
 import { type CephClusterSpec, isExternal } from "./ceph-cluster.ts";
 import { type ClusterProblem, type ProblemScope, type ResourcesKey } from "./cluster-problem.ts";
 import type { Device } from "./defaults.ts";
@@ -63,8 +64,7 @@ function checkCluster(spec: CephClusterSpec, normal: NormalizedClusterSpec, with
       spec.dataDirHostPath,
       "a directory name in it has a blank at its start or end, or an invisible character; the field cannot change, so delete the CephCluster and create it again without that character",
     );
-  if (spec.network?.provider === "multus")
-    add("network.provider", "multus", "multus is not supported yet, and the network is hard to change later; use host, or the Pod network");
+  for (const { field, value, message } of selectorProblems(spec.network ?? {})) add(field, value, message);
 }
 
 function checkExternalMgrs({ monitoring }: CephClusterSpec, add: Add): void {
@@ -93,16 +93,16 @@ function checkTimes(spec: CephClusterSpec, within: Within): void {
   }
 }
 
-function checkAddressRanges({ ranges, hostNetwork, ipFamily }: NormalizedClusterSpec["network"], within: Within): void {
+function checkAddressRanges({ ranges, hostNetwork, attachments, ipFamily }: NormalizedClusterSpec["network"], within: Within): void {
   for (const network of ["public", "cluster"] as const) {
     const add = within({ type: "addressRanges", network });
     const field = `network.addressRanges.${network}`;
     const wrong = ranges[network].find((range) => rangeFamily(range) !== ipFamily);
-    if (ranges[network].length > 0 && !hostNetwork)
+    if (ranges[network].length > 0 && !hostNetwork && attachments[network] === undefined)
       add(
         field,
         ranges[network],
-        "in the Pod network, Kubernetes chooses the addresses; remove the ranges, or set network.provider to host",
+        `in the Pod network, Kubernetes chooses the addresses; remove the ranges, or set ${Object.keys(attachments).length > 0 ? `network.selectors.${network}` : "network.provider to host"}`,
       );
     else if (wrong !== undefined)
       add(field, wrong, `it must be a range of ${ipFamily} addresses, such as ${ipFamily === "IPv4" ? "192.0.2.0/24" : "2001:db8::/64"}`);

@@ -11,7 +11,9 @@ import { poolFields, statusCheck } from "../shared/pool-schema.ts";
 const namedPool = z.object({
   name: text("Name of the pool. The operator prefixes it with the file system's name unless preservePoolNames is set.").meta(acts("fixed")),
   ...poolFields,
-  application: poolFields.application.meta({ support: "none", usual: "cephfs" }),
+  application: poolFields.application
+    .meta({ support: "none", usual: "cephfs" })
+    .describe("No effect: these pools always have the application cephfs."),
 });
 
 const factor = (description: string) => z.number().min(0).max(1).describe(description).nullable().optional();

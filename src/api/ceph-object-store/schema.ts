@@ -8,7 +8,12 @@ import { poolFields } from "../shared/pool-schema.ts";
 import { sharedPools } from "../shared/shared-pools-schema.ts";
 import { gateway } from "./gateway-schema.ts";
 
-const rgwPool = z.object({ ...poolFields, application: poolFields.application.meta({ support: "none", usual: "rgw" }) });
+const rgwPool = z.object({
+  ...poolFields,
+  application: poolFields.application
+    .meta({ support: "none", usual: "rgw" })
+    .describe("No effect: these pools always have the application rgw."),
+});
 
 const keystone = z.object({
   url: z.string().describe("URL of Keystone.").meta(acts("reset")),

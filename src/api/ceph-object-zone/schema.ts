@@ -7,7 +7,12 @@ import { sharedPools } from "../shared/shared-pools-schema.ts";
 
 const pool = (description: string) =>
   z
-    .object({ ...poolFields, application: poolFields.application.meta({ support: "none", usual: "rgw" }) })
+    .object({
+      ...poolFields,
+      application: poolFields.application
+        .meta({ support: "none", usual: "rgw" })
+        .describe("No effect: these pools always have the application rgw."),
+    })
     .describe(description)
     .nullable()
     .optional();

@@ -21,10 +21,10 @@ const replicated = z
     subFailureDomain: text("Failure domain for the copies within one failure domain. Defaults to host.").meta(acts("reported")),
     hybridStorage: z
       .object({ primaryDeviceClass: classOf("first"), secondaryDeviceClass: classOf("other") })
-      .describe("Store the first copy on a different device class than the others.")
+      .describe("Store the first copy on a different device class than the others. It can share its failure domain with one of them.")
       .nullable()
       .optional()
-      .meta({ reportedAsOne: true, onRemoval: "reported" }),
+      .meta(acts("reported")),
   })
   .describe("Replication: store full copies of each object.")
   .optional();
@@ -57,6 +57,8 @@ const schedule = z.object({
 
 /** Marks the settings of mirroring in the pools of other kinds, where they have no effect. */
 const ofMirroring = { reportedAsOne: true, enabledBy: "mirroring.enabled" } as const;
+
+const noImages = "No effect: only the pool of a CephBlockPool contains RBD images.";
 
 /** The schedules of a pool or RADOS namespace. */
 export const mirrorSchedules = z
@@ -148,9 +150,9 @@ export const poolFields = {
     .meta(acts("reported")),
   quotas,
   application: text("Application that uses the pool: rbd, cephfs, rgw …").meta(acts("reported")),
-  enableRBDStats: flag("Export per-image metrics of this pool to Prometheus."),
-  mirroring: mirroring.meta(ofMirroring),
-  statusCheck: statusCheck.meta(ofMirroring),
+  enableRBDStats: flag(noImages),
+  mirroring: mirroring.meta(ofMirroring).describe(noImages),
+  statusCheck: statusCheck.meta(ofMirroring).describe(noImages),
 } as const;
 
 /** A pool within the spec of another kind. */

@@ -9,6 +9,10 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
     "its node denies access to that directory, probably because of SELinux: set ROOK_HOSTPATH_REQUIRES_PRIVILEGED to true in the operator's Deployment",
   ],
   [/no space left on device/i, "free up disk space on the node"],
+  [
+    /unable to find any \S+ address in networks \S+ interfaces '\w/i,
+    "check that Multus runs, and that network.selectors names a network that assigns addresses",
+  ],
   [/unable to find any \S+ address in networks/i, "give the node such an address, or correct network.addressRanges"],
   [/cannot allocate memory|std::bad_alloc/i, "give it more memory"],
   [/\b(parse|read|reading)\b.*(ceph\.conf|config)|ceph\.conf.*(parse|error)/i, "correct ConfigMap rook-config-override"],

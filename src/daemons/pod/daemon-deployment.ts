@@ -6,6 +6,7 @@ import { cephVersionLabel, daemonSelector } from "../labels.ts";
 import type { DaemonContext } from "./context.ts";
 import { withHostAccess } from "./host-access.ts";
 import { ownedBy } from "./metadata.ts";
+import { attachedTo } from "./multus.ts";
 import ownAddressScript from "./own-address.sh";
 import {
   addressEnv,
@@ -72,7 +73,9 @@ const oneAtATime = { type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUna
  */
 export function daemonDeployment(context: DaemonContext, parts: DaemonParts): Deployment {
   const { type, id, image, labels, settings, container } = parts;
-  const { addressFlag } = context.spec.network.hostNetwork ? {} : parts;
+  const { hostNetwork, attachments } = context.spec.network;
+  // a mon stays behind its Service, which leads to the Pod network
+  const { addressFlag } = hostNetwork || (attachments.public !== undefined && parts.addressFlag === "--public-addr") ? {} : parts;
   const { args, env = [], ports, securityContext = daemonSecurity, volumeMounts = [] } = container;
   return {
     apiVersion: "apps/v1",
@@ -84,37 +87,40 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): De
       ...(parts.instances === undefined ? {} : { replicas: parts.instances, strategy: oneAtATime }),
       revisionHistoryLimit: 3,
       selector: { matchLabels: { ...daemonSelector(type, context.namespace, id), ...parts.selector } },
-      template: templateOf(settings, {
-        labels: { ...labels, ...parts.podLabels },
-        annotations: { ...parts.annotations, ...keyAnnotations(context.keyGenerations, parts.volumes) },
-        spec: {
-          ...networkOf(context),
-          ...parts.pod,
-          enableServiceLinks: false,
-          containers: [
-            {
-              name: type.type,
-              ...imageOf(context, image.image),
-              command: ["/bin/bash", "-c", `${addressFlag === undefined ? "" : ownAddressScript}${parts.script}`, type.type],
-              ...(args ? { args } : {}),
-              env: [
-                ...daemonEnv(image.image, parts.aimsAtItsLimit !== true || settings.resources?.limits?.["memory"] !== undefined),
-                ...(addressFlag === undefined ? [] : addressEnv(context, addressFlag)),
-                ...env,
-              ],
-              ...(ports ? { ports } : {}),
-              workingDir: "/var/log/ceph",
-              ...lastMessage,
-              securityContext: withHostAccess(context, securityContext),
-              volumeMounts: [...daemonMounts, ...volumeMounts],
-              // Rook writes empty resources into specs
-              ...(Object.keys(settings.resources ?? {}).length > 0 ? { resources: settings.resources } : {}),
-              ...probesOf(type, id, parts.probes, parts.restFile),
-            },
-          ],
-          volumes: [...daemonVolumes(context), ...parts.volumes],
-        },
-      }),
+      template: templateOf(
+        settings,
+        attachedTo(context, type.type === "osd" ? ["public", "cluster"] : ["public"], {
+          labels: { ...labels, ...parts.podLabels },
+          annotations: { ...parts.annotations, ...keyAnnotations(context.keyGenerations, parts.volumes) },
+          spec: {
+            ...networkOf(context),
+            ...parts.pod,
+            enableServiceLinks: false,
+            containers: [
+              {
+                name: type.type,
+                ...imageOf(context, image.image),
+                command: ["/bin/bash", "-c", `${addressFlag === undefined ? "" : ownAddressScript}${parts.script}`, type.type],
+                ...(args ? { args } : {}),
+                env: [
+                  ...daemonEnv(image.image, parts.aimsAtItsLimit !== true || settings.resources?.limits?.["memory"] !== undefined),
+                  ...(addressFlag === undefined ? [] : addressEnv(context, addressFlag)),
+                  ...env,
+                ],
+                ...(ports ? { ports } : {}),
+                workingDir: "/var/log/ceph",
+                ...lastMessage,
+                securityContext: withHostAccess(context, securityContext),
+                volumeMounts: [...daemonMounts, ...volumeMounts],
+                // Rook writes empty resources into specs
+                ...(Object.keys(settings.resources ?? {}).length > 0 ? { resources: settings.resources } : {}),
+                ...probesOf(type, id, parts.probes, parts.restFile),
+              },
+            ],
+            volumes: [...daemonVolumes(context), ...parts.volumes],
+          },
+        }),
+      ),
     },
   };
 }

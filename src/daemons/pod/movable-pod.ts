@@ -29,5 +29,8 @@ export function movablePod(given: PodSettings, peers: Record<string, string>): P
 /** The context of daemons whose own field `hostNetwork`, if set, replaces the CephCluster's choice. */
 export function withHostNetwork(context: DaemonContext, hostNetwork: boolean | null | undefined): DaemonContext {
   const { spec } = context;
-  return { ...context, spec: { ...spec, network: { ...spec.network, hostNetwork: hostNetwork ?? spec.network.hostNetwork } } };
+  if ((hostNetwork ?? spec.network.hostNetwork) === spec.network.hostNetwork) return context;
+  // ranges and attachments describe the CephCluster's network
+  const other = { hostNetwork: !spec.network.hostNetwork, attachments: {}, ranges: { public: [], cluster: [] } };
+  return { ...context, spec: { ...spec, network: { ...spec.network, ...other } } };
 }

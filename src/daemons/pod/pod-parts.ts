@@ -1,3 +1,4 @@
+import type { CephNetwork } from "../../api/ceph-cluster/attachments.ts";
 import {
   type Container,
   type EnvVar,
@@ -122,11 +123,17 @@ export function connectionFlags({ spec: { network }, isMsgr2Only }: DaemonContex
 }
 
 /**
- * The networks in which a daemon on the host network chooses its address. It exits if the node has no address there. Mons get their
- * addresses from the operator. Only OSDs use the `cluster` network, for replication.
+ * Where a daemon on the host network or with attachments of Multus chooses its address: in the spec's ranges, or else on the attachment's
+ * interface. It exits if it has no address there. Mons get their addresses from the operator.
  */
-export function rangeFlags({ spec: { network } }: BuildContext, networks: readonly ("public" | "cluster")[]): string[] {
-  return networks.flatMap((name) => (network.ranges[name].length === 0 ? [] : [`--${name}-network=${network.ranges[name].join(",")}`]));
+export function rangeFlags({ spec: { network } }: BuildContext, networks: readonly CephNetwork[]): string[] {
+  return networks.flatMap((name) => {
+    const [ranges, attachment] = [network.ranges[name], network.attachments[name]];
+    if (ranges.length > 0) return [`--${name}-network=${ranges.join(",")}`];
+    // Ceph takes an interface only together with a range
+    const any = network.ipFamily === "IPv4" ? "0.0.0.0/0" : "::/0";
+    return attachment === undefined ? [] : [`--${name}-network=${any}`, `--${name}-network-interface=${attachment.interface}`];
+  });
 }
 
 /** The directories on a node for the cluster's logs, crash reports and admin sockets. */

@@ -42,6 +42,8 @@ export function sayRefusal(refusal: TakeOverRefusal): string {
       return sayUnsupportedDaemons(refusal.daemons);
     case "hostNetwork":
       return "Rook runs the daemons on the host network, but the spec asks for the Pod network, and ROOK_ENFORCE_HOST_NETWORK has no effect; the operator changes nothing in this cluster, because clients would lose the mons; set spec.network.provider to host";
+    case "monField":
+      return `Rook's mons depend on spec.${refusal.field}, which has no effect; the operator changes nothing in this cluster, because it could lose the quorum; install Rook's operator again`;
     case "oldCsi":
       return `Rook ${refusal.version} runs the CSI drivers without ceph-csi-operator, and they would not learn the addresses of new mons; the operator changes nothing in this cluster; install Rook's operator again, and update it to 1.20 first`;
   }

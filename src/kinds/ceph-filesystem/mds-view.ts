@@ -44,11 +44,14 @@ export function mdssOf({ standbys, filesystems }: FsMap): MdsInfo[] {
 
 /**
  * Whether an entry in Ceph belongs to this Pod. Ceph lists a killed MDS until its beacons have timed out; the address distinguishes it from
- * its successor. On the host network an MDS chooses its own address, so the Pod's does not help.
+ * its successor. On the host network or with Multus an MDS chooses its own address, so the Pod's does not help.
  */
 function isOfPod({ addr }: MdsInfo, pod: Pod | undefined): boolean {
   const { podIP, podIPs = [{ ip: podIP }] } = pod?.status ?? {};
-  const own = pod?.spec?.hostNetwork === true ? [] : podIPs.flatMap(({ ip }) => ip || []);
+  const chooses =
+    pod?.spec?.hostNetwork === true ||
+    pod?.spec?.containers.some(({ args }) => args?.some((arg) => arg.startsWith("--public-network="))) === true;
+  const own = chooses ? [] : podIPs.flatMap(({ ip }) => ip || []);
   return own.length === 0 || own.includes(addr.replace(/:\d+(\/\d+)?$/, "").replaceAll(/[[\]]/g, ""));
 }
 

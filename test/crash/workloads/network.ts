@@ -1,12 +1,12 @@
 import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { MonPort } from "../../../src/ceph/mon-host.ts";
-import { ConfigMap, Node, Service } from "../../../src/kube/kinds.ts";
+import { ConfigMap, Deployment, Node, Service } from "../../../src/kube/kinds.ts";
 import { powerAnnotation } from "../../../src/simkube/controllers/nodes.ts";
 import { child as filesystemChild } from "../../kinds/ceph-filesystem/child.ts";
 import { setNodeAddresses } from "../../support/set-node-addresses.ts";
 import { type CrashWorld, clusterKey } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";
-import { setClusterSpec, withMetadata } from "../user-acts.ts";
+import { mustGet, setClusterSpec, withMetadata } from "../user-acts.ts";
 import type { Workload } from "../workload.ts";
 
 const onHost: CephClusterSpec = { network: { provider: "host" } };
@@ -95,6 +95,17 @@ export const networkWorkloads: readonly Workload[] = [
     from: smallCluster(onHost),
     act: (world) => setClusterSpec(world, { network: { provider: "host", connections: { encryption: { enabled: true } } } }),
     wants: usePort(3300),
+  },
+  {
+    name: "attach-networks-of-multus",
+    nodes: 1,
+    from: smallCluster({}),
+    act: (world) => setClusterSpec(world, { network: { provider: "multus", selectors: { public: "front", cluster: "back" } } }),
+    wants: (world) => {
+      const { annotations } = mustGet(world, Deployment, "rook-ceph-osd-0").spec?.template.metadata ?? {};
+      const attached = annotations?.["k8s.v1.cni.cncf.io/networks"] ?? "nothing";
+      return /front.*back/.test(attached) ? usePort(6789)(world) : `the OSD is attached to ${attached}`;
+    },
   },
   {
     name: "create-on-ipv6",

@@ -261,6 +261,16 @@ export const clusterCases: readonly WhyNotCase[] = [
     values: {},
   },
   {
+    cause: "Rook exports the mons to other Kubernetes clusters",
+    reason: "DaemonsNotSupported",
+    message:
+      "Rook's mons depend on spec.network.multiClusterService, which has no effect; the operator changes nothing in this cluster, because it could lose the quorum; install Rook's operator again",
+    spec: { mon: { count: 1 }, network: { multiClusterService: { enabled: true } } },
+    plant: (world) => asRook(world, "v1.20.6", () => undefined),
+    incurable: "with the remedy, Rook runs the cluster",
+    values: {},
+  },
+  {
     cause: "a Rook older than 1.20 runs the CSI drivers",
     reason: "DaemonsNotSupported",
     message:

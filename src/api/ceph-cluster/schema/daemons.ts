@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { claimTemplate, quantity } from "../../shared/common.ts";
-import { acts, flag, oneOf, port, rules, text, textLike, texts, whole } from "../../shared/fields.ts";
+import { acts, flag, obsolete, oneOf, port, rules, text, textLike, texts, whole } from "../../shared/fields.ts";
 
 const arbiterMeaning = "Whether this is the arbiter zone: it has a tie-breaker mon and no OSDs.";
 const zone = z.object({
-  arbiter: flag(arbiterMeaning),
+  arbiter: flag("No effect: only a zone of stretchCluster can be the arbiter.").meta(obsolete),
   name: text("Name of the zone, as in the node label failureDomainLabel.").meta(acts("reset")),
   volumeClaimTemplate: claimTemplate.describe("Volume claim template for the mons in this zone.").optional().meta(acts("reset")),
 });
@@ -38,7 +38,9 @@ export const daemonsFields = {
           maximum: 9,
         },
       ).meta(acts("reset")),
-      externalMonIDs: texts("IDs of mons in this quorum that are managed elsewhere."),
+      externalMonIDs: texts("IDs of mons that you run elsewhere. The operator leaves them in the quorum, in addition to count.").meta(
+        acts("reset"),
+      ),
       failureDomainLabel: text("Node label that contains the zone, for mon.zones. Defaults to topology.kubernetes.io/zone.").meta(
         acts("reset"),
       ),
@@ -52,7 +54,9 @@ export const daemonsFields = {
             .regex(/^[a-z]$/)
             .describe("ID of the mon: one letter."),
         })
-        .describe("A mon that moves between two nodes together with its replicated volume.")
+        .describe(
+          "A mon that moves between two nodes on a DRBD volume, experimental in Rook. No effect: run a third mon elsewhere, and list it in externalMonIDs.",
+        )
         .optional()
         .meta({ reportedAsOne: true }),
       stretchCluster: z
@@ -77,7 +81,7 @@ export const daemonsFields = {
     .object({
       allowMultiplePerNode: flag("Allow several mgrs on one node.").meta(acts("reset")),
       count: whole("Number of mgrs. Defaults to 1; with 2, one is a standby.", { minimum: 0, maximum: 5 }).meta(acts("reset")),
-      hostNetwork: flag("Run the mgrs on the host network, regardless of spec.network."),
+      hostNetwork: flag("Whether the mgrs run on the host network. Defaults to spec.network.").meta(acts("reset")),
       modules: z
         .array(
           z.object({

@@ -32,7 +32,7 @@ export const healthCheckFields = {
             timeout,
           }),
           status: check("Check of Ceph's status.", {
-            disabled,
+            disabled: disabled.describe("No effect: Ready depends on this check. Increase interval instead."),
             interval: text("Interval between checks of Ceph's status. Defaults to 60s; at most 10 s until the cluster is Ready.").meta(
               acts("reset"),
             ),

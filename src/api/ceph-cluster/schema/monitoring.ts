@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { objectReference } from "../../shared/common.ts";
-import { acts, flag, port, text } from "../../shared/fields.ts";
+import { acts, flag, obsolete, port, text } from "../../shared/fields.ts";
 
 /** Metrics for Prometheus. */
 export const monitoringFields = {
@@ -38,10 +38,10 @@ export const monitoringFields = {
       externalMgrEndpoints: z
         .array(
           z.object({
-            hostname: text("Host name of the mgr."),
+            hostname: text("Host name of the mgr.").meta(obsolete),
             ip: z.string().describe("IP address of the mgr.").meta(acts("reset")),
-            nodeName: text("Node of the mgr."),
-            targetRef: objectReference.describe("Object that the address belongs to.").optional(),
+            nodeName: text("Node of the mgr.").meta(obsolete),
+            targetRef: objectReference.describe("Object that the address belongs to.").optional().meta(obsolete),
           }),
         )
         .describe("Addresses of mgrs outside this Kubernetes cluster.")

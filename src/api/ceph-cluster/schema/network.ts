@@ -46,7 +46,9 @@ export const networkFields = {
           clusterID: text("ID of this Kubernetes cluster within the multi-cluster setup."),
           enabled: flag("Export the mons and OSDs to the other clusters."),
         })
-        .describe("Services shared between Kubernetes clusters (multi-cluster Services).")
+        .describe(
+          "Services shared between Kubernetes clusters. No effect: daemons cannot announce exported addresses. Mirror over the host network or multus.",
+        )
         .optional()
         .meta({ reportedAsOne: true }),
       provider: z
@@ -57,16 +59,16 @@ export const networkFields = {
             message: "set network.provider to the empty string first, and then to the new provider",
           }),
         )
-        .describe("Network of the daemons: empty for the Pod network, host for the host network. multus is not supported yet.")
+        .describe("Network of the daemons: empty for the Pod network, host for the host network, multus for those in selectors.")
         .nullable()
         .optional()
         .meta(acts("reset")),
       selectors: z
         .record(z.string(), z.string())
-        .describe("For multus: the NetworkAttachmentDefinitions for the public and cluster networks.")
+        .describe("For multus: the NetworkAttachmentDefinitions for the networks public and cluster, each as `namespace/name`.")
         .nullable()
         .optional()
-        .meta({ reportedAsOne: true }),
+        .meta(acts("reset")),
     })
     .meta(keepsUnknown)
     .meta(

@@ -27,8 +27,8 @@ const containers: readonly string[] = [
   "cleanup",
 ];
 
-/** Rook's charts always set it. */
-const mgrSidecar = { usual: { limits: { memory: "100Mi" }, requests: { cpu: "100m", memory: "40Mi" } } } as const;
+/** The operator labels the active mgr itself, without a sidecar. Rook's charts always set it. */
+const mgrSidecar = { ...obsolete, usual: { limits: { memory: "100Mi" }, requests: { cpu: "100m", memory: "40Mi" } } } as const;
 
 const byComponent = (what: string) =>
   z

@@ -6,6 +6,7 @@ import type { BuildContext, DaemonContext } from "../../../daemons/pod/context.t
 import { daemonDeployment } from "../../../daemons/pod/daemon-deployment.ts";
 import { leaveLostNode } from "../../../daemons/pod/leave-lost-node.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
+import { withHostNetwork } from "../../../daemons/pod/movable-pod.ts";
 import { spreadOverNodes } from "../../../daemons/pod/placement.ts";
 import { daemonFlags, keyringVolume, rangeFlags } from "../../../daemons/pod/pod-parts.ts";
 import type { WantedDaemon } from "../../../daemons/rollout/roll-out.ts";
@@ -32,7 +33,8 @@ export function wantedMgrs(context: DaemonContext): WantedDaemon[] {
 }
 
 /** The Deployment of an mgr. If there is only one, it is always active, so its Pods have the label from the start. */
-export function mgrDeployment(context: DaemonContext, id: string, image: BuiltImage): Deployment {
+export function mgrDeployment(given: DaemonContext, id: string, image: BuiltImage): Deployment {
+  const context = withHostNetwork(given, given.spec.mgr.hostNetwork);
   const { spec, namespace } = context;
   const keyring = keyringVolume(names.mgrKeyring(id));
   const settings = settingsOf(context, "mgr");

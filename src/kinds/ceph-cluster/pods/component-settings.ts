@@ -1,4 +1,5 @@
 import type { BuildContext } from "../../../daemons/pod/context.ts";
+import { attachedTo } from "../../../daemons/pod/multus.ts";
 import { type ComponentSettings, type TemplateParts, templateOf } from "../../../daemons/pod/pod-parts.ts";
 import type { PodTemplateSpec } from "../../../kube/index.ts";
 
@@ -31,7 +32,10 @@ export function settingsOf(context: BuildContext, component: Component): Compone
   };
 }
 
-/** Adds the component's settings to a Pod template. */
+/** The components that connect to Ceph. */
+const clients: readonly Component[] = ["prepareosd", "crashcollector", "exporter"];
+
+/** Adds the component's settings to a Pod template, and the public network of Multus if the component needs it. */
 export function podTemplate(context: BuildContext, component: Component, parts: TemplateParts): PodTemplateSpec {
-  return templateOf(settingsOf(context, component), parts);
+  return templateOf(settingsOf(context, component), attachedTo(context, clients.includes(component) ? ["public"] : [], parts));
 }

@@ -2,7 +2,7 @@
 import glob, os, re, shutil, subprocess, sys, time, urllib.request
 
 programs = ["/usr/bin/ceph-mon", "/usr/bin/ceph-mgr", "/usr/lib/*/ceph/libceph-common.so.2", "/usr/share/ceph/mgr/*/module.py"]
-checks = rb"(?<!\w)(?:BLUE(?:FS|STORE)|DEVICE|FS|MDS|MON|OBJECT|OSD|PG|POOL|RECENT|SLOW|TOO)(?:_[A-Z]+)+(?!\w)"
+checks = rb"(?<!\w)(?:BLUE(?:FS|STORE)|DEVICE|FS|MDS|MON|NVMEOF|OBJECT|OSD|PG|POOL|RECENT|SLOW|TOO)(?:_[A-Z]+)+(?!\w)"
 
 
 def run(*command):

@@ -33,6 +33,8 @@ const pool = { 'ceph_pool_metadata{pool_id="2",name="rbd",type="replicated"}': o
 const fromHealthChecks: AlertCases = {
   CephMonDiskspaceCritical: healthCheck("MON_DISK_CRIT"),
   CephMonDiskspaceLow: healthCheck("MON_DISK_LOW"),
+  NVMeoFGatewayDown: healthCheck("NVMEOF_GATEWAY_DOWN"),
+  NVMeoFSingleGateway: healthCheck("NVMEOF_SINGLE_GATEWAY"),
   CephMonClockSkew: healthCheck("MON_CLOCK_SKEW"),
   CephOSDHostDown: healthCheck("OSD_HOST_DOWN"),
   CephOSDNearFull: healthCheck("OSD_NEARFULL"),
@@ -269,5 +271,25 @@ const ofNodes: AlertCases = {
   },
 };
 
+const image = { pool: "images", image: "disk" };
+const snapshots = (remote: string, local: string) =>
+  fromExporter(
+    withLabels(image, { ceph_rbd_mirror_snapshot_image_remote_timestamp: remote, ceph_rbd_mirror_snapshot_image_local_timestamp: local }),
+  );
+const failures = (count: string) => fromExporter({ 'ceph_cephfs_mirror_peers_sync_failures{source_filesystem="files"}': count });
+
+const ofMirrors: AlertCases = {
+  CephRBDMirrorImagesNotInSync: [
+    { fires: snapshots("900x200", "600x200"), silent: snapshots("900x200", "900x200"), labels: { cluster, ...image } },
+    // a busy image is always one snapshot behind
+    { fires: snapshots("900+60x200", "600x200"), silent: snapshots("900+60x200", "840+60x200"), labels: { cluster, ...image } },
+  ],
+  CephFilesystemMirrorSyncFailing: {
+    fires: failures("0+1x200"),
+    silent: failures("3x200"),
+    labels: { cluster, source_filesystem: "files" },
+  },
+};
+
 /** A case for each alert in manifests/monitoring/ceph-rules.yaml. */
-export const cephCases: AlertCases = { ...fromHealthChecks, ...ofDaemons, ...ofPools, ...ofScrapes, ...ofNodes };
+export const cephCases: AlertCases = { ...fromHealthChecks, ...ofDaemons, ...ofPools, ...ofScrapes, ...ofNodes, ...ofMirrors };

@@ -2,6 +2,7 @@ import { describe, expect, test } from "@jest/globals";
 import { cephCases } from "./ceph-cases.ts";
 import { queriesOf } from "./dashboards.ts";
 import { alertsOf } from "./manifests.ts";
+import { mirrorCounters } from "./mirror-counters.ts";
 import { healthChecksIn, metricsIn } from "./promql.ts";
 import { describeWithPromtool } from "./promtool.ts";
 import { constantSeries, emptyAmong, firingAmong } from "./query-tests.ts";
@@ -19,7 +20,7 @@ test("the dashboard uses only metrics that the newest Ceph has", () => {
 describe.each(["18.2.7", "20.2.4"])("with the metrics of Ceph %s", (release) => {
   const recorded = recordedScrape(`metrics-${release}`);
   const fromMgr = samplesOf(recorded);
-  const samples = [...fromMgr, ...samplesOf(recordedScrape("node-exporter")), ...samplesOf("up 1")];
+  const samples = [...fromMgr, ...samplesOf(recordedScrape("node-exporter")), ...samplesOf("up 1"), ...samplesOf(mirrorCounters)];
   const labels = new Map(samples.map((sample) => [sample.metric, [...sample.labels, ...ofTargets]]));
 
   test("alerts use only metrics that exist", () => {
@@ -32,7 +33,8 @@ describe.each(["18.2.7", "20.2.4"])("with the metrics of Ceph %s", (release) => 
     const codes = [...recorded.matchAll(/^(?:# health check |ceph_health_detail\{name=")(\w+)/gm)].map(([, code]) => code);
     const used = rules.flatMap(({ expr }) => healthChecksIn(expr));
     expect(used.length).toBeGreaterThan(30);
-    expect(used.filter((code) => !codes.includes(code))).toEqual([]);
+    const isOfLaterRelease = (code: string) => release === "18.2.7" && code.startsWith("NVMEOF_");
+    expect(used.filter((code) => !codes.includes(code) && !isOfLaterRelease(code))).toEqual([]);
   });
 
   test("the cases of the alerts use only labels that the metrics have", () => {

@@ -577,6 +577,51 @@ groups:
         annotations:
           summary: "{{ $labels.ceph_daemon }} of Ceph cluster {{ $labels.cluster }} has {{ $value }} requests that waited for more than 30 seconds"
           description: Check the disk of this daemon, the kernel log of its node, and the network. `ceph daemon NAME ops` in its Pod shows what the requests wait for.
+  - name: mirroring
+    rules:
+      - alert: CephRBDMirrorImagesNotInSync
+        expr: |-
+          group by (cluster, pool, image) (
+            ceph_rbd_mirror_snapshot_image_remote_timestamp > ceph_rbd_mirror_snapshot_image_local_timestamp
+            and changes(ceph_rbd_mirror_snapshot_image_local_timestamp[10m]) == 0
+          )
+        for: 20m
+        labels:
+          severity: critical
+          type: ceph_default
+          oid: 1.3.6.1.4.1.50495.1.2.1.10.3
+        annotations:
+          summary: The copy of image {{ $labels.pool }}/{{ $labels.image }} in Ceph cluster {{ $labels.cluster }} lacks the newest mirror snapshot
+          description: A failover would lose the writes since the last complete snapshot. `status.mirroringStatus` of the CephBlockPool counts the images with errors, and the log of the Pod with the label `app=rook-ceph-rbd-mirror` has them. Check the connection to the peer, and its bandwidth.
+      - alert: CephFilesystemMirrorSyncFailing
+        expr: sum by (cluster, source_filesystem) (increase(ceph_cephfs_mirror_peers_sync_failures[30m])) > 0
+        for: 5m
+        labels:
+          severity: warning
+          type: ceph_default
+        annotations:
+          summary: Ceph cluster {{ $labels.cluster }} fails to copy snapshots of file system {{ $labels.source_filesystem }}
+          description: The peer lacks the newest snapshots. The log of the Pod with the label `app=rook-ceph-fs-mirror` names the directory and the error.
+  - name: nvmeof
+    rules:
+      - alert: NVMeoFGatewayDown
+        expr: max by (cluster) (ceph_health_detail{name="NVMEOF_GATEWAY_DOWN"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          type: ceph_default
+        annotations:
+          summary: An NVMe-oF gateway of Ceph cluster {{ $labels.cluster }} is down
+          description: The other gateways of its group serve its namespaces. `ceph health detail` names it, and the message of the CephNVMeOFGateway says why it does not run.
+      - alert: NVMeoFSingleGateway
+        expr: max by (cluster) (ceph_health_detail{name="NVMEOF_SINGLE_GATEWAY"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          type: ceph_default
+        annotations:
+          summary: A group of NVMe-oF gateways in Ceph cluster {{ $labels.cluster }} has only one gateway
+          description: Its clients wait whenever this gateway restarts. Set `instances` of the CephNVMeOFGateway to 2 or more.
   - name: PrometheusServer
     rules:
       - alert: PrometheusJobMissing

@@ -3,8 +3,10 @@ import { nfsPool } from "../../api/ceph-nfs/ceph-nfs.ts";
 /** What a CephNFS waits for or lacks, besides its servers. */
 export type NfsFact =
   | { readonly type: "poolMissing"; readonly manager: string }
-  | { readonly type: "unserved" | "poolCreated" }
+  | { readonly type: "unserved" | "pgsMissing" | "poolCreated" }
   | { readonly type: "noModule"; readonly why: string };
+
+const ifTooSmall = `if the cluster is too small for Ceph's default size, create a CephBlockPool with name: ${nfsPool} and a size that fits`;
 
 /** The sentence for a fact. */
 export function explainNfs(fact: NfsFact): string {
@@ -14,7 +16,9 @@ export function explainNfs(fact: NfsFact): string {
     case "poolCreated":
       return `Creating pool ${nfsPool}`;
     case "unserved":
-      return `No OSD serves pool ${nfsPool}; if the cluster is too small for Ceph's default size, create a CephBlockPool with name: ${nfsPool} and a size that fits`;
+      return `No OSD serves pool ${nfsPool}; ${ifTooSmall}`;
+    case "pgsMissing":
+      return `Ceph has not created the PGs of pool ${nfsPool} yet; ${ifTooSmall}`;
     case "noModule":
       return `the commands \`ceph nfs\` need the mgr module nfs: ${fact.why}`;
   }

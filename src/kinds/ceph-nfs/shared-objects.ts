@@ -21,7 +21,6 @@ const findPool = async ({ ceph }: Act) => (await poolDetails(ceph)).find(({ pool
 export async function ensureSharedObjects({ object, namespace, now }: World, act: Act): Promise<StepOutcome<NfsReason>> {
   const { ceph, kube } = act;
   const later = recheckDelay(Date.parse(object.metadata.creationTimestamp ?? ""), now);
-  const unserved = waiting("PoolNotServed", explainNfs({ type: "unserved" }), later);
   const manager = (await kube.list(CephBlockPool, { namespace })).find((each) => poolNameOf(each) === nfsPool);
   const pool = await findPool(act);
   if (manager === undefined) {
@@ -30,14 +29,14 @@ export async function ensureSharedObjects({ object, namespace, now }: World, act
   } else if (pool === undefined)
     return waiting("PoolMissing", explainNfs({ type: "poolMissing", manager: manager.metadata.name ?? "" }), later);
   if (pool === undefined) return waiting("PoolNotServed", explainNfs({ type: "poolCreated" }), 2000);
-  if (hasFlag(pool, "creating")) return unserved;
+  if (hasFlag(pool, "creating")) return waiting("PoolNotServed", explainNfs({ type: "pgsMissing" }), later);
   try {
     await ensureNfsConfig(ceph, placeOf(object));
     // Rook keeps the settings of Kerberos in this object; here they are in each server's own file, and a server refuses them twice
     await removeNfsInclude(ceph, placeOf(object), "kerberos");
     return done;
   } catch (error) {
-    if (isCephError(error, "EAGAIN")) return unserved;
+    if (isCephError(error, "EAGAIN")) return waiting("PoolNotServed", explainNfs({ type: "unserved" }), later);
     throw error;
   }
 }

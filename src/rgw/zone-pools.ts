@@ -13,6 +13,7 @@ import { lookAtMaps } from "../pools/look-at-pool.ts";
 import { otherService } from "../pools/plan-settings.ts";
 import { poolPassOf } from "../pools/pool-pass.ts";
 import { removePool } from "../pools/remove-pool.ts";
+import { type Dependents, objectDependents } from "../reconcile/dependents.ts";
 import { olderOf } from "../reconcile/older-of.ts";
 import { blocked, done, type StepOutcome, waiting } from "../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../reconcile/pass.ts";
@@ -143,17 +144,33 @@ export async function purgeSharedPools(ceph: Ceph, zone: RgwZone): Promise<StepO
   return done;
 }
 
+/** The pools that go with the object's zone. */
+function ownPoolsOf({ metadata: { name = "" }, spec }: ZoneOwner): string[] {
+  // Ceph creates the last one on demand
+  const metadata = givenPool(spec.metadataPool) ? [...metadataPoolsOf(name), `${name}.rgw.dedup`] : [];
+  return [...metadata, ...(givenPool(spec.dataPool) ? [dataPoolOf(name)] : [])];
+}
+
+/** The other stores and zones whose `sharedPools` name a pool that `removeZonePools` would remove. */
+export async function guestsOfPools(live: KubeReader, object: ZoneOwner): Promise<Dependents[]> {
+  const { namespace, uid } = object.metadata;
+  const own = ownPoolsOf(object);
+  const isGuest = ({ metadata, spec }: ZoneOwner) =>
+    metadata.uid !== uid && namedPools(spec.sharedPools ?? {}).all.some((pool) => own.includes(pool));
+  if (own.length === 0) return [];
+  return objectDependents(
+    [...(await listed(live, CephObjectStore, namespace)), ...(await listed(live, CephObjectZone, namespace))].filter(isGuest),
+  );
+}
+
 /**
  * Removes the pools that the object's spec has created, after its zone was deleted. `.rgw.root` goes last, if no realm, zone or other object
  * needs it.
  */
 export async function removeZonePools(world: ChildWorld<ZoneOwner>, act: Act): Promise<Outcome> {
-  const { name, namespace, object } = world;
+  const { namespace, object } = world;
   const { ceph, live } = act;
-  const { spec } = object;
-  // Ceph creates the last one on demand
-  const metadata = givenPool(spec.metadataPool) ? [...metadataPoolsOf(name), `${name}.rgw.dedup`] : [];
-  const own = [...metadata, ...(givenPool(spec.dataPool) ? [dataPoolOf(name)] : [])];
+  const own = ownPoolsOf(object);
   const ofOthers = (await poolDetails(ceph)).filter(
     (pool) => otherService(pool, "rgw") !== undefined || "rbd" in pool.application_metadata,
   );

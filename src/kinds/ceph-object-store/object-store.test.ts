@@ -147,6 +147,21 @@ describe("the pools of a CephObjectStore", () => {
     expect([periods?.get("it")?.period_map.zonegroups[0]?.default_placement, pools()]).toEqual(["fast", [".rgw.root"]]);
   });
 
+  test("stay, with their store, while another store has them in sharedPools", async () => {
+    const { world, create, ready, remove, pools } = await scene();
+    const sharedPools = { metadataPoolName: "it.rgw.meta", dataPoolName: "it.rgw.buckets.data" };
+    await create("guest", { metadataPool: null, dataPool: null, sharedPools });
+    await remove();
+    expect([(await ready())?.message, (await ready("guest"))?.status, pools().length]).toEqual([
+      expect.stringContaining("guest"),
+      "True",
+      8,
+    ]);
+    await remove("guest");
+    await world.settle();
+    expect([await world.names(CephObjectStore), pools()]).toEqual([[], []]);
+  });
+
   test("that were preserved serve the same users for the next store of its name", async () => {
     const { world, create, ready, remove } = await scene({ preservePoolsOnDelete: true });
     const users = () => [...(world.ceph.state()?.realmData?.get("it")?.users.values() ?? [])];

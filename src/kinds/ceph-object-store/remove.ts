@@ -28,7 +28,7 @@ import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcom
 import type { Act } from "../../reconcile/pass.ts";
 import { committedGroupOf, followerDependents, followersOf, named, peersOfLastGateway, storesOfZone } from "../../rgw/joined-site.ts";
 import { poolOf } from "../../rgw/placements.ts";
-import { listed, purgeSharedPools, removeZonePools } from "../../rgw/zone-pools.ts";
+import { guestsOfPools, listed, purgeSharedPools, removeZonePools } from "../../rgw/zone-pools.ts";
 import { rgwType } from "./daemon-type.ts";
 import { explainStore } from "./explain.ts";
 import { attempt, servedZoneOf, type World } from "./observe.ts";
@@ -58,7 +58,7 @@ async function zoneStateOf(world: World, act: Act): Promise<ZoneState> {
   return (await isServing(pass, metadata)) ? { type: "there", site, zone } : { type: "unreadable" };
 }
 
-/** What still uses the store: its users and accounts, other zones that follow it, and its buckets unless the deletion is forced. */
+/** What still uses the store: its users and accounts, others in its pools, zones that follow it, and its buckets unless it is forced. */
 export async function storeDependents(world: World, act: Act): Promise<readonly Dependents[]> {
   const { object, namespace, name } = world;
   const { live, ceph } = act;
@@ -71,6 +71,7 @@ export async function storeDependents(world: World, act: Act): Promise<readonly 
   const objects = [
     ...dependents(CephObjectStoreUser.kind, users.map(shown)),
     ...dependents(CephObjectStoreAccount.kind, accounts.map(shown)),
+    ...(isExternal(object) || (await outlives(world, act)) ? [] : await guestsOfPools(live, object)),
   ];
   const state = isExternal(object) || isForced(object) ? undefined : await zoneStateOf(world, act);
   if (state?.type !== "there") return objects;

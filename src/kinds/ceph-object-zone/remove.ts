@@ -9,7 +9,7 @@ import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { explainMultisite } from "../../rgw/explain-multisite.ts";
 import { committedGroupOf, findSite, followerDependents, followersOf, storesOfZone } from "../../rgw/joined-site.ts";
-import { hasRootPool, purgeSharedPools, removeZonePools } from "../../rgw/zone-pools.ts";
+import { guestsOfPools, hasRootPool, purgeSharedPools, removeZonePools } from "../../rgw/zone-pools.ts";
 import { leadsRealm, nameConflict } from "./decide.ts";
 import { explainStuck, explainZone } from "./explain.ts";
 import { observeMaster, observeZone, type ZoneView } from "./observe.ts";
@@ -22,13 +22,15 @@ function keepsData({ spec }: CephObjectZone): boolean {
   return spec.preservePoolsOnDelete !== false || (sharesPools(spec) && spec.sharedPools?.preserveRadosNamespaceDataOnDelete === true);
 }
 
-/** The stores that name the zone; and, for a master zone that is to be removed, the zones that follow it. */
+/** The stores that name the zone; and, for a zone that is to be removed, others in its pools and the zones that follow it. */
 export async function zoneDependents({ object, namespace, name }: World, { live, ceph }: Act): Promise<Dependents[]> {
   const stores = objectDependents((await storesOfZone(live, namespace, name)).filter((store) => joinedZoneOf(store) !== undefined));
-  if (keepsData(object) || isForced(object)) return stores;
+  if (keepsData(object)) return stores;
+  const users = [...stores, ...(await guestsOfPools(live, object))];
+  if (isForced(object)) return users;
   const place = await findSite(live, object);
   const view = "missing" in place ? undefined : await observeZone(ceph, place.site);
-  return [...stores, ...followerDependents(view?.zone === undefined ? [] : followersOf(view.zone.id, view.group, view.period))];
+  return [...users, ...followerDependents(view?.zone === undefined ? [] : followersOf(view.zone.id, view.group, view.period))];
 }
 
 /** Takes the zone out of its realm, then removes it and, unless the spec preserves them, its pools. */

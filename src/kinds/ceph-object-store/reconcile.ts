@@ -6,7 +6,7 @@ import { Service } from "../../kube/index.ts";
 import { type DaemonsSeen, observeDaemons } from "../../reconcile/child-daemons.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { ensureDaemons } from "../../reconcile/ensure-daemons.ts";
-import { blocked, done, notYet, recheckDelay, waiting } from "../../reconcile/outcome.ts";
+import { blocked, done, doneFor, notYet, recheckDelay, waiting } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import type { StepResult, Steps } from "../../reconcile/steps.ts";
 import { findJoinedSite } from "../../rgw/joined-site.ts";
@@ -99,5 +99,6 @@ function judge(
   else if ("error" in admin) facts.push({ type: "noAdminOps", url: admin.url, words: admin.error.words });
   if (securePort && !isExternal(object) && tlsSecretOf(object) === undefined) facts.push({ type: "noCertificate" });
   if (readAffinity !== undefined && major < 20) facts.push({ type: "noReadAffinity" });
-  return { outcome: done, remarks: facts.map((fact) => explainStore(object, fact)) };
+  // no watch reports that Admin Ops answer again
+  return { outcome: admin !== undefined && "error" in admin ? doneFor(10_000) : done, remarks: facts.map((fact) => explainStore(object, fact)) };
 }

@@ -91,7 +91,7 @@ export const allowances: Readonly<Record<FaultKind, Allowance>> = {
   "watch:late": late,
   "watch:freeze": { ...late, moreDelayMs: 15_000 },
   "watch:gone": again,
-  wipeStatus: { ...again, mayMoveTimes: true, why: "the status is written anew" },
+  wipeStatus: { ...again, events: 20, mayMoveTimes: true, why: "the status of each object is written anew, and its event is repeated" },
   twoOperators: {
     requests: 400,
     "commands without effect": 100,

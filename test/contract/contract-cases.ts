@@ -1,4 +1,5 @@
 import { metadataCases } from "./cases/metadata-cases.ts";
+import { rbacCases } from "./cases/rbac-cases.ts";
 import { customCases, dataCases, jobCases, otherCases, serviceCases } from "./cases/small-cases.ts";
 import { workloadCases } from "./cases/workload-cases.ts";
 import type { ContractCase } from "./contract-case.ts";
@@ -12,4 +13,5 @@ export const contractCases: readonly ContractCase[] = [
   ...jobCases,
   ...otherCases,
   ...customCases,
+  ...rbacCases,
 ];

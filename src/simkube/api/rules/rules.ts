@@ -5,6 +5,7 @@ import type { Causes } from "./cause.ts";
 import { configMapRules, secretRules } from "./config-data.ts";
 import { metadataChangeRules, metadataRules } from "./metadata.ts";
 import { podRules } from "./pod.ts";
+import { bindingRules, roleRules } from "./rbac.ts";
 import { serviceRules } from "./service.ts";
 import { budgetRules, claimRules, eventRules, leaseRules, priorityClassRules } from "./small-kinds.ts";
 import { deploymentRules, jobRules, replicaRules } from "./workloads.ts";
@@ -52,6 +53,12 @@ function kindRules(next: never, before: never, kind: string): Causes | readonly 
       return claimRules(next, before);
     case "PriorityClass":
       return priorityClassRules(next, before);
+    case "Role":
+    case "ClusterRole":
+      return roleRules(next);
+    case "RoleBinding":
+    case "ClusterRoleBinding":
+      return bindingRules(next, before);
     default:
       return [];
   }

@@ -64,7 +64,8 @@ e2e-all: image ## runs all end-to-end tests, including test/e2e/long, and prints
 .PHONY: e2e-kernel
 e2e-kernel: image ## runs the tests of test/e2e/kernel, on a node with its own kernel: device-mapper, udev, reboots, kernel mounts; T=volumes runs one file
 	@test/cluster/kernel-node build
-	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-kernel -- $(if $(T),--testPathPatterns=e2e/kernel/$(T))
+	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
+	  --testPathIgnorePatterns=/node_modules/ --testTimeout=900000 --testPathPatterns=test/e2e/kernel/$(T)
 
 .PHONY: chaos
 chaos: ## runs real faults on the real test cluster, during a roll-out and under a client that writes; MINUTES=30, SEED=7 repeats a sequence

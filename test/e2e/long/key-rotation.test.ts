@@ -58,6 +58,35 @@ async function keysInCeph(): Promise<Map<string, string>> {
   return new Map(all.map(({ entity, key }) => [entity, key]));
 }
 
+interface Crash {
+  readonly entity_name: string;
+  /** Set if a module of the mgr has raised an exception. */
+  readonly mgr_module_caller?: string;
+}
+
+/** The Pods of daemons whose container has exited. */
+async function exited(): Promise<(string | undefined)[]> {
+  const pods = await listObjects<Pod>(namespace, "pods", "ceph_daemon_type");
+  return pods
+    .filter(({ status }) => status?.containerStatuses?.some(({ restartCount }) => restartCount > 0))
+    .map(({ metadata }) => metadata.name);
+}
+
+/** The crash reports in Ceph and on the nodes, except those that Debian's build of the mgr writes for its modules as it loads them. */
+async function crashes(): Promise<Crash[]> {
+  const reports = await ceph<Crash[]>("crash", "ls");
+  for (const node of [1, 2, 3]) {
+    const found = await testCluster.exec(
+      node,
+      "sh",
+      "-c",
+      `find /var/lib/rook/${namespace}/crash -name meta -exec sh -c 'tr -d "\\n" <$0; echo' {} ';'`,
+    );
+    reports.push(...found.split("\n").flatMap((line) => (line === "" ? [] : [JSON.parse(line) as Crash])));
+  }
+  return reports.filter(({ mgr_module_caller: caller }) => caller?.startsWith("PyModule::load") !== true);
+}
+
 async function waitForGeneration(wanted: number): Promise<void> {
   let last = "";
   await eventually(
@@ -160,6 +189,7 @@ describe("keys of a cluster that goes from Ceph 18.2 to 20.2", () => {
       });
       // the warning about crashes that are already known stays until they are archived; the toolbox needs the new key for that
       await keysInCeph();
+      expect(await crashes()).toEqual([]);
       await toolbox(["ceph", "crash", "archive-all"]);
 
       await eventually("Ceph is healthy", async () => expect(await health()).toEqual(["HEALTH_OK", []]), { seconds: 120, everyMs: 3000 });
@@ -211,13 +241,9 @@ describe("keys of a cluster that goes from Ceph 18.2 to 20.2", () => {
       await waitForGeneration(3);
 
       expect(new Set(Object.values(await restartsSince(before)))).toEqual(new Set([1]));
-      const pods = await listObjects<Pod>(namespace, "pods", "ceph_daemon_type");
-      expect(
-        pods
-          .filter(({ status }) => status?.containerStatuses?.some(({ restartCount }) => restartCount > 0))
-          .map(({ metadata }) => metadata.name),
-      ).toEqual([]);
+      expect(await exited()).toEqual([]);
       const now = await keysInCeph();
+      expect(await crashes()).toEqual([]);
       const unchanged = [...old].filter(([entity, key]) => now.get(entity) === key).map(([entity]) => entity);
       expect(unchanged.filter((entity) => !/^client\.(app|csi-|bootstrap-)/.test(entity))).toEqual([]);
     },

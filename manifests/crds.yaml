@@ -145,6 +145,7 @@ spec:
                     cephfs:
                       type: object
                       description: Settings for CephFS volumes.
+                      nullable: true
                       properties:
                         fuseMountOptions:
                           type: string

@@ -33,6 +33,8 @@ export const configFields = {
           kernelMountOptions: text("Mount options for the kernel client.").meta(acts("reset")),
         })
         .describe("Settings for CephFS volumes.")
+        // Rook's example leaves it empty, and a server-side apply keeps that null
+        .nullable()
         .optional(),
       readAffinity: z
         .object({

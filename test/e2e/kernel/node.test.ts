@@ -18,7 +18,7 @@ describe("the node with its own kernel", () => {
     [ofOsd = "", spare = ""] = await kernelNode.up("8G", "1G");
     await operator.deploy();
     const { spec, ...rest } = await cephCluster({ mons: 1, mgrs: 1, devices: { [kernelNode.name]: [ofOsd] }, config: oneCopy });
-    const cluster = { ...rest, spec: { ...spec, placement: kernelNode.placement } };
+    const cluster = { ...rest, spec: { ...spec, ...kernelNode.lightLoad, placement: kernelNode.placement } };
     await applyObjects(cluster);
     await waitForReady(600);
     await deployToolbox();

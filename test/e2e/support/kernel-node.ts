@@ -28,6 +28,9 @@ export const kernelNode = {
   /** For a CephCluster's `placement`: OSDs tolerate the node's taint, which keeps all other Pods away. */
   placement: { osd: { tolerations: [toleration] }, prepareosd: { tolerations: [toleration] } },
 
+  /** For a CephCluster's spec, to spare the node's one slow CPU: on a busy machine, a probe cannot even start there within its time. */
+  lightLoad: { crashCollector: { disable: true }, healthCheck: { livenessProbe: { osd: { disabled: true } } } },
+
   /** Joins the running test cluster, with empty disks of these sizes, and is Ready. It lacks images that were loaded before. */
   up: (...sizes: string[]): Promise<string[]> => linesOf(["up", ...sizes], 900),
 

@@ -1,3 +1,4 @@
+import { createHmac } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { adminOpsSecretOf, adminOpsUser, gatewayOf, joinedZoneOf } from "../../api/ceph-object-store/ceph-object-store.ts";
@@ -75,12 +76,11 @@ export const isByRealm = ({ value }: Pick<ConfigSetting, "value">): boolean => v
 /** Gives Ceph's dashboard a system user in the store, or removes that user if the spec disables it. */
 export async function ensureDashboardUser(
   world: World,
-  act: Act,
+  { ceph }: Act,
   { site, isMaster }: ReadySite,
   admin: AdminOps,
 ): Promise<StepOutcome<never>> {
   const { object, cluster } = world;
-  const { ceph } = act;
   const isDisabled = gatewayOf(object).dashboardEnabled === false;
   // other stores of a zone may want the user
   if (!isMaster || (isDisabled ? joinedZoneOf(object) !== undefined : !withDefaults(cluster.spec).dashboard.enabled)) return done;
@@ -89,7 +89,7 @@ export async function ensureDashboardUser(
     if (user !== undefined) await removeUser(ceph, admin.gateway, dashboardUser);
     return done;
   }
-  const keys = await dashboardKeys(ceph, act.random);
+  const keys = await dashboardKeys(ceph, admin.gateway.keys);
   if (keys === undefined || (user !== undefined && keysOf(user).some((each) => isDeepStrictEqual(each, keys)))) return done;
   // only a system user can create another one over HTTP
   const options = { uid: dashboardUser, "access-key": keys.accessKey, "secret-key": keys.secretKey };
@@ -98,13 +98,16 @@ export async function ensureDashboardUser(
   return done;
 }
 
-/** The keys in the dashboard's options, which get new ones if they have none; undefined if the dashboard has its own users. */
-async function dashboardKeys(ceph: Ceph, random: Act["random"]): Promise<S3Keys | undefined> {
+/**
+ * The keys in the dashboard's options, which get new ones if they have none; undefined if the dashboard has its own users. New ones follow
+ * from the operator's keys: with random ones, two operators would leave a second key on a system user.
+ */
+async function dashboardKeys(ceph: Ceph, { secretKey: seed }: S3Keys): Promise<S3Keys | undefined> {
   const config = (await configDump(ceph)).filter(({ section }) => section === "mgr");
   const keyOf = async (name: string, bytes: number): Promise<string> => {
     const value = config.find((each) => each.name === name)?.value;
     if (value) return value;
-    const made = Buffer.from(random(bytes)).toString("hex").toUpperCase();
+    const made = createHmac("sha256", seed).update(name).digest().toString("hex", 0, bytes).toUpperCase();
     // the mons know the option only while a mgr with the dashboard is active
     await configSet(ceph, "mgr", name, made, { force: true, isSecret: true });
     return made;

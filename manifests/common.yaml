@@ -180,6 +180,10 @@ rules:
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [create, delete, list, patch, watch]
+  # only for OSDs on encrypted volume claims
+  - apiGroups: [batch]
+    resources: [cronjobs]
+    verbs: [create, delete, get, list, patch]
   # only for the mgrs of an external cluster
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
@@ -253,6 +257,31 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: rook-ceph-purge-osd
+    namespace: rook-ceph
+---
+# For the CronJobs of security.keyRotation, which replace the passphrases of OSDs.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rook-ceph-osd-key-rotation
+  namespace: rook-ceph
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [get, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: rook-ceph-osd-key-rotation
+  namespace: rook-ceph
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: rook-ceph-osd-key-rotation
+subjects:
+  - kind: ServiceAccount
+    name: rook-ceph-osd
     namespace: rook-ceph
 ---
 # In the operator's own namespace: leader election, the operator's settings, and the objects for the CSI drivers there.

@@ -439,7 +439,7 @@ spec:
                   properties:
                     config:
                       type: object
-                      description: "OSD settings: deviceClass, crushRoot, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
+                      description: "OSD settings: deviceClass, crushRoot, initialWeight, primaryAffinity, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
                       nullable: true
                       additionalProperties:
                         type: string
@@ -458,7 +458,7 @@ spec:
                         properties:
                           config:
                             type: object
-                            description: "OSD settings: deviceClass, crushRoot, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
+                            description: "OSD settings: deviceClass, crushRoot, initialWeight, primaryAffinity, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
                             nullable: true
                             additionalProperties:
                               type: string
@@ -504,7 +504,7 @@ spec:
                       properties:
                         confirmation:
                           type: string
-                          description: Set to yes-really-migrate-osds to re-create OSDs that differ from these settings, one at a time.
+                          description: Set to yes-really-migrate-osds to re-create OSDs whose encryption differs from these settings, one at a time.
                           pattern: ^$|^yes-really-migrate-osds$
                     nearFullRatio:
                       type: number
@@ -521,7 +521,7 @@ spec:
                         properties:
                           config:
                             type: object
-                            description: "OSD settings: deviceClass, crushRoot, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
+                            description: "OSD settings: deviceClass, crushRoot, initialWeight, primaryAffinity, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
                             nullable: true
                             additionalProperties:
                               type: string
@@ -540,7 +540,7 @@ spec:
                               properties:
                                 config:
                                   type: object
-                                  description: "OSD settings: deviceClass, crushRoot, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
+                                  description: "OSD settings: deviceClass, crushRoot, initialWeight, primaryAffinity, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
                                   nullable: true
                                   additionalProperties:
                                     type: string
@@ -621,7 +621,7 @@ spec:
                         properties:
                           config:
                             type: object
-                            description: "OSD settings: deviceClass, crushRoot, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
+                            description: "OSD settings: deviceClass, crushRoot, initialWeight, primaryAffinity, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
                             nullable: true
                             additionalProperties:
                               type: string
@@ -631,7 +631,7 @@ spec:
                             minimum: 1
                           encrypted:
                             type: boolean
-                            description: Encrypt the volumes.
+                            description: Encrypt the volumes of new OSDs.
                           name:
                             type: string
                             description: Name of the set, and prefix of its volume claims' names.
@@ -1096,7 +1096,7 @@ spec:
                                       type: string
                           portable:
                             type: boolean
-                            description: Whether the OSDs may move between nodes with their volumes.
+                            description: Whether new OSDs may move between nodes with their volumes.
                           preparePlacement:
                             type: object
                             description: Scheduling constraints of the Jobs that prepare the OSDs. Defaults to placement.
@@ -1602,7 +1602,7 @@ spec:
                             description: Tune the OSDs for fast volumes.
                           volumeClaimTemplates:
                             type: array
-                            description: "Volume claim templates for each OSD: data, and optionally metadata and wal."
+                            description: "Volume claim templates for each OSD: data, and optionally metadata and wal. A larger size also applies to existing claims."
                             items:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -1612,7 +1612,7 @@ spec:
                       properties:
                         type:
                           type: string
-                          description: Store type of the OSDs. Defaults to bluestore.
+                          description: Store type of the OSDs. Ceph's releases have only bluestore.
                           enum:
                             - bluestore
                             - bluestore-rdr
@@ -2156,7 +2156,7 @@ spec:
                                 - aes256k
                     keyRotation:
                       type: object
-                      description: Rotation of the keys of encrypted OSDs.
+                      description: Rotation of the keys of encrypted OSDs on volume claims.
                       nullable: true
                       properties:
                         enabled:
@@ -2168,7 +2168,7 @@ spec:
                           description: Cron schedule of the rotation. Defaults to @weekly.
                     kms:
                       type: object
-                      description: The key management service (KMS) that stores the keys of encrypted OSDs.
+                      description: The key management service (KMS) that stores the keys of encrypted OSDs on volume claims.
                       nullable: true
                       properties:
                         connectionDetails:

@@ -65,6 +65,10 @@ rules:
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [create, delete, list, patch, watch]
+  # only for OSDs on encrypted volume claims
+  - apiGroups: [batch]
+    resources: [cronjobs]
+    verbs: [create, delete, get, list, patch]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [create, delete, get, list, patch]
@@ -138,6 +142,31 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: rook-ceph-purge-osd
+    namespace: rook-ceph-second
+---
+# For the CronJobs of security.keyRotation, which replace the passphrases of OSDs.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rook-ceph-osd-key-rotation
+  namespace: rook-ceph-second
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [get, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: rook-ceph-osd-key-rotation
+  namespace: rook-ceph-second
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: rook-ceph-osd-key-rotation
+subjects:
+  - kind: ServiceAccount
+    name: rook-ceph-osd
     namespace: rook-ceph-second
 ---
 apiVersion: ceph.rook.io/v1

@@ -28,6 +28,7 @@ const rights: readonly Right[] = [
   { apiGroups: [""], resources: ["events"], verbs: ["create", "get", "list", "patch"] },
   { apiGroups: ["apps"], resources: ["deployments"], verbs: all },
   { apiGroups: ["batch"], resources: ["jobs"], verbs: ["create", "delete", "list", "patch", "watch"] },
+  { apiGroups: ["batch"], resources: ["cronjobs"], verbs: ["create", "delete", "get", "list", "patch"] },
   { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["create", "delete", "get", "list", "patch"] },
   { apiGroups: ["policy"], resources: ["poddisruptionbudgets"], verbs: all },
   { apiGroups: ["monitoring.coreos.com"], resources: ["servicemonitors"], verbs: ["create", "delete", "get", "list", "patch"] },
@@ -40,6 +41,9 @@ const rights: readonly Right[] = [
 
 /** The permissions of a Job that removes OSDs. */
 const purgeRights: readonly Right[] = [{ apiGroups: ["apps"], resources: ["deployments"], verbs: ["delete"] }];
+
+/** The permissions of the CronJobs that replace passphrases. No other Pod of their service account gets a token for the API server. */
+const rotationRights: readonly Right[] = [{ apiGroups: [""], resources: ["secrets"], verbs: ["get", "patch"] }];
 
 /** The service account of the Job that removes OSDs (manifests/osd-purge.yaml), and the name of its Role. */
 const purge = "rook-ceph-purge-osd";
@@ -57,6 +61,12 @@ export function namespaceObjects(namespace: string, operatorNamespace: string): 
     ...accountsOfPods,
     ...roleWithBinding({ namespace, name: roleName, rules: rights, account: { name: "rook-ceph-system", namespace: operatorNamespace } }),
     ...roleWithBinding({ namespace, name: purge, rules: purgeRights, account: { name: purge, namespace } }),
+    ...roleWithBinding({
+      namespace,
+      name: "rook-ceph-osd-key-rotation",
+      rules: rotationRights,
+      account: { name: "rook-ceph-osd", namespace },
+    }),
   ];
 }
 

@@ -2,7 +2,7 @@ import { type Deployment, isOfPredecessor } from "../kube/index.ts";
 import { applier } from "./names.ts";
 
 /** What a daemon of Rook has that this operator cannot give it. */
-export type UnsupportedStorage = "claim" | "encryption" | "separateDevice" | "lvm";
+export type UnsupportedStorage = "lvmOnClaim" | "keyStore" | "rawCompanions";
 
 /** A daemon that would lose access to its data if this operator replaced its Deployment. */
 export type UnsupportedDaemon = {
@@ -53,13 +53,14 @@ function storageOf({ metadata: { labels }, spec }: Deployment): UnsupportedStora
     variables.some((variable) => variable.name === name && isSo(variable.value ?? ""));
   const isTrue = (value: string) => value === "true";
   const isSet = (value: string) => value !== "";
-  if (has("ROOK_PVC_BACKED_OSD", isTrue) || labels?.["ceph.rook.io/pvc"] !== undefined) return "claim";
-  // older Deployments lack the label
-  const isOpened = has("ROOK_BLOCK_PATH", (path) => path.includes("-dmcrypt"));
-  if (labels?.["encrypted"] === "true" || has("ROOK_ENCRYPTED_DEVICE", isTrue) || isOpened) return "encryption";
-  if (has("ROOK_METADATA_DEVICE", isSet) || has("ROOK_WAL_DEVICE", isSet)) return "separateDevice";
   // the oldest OSDs have no mode, and are on LVM volumes
-  return has("ROOK_CV_MODE", (value) => value === "lvm") || !has("ROOK_CV_MODE", isSet) ? "lvm" : undefined;
+  const isRaw = has("ROOK_CV_MODE", (value) => value === "raw");
+  if (has("ROOK_PVC_BACKED_OSD", isTrue) || labels?.["ceph.rook.io/pvc"] !== undefined) {
+    if (!isRaw) return "lvmOnClaim";
+    return has("KMS_PROVIDER", (value) => isSet(value) && value !== "vault" && value !== "kubernetes") ? "keyStore" : undefined;
+  }
+  const isOpened = has("ROOK_BLOCK_PATH", (path) => path.includes("-dmcrypt"));
+  return isRaw && (isOpened || has("ROOK_METADATA_DEVICE", isSet) || has("ROOK_WAL_DEVICE", isSet)) ? "rawCompanions" : undefined;
 }
 
 /** The label that pins the daemon to its node, if that is not the hostname. A mon on a volume claim needs no node. */

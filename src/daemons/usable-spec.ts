@@ -20,6 +20,8 @@ function without({ field, scope }: ClusterProblem, spec: CephClusterSpec, deploy
     case "cluster":
     case "creation":
     case "memoryRequest":
+    // `weightingOf` ignores it
+    case "osdWeighting":
     // `stretchOf` ignores zones that describe no stretch cluster
     case "stretch":
     // the step that sets them compares them with Ceph's
@@ -58,11 +60,14 @@ function withField<T extends object>(object: T, path: string, value: unknown): T
   return (changed === undefined ? others : { ...others, [key]: changed }) as T;
 }
 
-/** The spec selects no device, and changes no device class. With `rootOf`, it has the CRUSH root of the OSDs among these Deployments. */
+/** The spec selects no device, and changes no existing OSD. With `rootOf`, it has the CRUSH root of the OSDs among these Deployments. */
 function withoutNewOsds(spec: CephClusterSpec, rootOf: readonly Deployment[] | undefined): CephClusterSpec {
   const nothing = { useAllDevices: false, deviceFilter: "", devicePathFilter: "", devices: [] };
   const nodes = (spec.storage?.nodes ?? []).filter(({ name }) => name).map((node) => ({ ...node, ...nothing }));
-  const held = { ...spec, storage: { ...spec.storage, ...nothing, nodes, allowDeviceClassUpdate: false } };
+  // their OSDs keep their placement
+  const storageClassDeviceSets = (spec.storage?.storageClassDeviceSets ?? []).map((set) => ({ ...set, count: 0 }));
+  const unchanged = { allowDeviceClassUpdate: false, migration: {}, store: {} };
+  const held = { ...spec, storage: { ...spec.storage, ...nothing, ...unchanged, nodes, storageClassDeviceSets } };
   if (rootOf === undefined) return held;
   const roots = osdsIn(rootOf).map((osd) => flagOf(osd, "--crush-location=root=")?.split(" ")[0]);
   return withField(held, "storage.config.crushRoot", mostCommon(roots));

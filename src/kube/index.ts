@@ -30,6 +30,7 @@ export {
   type Affinity,
   ConfigMap,
   type Container,
+  CronJob,
   CustomResourceDefinition,
   Deployment,
   EndpointSlice,

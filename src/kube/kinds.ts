@@ -22,6 +22,7 @@ export type Service = Typed<k8s.V1Service>;
 export type EndpointSlice = Typed<k8s.V1EndpointSlice>;
 export type Deployment = Typed<k8s.V1Deployment>;
 export type ReplicaSet = Typed<k8s.V1ReplicaSet>;
+export type CronJob = Typed<k8s.V1CronJob>;
 export type Job = Typed<k8s.V1Job>;
 export type PersistentVolume = Typed<k8s.V1PersistentVolume>;
 export type PersistentVolumeClaim = Typed<k8s.V1PersistentVolumeClaim>;
@@ -60,6 +61,13 @@ export const Deployment = defineKind<Deployment>({
   keepsManagers: true,
 });
 export const ReplicaSet = defineKind<ReplicaSet>({ apiVersion: "apps/v1", kind: "ReplicaSet", plural: "replicasets", namespaced: true });
+export const CronJob = defineKind<CronJob>({
+  apiVersion: "batch/v1",
+  kind: "CronJob",
+  plural: "cronjobs",
+  namespaced: true,
+  keepsManagers: true,
+});
 export const Job = defineKind<Job>({ apiVersion: "batch/v1", kind: "Job", plural: "jobs", namespaced: true, keepsManagers: true });
 export const PersistentVolume = defineKind<PersistentVolume>({
   apiVersion: "v1",

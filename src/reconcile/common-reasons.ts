@@ -23,7 +23,7 @@ export const commonReasons = {
   },
   DaemonsNotSupported: {
     meaning:
-      "Rook created daemons of the CephCluster that this operator cannot run yet (OSDs on volume claims, encrypted, with a metadata device or on LVM volumes; daemons placed by a custom hostname label, or on the host network against the spec), or a Rook older than 1.20 runs the CSI drivers; the operator changes nothing in the cluster, and all daemons keep running",
+      "Rook created daemons of the CephCluster that this operator cannot run yet (OSDs on LVM volumes inside volume claims, or with a KMS other than Vault; daemons placed by a custom hostname label, or on the host network against the spec), or a Rook older than 1.20 runs the CSI drivers; the operator changes nothing in the cluster, and all daemons keep running",
     helps: "follow the message of the CephCluster, or install Rook's operator again ([moving from Rook](../moving-from-rook.md#go-back))",
   },
   CephUnreachable: {

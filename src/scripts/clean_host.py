@@ -10,6 +10,9 @@ import glob, json, os, re, shutil, sys
 from concurrent.futures import ThreadPoolExecutor
 
 from .devices import ANSWER, MiB, Refused, Unreadable, WANTED, at_once, coded, devices, hold, label, log, own_uuids, read, run, wipe
+from .luks import below, close, opened
+from .lvm import Lvm
+from .lvm_osds import own_volumes
 from .partitions import divider_of, partitions_of, remove_table
 
 DATA = "/data-dir"
@@ -77,11 +80,11 @@ def clean(device, uuids):
         finally:
             os.close(handle)
         log("wiped", device.path)
-        # a volume that ceph-volume created; any other belongs to the node
-        if device.kind() == "lvm" and re.search(r"/ceph--.*-osd--", device.shown):
-            zapped = run("ceph-volume", "lvm", "zap", "--destroy", device.path)
-            if zapped.returncode != 0:
-                return coded("lvmStays", device=device.path, words=(zapped.stderr.strip().splitlines() or [""])[-1])
+        # the view of an encrypted volume claim would keep its volume on the node
+        lower = below(device) if device.shown.endswith("-dmcrypt") else None
+        if lower:
+            close(device)
+            wipe(lower)
         return None
     except (Refused, OSError) as error:
         return failure_of(device, error)
@@ -123,6 +126,39 @@ def divided_disks():
     disks = [disk for disk, is_divided in zip(present, at_once(is_divided_by_us, present)) if is_divided]
     on_each(disks, partitions_of)
     return disks
+
+
+def clean_volumes():
+    """Removes the logical volumes of OSDs, and the groups that were created for them. Returns what it wiped."""
+    lvm, wiped = Lvm(), []
+    unread.update({device.path: "unreadable" for device in lvm.members if lvm.failure})
+    try:
+        for volume in own_volumes(lvm):
+            path = volume.path
+            if WANTED["method"] == "complete":
+                overwrite(lvm.activate(volume))
+            # afterwards only this tag says whose group it is
+            if volume.is_cephs() and "cluster_fsid" not in volume.group.tags:
+                lvm.change("vgchange", "--addtag", "ceph.cluster_fsid=" + WANTED["fsid"], volume.group.name)
+            lvm.remove(volume)
+            wiped += [] if volume.is_cephs() else [path]
+        for group in [group for group in lvm.groups if group.tags.get("cluster_fsid") == WANTED["fsid"]]:
+            path = group.name
+            wiped += [device.path for device in lvm.remove_group(group)]
+    except (Refused, OSError) as error:
+        fail(coded("lvmStays", device=path, words=getattr(error, "strerror", None) or " ".join(error.args)))
+    return wiped
+
+
+def overwrite(device):
+    view = opened(device)
+    if view:
+        close(view)
+    handle = hold(device)
+    try:
+        sanitize(device, handle)
+    finally:
+        os.close(handle)
 
 
 def clean_devices():
@@ -212,6 +248,7 @@ def clean_folders():
 def main():
     if not mon_key:
         fail(coded("keyUnknown"))
+    volumes = clean_volumes()
     disks = divided_disks()
     wiped, failures = clean_devices()
     if failures:
@@ -222,7 +259,7 @@ def main():
         removed, kept = clean_folders()
     except OSError as e:
         fail(coded("folderStays", path=str(e.filename).replace(DATA, WANTED["dataDir"], 1), words=e.strerror))
-    text = json.dumps({"wiped": wiped + emptied, "removed": removed, "kept": sorted(unread.items()) + divided + kept}, separators=(",", ":"))
+    text = json.dumps({"wiped": volumes + wiped + emptied, "removed": removed, "kept": sorted(unread.items()) + divided + kept}, separators=(",", ":"))
     log(text)
     with open(ANSWER, "w") as f:
         f.write(text if len(text) <= 4000 else json.dumps({"wiped": [], "removed": [], "kept": []}))

@@ -55,6 +55,10 @@ def compare(cluster):
     device, own = find()
     if device is None:
         return "absent"
+    return repair(cluster, device, own)
+
+
+def repair(cluster, device, own):
     has = own.get("osd_key")
     found = ask(cluster, "auth get", entity=OSD)
     if found and found[0]["key"] == has:

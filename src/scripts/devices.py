@@ -6,6 +6,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 WANTED = json.loads(os.environ["WANTED"])
 LABEL = b"bluestore block device"
+# starts a disk whose OSD was replaced or removed on request, or it would become the new disk at once
+RETIRED = "retired ceph osd."
 ANSWER = "/tmp/termination-log"
 # the node's own folders; tests use others
 DEV, SYS, UDEV = "/dev", "/sys", "/run/udev"
@@ -227,6 +229,32 @@ def missed_signature(path: str):
     if kinds and kinds[0] != "ceph_bluestore":
         return "udevSignature", kinds[0]
     return None
+
+
+def signature(path):
+    """What libblkid or udev finds on the device: a code and its argument, or None. Distinguishes an empty device from a failed probe."""
+    probe = run("blkid", "--probe", "--output", "export", path, seconds=PATIENCE)
+    if probe.returncode == 2:
+        return missed_signature(path)
+    if probe.returncode != 0 and not probe.stdout:
+        return "ambivalent", probe.stderr.strip() or "ambivalent result"
+    values = dict(line.split("=", 1) for line in probe.stdout.splitlines() if "=" in line)
+    if "TYPE" in values:
+        kind = values["TYPE"]
+        if values.get("USAGE") == "filesystem":
+            return "fileSystem", kind
+        return "signature", kind
+    if "PTTYPE" in values:
+        return "partitionTable", values["PTTYPE"]
+    # the partition itself does not contain its entry in the partition table
+    others = [name for name in sorted(values) if name != "DEVNAME" and not name.startswith("PART_ENTRY_")]
+    return ("signatureFields", ", ".join(others)) if others else missed_signature(path)
+
+
+def retired_id(path):
+    """The id of the OSD that the operator has removed from this device, as text; None without that mark."""
+    mark = re.match(RETIRED + r"(\d+)\n", run("head", "-c", "64", path, seconds=PATIENCE).stdout)
+    return mark and mark.group(1)
 
 
 def labels(found, unread=None):

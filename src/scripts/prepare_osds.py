@@ -3,34 +3,28 @@
 # Environment: WANTED (JSON, see prepare-job.ts), CEPH_ARGS and /etc/ceph.
 # Answer (termination message, compact JSON): {"osds": [[id, uuid, device, class]], "refused": [[device, code, arguments…]], "more": N} with
 # one entry for every OSD of this cluster on this node, new or old. The uuid is shortened to its beginning, which is enough to distinguish
-# the OSD from another one that had its id. If space is short, the answer omits device and class, and only counts refused devices. If Ceph
-# does not answer: a code and its facts (see explain-exit.ts).
+# the OSD from another one that had its id. If space is short, the answer omits device and class, and only counts refused devices. OSDs on
+# logical volumes are also in "lvm": {id: [isEncrypted, group?, volume?]}. If Ceph does not answer: a code and its facts (see explain-exit.ts).
 #
 # The script writes to a device only if it is empty: without a signature, partition table, partition, holder or mount. It holds the device
 # exclusively (O_EXCL) while it inspects it and creates the OSD, so that no other process can start to use it in between. The only exception
 # is another cluster's OSD if the spec allows to wipe it.
-import base64, errno, glob, json, os, re, shutil, struct, time
+import glob, os, re
 
 from .devices import (
-    ANSWER, COPIES, DEV, Device, GiB, LABEL, PATIENCE, Refused, WANTED, at_once, ceph_json, coded, device_at, devices, entries, erase, hold,
-    label, labels, last_error, log, missed_signature, own_uuids, read, run, wipe,
+    COPIES, DEV, Device, GiB, LABEL, PATIENCE, Refused, WANTED, at_once, device_at, devices, entries, erase, hold, label, labels, log,
+    own_uuids, read, retired_id, run, signature, wipe,
+)
+from .lvm import Lvm
+from .lvm_osds import add_osds, clear_unfinished, finished_osds, missing_osds, remove_foreign
+from .new_osd import (
+    CLAIM_MARK, Cluster, answer, answering, attempt, begin, create_store, fitted, has_run, make_key, new_osd, secrets_of,
 )
 from .partitions import (
     MINIMUM, divider_of, is_part_of, is_whole_disk, partitions_of, possible_labels, remove_table, share_of, wait_for_udev, write_table,
 )
 
-SECONDS = 1500  # after 1,800 s, which include pulling the image, Kubernetes ends the Job (see prepare-job.ts), and its findings are lost
-LEAST_SECONDS = 60  # with less time left, the script starts nothing on another device
-MKFS_SECONDS = 600
 ONLY_BY_NAME = ("loop", "lvm")  # the operator uses these only if devices names them
-ROOM = 4000  # bytes; the kubelet truncates an answer after 4,096 bytes
-
-clock = time.monotonic
-STARTED = clock()
-
-
-def seconds_left():
-    return STARTED + SECONDS - clock()
 
 
 class Foreign(Refused):
@@ -39,10 +33,6 @@ class Foreign(Refused):
     def __init__(self, fsid):
         super().__init__("foreign", fsid)
         self.fsid = fsid
-
-
-class Unreachable(Exception):
-    """Ceph does not answer: this is not the device's fault."""
 
 
 def named(entry):
@@ -66,26 +56,6 @@ def mounts():
     return found
 
 
-def signature(path):
-    """What libblkid or udev finds on the device: a code and its argument, or None. Distinguishes an empty device from a failed probe."""
-    probe = run("blkid", "--probe", "--output", "export", path, seconds=PATIENCE)
-    if probe.returncode == 2:
-        return missed_signature(path)
-    if probe.returncode != 0 and not probe.stdout:
-        return "ambivalent", probe.stderr.strip() or "ambivalent result"
-    values = dict(line.split("=", 1) for line in probe.stdout.splitlines() if "=" in line)
-    if "TYPE" in values:
-        kind = values["TYPE"]
-        if values.get("USAGE") == "filesystem":
-            return "fileSystem", kind
-        return "signature", kind
-    if "PTTYPE" in values:
-        return "partitionTable", values["PTTYPE"]
-    # the partition itself does not contain its entry in the partition table
-    others = [name for name in sorted(values) if name != "DEVNAME" and not name.startswith("PART_ENTRY_")]
-    return ("signatureFields", ", ".join(others)) if others else missed_signature(path)
-
-
 def held_by(device):
     """A code and its argument for a device that other devices use, or None."""
     holders = device.holders()
@@ -104,7 +74,7 @@ def check_table(partition):
         raise Refused("stray", disk, found[1] if found else "nothing")
 
 
-def inspect(device, mounted, asked_by_name):
+def inspect(device, mounted, asked_by_name, least=MINIMUM):
     """Returns the label of an OSD of this cluster, or None for an empty device; raises Refused."""
     kind = device.kind()
     if device.is_served():
@@ -116,6 +86,8 @@ def inspect(device, mounted, asked_by_name):
     own = label(device.path)
     if own is not None:
         if own.get("ceph_fsid") == WANTED["fsid"]:
+            if own.get("osdspec_affinity") == CLAIM_MARK:
+                raise Refused("ofClaim", own.get("whoami", ""))
             return own
         if own.get("ceph_fsid"):
             raise Foreign(own["ceph_fsid"])
@@ -139,11 +111,14 @@ def inspect(device, mounted, asked_by_name):
     found = signature(device.path)
     if found:
         raise Refused(*found)
+    retired = retired_id(device.path)
+    if retired:
+        raise Refused("retired", retired)
     if device.is_partition():
         check_table(device)
     if read(device.sys + "/ro") == "1":
         raise Refused("readOnly")
-    if device.size() < MINIMUM:
+    if device.size() < least:
         raise Refused("tooSmall", "%.1f" % (device.size() / 1024 ** 3))
     return None
 
@@ -169,7 +144,7 @@ def has_remains(device, cluster, taken):
     uuids = label_uuids(device)
     for osd in cluster.command("osd dump")["osds"] if uuids else []:
         # an OSD that was never up has no data
-        if osd["uuid"] in uuids and osd.get("up_from", 0) > 0 and not is_elsewhere(osd, device, taken):
+        if osd["uuid"] in uuids and has_run(osd) and not is_elsewhere(osd, device, taken):
             # earlier releases gave a new disk the uuid of the one that had its name before: the OSD may not need this one
             if osd["uuid"] in taken or (osd["up"] and not is_in_use(device)):
                 raise Refused("otherDisk", str(osd["osd"]))
@@ -195,7 +170,7 @@ def is_elsewhere(osd, device, taken):
 
 def may_wipe(fsid):
     keep = WANTED.get("wipeOthersBut")
-    return keep is not None and not WANTED.get("findOnly") and fsid not in keep
+    return keep is not None and fsid not in keep
 
 
 def make_room(device, foreign, asked_by_name):
@@ -273,139 +248,13 @@ def selected():
     return found
 
 
-class Cluster:
-    """The mon commands that this script needs, through librados: starting the ceph CLI takes 0.2 s each time."""
-
-    def __init__(self):
-        import rados
-        conf = {"keyring": "/etc/ceph/admin-keyring-store/keyring", "rados_mon_op_timeout": "60"}
-        self.rados = rados.Rados(name="client.admin", conffile="/etc/ceph/ceph.conf", conf=conf)
-        self.rados.connect(timeout=60)
-
-    def command(self, prefix, data=b"", **arguments):
-        code, out, words = self.rados.mon_command(json.dumps(dict(arguments, prefix=prefix, format="json")), data)
-        if abs(code) == errno.ETIMEDOUT:
-            raise Unreachable(coded("cephSilent", command=prefix))
-        if code:
-            raise Refused("cephRefused", prefix, errno.errorcode.get(abs(code), str(code)), words)
-        return ceph_json(out) if out else None
-
-
-def make_key():
-    kind, length = {"aes": (1, 16), "aes256k": (2, 32)}[WANTED["keyType"]]
-    return base64.b64encode(struct.pack("<HIIH", kind, int(time.time()), 0, length) + os.urandom(length)).decode()
-
-
-def begin(device, cluster, taken):
-    """
-    Returns the uuid of the new OSD on a device, and the ids that Ceph has given to others. Releases the ids of attempts on this device that
-    were interrupted after Ceph assigned the id and before the OSD ever ran.
-    """
-    osds = cluster.command("osd dump")["osds"]
-    own = [value for value in own_uuids(device) if value not in taken]
-    begun = [osd for osd in osds if osd["uuid"] in own and osd.get("up_from", 0) == 0]
-    for osd in begun:
-        cluster.command("osd purge-new", id=osd["osd"], yes_i_really_mean_it=True)
-    others = [osd for osd in osds if osd not in begun]
-    free = set(own).difference(osd["uuid"] for osd in others)
-    if not free:
-        raise RuntimeError("no free uuid for %s" % device.path)
-    return min(free, key=own.index), {osd["osd"] for osd in others}
-
-
-def new_osd(cluster, ids, uuid, secrets):
-    """
-    Returns the id that Ceph assigns to the OSD. Ceph assigns the lowest free id, but refuses if the user of an incompletely removed OSD
-    still has it. Then the script requests the next id, as it does if another node's Job was faster. `ids` are in use: also those of
-    destroyed OSDs, which wait for their new disks.
-    """
-    taken, asked = set(ids), {}
-    for _ in range(100):
-        try:
-            return cluster.command("osd new", json.dumps(secrets).encode(), uuid=uuid, **asked)["osdid"]
-        except Refused as why:
-            number = re.search(r"\b(?:entity osd\.|id )(\d+) (?:exists|already in use)\b", why.answer[-1])
-            if number is None:
-                raise
-            log("Ceph refuses osd new:", why.answer[-1])
-            taken.add(int(number.group(1)))
-            asked = {"id": next(number for number in range(len(taken) + 1) if number not in taken)}
-    raise Refused("unmade", "Ceph still has the users of more than 100 removed OSDs")
-
-
-def mkfs_seconds():
-    return int(max(LEAST_SECONDS, min(MKFS_SECONDS, seconds_left())))
-
-
-def mkfs(number: int, uuid: str, data: str, key: str) -> None:
-    """
-    Creates the OSD's store. ceph-osd asks the mons for its options, because some cannot be changed later. They and ceph.conf override
-    `mkfsDefaults`. Raises Refused.
-    """
-    defaults = ["--default-%s=%s" % option for option in WANTED.get("mkfsDefaults", {}).items()]
-    command = ["ceph-osd", "--mkfs", "-i", str(number), "--osd-uuid", uuid, "--osd-data", data, "--osd-objectstore", "bluestore", *defaults,
-               "--fsid", WANTED["fsid"], "--keyring", data + "/keyring", "--keyfile", "-", "--setuser", "ceph", "--setgroup", "ceph"]
-    seconds = mkfs_seconds()
-    try:
-        made = run(*command, input=key, seconds=seconds)
-    except Refused:
-        raise Refused("mkfsSilent", str(seconds))
-    if made.returncode != 0:
-        log(made.stdout, made.stderr)
-        raise Refused("mkfsFailed", str(made.returncode), last_error(made.stderr))
-
-
 def make(device, entry, cluster, taken):
-    value, ids = begin(device, cluster, taken)
-    key = make_key()
-    secrets = {"cephx_secret": key}
-    device_class = entry.get("deviceClass") or WANTED.get("deviceClass")
-    if device_class:
-        secrets["crush_device_class"] = device_class
-    number = new_osd(cluster, ids, value, secrets)
+    value, ids = begin(own_uuids(device), cluster, taken)
+    key, device_class = make_key(), entry.get("deviceClass") or WANTED.get("deviceClass")
+    number = new_osd(cluster, ids, value, secrets_of(key, device_class))
     log("creating osd.%d on %s (uuid %s)" % (number, device.path, value))
-    data = "/var/lib/ceph/osd/ceph-%d" % number
-    shutil.rmtree(data, ignore_errors=True)
-    os.makedirs(data)
-    shutil.chown("/var/lib/ceph/osd", "ceph", "ceph")
-    shutil.chown(data, "ceph", "ceph")
-    os.symlink(device.path, data + "/block")
-    shutil.chown(device.path, "ceph", "ceph")
-    with open(data + "/keyring", "w") as f:
-        os.fchmod(f.fileno(), 0o600)
-        f.write("[osd.%d]\n\tkey = %s\n" % (number, key))
-    shutil.chown(data + "/keyring", "ceph", "ceph")
-    mkfs(number, value, data, key)
+    create_store(number, value, key, {"block": device})
     return [number, value, device.shown, device_class or ""]
-
-
-def told(osds, refused, more):
-    return json.dumps({"osds": [[o[0], o[1][:6]] + [word for word in o[2:] if word] for o in osds], "refused": refused, "more": more}, separators=(",", ":"))
-
-
-def fitted(osds, refused):
-    """
-    Shortens the answer to the available space. It always contains what the operator needs: the id and the beginning of the uuid of each
-    OSD. First long reasons are shortened, then all but a few refused devices are only counted. Finally the devices of OSDs are omitted,
-    because OSDs also find them by their labels.
-    """
-    more = 0
-    if len(told(osds, refused, more)) > ROOM:
-        refused = [[words if len(words) <= 100 else words[:97] + "..." for words in each] for each in refused]
-    for few in (5, 0):
-        while len(told(osds, refused, more)) > ROOM and len(refused) > few:
-            refused, more = refused[:-1], more + 1
-        for index in reversed(range(len(osds))):
-            if len(told(osds, refused, more)) <= ROOM:
-                break
-            osds = osds[:index] + [osds[index][:2]] + osds[index + 1:]
-    return told(osds, refused, more)
-
-
-def answer(text):
-    log(text)
-    with open(ANSWER, "w") as f:
-        f.write(text)
 
 
 class Findings:
@@ -415,6 +264,8 @@ class Findings:
         self.osds, self.refused, self.names, self.disks = [], [], set(), {}
         # why the labels of devices could not be read, by their kernel names
         self.unread = {}
+        # for OSDs on logical volumes, by id: whether they are encrypted, and where their volume is
+        self.volumes = {}
 
     def add(self, device, osd, why=None):
         """Adds the OSD on a device, or why the device is refused. `device` is a name if there is no such device."""
@@ -427,6 +278,10 @@ class Findings:
         self.disks.setdefault(osd[1], set()).add(device.serial())
         if all(osd[1] != other[1] for other in self.osds):
             self.osds.append(osd)
+
+    def add_on_volume(self, device, osd):
+        self.add(device, [osd.id, osd.uuid, device.shown, osd.device_class])
+        self.volumes[osd.id] = osd.told()
 
     def add_unread(self, device: Device, why: list) -> None:
         self.unread[device.name] = "no answer within %s s" % why[-1] if why[0] == "silent" else why[-1]
@@ -455,23 +310,6 @@ class Findings:
     def is_below(self, folder):
         over = entries(folder + "/holders")
         return any(name in self.names or self.is_below(os.path.realpath("%s/holders/%s" % (folder, name))) for name in over)
-
-
-def attempt(code, work):
-    """
-    Runs work on one device; returns its result, or why it failed: a code with its arguments, by default this code. So an error of one
-    device does not affect the others.
-    """
-    try:
-        if seconds_left() < LEAST_SECONDS:
-            raise Refused("unreached")
-        return work(), None
-    except Refused as why:
-        return None, why.answer
-    except Unreachable:
-        raise
-    except Exception as e:
-        return None, [code, str(e)]
 
 
 def osd_on(device, own):
@@ -516,19 +354,33 @@ def examine_all(chosen, by_name):
     return found
 
 
+def count_of(entry):
+    return int(entry.get("osdsPerDevice") or WANTED.get("osdsPerDevice", 1))
+
+
+def layout_of(entry):
+    """The encryption and the metadata device of new OSDs on a device; empty for OSDs that need no LVM."""
+    return (entry if WANTED["devices"] else WANTED).get("layout", {})
+
+
+def metadata_device_of(entry):
+    name = layout_of(entry).get("metadataDevice")
+    return named({"name": name}) if name else None
+
+
 def osds_for(device, entry):
     """The number of OSDs that an empty device gets. Raises Refused if it cannot have as many as the spec asks for."""
-    count = int(entry.get("osdsPerDevice") or WANTED.get("osdsPerDevice", 1))
+    count = count_of(entry)
     if count == 1 or any(is_part_of(device, disk) and divider_of(disk) == WANTED["fsid"] for disk in devices()):
         return 1
-    if not is_whole_disk(device):
+    if not is_whole_disk(device) and not (layout_of(entry) and device.kind() != "lvm"):
         raise Refused("indivisible", str(count))
     if share_of(device, count) < MINIMUM:
         raise Refused("tooSmallToDivide", "%.1f" % (device.size() / GiB), str(count))
     return count
 
 
-def use(device, entry, by_name, cluster, findings):
+def use(device, entry, by_name, cluster, findings, volumes):
     """Creates the OSDs of an empty device, and adds them to the findings, or why the device is refused."""
     def work():
         findings.check_disk_of(device)
@@ -543,18 +395,21 @@ def use(device, entry, by_name, cluster, findings):
                 for start in possible_labels(device):
                     erase(device, start, start + 4096)
                 wipe(device)
-            if count > 1 and not osd:
+            if count > 1 and not osd and not layout_of(entry):
                 log("dividing", device.path, "into", count, "partitions")
                 write_table(device, count)
         finally:
             # mkfs opens the device exclusively itself: release it only now
             os.close(handle)
+        if layout_of(entry) and not osd:
+            volumes.use(device, entry, count, cluster)
+            return
         if osd or count == 1:
             findings.add(device, osd or make(device, entry, cluster, findings.disks))
             return
         wait_for_udev()
         for partition in partitions_of(device):
-            use(partition, entry, by_name, cluster, findings)
+            use(partition, entry, by_name, cluster, findings, volumes)
 
     _, why = attempt("unmade", work)
     if why:
@@ -567,43 +422,119 @@ def new_ones_first(empty, cluster):
     others would never have their turn.
     """
     dump, _ = attempt("unmade", lambda: cluster.command("osd dump"))
-    begun = {o["uuid"] for o in (dump or {"osds": []})["osds"] if o.get("up_from", 0) == 0}
+    begun = {o["uuid"] for o in (dump or {"osds": []})["osds"] if not has_run(o)}
     return sorted(empty, key=lambda each: not begun.isdisjoint(own_uuids(each[0])))
+
+
+class Volumes:
+    """The selected devices that belong to LVM, or will."""
+
+    def __init__(self, pairs, findings):
+        self.lvm, self.findings = Lvm(), findings
+        self.pairs = [(device, entry) for device, entry in pairs if not isinstance(device, str)]
+        self.metadata = {device.number: device for device in (metadata_device_of(entry) for _, entry in self.pairs) if device}
+        # the devices with room for OSDs that an earlier Job did not finish
+        self.begun = []
+        attempt("unmade", lambda: clear_unfinished(self.lvm, Cluster))
+
+    def others(self, pairs):
+        """Adds the OSDs on logical volumes to the findings, and returns the selected devices that remain to be inspected."""
+        for osd in finished_osds(self.lvm):
+            below = [device for device, _ in self.pairs if device.number in osd.numbers]
+            self.findings.add_on_volume(below[0] if below else osd.device, osd)
+        for device in [*(device for device, _ in self.pairs), *self.metadata.values()]:
+            owner = self.lvm.owner_of(device)
+            if owner and owner != WANTED["fsid"] and may_wipe(owner):
+                attempt("unmade", lambda: remove_foreign(self.lvm, device))
+                wait_for_udev()
+        return [(device, entry) for device, entry in pairs if isinstance(device, str) or not self.takes(device, entry)]
+
+    def may_be_raw(self, device):
+        """An OSD on logical volumes or on encrypted claims also shows its label on the devices that are open."""
+        return self.lvm.owner_of(device) is None and device.kind() != "crypt" and "-osd--block--" not in device.shown
+
+    def takes(self, device, entry):
+        owner = self.lvm.owner_of(device)
+        if device.number in self.metadata:
+            if WANTED["devices"]:
+                self.findings.add(device, None, Refused("isMetadata").answer)
+            return True
+        # it may have an OSD, so the status must not advise to wipe it
+        if self.lvm.failure and any(member.number == device.number for member in self.lvm.members):
+            self.findings.add(device, None, ["unreadable", self.lvm.failure])
+            return True
+        if owner is None:
+            return False
+        missing, why = attempt("unreadable", lambda: missing_osds(self.lvm, device))
+        # a filter also matches what lies on top of the disks
+        if why and (WANTED["devices"] or not device.name.startswith("dm-")):
+            self.findings.add(device, None, why)
+        elif missing:
+            self.begun.append((device, entry))
+        return True
+
+    def use(self, device, entry, count, cluster):
+        """Creates the OSDs of a device that is empty or begun. Raises Refused."""
+        layout, metadata = layout_of(entry), metadata_device_of(entry)
+        if layout.get("metadataDevice"):
+            self.check_metadata(metadata, layout["metadataDevice"], cluster)
+        sharing = sum(count_of(own) for other, own in self.pairs if metadata and self.shares(other, own, metadata))
+        device_class = entry.get("deviceClass") or WANTED.get("deviceClass") or ""
+        wanted = {**layout, "count": count, "sharing": sharing, "deviceClass": device_class}
+        for osd in add_osds(self.lvm, cluster, device, metadata, wanted):
+            self.findings.add_on_volume(device, osd)
+
+    def shares(self, device, entry, metadata):
+        own, is_refused = metadata_device_of(entry), any(other is device for other, _ in self.findings.refused)
+        is_raw = device.name in self.findings.names and self.lvm.owner_of(device) is None
+        return own and own.number == metadata.number and device.number not in self.metadata and not is_refused and not is_raw
+
+    def check_metadata(self, metadata, name, cluster):
+        if metadata is None:
+            raise Refused("metadataAbsent", name)
+        self.lvm.check()
+        owner = self.lvm.owner_of(metadata)
+        if owner == WANTED["fsid"]:
+            return
+        try:
+            if owner or inspect(metadata, mounts(), True, least=GiB):
+                raise Refused("metadataInUse", name, "an OSD")
+            has_remains(metadata, cluster, self.findings.disks)
+        except Refused as why:
+            raise why if why.answer[0] == "metadataInUse" else Refused("metadataInUse", name, " ".join(why.answer))
 
 
 def main():
     findings, empty = Findings(), []
     by_name = bool(WANTED["devices"])
-    chosen = examine_all(selected(), by_name)
+    pairs = selected()
+    volumes = Volumes(pairs, findings)
+    chosen = examine_all(volumes.others(pairs), by_name)
     for device, entry, osd, why in chosen:
         if osd or why:
             findings.add(device, osd, why)
-        # do not create OSDs with unsupported settings
-        elif not WANTED.get("findOnly"):
+        else:
             empty.append((device, entry))
     # existing OSDs stay in the cluster, whatever the spec selects now
     seen = {device.number for device, *_ in chosen if not isinstance(device, str)}
     others = [device for device in devices() if device.number not in seen and not device.is_served() and not device.holders()]
+    others = [device for device in others if volumes.may_be_raw(device)]
     unread = {}
     for device, own in zip(others, labels(others, unread)):
-        if own and own.get("ceph_fsid") == WANTED["fsid"] and "whoami" in own:
+        if own and own.get("ceph_fsid") == WANTED["fsid"] and "whoami" in own and own.get("osdspec_affinity") != CLAIM_MARK:
             findings.add(device, osd_on(device, own))
     for device, why in unread.items():
         findings.add_unread(device, why.answer if isinstance(why, Refused) else ["unreadable", str(why)])
-    if empty:
+    if empty or volumes.begun:
         cluster = Cluster()
         for device, entry in new_ones_first(empty, cluster):
-            use(device, entry, by_name, cluster, findings)
-    answer(fitted(findings.osds, findings.unused()))
+            use(device, entry, by_name, cluster, findings, volumes)
+        for device, entry in volumes.begun:
+            _, why = attempt("unmade", lambda: volumes.use(device, entry, count_of(entry), cluster))
+            if why:
+                findings.add(device, None, why)
+    answer(fitted(findings.osds, findings.unused(), findings.volumes))
 
 
 if __name__ == "__main__":
-    try:
-        main()
-    except Unreachable as silence:
-        answer(str(silence))
-        raise
-    except Exception as e:
-        # the operator reports it and retries
-        answer("%s: %s" % (type(e).__name__, e))
-        raise
+    answering(main)

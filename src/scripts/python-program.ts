@@ -1,28 +1,48 @@
+import activateOsd from "./activate_osd.py";
+import claimDevices from "./claim_devices.py";
 import cleanHost from "./clean_host.py";
 import clientCommands from "./client_commands.py";
 import compareKey from "./compare_key.py";
 import devices from "./devices.py";
 import loader from "./loader.py";
+import luks from "./luks.py";
+import lvm from "./lvm.py";
+import lvmOsds from "./lvm_osds.py";
+import newOsd from "./new_osd.py";
 import nfsObjects from "./nfs_objects.py";
 import partitions from "./partitions.py";
+import passphrases from "./passphrases.py";
+import prepareClaim from "./prepare_claim.py";
 import prepareOsds from "./prepare_osds.py";
 import rbdMirror from "./rbd_mirror.py";
+import rotatePassphrase from "./rotate_passphrase.py";
 import runCommand from "./run_command.py";
 import sendHttp from "./send_http.py";
 import twoStepRule from "./two_step_rule.py";
+import wipeOsd from "./wipe_osd.py";
 
 const modules = {
+  activate_osd: activateOsd,
+  claim_devices: claimDevices,
   clean_host: cleanHost,
   client_commands: clientCommands,
   compare_key: compareKey,
   devices,
+  luks,
+  lvm,
+  lvm_osds: lvmOsds,
+  new_osd: newOsd,
   nfs_objects: nfsObjects,
   partitions,
+  passphrases,
+  prepare_claim: prepareClaim,
   prepare_osds: prepareOsds,
   rbd_mirror: rbdMirror,
+  rotate_passphrase: rotatePassphrase,
   run_command: runCommand,
   send_http: sendHttp,
   two_step_rule: twoStepRule,
+  wipe_osd: wipeOsd,
 } as const;
 
 /** The name of a module of the Python package in this folder. */

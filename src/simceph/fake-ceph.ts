@@ -110,7 +110,10 @@ export interface FakeCeph extends CephConnector {
   /**
    * Creates an OSD like a prepare Job and returns its id; the same id for the same uuid. Throws without a cluster, and if `osd new` fails.
    */
-  osdNew(uuid: string, options?: { readonly deviceClass?: string; readonly fsid?: string; readonly id?: number }): number;
+  osdNew(
+    uuid: string,
+    options?: { readonly deviceClass?: string; readonly fsid?: string; readonly id?: number; readonly hasLockbox?: boolean },
+  ): number;
   /** Whether the mon with this store was removed from the monmap of a namespace's newest cluster. */
   monWasRemoved(namespace: string, name: string, node: string): boolean;
   /** The mon's address in the monmap of the cluster with this fsid; undefined if it is not a member. */
@@ -288,12 +291,12 @@ function ownDoors(
       observe(state, { view, namespace: where, version, now: clock.now() });
       return state.quorum.filter((id) => id !== name).length >= majority(state.mons.length);
     },
-    osdNew: (uuid, { deviceClass = "hdd", fsid, id } = {}) => {
+    osdNew: (uuid, { deviceClass = "hdd", fsid, id, hasLockbox } = {}) => {
       const command = { prefix: "osd new", uuid, ...(id === undefined ? {} : { id }) };
       const call: SimCall = {
         state: clusters.formed(fsid),
         command,
-        input: JSON.stringify({ crush_device_class: deviceClass }),
+        input: JSON.stringify({ crush_device_class: deviceClass, ...(hasLockbox && { dmcrypt_key: "passphrase" }) }),
         now: clock.now(),
         random,
         version,

@@ -149,7 +149,10 @@ function osdsWithoutDisk(store: TypedStore, disks: SimDisks, namespace: string, 
   const left = new Set(disks.on(node).flatMap(({ content }) => (content.type === "osd" ? [content.uuid] : [])));
   return store.list(Pod, namespace).flatMap(({ metadata, spec }) => {
     const uuid = spec?.containers[0]?.env?.find(({ name }) => name === "ROOK_OSD_UUID")?.value;
-    const isOsdHere = metadata.labels?.["app"] === "rook-ceph-osd" && spec?.nodeName === node.metadata.name;
+    const isOsdHere =
+      metadata.labels?.["app"] === "rook-ceph-osd" &&
+      spec?.nodeName === node.metadata.name &&
+      metadata.labels["ceph.rook.io/pvc"] === undefined;
     return isOsdHere && uuid !== undefined && !left.has(uuid) ? [{ namespace, name: metadata.name ?? "" }] : [];
   });
 }

@@ -64,27 +64,9 @@ describe("an object that a builder makes", () => {
 
   test("names scripts in golden files instead of holding them", () => {
     const texts = Object.keys(builtObjects).map((name) => readFileSync(new URL(`${name}.yaml`, golden), "utf8"));
-    expect([...scripts.keys()].filter((file) => texts.some((text) => text.includes(`<${file}>`))).sort()).toEqual([
-      "admin-socket.py",
-      "bind-msgr2.sh",
-      "clean_host.py",
-      "compare_key.py",
-      "configure.sh",
-      "drain.sh",
-      "ganesha.sh",
-      "mds.sh",
-      "mgr.sh",
-      "mirror.sh",
-      "mon.sh",
-      "ops-log.sh",
-      "osd.sh",
-      "own-address.sh",
-      "prepare_osds.py",
-      "rest-after-flapping.sh",
-      "rgw.sh",
-      "rotate-logs.sh",
-      "version.sh",
-    ]);
+    expect([...scripts.keys()].filter((file) => texts.some((text) => text.includes(`<${file}>`))).sort()).toEqual(
+      [...scripts.keys()].sort(),
+    );
   });
 });
 

@@ -22,8 +22,12 @@ import { dashboardService, mgrDeployment, mgrMetrics, passwordSecret } from "../
 import { monClaim, monDeployment, monService } from "../../src/kinds/ceph-cluster/mon/build.ts";
 import { configSecret, endpointsConfigMap } from "../../src/kinds/ceph-cluster/mon/build-endpoints.ts";
 import { osdDeployment, osdsPerNode } from "../../src/kinds/ceph-cluster/osd/build.ts";
+import { claimJob, osdClaim } from "../../src/kinds/ceph-cluster/osd/claims/build.ts";
+import { passphraseSecret } from "../../src/kinds/ceph-cluster/osd/claims/passphrase.ts";
+import { rotationCronJob } from "../../src/kinds/ceph-cluster/osd/claims/rotation.ts";
 import { type PrepareInput, prepareJob } from "../../src/kinds/ceph-cluster/osd/devices/prepare-job.ts";
 import { keyJob } from "../../src/kinds/ceph-cluster/osd/keys/key-job.ts";
+import { wipeJob } from "../../src/kinds/ceph-cluster/osd/removal/wipe-job.ts";
 import type { PlacedMon } from "../../src/kinds/ceph-cluster/pass/placed-mon.ts";
 import type { PlacedOsd } from "../../src/kinds/ceph-cluster/storage/placed-osd.ts";
 import { versionJob } from "../../src/kinds/ceph-cluster/version/build.ts";
@@ -40,6 +44,7 @@ import type { Node } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import { tokenSecret } from "../../src/pools/mirroring/build.ts";
 import { buildContexts } from "./build-contexts.ts";
+import { claimOsd, claimRequest, dataTemplate, deviceSet, layout, rotation, withSets } from "./osd-inputs.ts";
 import { contextOf, cosiDriver, fsMirror, gateways, nfs, rbdMirror, richNfs, richStore, servedZone, store } from "./server-inputs.ts";
 
 /** An object, and the function that made it. */
@@ -85,7 +90,6 @@ const prepare: PrepareInput = {
   image: image.image,
   selection: { devices: [{ name: "sdb" }], deviceFilter: "", devicePathFilter: "", useAllDevices: false, deviceClass: "" },
   keyType: "aes256k",
-  findOnly: false,
   bootId: undefined,
   name: "rook-ceph-osd-prepare-node1",
 };
@@ -186,6 +190,15 @@ export const builtObjects: Readonly<Record<string, BuiltObject>> = {
   "osds-per-node": built(osdsPerNode, plain, [osd, { ...osd, hostname: "node2" }, osd]),
   "osd-prepare-job": built(prepareJob, plain, prepare),
   "osd-prepare-job-rich": built(prepareJob, rich, filtered),
+  "osd-prepare-job-for-volumes": built(prepareJob, plain, { ...prepare, selection: { ...filtered.selection, layout }, reuse: [4] }),
+  "osd-deployment-on-volume": built(osdDeployment, plain, { ...osd, volume: "/dev/ceph-1/osd-block-2", isEncrypted: true }, image),
+  "osd-deployment-on-claims": built(osdDeployment, withSets, claimOsd, image),
+  "osd-claim": built(osdClaim, withSets, deviceSet, dataTemplate, 0),
+  "osd-claim-job": built(claimJob, withSets, claimRequest),
+  "osd-passphrase": built(passphraseSecret, plain, claimRequest.names.data, (bytes) => new Uint8Array(bytes)),
+  "osd-rotation-cron-job": built(rotationCronJob, withSets, claimOsd, rotation),
+  "osd-wipe-job": built(wipeJob, plain, osd, { goal: "replace", image: image.image, hostname: osd.hostname }),
+  "osd-wipe-job-for-claims": built(wipeJob, withSets, claimOsd, { goal: "migrate", image: image.image, hostname: "node1" }),
   "osd-key-job": built(keyJob, plain, osd, "quay.io/ceph/ceph:v20.2.4"),
   "osd-key-job-rich": built(keyJob, rich, osd, "quay.io/ceph/ceph:v20.2.4"),
   "keyring-secret": built(keyringSecret, plain, "rook-ceph-mgr-a-keyring", [

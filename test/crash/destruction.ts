@@ -20,12 +20,17 @@ export function mayBeDestroyed(sim: SimCluster, namespace: string): boolean {
 export function faultOfWrite(sim: SimCluster, { node, disk, before, after }: DiskWrite): string | undefined {
   const where = `${node} /dev/${disk}`;
   if (before.type === "empty") return undefined;
+  // the disk of an OSD that Ceph has destroyed holds nothing that can be read
+  const uuids = before.type === "osd" ? [before.uuid] : before.type === "metadata" && node === "" ? Object.keys(before.usedMiB) : [];
+  const isAlive = (uuid: string) => sim.ceph.states().some(({ osds }) => [...osds.values()].some((osd) => osd.uuid === uuid));
+  const isWiping = sim.store.list(sim.store.resource(Job)).some(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-osd-wipe");
+  if (isWiping && uuids.length > 0 && !uuids.some(isAlive)) return undefined;
   if (!("fsid" in before) || after.type !== "empty")
     return `${where} is written to, which holds ${"fsid" in before ? "an OSD" : before.type === "filesystem" ? before.name : before.why.join(" ")}`;
   const namespaces = [...new Set(sim.store.list(sim.store.resource(CephCluster)).map(({ metadata }) => metadata.namespace ?? ""))];
   const owner = namespaces.find((namespace) => sim.ceph.state(namespace)?.fsid === before.fsid);
   if (owner === undefined || !mayBeDestroyed(sim, owner)) return `${where} is wiped, which holds an OSD of a cluster that lives`;
-  if (before.type === "divided") return undefined;
+  if (before.type !== "osd") return undefined;
   const users = sim.store
     .list(sim.store.resource(Pod), owner)
     .map((pod) => pod as unknown as Pod)

@@ -1,4 +1,5 @@
-import { Node, Pod } from "../../src/kube/kinds.ts";
+import { Node, PersistentVolumeClaim, Pod } from "../../src/kube/kinds.ts";
+import { disksOfOsd } from "../../src/simceph/pods/osd-pod.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { faultOfWrite } from "./destruction.ts";
@@ -11,7 +12,13 @@ export function osdsWithoutDisk(sim: SimCluster, namespace: string): string[] {
     if (pod.metadata.labels?.["app"] !== "rook-ceph-osd" || !isReady(pod)) return [];
     const uuid = pod.spec?.containers[0]?.env?.find(({ name }) => name === "ROOK_OSD_UUID")?.value;
     const node = store.get(Node, { name: pod.spec?.nodeName ?? "" });
-    const has = node !== undefined && sim.disks.on(node).some(({ content }) => content.type === "osd" && content.uuid === uuid);
+    const view = {
+      secret: () => undefined,
+      claim: (of: string, name: string) => store.get(PersistentVolumeClaim, { namespace: of, name }),
+    };
+    const has =
+      node !== undefined &&
+      disksOfOsd(pod, node, { disks: sim.disks, view }).some(({ content }) => content.type === "osd" && content.uuid === uuid);
     return has || node === undefined
       ? []
       : [`osd.${pod.metadata.labels["ceph-osd-id"] ?? ""} runs on ${node.metadata.name ?? ""} without its disk`];

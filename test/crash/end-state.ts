@@ -141,7 +141,7 @@ function shownNode(sim: SimCluster, node: SimObject): object {
 
 /** Which id an OSD got is chance; its uuid tells its place. */
 function withoutId(content: DiskContent): object {
-  return content.type === "osd" ? { type: content.type, fsid: content.fsid, uuid: content.uuid } : content;
+  return content.type === "osd" ? { type: content.type, fsid: content.fsid, uuid: content.uuid, ...content.lvm } : content;
 }
 
 /** Whose mon's folder it is: the newest cluster's of a namespace, or an older one's. */

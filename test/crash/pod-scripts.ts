@@ -6,6 +6,7 @@ import mgr from "../../src/kinds/ceph-cluster/mgr/mgr.sh";
 import bindMsgr2 from "../../src/kinds/ceph-cluster/mon/bind-msgr2.sh";
 import mon from "../../src/kinds/ceph-cluster/mon/mon.sh";
 import osd from "../../src/kinds/ceph-cluster/osd/osd.sh";
+import placedDevice from "../../src/kinds/ceph-cluster/osd/placed-device.sh";
 import restAfterFlapping from "../../src/kinds/ceph-cluster/osd/rest-after-flapping.sh";
 import version from "../../src/kinds/ceph-cluster/version/version.sh";
 import mds from "../../src/kinds/ceph-filesystem/mds.sh";
@@ -18,7 +19,10 @@ import { pythonProgram } from "../../src/scripts/python-program.ts";
 
 /** The programs of the Python package that are in objects, each with all its modules, by the file of the main one. */
 export const podPrograms: Readonly<Record<string, string>> = Object.fromEntries(
-  (["clean_host", "compare_key", "prepare_osds"] as const).map((main) => [`${main}.py`, pythonProgram(main)]),
+  (["activate_osd", "clean_host", "compare_key", "prepare_claim", "prepare_osds", "rotate_passphrase", "wipe_osd"] as const).map((main) => [
+    `${main}.py`,
+    pythonProgram(main),
+  ]),
 );
 
 /** The scripts that Pods run, by the names of their files. */
@@ -37,6 +41,7 @@ export const podScripts: Readonly<Record<string, string>> = {
   "ops-log.sh": opsLog,
   "osd.sh": osd,
   "own-address.sh": ownAddress,
+  "placed-device.sh": placedDevice,
   "rest-after-flapping.sh": restAfterFlapping,
   "rgw.sh": rgw,
   "version.sh": version,

@@ -31,7 +31,7 @@ export function watchSecrets(sim: SimCluster, say: (violation: string) => void):
     for (const [field, value] of Object.entries(fieldsOf(fieldsOf(secret)["data"]))) {
       const plain = Buffer.from(String(value), "base64").toString();
       for (const { key } of parseKeyring(plain)) add(key);
-      if (field === "password" || cephxKeyType(plain) !== undefined) add(plain);
+      if (field === "password" || field === "dmcrypt-key" || cephxKeyType(plain) !== undefined) add(plain);
     }
   };
   const learnFromCeph = (): void => {

@@ -23,6 +23,7 @@ import { monWorkloads } from "./workloads/mons.ts";
 import { namespaceWorkloads } from "./workloads/namespaces.ts";
 import { networkWorkloads } from "./workloads/network.ts";
 import { nodeWorkloads } from "./workloads/nodes.ts";
+import { osdFormWorkloads } from "./workloads/osd-forms.ts";
 import { pausedWorkloads } from "./workloads/paused.ts";
 import { releaseWorkloads } from "./workloads/releases.ts";
 import { rightsWorkloads } from "./workloads/rights.ts";
@@ -71,6 +72,7 @@ const ordered: readonly Workload[] = [
   ...externalWorkloads,
   ...rotationWorkloads,
   ...stretchWorkloads,
+  ...osdFormWorkloads,
 ];
 
 /** All of them. Those in a kind's folder that have no place above come last. */

@@ -92,11 +92,8 @@ describe("the script that prepares OSDs, with osdsPerDevice", () => {
     expect(await prepare(allDevices, asDisk)).toEqual(both);
   });
 
-  test.each([
-    [{ osdsPerDevice: "4" }, [["disk", "tooSmallToDivide", "16.0", "4"]]],
-    [{ findOnly: true }, []],
-  ])("writes nothing with %j", async (wanted, refused) => {
-    expect(await prepare(wanted)).toEqual({ osds: [], refused });
+  test("writes nothing if the parts would be too small", async () => {
+    expect(await prepare({ osdsPerDevice: "4" })).toEqual({ osds: [], refused: [["disk", "tooSmallToDivide", "16.0", "4"]] });
     expect(await signatures()).toBe("");
   });
 
@@ -160,7 +157,7 @@ describe("the script that prepares OSDs, with osdsPerDevice", () => {
 
   test("takes the divided disk of another cluster only if it may wipe that cluster's devices", async () => {
     await prepare({ fsid: theirs, osdsPerDevice: "3" });
-    for (const wanted of [{}, { wipeOthersBut: [theirs] }, { wipeOthersBut: [], findOnly: true }])
+    for (const wanted of [{}, { wipeOthersBut: [theirs] }])
       expect(await prepare(wanted)).toEqual({ osds: [], refused: [["disk", "partitions", expect.any(String)]] });
     expect(await signatures(`${disk}p3`)).toBe("ceph_bluestore\n");
     expect(await prepare({ ...allDevices, wipeOthersBut: [] }, asDisk)).toEqual(both);

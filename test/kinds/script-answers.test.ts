@@ -19,12 +19,13 @@ function expectFacts(text: string, codes: AnswerCodes): void {
     expect(text).toMatch(new RegExp([`\\b${code}\\b`, ...facts.map((fact) => `\\b${fact}=`)].join(".*")));
 }
 
+const ofOsds = ["activate_osd", "compare_key", "new_osd", "passphrases", "rotate_passphrase", "wipe_osd"];
 const ceph = "kinds/ceph-cluster";
 
 test.each<[AnswerCodes, string[]]>([
   [addressCodes, ["daemons/pod/own-address.sh"]],
   [monCodes, [`${ceph}/mon/mon.sh`]],
-  [osdCodes, [`${ceph}/osd/osd.sh`, "scripts/compare_key.py", "scripts/prepare_osds.py"]],
+  [osdCodes, [`${ceph}/osd/osd.sh`, ...ofOsds.map((name) => `scripts/${name}.py`)]],
   [failureCodes, ["scripts/clean_host.py"]],
 ])("the codes %j are those with which the scripts give up", (codes, scripts) => {
   const text = scripts.map(textOf).join("\n");

@@ -12,16 +12,17 @@ const withVariable = (name: string, value: string) => (deployment: Deployment) =
   const [container] = deployment.spec?.template.spec?.containers ?? [];
   container?.env?.push({ name, value });
 };
-const encrypted = ({ metadata }: Deployment) => {
-  metadata.labels = { ...metadata.labels, encrypted: "true" };
+const lvmOnClaim = (deployment: Deployment) => {
+  const [container] = deployment.spec?.template.spec?.containers ?? [];
+  for (const variable of container?.env ?? []) if (variable.name === "ROOK_CV_MODE") variable.value = "lvm";
+  deployment.metadata.labels = { ...deployment.metadata.labels, "ceph.rook.io/pvc": "set1-data-0abcde" };
 };
+const withoutLvm = "osd.0 (encrypted or with a metadata device, on a node's devices without LVM)";
 
 describe("a cluster of Rook with daemons that the operator cannot run", () => {
   test.each<[string, string, (deployment: Deployment) => void, string]>([
-    ["encrypted OSDs", osd, encrypted, "osd.0 (encrypted)"],
-    ["OSDs on volume claims", osd, withVariable("ROOK_PVC_BACKED_OSD", "true"), "osd.0 (on volume claims)"],
-    ["OSDs with a metadata device", osd, withVariable("ROOK_METADATA_DEVICE", "/dev/sdx"), "osd.0 (with a metadata or WAL device)"],
-    ["OSDs on LVM volumes", osd, withVariable("ROOK_CV_MODE", "lvm"), "osd.0 (on LVM volumes)"],
+    ["OSDs on LVM volumes in claims", osd, lvmOnClaim, "osd.0 (on LVM volumes inside volume claims)"],
+    ["raw OSDs with a metadata device", osd, withVariable("ROOK_METADATA_DEVICE", "/dev/sdx"), withoutLvm],
   ])("stays as it is: %s", async (_name, name, change, named) => {
     const world = await createTestWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
     await world.settle();

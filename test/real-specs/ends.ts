@@ -1,7 +1,4 @@
-/**
- * What of each spec is not Ready at rest, and the reason; empty: all of it is Ready. Beside a CephCluster without OSDs its pools say what they
- * wait for themselves, and Ceph refuses some of their PGs (`StepFailed`).
- */
+/** What of each spec is not Ready at rest, and the reason; empty: all of it is Ready. */
 export const ends: Readonly<Record<string, readonly string[]>> = {
   "001": [],
   "003": [],
@@ -19,7 +16,7 @@ export const ends: Readonly<Record<string, readonly string[]>> = {
   "015": [],
   "017": [],
   // OSDs on volume claims alone
-  "019": ["CephCluster StorageNotSupported"],
+  "019": [],
   "021": [],
   "023": [],
   "025": [],
@@ -54,42 +51,26 @@ export const ends: Readonly<Record<string, readonly string[]>> = {
   "075": [],
   "077": [],
   // OSDs on volume claims alone
-  "079": ["CephCluster StorageNotSupported", "CephBlockPool NotEnoughDomains"],
+  "079": [],
   "081": [],
   "083": [],
   "085": [],
-  // encrypted OSDs
-  "087": [
-    "CephCluster StorageNotSupported",
-    "CephBlockPool NotEnoughDomains",
-    "CephFilesystem NotEnoughDomains",
-    "CephBlockPool StepFailed",
-  ],
+  // encrypted OSDs; a pool with more PGs than Ceph allows on three OSDs
+  "087": ["CephBlockPool StepFailed"],
   "089": [],
   // encrypted OSDs
-  "091": [
-    "CephCluster StorageNotSupported",
-    "CephBlockPool NotEnoughDomains",
-    "CephFilesystem NotEnoughDomains",
-    "CephFilesystem StepFailed",
-    "CephBlockPool StepFailed",
-  ],
+  "091": [],
   // encrypted OSDs
-  "093": ["CephCluster StorageNotSupported", "CephBlockPool NotEnoughDomains"],
+  "093": [],
   // encrypted OSDs
-  "095": ["CephCluster StorageNotSupported", "CephBlockPool StepFailed"],
+  "095": [],
   "097": [],
   // encrypted OSDs
-  "099": ["CephCluster StorageNotSupported", "CephBlockPool StepFailed"],
+  "099": [],
   // an image of a Ceph that is too old
   "101": ["CephCluster UnsupportedVersion", "CephBlockPool CephUnreachable"],
   // OSDs on volume claims
-  "103": [
-    "CephCluster StorageNotSupported",
-    "CephBlockPool DeviceClassMissing",
-    "CephFilesystem DeviceClassMissing",
-    "CephFilesystemSubVolumeGroup FilesystemMissing",
-  ],
+  "103": [],
 };
 
 /** Fields that the operator reports as without effect, each with the specs that set it. */
@@ -97,10 +78,7 @@ export const withoutEffect: Readonly<Record<string, string>> = {
   "CephCluster mgr.modules[rook]": "005 007 013 019 021 023 025 027 031 035 051 057 059 061 067",
   "CephCluster resources.api": "047",
   "CephCluster resources.logCollector": "075",
-  "CephCluster security.keyRotation": "103",
   "CephCluster storage.config.bluestore_block_db_size": "061",
-  "CephCluster storage.config.encryptedDevice": "087 091 093 095 099",
-  "CephCluster storage.storageClassDeviceSets": "019 069 079 103",
 };
 
 /**

@@ -27,6 +27,10 @@ def run(*command, seconds=None, **_):
 def signature(path):
     found = see(path).get("signature")
     return tuple(found) if found else None
+def retired_id(path):
+    return see(path).get("retired")
+def is_physical_volume(device):
+    return False
 def partition_names(disk):
     see(disk.path)
     return {}
@@ -69,5 +73,5 @@ def make(device, entry, cluster, taken):
     if why:
         raise OSError(why)
     assert not label_uuids(device), "the remains of an OSD are still on " + device.name
-    value, _ = begin(device, cluster, taken)
+    value, _ = begin(own_uuids(device), cluster, taken)
     return [new_osd(cluster, ON.get("osds", []), "", {}), value, device.shown, ""]

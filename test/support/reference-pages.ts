@@ -79,6 +79,7 @@ const scopes: Readonly<Record<string, string>> = {
   "rook-ceph-global": "In the whole Kubernetes cluster. The Secret `rook-ceph-mon` contains Ceph's admin key.",
   "rook-ceph-object-bucket": "Only where it is bound: in the namespaces with [claims or users](../buckets.md#rights) of an object store.",
   "rook-ceph-operator": "In each namespace with a CephCluster. The operator creates Pods only in dry runs.",
+  "rook-ceph-osd-key-rotation": "In each namespace with a CephCluster, for the CronJobs that replace the passphrases of OSDs.",
   "rook-ceph-purge-osd": "In each namespace with a CephCluster, for the Job that removes OSDs.",
   "rook-ceph-system": "In the operator's namespace.",
 };

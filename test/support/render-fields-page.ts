@@ -13,9 +13,6 @@ ${kindsTable(crds)}
 If a spec sets a field that has no effect yet, the status and an event name the field, unless its value is one of the defaults listed below.
 The status, but no event, names obsolete fields: Rook ignores them as well, or this operator does not need them.
 
-Some properties cannot be added to an OSD later. So the operator creates no OSD (reason \`StorageNotSupported\`) for \`encryptedDevice\`,
-\`metadataDevice\` and \`storage.storageClassDeviceSets\`.
-
 In the tables, \`[]\` stands for every element of a list, and \`{a, b}\` for these keys of a map. A field includes all fields below it
 that have no row of their own. [Removing a setting](../operating.md#remove-a-setting) explains the column "after removal".
 ${crds.map(sectionOf).join("")}`;

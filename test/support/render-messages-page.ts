@@ -3,6 +3,7 @@ import { csiCases } from "../why-not/cases/csi.ts";
 import { daemonCases } from "../why-not/cases/daemons.ts";
 import { diskCases } from "../why-not/cases/disks.ts";
 import { jobCases } from "../why-not/cases/jobs.ts";
+import { osdFormCases } from "../why-not/cases/osd-forms.ts";
 import { selectionCases } from "../why-not/cases/selection.ts";
 import { storageCases } from "../why-not/cases/storage.ts";
 import type { WhyNotCase } from "../why-not/why-not-case.ts";
@@ -23,6 +24,9 @@ several problems, the message begins with the earliest step. A test causes each 
 A message about a refused device ends with \`inspected at <time>; inspected again within 10 minutes, or at once if you delete Job …\`.
 
 ${table(diskCases)}
+## Metadata devices, passphrases and replacements
+
+${table(osdFormCases)}
 ## Jobs
 
 ${table(jobCases)}

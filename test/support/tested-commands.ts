@@ -11,9 +11,12 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Update the operator": "test/e2e/long/documented-commands.test.ts",
     "Back up": "test/e2e/long/documented-commands.test.ts",
     "Shut down all nodes": "test/e2e/long/documented-commands.test.ts", // nodes that come back late: test/operating.test.ts
-    "Replace a disk": "test/e2e/long/documented-commands.test.ts",
     "Open the dashboard": "test/e2e/long/documented-commands.test.ts",
     "Stop or remove the operator": "test/e2e/long/documented-commands.test.ts",
+  },
+  "docs/disks.md": {
+    "Replace or remove an OSD": "test/e2e/kernel/logical-volumes.test.ts",
+    "Remove an OSD by hand": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/install.md": {
     "The package": "test/e2e/package.test.ts",

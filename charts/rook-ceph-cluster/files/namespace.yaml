@@ -106,6 +106,16 @@ rules:
       - patch
       - watch
   - apiGroups:
+      - batch
+    resources:
+      - cronjobs
+    verbs:
+      - create
+      - delete
+      - get
+      - list
+      - patch
+  - apiGroups:
       - discovery.k8s.io
     resources:
       - endpointslices
@@ -200,4 +210,32 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: rook-ceph-purge-osd
+    namespace: CLUSTER-NAMESPACE
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rook-ceph-osd-key-rotation
+  namespace: CLUSTER-NAMESPACE
+rules:
+  - apiGroups:
+      - ""
+    resources:
+      - secrets
+    verbs:
+      - get
+      - patch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: rook-ceph-osd-key-rotation
+  namespace: CLUSTER-NAMESPACE
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: rook-ceph-osd-key-rotation
+subjects:
+  - kind: ServiceAccount
+    name: rook-ceph-osd
     namespace: CLUSTER-NAMESPACE

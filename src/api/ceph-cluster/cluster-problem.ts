@@ -22,6 +22,8 @@ export type ProblemScope =
   | { readonly type: "namelessModule" }
   /** A guess could take a wrong disk, or create an OSD that can only be destroyed. */
   | { readonly type: "newOsds" }
+  /** An OSD's root, weight or affinity in CRUSH. */
+  | { readonly type: "osdWeighting" }
   /** The zones of a stretch cluster, or its number of mons. */
   | { readonly type: "stretch" }
   | { readonly type: "ratios" }

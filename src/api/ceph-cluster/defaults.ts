@@ -11,7 +11,9 @@ import { parseDuration } from "../shared/duration.ts";
 import { type KeySettings, keySettingsOf } from "../shared/key-settings.ts";
 import { type Attachment, attachmentsOf, type CephNetwork } from "./attachments.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
+import { type DeviceSet, deviceSetOf } from "./device-sets.ts";
 import { isUnusableModule } from "./is-unusable-module.ts";
+import { type KeyStore, keyStoreOf } from "./key-store.ts";
 import { moduleSetting } from "./module-setting.ts";
 import { monOf, type NormalizedMon } from "./mon-defaults.ts";
 
@@ -30,6 +32,8 @@ export interface Device {
   deviceClass?: string;
   /** A number as text, as in the spec. */
   osdsPerDevice?: string;
+  /** All its settings as they are in the spec; absent without any. */
+  config?: Record<string, string>;
 }
 
 interface ProbeSettings {
@@ -123,6 +127,9 @@ export interface NormalizedClusterSpec {
       /** Undefined: the operator chooses. */
       allowedCiphers: readonly CephxKeyType[] | undefined;
     };
+    keyStore: KeyStore;
+    /** When the passphrases of OSDs on volume claims are replaced, as for a CronJob; undefined: never. */
+    passphraseSchedule: string | undefined;
   };
   csi: {
     /** Whether the user provides Ceph users and Secrets for the CSI drivers. */
@@ -176,6 +183,9 @@ export interface NormalizedStorage {
   /** Usage ratios that Ceph stores in the OSD map; undefined keeps Ceph's value. */
   ratios: Record<"full" | "backfillfull" | "nearfull", number | undefined>;
   nodes: NormalizedNode[];
+  deviceSets: DeviceSet[];
+  /** Whether OSDs are created again whose encryption or store differs from the spec's. */
+  migrates: { encryption: boolean; store: boolean };
 }
 
 export interface NormalizedNode {
@@ -331,7 +341,7 @@ function secondsOf(duration: string | undefined): string | undefined {
   return milliseconds === undefined || milliseconds === 0 ? undefined : String(milliseconds / 1000);
 }
 
-function securityOf({ cephx }: NonNullable<CephClusterSpec["security"]>): NormalizedClusterSpec["security"] {
+function securityOf({ cephx, kms, keyRotation }: NonNullable<CephClusterSpec["security"]>): NormalizedClusterSpec["security"] {
   return {
     cephx: {
       daemon: keySettingsOf(cephx?.daemon),
@@ -339,6 +349,8 @@ function securityOf({ cephx }: NonNullable<CephClusterSpec["security"]>): Normal
       rbdMirrorPeer: keySettingsOf(cephx?.rbdMirrorPeer),
       allowedCiphers: cephx?.allowedCiphers?.length ? cephx.allowedCiphers : undefined,
     },
+    keyStore: keyStoreOf(kms),
+    passphraseSchedule: keyRotation?.enabled ? keyRotation.schedule || "@weekly" : undefined,
   };
 }
 
@@ -353,7 +365,11 @@ function csiOf({ skipUserCreation, readAffinity, cephfs }: NonNullable<CephClust
 type Storage = NonNullable<CephClusterSpec["storage"]>;
 
 function storageOf(storage: Storage, removesDeadOsds: boolean): NormalizedStorage {
+  const migrates = storage.migration?.confirmation === "yes-really-migrate-osds";
+  const updatesStore = migrates || storage.store?.updateStore === "yes-really-update-store";
   return {
+    deviceSets: (storage.storageClassDeviceSets ?? []).map(deviceSetOf),
+    migrates: { encryption: migrates, store: updatesStore && (storage.store?.type ?? "bluestore") === "bluestore" },
     useAllNodes: storage.useAllNodes ?? false,
     useAllDevices: storage.useAllDevices ?? false,
     deviceFilter: storage.deviceFilter ?? "",
@@ -389,10 +405,11 @@ function devicesOf(devices: Storage["devices"]): Device[] {
     ...(fullpath ? { fullpath } : {}),
     ...(config?.["deviceClass"] ? { deviceClass: config["deviceClass"] } : {}),
     ...(config?.["osdsPerDevice"] ? { osdsPerDevice: config["osdsPerDevice"] } : {}),
+    ...(config ? { config } : {}),
   }));
 }
 
-/** The settings with a value; an empty one means the default. */
+/** The settings with a value; an empty one means the default. A node's empty `metadataDevice` takes back that of the cluster. */
 function setOnes(config: Readonly<Record<string, string>> | null | undefined): Record<string, string> {
-  return Object.fromEntries(Object.entries(config ?? {}).filter(([, value]) => value !== ""));
+  return Object.fromEntries(Object.entries(config ?? {}).filter(([name, value]) => value !== "" || name === "metadataDevice"));
 }

@@ -10,8 +10,9 @@ import { obsoleteFields, unsupportedFields } from "./unsupported.ts";
 const schema = structuralSchema(clusterSpec);
 
 describe("fields without effect", () => {
-  // these act only together with other fields; reconcile-external.test.ts, stretch.test.ts and multus.test.ts cover them
-  const needsOthers = /^(external\.|monitoring\.externalMgr|mon\.stretchCluster\.|network\.selectors)/;
+  // these act only together with other fields; reconcile-external.test.ts, stretch.test.ts multus.test.ts and the tests of OSDs cover them
+  const needsOthers =
+    /^(external\.|monitoring\.externalMgr|mon\.stretchCluster\.|network\.selectors|security\.k|storage\.storageClassDeviceSets)|SizeMB$/;
 
   test.each(fieldTable("CephCluster").acting.filter((path) => !needsOthers.test(path)))(
     "%s is in the API and reaches the reconciler",
@@ -67,9 +68,9 @@ describe("fields without effect", () => {
     const spec: CephClusterSpec = {
       annotations: { other: { a: "b" } },
       mon: { floatingMon: { name: "c", configmapName: "drbd" } },
-      security: { kms: { connectionDetails: { KMS_PROVIDER: "vault" } } },
+      storage: { store: { type: "bluestore-rdr" } },
     };
-    expect(unsupportedFields(spec)).toEqual(["security.kms", "mon.floatingMon", "annotations.other"]);
+    expect(unsupportedFields(spec)).toEqual(["storage.store.type", "mon.floatingMon", "annotations.other"]);
   });
 
   test("the most harmful field of a file system comes first", () => {
@@ -125,15 +126,19 @@ describe("fields without effect", () => {
     expect(
       unsupportedFields({
         placement: { keyrotation: { tolerations: [{ key: "a", operator: "Exists" }] } },
-        storage: { storageClassDeviceSets: [{ name: "set", count: 3, volumeClaimTemplates: [{ spec: { storageClassName: "fast" } }] }] },
         mon: { floatingMon: { name: "c", configmapName: "drbd" } },
       }),
-    ).toEqual(["storage.storageClassDeviceSets", "mon.floatingMon", "placement.keyrotation"]);
+    ).toEqual(["mon.floatingMon", "placement.keyrotation"]);
   });
 
   test("a field of several list elements is reported once", () => {
-    expect(unsupportedFields({ storage: { nodes: [{ config: { walSizeMB: "1" } }, { config: { walSizeMB: "2" } }] } })).toEqual([
-      "storage.nodes[].config.walSizeMB",
-    ]);
+    const nodes = [{ config: { journalSizeMB: "1" } }, { config: { journalSizeMB: "2" } }];
+    expect(unsupportedFields({ storage: { nodes } })).toEqual(["storage.nodes[].config.journalSizeMB"]);
+  });
+
+  test("the size of a database is reported without a metadata device", () => {
+    const config = { databaseSizeMB: "2048" };
+    expect(unsupportedFields({ storage: { config } })).toEqual(["storage.config.databaseSizeMB (needs metadataDevice)"]);
+    expect(unsupportedFields({ storage: { config, nodes: [{ config: { metadataDevice: "sdc" } }] } })).toEqual([]);
   });
 });

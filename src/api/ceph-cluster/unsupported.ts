@@ -3,6 +3,7 @@ import type { CephClusterSpec } from "./ceph-cluster.ts";
 import { isUnusableModule } from "./is-unusable-module.ts";
 import { moduleSetting } from "./module-setting.ts";
 import { fieldOfOption } from "./option-fields.ts";
+import { layoutOf } from "./osd-settings.ts";
 
 /** The paths of a CephCluster's fields without effect; see `fieldsWithoutEffect`. */
 export function unsupportedFields(spec: CephClusterSpec): string[] {
@@ -14,7 +15,13 @@ export function unsupportedFields(spec: CephClusterSpec): string[] {
   const { provider, selectors } = spec.network ?? {};
   const unused =
     provider !== "multus" && Object.values(selectors ?? {}).some(Boolean) ? ["network.selectors (network.provider is not multus)"] : [];
-  return byHarm([...fieldsWithoutEffect(spec, fieldTable("CephCluster", spec)), ...modules, ...unused, ...overriddenOptions(spec)]);
+  return byHarm([
+    ...fieldsWithoutEffect(spec, fieldTable("CephCluster", spec)),
+    ...modules,
+    ...unused,
+    ...overriddenOptions(spec),
+    ...idleSizes(spec),
+  ]);
 }
 
 /** The paths of a CephCluster's obsolete fields, sorted. */
@@ -34,4 +41,13 @@ function overriddenOptions(spec: CephClusterSpec): string[] {
       }),
     ),
   );
+}
+
+/** The sizes of volumes on a metadata device, if the spec names no such device. */
+function idleSizes({ storage }: CephClusterSpec): string[] {
+  const places = [storage, ...(storage?.nodes ?? [])];
+  const configs = places.flatMap((place) => [place?.config, ...(place?.devices ?? []).map(({ config }) => config)]);
+  if (configs.some((config) => layoutOf([config])?.metadataDevice !== undefined)) return [];
+  const given = ["databaseSizeMB", "walSizeMB"].filter((name) => configs.some((config) => config?.[name]));
+  return given.map((name) => `storage.config.${name} (needs metadataDevice)`);
 }

@@ -9,6 +9,8 @@ import { type CephClusterSpec, isExternal } from "./ceph-cluster.ts";
 import { type ClusterProblem, type ProblemScope, type ResourcesKey } from "./cluster-problem.ts";
 import type { Device } from "./defaults.ts";
 import { type NormalizedClusterSpec, withDefaults } from "./defaults.ts";
+import { deviceSetProblems } from "./device-sets.ts";
+import { layoutOf, sizeProblems, weightingProblems } from "./osd-settings.ts";
 import { stretchProblems } from "./stretch.ts";
 
 /** Adds a problem; the value is any JSON. */
@@ -39,6 +41,7 @@ export function validateCluster(spec: CephClusterSpec): ClusterProblem[] {
   checkDaemons(spec, normal, within);
   for (const { field, value, message } of stretchProblems(spec.mon)) within({ type: "stretch" })(field, value, message);
   checkStorage(normal.storage, within({ type: "newOsds" }));
+  checkOsdSettings(spec, normal.storage, within);
   checkRatios(normal.storage.ratios, within({ type: "ratios" }));
   for (const [component, resources] of Object.entries(normal.resources))
     checkMemory(`resources.${component}`, resources, { component }, within);
@@ -158,6 +161,21 @@ function checkStorage(storage: NormalizedClusterSpec["storage"], add: Add): void
     checkSelection(path, node, add);
     checkCrushName(`${path}.config.deviceClass`, node.config["deviceClass"], add);
   });
+}
+
+function checkOsdSettings(spec: CephClusterSpec, storage: NormalizedClusterSpec["storage"], within: Within): void {
+  const configsOf = (path: string, { config, devices }: Selection) => [
+    { path: `${path}.config`, config },
+    ...devices.map((device, index) => ({ path: `${path}.devices[${index}].config`, config: device.config })),
+  ];
+  const configs = [...configsOf("storage", storage), ...storage.nodes.flatMap((node, index) => configsOf(`storage.nodes[${index}]`, node))];
+  const usesSizes = configs.some(({ config }) => layoutOf([config])?.metadataDevice !== undefined);
+  const sets = deviceSetProblems(spec.storage?.storageClassDeviceSets ?? []);
+  const stops = [...sets.stops, ...configs.flatMap(({ path, config }) => (usesSizes ? sizeProblems(path, config) : []))];
+  const ignores = [...sets.ignores, ...configs.flatMap(({ path, config }) => weightingProblems(config, (name) => `${path}.${name}`))];
+  for (const { field, value, message } of stops) within({ type: "newOsds" })(field, value, message);
+  for (const { field, value, message } of ignores)
+    if (field !== "storage.config.crushRoot") within({ type: "osdWeighting" })(field, value, message);
 }
 
 /** Ceph requires that an OSD is nearfull before it accepts no backfill, and that before it is full. */

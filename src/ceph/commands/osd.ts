@@ -30,6 +30,8 @@ export interface OsdMapEntry {
   readonly up: 0 | 1;
   readonly in: 0 | 1;
   readonly weight: number;
+  /** From 0 to 1: how readily it becomes the primary OSD of a PG. */
+  readonly primary_affinity: number;
   /** The epoch in which it last came up; 0: never. */
   readonly up_from: number;
   /** The epoch in which it last went down; 0: never. `osdMapTime` returns the time of an epoch. */
@@ -89,6 +91,9 @@ export interface OsdUse {
   readonly crush_weight: number;
   /** In KiB; 0 while it is down. */
   readonly kb: number;
+  /** The data of objects in KiB, and the number of PGs that it stores; 0 while it is down. */
+  readonly kb_used_data: number;
+  readonly pgs: number;
 }
 
 /** `osd df`. Requires an active mgr. */
@@ -138,6 +143,24 @@ export async function osdSafeToDestroy(ceph: Ceph, ids: readonly number[]): Prom
 
 export async function markOsdsOut(ceph: Ceph, ids: readonly number[]): Promise<void> {
   await ceph.command({ prefix: "osd out", ids: ids.map(String) });
+}
+
+export async function markOsdsIn(ceph: Ceph, ids: readonly number[]): Promise<void> {
+  await ceph.command({ prefix: "osd in", ids: ids.map(String) });
+}
+
+/**
+ * Removes an OSD's keys and its passphrase permanently, and keeps its id and its place in CRUSH for a new disk. Requires that the OSD is down.
+ * The caller must ensure that this is safe.
+ */
+export async function destroyOsd(ceph: Ceph, id: number): Promise<void> {
+  await ceph.command({ prefix: "osd destroy-actual", id, yes_i_really_mean_it: true });
+}
+
+/** `affinity` is from 0 to 1. */
+export async function setPrimaryAffinity(ceph: Ceph, id: number, affinity: number): Promise<void> {
+  // Ceph does not accept an integer as a fraction, and cuts the value to 16 bits
+  await ceph.command({ prefix: "osd primary-affinity", id, weight: Number.isInteger(affinity) ? affinity + 1e-6 : affinity });
 }
 
 /**

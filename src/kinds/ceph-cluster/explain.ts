@@ -1,16 +1,8 @@
-import type { OsdDemandType, UnmetOsdDemand } from "../../api/ceph-cluster/unmet-demands.ts";
 import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import type { UnsupportedDaemon, UnsupportedStorage } from "../../daemons/unsupported-daemons.ts";
 import type { TakeOverRefusal } from "../../reconcile/take-over-refusal.ts";
 import type { IgnoredInput } from "./takeover/ignored-inputs.ts";
-
-/** Why the operator does not support each demand, and why it cannot simply ignore it. */
-const meanings: Readonly<Record<OsdDemandType, string>> = {
-  encryptedOsds: "encrypted OSDs are not yet supported, and an existing OSD cannot be encrypted",
-  metadataDevice: "OSDs with a metadata device are not yet supported, and an existing OSD cannot get one",
-  deviceSets: "OSDs on volume claims are not yet supported",
-};
 
 /** The message while Kubernetes deletes the objects of a CephCluster before the operator may. */
 export const foregroundDeletion =
@@ -29,10 +21,9 @@ export function sayUnmanaged(unmanaged: ReadonlySet<string>): string[] {
 }
 
 const storages: Readonly<Record<UnsupportedStorage, string>> = {
-  claim: "on volume claims",
-  encryption: "encrypted",
-  separateDevice: "with a metadata or WAL device",
-  lvm: "on LVM volumes",
+  lvmOnClaim: "on LVM volumes inside volume claims",
+  keyStore: "with a passphrase in a KMS other than Vault",
+  rawCompanions: "encrypted or with a metadata device, on a node's devices without LVM",
 };
 
 /** What keeps the operator from taking over a cluster from Rook. */
@@ -70,26 +61,6 @@ export function sayUnsupportedDaemons(daemons: readonly UnsupportedDaemon[]): st
   );
   const named = [...groups].map(([what, group]) => `${sayObjects(group.map(({ daemon }) => daemon))} (${what})`);
   return `Rook created daemons that this operator cannot run yet: ${named.join(", ")}; it changes nothing in this cluster; install Rook's operator again`;
-}
-
-/** Which OSDs the operator does not create, and why. */
-export function sayOsdDemands(demands: readonly UnmetOsdDemand[]): string {
-  const nodes = [...new Set(demands.flatMap(({ where }) => (typeof where === "string" ? [] : [where.node])))];
-  const where = demands.some((each) => each.where === "everywhere")
-    ? " on any node"
-    : nodes.length > 0
-      ? ` on ${sayObjects(nodes)}`
-      : " there";
-  return `Starting OSDs: ${sayDemands(demands)}; the operator creates no new OSD${where} and keeps existing ones; remove the setting to create OSDs without it`;
-}
-
-/** One sentence for each type of demand, however many nodes and fields have it. */
-function sayDemands(demands: readonly UnmetOsdDemand[]): string {
-  const sentences = [...Map.groupBy(demands, ({ type }) => type)].map(([type, group]) => {
-    const fields = group.map(({ field, value }) => `spec.${field} is ${value === value.trim() ? value : JSON.stringify(value)}`);
-    return `${sayObjects([...new Set(fields)])}: ${meanings[type]}`;
-  });
-  return sentences.join("; ");
 }
 
 /** For a CephCluster whose `external.enable` does not fit the objects in its namespace. */

@@ -20,6 +20,7 @@ const consequences: Readonly<Record<Exclude<ProblemScope["type"], "cluster" | "c
   namelessModule: { is: "unmet", meanwhile: "the operator ignores this entry" },
   stretch: { is: "remark", meanwhile: "Ceph stays in its present mode" },
   newOsds: { is: "unmet", meanwhile: "the operator creates no OSD" },
+  osdWeighting: { is: "remark", meanwhile: "the operator ignores it" },
   nearDefault: { is: "remark", meanwhile: "the default applies" },
   ratios: { is: "remark", meanwhile: "Ceph keeps its ratios" },
   addressRanges: { is: "remark", meanwhile: "the daemons keep their networks" },

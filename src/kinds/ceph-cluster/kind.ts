@@ -3,6 +3,7 @@ import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { unsupportedFields } from "../../api/ceph-cluster/unsupported.ts";
 import {
   ConfigMap,
+  CronJob,
   Deployment,
   EndpointSlice,
   Job,
@@ -44,7 +45,7 @@ export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
     { kind: Job, where: "homes", isLabelled: true },
     { kind: PodDisruptionBudget, where: "homes" },
   ],
-  uncached: [EndpointSlice, PersistentVolumeClaim, ServiceMonitor],
+  uncached: [CronJob, EndpointSlice, PersistentVolumeClaim, ServiceMonitor],
   triggers: ({ triggerNamespace }) => [
     ...[Secret, ConfigMap, Service, Deployment, Job, PodDisruptionBudget].map((kind) =>
       triggerOwner(kind as typeof Deployment, CephCluster),

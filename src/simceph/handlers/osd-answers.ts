@@ -1,3 +1,4 @@
+import { pgState } from "../state/placement-groups.ts";
 import { fullVersion, releaseName, type SimOsd, type SimState, stamp } from "../state/sim-state.ts";
 
 /** Ids of the CRUSH bucket types. */
@@ -59,15 +60,24 @@ export function osdMap(state: SimState): unknown {
   };
 }
 
+/** Whether an OSD has never been up on its disk. */
+export const isNew = (osd: SimOsd): boolean => osd.upFrom === 0 || osd.isRecreated === true;
+
 function osdEntry(osd: SimOsd): unknown {
-  const states = ["exists", ...(osd.up ? ["up"] : []), ...(osd.upFrom === 0 ? ["new"] : []), ...(osd.autoOut ? ["autoout"] : [])];
+  const states = [
+    "exists",
+    ...(osd.up ? ["up"] : []),
+    ...(isNew(osd) ? ["new"] : []),
+    ...(osd.autoOut ? ["autoout"] : []),
+    ...(osd.isDestroyed ? ["destroyed"] : []),
+  ];
   return {
     osd: osd.id,
     uuid: osd.uuid,
     up: osd.up ? 1 : 0,
     in: osd.in ? 1 : 0,
     weight: osd.in ? 1 : 0,
-    primary_affinity: 1,
+    primary_affinity: osd.primaryAffinity ?? 1,
     up_from: osd.upFrom,
     up_thru: osd.upFrom,
     down_at: osd.downAt,
@@ -120,10 +130,15 @@ function leaf(osd: SimOsd): unknown {
     depth: osd.location.length,
     pool_weights: {},
     exists: 1,
-    status: osd.up ? "up" : "down",
+    status: osd.up ? "up" : osd.isDestroyed ? "destroyed" : "down",
     reweight: osd.in ? 1 : 0,
-    primary_affinity: 1,
+    primary_affinity: osd.primaryAffinity ?? 1,
   };
+}
+
+/** Data moves at once here. An OSD that is out keeps the PGs that lack a copy elsewhere. */
+export function pgsOn(state: SimState, osd: SimOsd): number {
+  return state.pools.filter((pool) => osd.in || pgState(state, pool) !== "active+clean").reduce((sum, { pg_num }) => sum + pg_num, 0);
 }
 
 /** `osd df`. */
@@ -133,6 +148,8 @@ export function osdUsage(state: SimState): unknown {
     name: `osd.${osd.id}`,
     crush_weight: osd.location.length > 0 ? osd.crushWeight : 0,
     kb: osd.up ? osd.sizeKib : 0,
+    kb_used_data: 0,
+    pgs: osd.up ? pgsOn(state, osd) : 0,
   }));
   return { nodes, stray: [] };
 }

@@ -3,7 +3,7 @@ import { changeOsdMap } from "../state/observe.ts";
 import { pgState, poolsThatNeed } from "../state/placement-groups.ts";
 import { releaseMajor, releaseName, type SimOsd, stamp } from "../state/sim-state.ts";
 import { newKey } from "./auth-handlers.ts";
-import { newOsd, osdMap, osdMetadata, osdTree, osdUsage } from "./osd-answers.ts";
+import { isNew, newOsd, osdMap, osdMetadata, osdTree, osdUsage, pgsOn } from "./osd-answers.ts";
 import { list, monVersion, refuse, type SimCall, type SimHandlers, text } from "./sim-command.ts";
 
 /** Releases that Ceph knows but the simulation does not support. */
@@ -33,7 +33,13 @@ export const osdHandlers: Readonly<SimHandlers> = {
   },
   "osd purge": (call) => remove(call, (osd) => osd.up),
   "osd purge-actual": (call) => remove(call, (osd) => osd.up),
-  "osd purge-new": (call) => remove(call, (osd) => osd.upFrom > 0),
+  "osd purge-new": (call) => remove(call, (osd) => !isNew(osd)),
+  "osd destroy-actual": (call) => destroy(call),
+  "osd primary-affinity": (call) => {
+    known(call, text(call, "id")).primaryAffinity = Math.floor(Number(text(call, "weight")) * 0x10000) / 0x10000;
+    changeOsdMap(call.state, call.now);
+    return "";
+  },
   "osd out": (call) => mark(call, false),
   "osd in": (call) => mark(call, true),
   "osd ok-to-stop": (call) => {
@@ -81,6 +87,8 @@ function safeToDestroy(call: SimCall): unknown {
   const active = osds.filter((osd) => osd.in && state.pools.length > 0).map(({ id }) => id);
   const missing = osds.filter((osd) => !osd.up && !isClean && !active.includes(osd.id)).map(({ id }) => id);
   if (active.length > 0) throw refuse(call, "EBUSY", `OSD(s) ${active.join()} have ${state.pools.length} pgs currently mapped to them.`);
+  const storing = osds.filter((osd) => osd.up && pgsOn(state, osd) > 0).map(({ id }) => id);
+  if (storing.length > 0) throw refuse(call, "EBUSY", `OSD(s) ${storing.join()} last reported they still store some PG data.`);
   if (missing.length > 0)
     throw refuse(call, "EAGAIN", `OSD(s) ${missing.join()} have no reported stats, and not all PGs are active+clean.`);
   return { safe_to_destroy: ids, active, missing_stats: missing, stored_pgs: [] };
@@ -89,17 +97,50 @@ function safeToDestroy(call: SimCall): unknown {
 /** Creates an OSD with its key, or finds the one with this uuid, which may be any string here. */
 export function makeOsd(call: SimCall): { osdid: number } {
   const { state, input } = call;
-  const secrets = (input.trim() === "" ? {} : JSON.parse(input)) as { cephx_secret?: string; crush_device_class?: string };
+  const secrets = (input.trim() === "" ? {} : JSON.parse(input)) as {
+    cephx_secret?: string;
+    crush_device_class?: string;
+    dmcrypt_key?: string;
+  };
   const uuid = text(call, "uuid");
   const known = [...state.osds.values()].find((each) => each.uuid === uuid);
   const as = { deviceClass: secrets.crush_device_class ?? "hdd", version: call.version };
-  const osd = known ?? newOsd(state, uuid, { id: freeId(call, uuid), ...as });
+  const osd = known ?? recreated(call, uuid) ?? newOsd(state, uuid, { id: freeId(call, uuid), ...as });
+  if (secrets.dmcrypt_key !== undefined && known === undefined)
+    state.entities.set(lockboxOf(osd), {
+      key: newKey(call),
+      caps: { mon: `allow command "config-key get" with key="dm-crypt/osd/${uuid}/luks"` },
+    });
   if (!state.entities.has(`osd.${osd.id}`)) {
     const caps = { mgr: "allow profile osd", mon: "allow profile osd", osd: "allow *" };
     state.entities.set(`osd.${osd.id}`, { key: secrets.cephx_secret ?? newKey(call), caps });
     changeOsdMap(state, call.now);
   }
   return { osdid: osd.id };
+}
+
+const lockboxOf = ({ uuid }: SimOsd) => `client.osd-lockbox.${uuid}`;
+
+/** The OSD that takes the requested id of a destroyed one, with its place, weight and class. */
+function recreated({ state, command }: SimCall, uuid: string): SimOsd | undefined {
+  const { isDestroyed, ...before } = state.osds.get(Number(command["id"])) ?? { isDestroyed: undefined };
+  if (!isDestroyed || !("id" in before)) return undefined;
+  const osd: SimOsd = { ...before, uuid, isRecreated: true };
+  state.osds.set(osd.id, osd);
+  return osd;
+}
+
+function destroy(call: SimCall): string {
+  const { state } = call;
+  const osd = state.osds.get(Number(text(call, "id").replace(/^osd\./, "")));
+  if (call.command["yes_i_really_mean_it"] !== true)
+    throw refuse(call, "EPERM", "Are you SURE? Did you verify with 'ceph osd safe-to-destroy'?");
+  if (osd === undefined || osd.isDestroyed) return "";
+  if (osd.up) throw refuse(call, "EBUSY", `osd.${osd.id} is not \`down\`.`);
+  for (const entity of [`osd.${osd.id}`, lockboxOf(osd)]) state.entities.delete(entity);
+  state.osds.set(osd.id, { ...osd, uuid: "00000000-0000-0000-0000-000000000000", isDestroyed: true });
+  changeOsdMap(state, call.now);
+  return "";
 }
 
 /** The id of a new OSD: the requested one, or the lowest free one. The remaining user of a removed OSD blocks its id. */
@@ -164,7 +205,7 @@ function remove(call: SimCall, isInUse: (osd: SimOsd) => boolean): string {
   if (osd === undefined) return "";
   if (isInUse(osd)) throw refuse(call, "EBUSY", `osd.${id} is not \`down\`.`);
   call.state.osds.delete(id);
-  call.state.entities.delete(`osd.${id}`);
+  for (const entity of [`osd.${id}`, lockboxOf(osd)]) call.state.entities.delete(entity);
   changeOsdMap(call.state, call.now);
   return "";
 }

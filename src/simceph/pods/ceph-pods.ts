@@ -1,19 +1,20 @@
 import type { Node, Pod } from "../../kube/index.ts";
 import type { PodBehaviour, PodPlan } from "../../simkube/index.ts";
 import type { FakeCeph } from "../fake-ceph.ts";
-import { clashes, updatesCrushOnStart } from "../state/crush-place.ts";
-import { commitPendingKey } from "../state/sim-keys.ts";
-import { releaseName, type SimState } from "../state/sim-state.ts";
+import { releaseName } from "../state/sim-state.ts";
+import { prepareClaim } from "./claim-volumes.ts";
 import { cleanNode } from "./clean-node.ts";
 import { compareKey } from "./compare-key.ts";
-import { placeInPod } from "./daemon-pods.ts";
 import { startFailure } from "./daemon-start.ts";
 import type { DaemonsAndMounts, DaemonView } from "./daemon-view.ts";
 import { exitLogs } from "./exit-logs.ts";
 import { versionOfImage } from "./image-version.ts";
+import type { OsdMaker } from "./new-osd.ts";
+import { osdPlan } from "./osd-pod.ts";
 import { prepareDisks } from "./prepare-disks.ts";
 import type { SimDisks } from "./sim-disks.ts";
 import type { SimFolders } from "./sim-folders.ts";
+import { wipeOsd } from "./wipe-osd.ts";
 
 /** The letters of the mons whose store on this node is corrupt: `b d`. */
 export const brokenMonsAnnotation = "sim.jackdaw.dev/broken-mons";
@@ -21,8 +22,8 @@ export const brokenMonsAnnotation = "sim.jackdaw.dev/broken-mons";
 export interface CephPodsOptions {
   readonly disks: SimDisks;
   readonly folders: SimFolders;
-  /** Secrets and ConfigMaps that Pods have mounted. */
-  readonly view: Pick<DaemonsAndMounts, "secret" | "configMap" | "volume">;
+  /** Secrets, ConfigMaps and claims that Pods have mounted. */
+  readonly view: Pick<DaemonsAndMounts, "secret" | "configMap" | "claim">;
   readonly ceph: Pick<FakeCeph, "osdNew" | "states" | "monWasRemoved" | "monAddress" | "haveQuorumWithout">;
   /** Milliseconds from the start of a daemon until it is ready; 500 by default. */
   readonly readyMs?: number;
@@ -43,7 +44,7 @@ export function cephPods({
   exportersSince = Infinity,
 }: CephPodsOptions): PodBehaviour {
   const clusterOf = (fsid: string) => ceph.states().find((state) => state.fsid === fsid);
-  const keyOf = (fsid: string, id: number) => clusterOf(fsid)?.entities.get(`osd.${id}`)?.key;
+  const maker = { disks, osdNew: ceph.osdNew, clusterOf };
   return (pod, node) => {
     const app = pod.metadata.labels?.["app"] ?? "";
     const image = pod.spec?.containers[0]?.image ?? "";
@@ -69,13 +70,10 @@ export function cephPods({
         return ended(jobMs, versionReport(version ?? "", hasExporter));
       case "rook-ceph-exporter":
         return hasExporter ? { type: "serve", readyAfterMs: readyMs } : noExporter;
-      case "rook-ceph-osd-prepare": {
-        const wanted = envOf(pod, "WANTED");
-        // Rook's own Job writes its result to a ConfigMap
-        if (wanted === undefined) return ended(jobMs, "");
-        const { exitCode, message } = prepareDisks(wanted, node, disks, ceph.osdNew, keyOf);
-        return { type: "end", afterMs: jobMs, exitCode, message };
-      }
+      case "rook-ceph-osd-prepare":
+      case "rook-ceph-osd-wipe":
+      case "rook-ceph-osd-key":
+        return { type: "end", afterMs: jobMs, ...osdJobEnd(pod, node, view, maker) };
       case "rook-ceph-cleanup": {
         const monKey = valueIn(view, pod, "rook-ceph-mon", "mon-secret");
         const { exitCode, message } = cleanNode(envOf(pod, "WANTED") ?? "{}", node, { disks, folders, monKey });
@@ -84,14 +82,26 @@ export function cephPods({
       case "rook-ceph-mon":
         return brokenMon(pod, node, ceph) ?? monPlan(pod, node, { folders, view, ceph, readyMs });
       case "rook-ceph-osd":
-        return osdPlan(pod, node, { disks, clusterOf, readyMs });
-      case "rook-ceph-osd-key": {
-        const asked = envOf(pod, "WANTED") ?? "{}";
-        return ended(jobMs, compareKey(asked, node, disks, clusterOf((JSON.parse(asked) as { readonly fsid: string }).fsid)));
-      }
+        return osdPlan(pod, node, { disks, view, clusterOf, readyMs });
       default:
         return { type: "serve", readyAfterMs: readyMs };
     }
+  };
+}
+
+/** How a Job for OSDs ends. */
+function osdJobEnd(pod: Pod, node: Node, view: CephPodsOptions["view"], maker: OsdMaker): { exitCode: number; message: string } {
+  const { disks, clusterOf } = maker;
+  const { app, "ceph.rook.io/pvc": claim } = pod.metadata.labels ?? {};
+  const request = envOf(pod, "WANTED");
+  // Rook's own Job writes its result to a ConfigMap
+  if (request === undefined) return { exitCode: 0, message: "" };
+  if (app === "rook-ceph-osd-wipe") return wipeOsd({ pod, node, request }, { disks, view }, clusterOf);
+  if (app === "rook-ceph-osd-key")
+    return { exitCode: 0, message: compareKey(request, node, disks, clusterOf((JSON.parse(request) as { readonly fsid: string }).fsid)) };
+  return {
+    exitCode: 0,
+    message: claim === undefined ? prepareDisks(request, node, maker) : prepareClaim(pod, request, { disks, view }, maker),
   };
 }
 
@@ -125,7 +135,7 @@ function monPlan(
   const volume = pod.spec?.volumes?.find(({ name }) => name === "ceph-daemon-data");
   const claim = volume?.persistentVolumeClaim?.claimName;
   // a volume is not part of a node
-  const data = claim === undefined ? volume?.hostPath?.path : `/${view.volume(pod.metadata.namespace ?? "", claim) ?? ""}`;
+  const data = claim === undefined ? volume?.hostPath?.path : `/${view.claim(pod.metadata.namespace ?? "", claim)?.spec?.volumeName ?? ""}`;
   const fsid = valueIn(view, pod, "rook-ceph-mon", "fsid");
   const nodeName = claim === undefined ? (node.metadata.name ?? "") : "volumes";
   if (data !== undefined && fsid !== undefined) {
@@ -140,47 +150,6 @@ function monPlan(
     if (claim === undefined) folders.write(nodeName, `${path.slice(0, path.lastIndexOf("/"))}/${pod.metadata.namespace ?? ""}`, "");
   }
   return { type: "serve", readyAfterMs: readyMs };
-}
-
-/**
- * An OSD runs only on a node with its data, with a key that the mons know, and with a CRUSH location that they accept; otherwise it exits. It
- * uses the additional space of a grown disk after its start script has told Ceph to expand it.
- */
-function osdPlan(
-  pod: Pod,
-  node: Node,
-  {
-    disks,
-    clusterOf,
-    readyMs,
-  }: { readonly disks: SimDisks; readonly clusterOf: (fsid: string) => SimState | undefined; readonly readyMs: number },
-): PodPlan {
-  const uuid = envOf(pod, "ROOK_OSD_UUID");
-  const disk = disks.on(node).find(({ content }) => content.type === "osd" && content.uuid === uuid);
-  if (disk?.content.type === "osd") {
-    const { fsid, id, usesGiB = disk.sizeGiB } = disk.content;
-    const state = clusterOf(fsid);
-    const osd = state?.osds.get(id);
-    const isExpanded = pod.spec?.containers[0]?.command?.some((part) => part.includes("bluefs-bdev-expand")) === true;
-    if (isExpanded) disk.content = { ...disk.content, usesGiB: disk.sizeGiB };
-    if (isExpanded && osd !== undefined) osd.sizeKib += (disk.sizeGiB - usesGiB) * 2 ** 20;
-    const before = pod.spec?.initContainers ?? [];
-    const compared = before.flatMap(({ env = [] }) => env.filter(({ name }) => name === "WANTED"))[0]?.value;
-    const entity = state?.entities.get(`osd.${id}`);
-    const commits = before.some(({ command }) => command?.some((part) => part.includes(`auth commit-pending osd.${id};`)));
-    if (commits && entity !== undefined) commitPendingKey(entity);
-    if (compared !== undefined) compareKey(compared, node, disks, state);
-    // Rook's Pods ask Ceph for the key, and leave the disk as it is
-    const asksCeph = before.some(({ name }) => name === "cephx-keyring-update");
-    const isKnown = asksCeph || disk.osdKey === undefined || disk.osdKey === state?.entities.get(`osd.${id}`)?.key;
-    const isRefused =
-      state !== undefined && osd !== undefined && updatesCrushOnStart(state) && clashes(state, osd, placeInPod(pod.spec?.containers[0]));
-    if (!isKnown) return { type: "crash", exitCode: 1, log: exitLogs.refusedKey };
-    return isRefused ? { type: "crash", exitCode: 1, log: exitLogs.refusedPlace } : { type: "serve", readyAfterMs: readyMs };
-  }
-  const [id = "", device = ""] = [envOf(pod, "ROOK_OSD_ID"), envOf(pod, "ROOK_BLOCK_PATH")];
-  const message = `diskMissing node=${node.metadata.name ?? ""} osd=${id} uuid=${uuid ?? ""} device=${device}`;
-  return { type: "crash", exitCode: 1, message };
 }
 
 function ended(afterMs: number, message: string): PodPlan {

@@ -1,6 +1,6 @@
 import type { Node } from "../../kube/index.ts";
 import type { SimState } from "../state/sim-state.ts";
-import type { SimDisks } from "./sim-disks.ts";
+import type { SimDisk, SimDisks } from "./sim-disks.ts";
 
 const caps = { mgr: "allow profile osd", mon: "allow profile osd", osd: "allow *" } as const;
 
@@ -9,7 +9,11 @@ export function compareKey(text: string, node: Node, disks: SimDisks, ceph: SimS
   const { osd, uuid } = JSON.parse(text) as { readonly osd: number; readonly uuid: string };
   if (ceph?.osds.get(osd)?.uuid !== uuid) return "purged";
   const disk = disks.on(node).find(({ content }) => content.type === "osd" && content.uuid === uuid);
-  if (disk === undefined) return "absent";
+  return disk === undefined ? "absent" : repairKey(disk, osd, ceph);
+}
+
+/** Makes the key on an OSD's disk and that in Ceph the same. */
+export function repairKey(disk: SimDisk, osd: number, ceph: SimState): string {
   const known = ceph.entities.get(`osd.${osd}`);
   if (known === undefined) {
     ceph.entities.set(`osd.${osd}`, { key: disk.osdKey ?? "", caps: { ...caps } });

@@ -23,8 +23,7 @@ export interface DaemonView {
 /** What Pods mount, in addition. */
 export interface DaemonsAndMounts extends DaemonView {
   configMap(namespace: string, name: string): ConfigMap | undefined;
-  /** The id of a claim's volume. */
-  volume(namespace: string, claim: string): string | undefined;
+  claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
 }
 
 /** The daemons of a simulated Kubernetes: Pods on nodes with power whose addresses are still valid. */
@@ -56,7 +55,7 @@ export function daemonsIn(kubeStore: KubeStore): DaemonsAndMounts {
     pods: (namespace, app) => [...(byApp.get(idOf(namespace, app))?.values() ?? [])].filter(runs),
     secret: (namespace, name) => store.get(SecretKind, { namespace, name }),
     configMap: (namespace, name) => store.get(ConfigMapKind, { namespace, name }),
-    volume: (namespace, name) => store.get(PersistentVolumeClaim, { namespace, name })?.spec?.volumeName,
+    claim: (namespace, name) => store.get(PersistentVolumeClaim, { namespace, name }),
     version: () => version,
   };
 }

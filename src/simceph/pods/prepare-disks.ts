@@ -1,7 +1,7 @@
-import { createHash } from "node:crypto";
 import { RE2JS } from "re2js";
-import { CephError } from "../../ceph/ceph-error.ts";
 import type { Node } from "../../kube/index.ts";
+import { diskNamed, type Layout, takeShare } from "./metadata-devices.ts";
+import { answerOf, createOsd, nameUuid, type Osd, type OsdMaker, type Refused } from "./new-osd.ts";
 import { type DiskContent, partitionsOf, type SimDisk, type SimDisks, wipeCluster } from "./sim-disks.ts";
 
 /** The input of a prepare Job in its variable WANTED. */
@@ -13,7 +13,9 @@ interface Wanted {
     readonly fullpath?: string;
     readonly deviceClass?: string;
     readonly osdsPerDevice?: string;
+    readonly layout?: Layout;
   }[];
+  readonly layout?: Layout;
   readonly deviceFilter: string;
   readonly devicePathFilter: string;
   readonly useAllDevices: boolean;
@@ -21,73 +23,53 @@ interface Wanted {
   readonly osdsPerDevice?: string;
   /** Wipes OSDs of other clusters, except of these. */
   readonly wipeOthersBut?: readonly string[];
-  /** Reports existing OSDs without creating new ones. */
-  readonly findOnly?: boolean;
+  /** The ids of destroyed OSDs that new ones take. */
+  readonly reuse?: readonly number[];
 }
-
-/** Creates the OSD in Ceph and returns its id for this uuid. */
-export type OsdNew = (uuid: string, options: { readonly fsid: string; readonly deviceClass?: string; readonly id?: number }) => number;
-
-type Osd = readonly [id: number, uuid: string, device: string, deviceClass: string];
-type Refused = readonly string[];
-
-/** Maximum length of an answer in bytes, as in the script. */
-const room = 4000;
-
-/** An OSD's key in Ceph. */
-export type KeyOfOsd = (fsid: string, id: number) => string | undefined;
 
 /**
  * Simulates prepare_osds.py for simulated disks, with the same rules and codes: reports OSDs of this cluster, creates OSDs on selected
  * empty disks, and rejects everything else.
  */
-export function prepareDisks(
-  text: string,
-  node: Node,
-  disks: SimDisks,
-  osdNew: OsdNew,
-  keyOf: KeyOfOsd,
-): { readonly exitCode: number; readonly message: string } {
+export function prepareDisks(text: string, node: Node, maker: OsdMaker): string {
   const wanted = JSON.parse(text) as Wanted;
-  for (const each of selected(wanted, disks.on(node))) makeReady(each, wanted, node, disks);
+  const { disks } = maker;
+  const metadata = new Set([wanted, ...wanted.devices].flatMap(({ layout }) => diskNamed(disks.on(node), layout?.metadataDevice) ?? []));
+  const isData = ({ disk }: Selected) => disk === undefined || !metadata.has(disk);
+  for (const each of selected(wanted, disks.on(node)).filter(isData)) makeReady(each, wanted, node, disks);
   const all = disks.on(node);
+  const chosen = withPartitions(selected(wanted, all), wanted, all);
   const osds: Osd[] = [];
   const refused: Refused[] = [];
-  const seen = new Set<SimDisk>();
-  for (const { path, disk, deviceClass, count } of withPartitions(selected(wanted, all), wanted, all)) {
-    if (disk === undefined) {
-      refused.push([path, "absent"]);
-      continue;
-    }
-    seen.add(disk);
-    const why = refusal(disk, wanted, all) ?? (wanted.findOnly ? undefined : refusalToDivide(disk, count, all));
-    if (disk.content.type === "osd" && disk.content.fsid === wanted.fsid) osds.push([disk.content.id, disk.content.uuid, path, ""]);
-    else if (why !== undefined) refused.push([path, ...why]);
-    else if (!wanted.findOnly) {
-      const uuid = freeUuid(wanted, disk, new Set(osds.map(([, taken]) => taken)));
-      try {
-        const own = deviceClass || disk.deviceClass;
-        const id = idFor(uuid, osdNew, { fsid: wanted.fsid, ...(own ? { deviceClass: own } : {}) });
-        disks.write(node, disk, { type: "osd", fsid: wanted.fsid, uuid, id, usesGiB: disk.sizeGiB });
-        const key = keyOf(wanted.fsid, id);
-        if (key !== undefined) disk.osdKey = key;
-        osds.push([id, uuid, path, deviceClass]);
-      } catch (error) {
-        if (!(error instanceof CephError)) throw error;
-        refused.push([path, "cephRefused", error.prefix, error.code, error.words]);
-      }
-    }
-  }
-  for (const disk of all)
-    if (!seen.has(disk) && disk.content.type === "osd" && disk.content.fsid === wanted.fsid)
-      osds.push([disk.content.id, disk.content.uuid, `/dev/${disk.name}`, ""]);
-  return {
-    exitCode: 0,
-    message: fitted(
-      osds,
-      refused.map((each) => withOsdPartitions(each, osds)),
-    ),
+  const own = ({ content }: SimDisk) => (content.type === "osd" && content.fsid === wanted.fsid ? content : undefined);
+  const sharers = chosen.filter(isData).filter(({ disk }) => disk !== undefined && refusal(disk, wanted, all) === undefined);
+  const create = (disk: SimDisk, { layout, deviceClass }: Selected): Refused | undefined => {
+    const { fsid, reuse } = wanted;
+    const uuid = freeUuid(wanted, disk, layout, new Set(osds.map(([, taken]) => taken)));
+    const sharing = sharers.filter((each) => each.layout?.metadataDevice === layout?.metadataDevice).length;
+    const lvm = layout && { lvm: { isEncrypted: layout.isEncrypted === true, metadataDevice: layout.metadataDevice } };
+    const why = layout && takeShare(disks, node, { fsid, uuid, layout, sharing });
+    return why ?? createOsd(maker, { fsid, node, disk, uuid, deviceClass, reuse, more: lvm ?? {} });
   };
+  for (const each of chosen.filter((one) => isData(one) || wanted.devices.length > 0)) {
+    const { path, disk, deviceClass, count } = each;
+    const isNew = disk !== undefined && own(disk) === undefined;
+    const why =
+      isNew && (isData(each) ? (refusal(disk, wanted, all) ?? refusalToDivide(disk, count, all) ?? create(disk, each)) : ["isMetadata"]);
+    const osd = disk && own(disk);
+    if (osd) osds.push([osd.id, osd.uuid, path, isNew ? deviceClass : ""]);
+    else refused.push([path, ...(why || ["absent"])]);
+  }
+  for (const disk of all) {
+    const osd = chosen.some((each) => each.disk === disk) ? undefined : own(disk);
+    if (osd) osds.push([osd.id, osd.uuid, `/dev/${disk.name}`, ""]);
+  }
+  const lvm = all.flatMap((disk) => own(disk) ?? []).flatMap(({ id, lvm: on }) => (on ? [[id, [Number(on.isEncrypted)]] as const] : []));
+  return answerOf(
+    osds,
+    refused.map((each) => withOsdPartitions(each, osds)),
+    Object.fromEntries(lvm),
+  );
 }
 
 /** A disk that has OSDs on its partitions has its own code. */
@@ -97,45 +79,18 @@ function withOsdPartitions(refused: Refused, osds: readonly Osd[]): Refused {
   return used.length === 0 ? refused : [path, "osdPartitions", used.sort().slice(0, 4).join(", ")];
 }
 
-/** Ceph's id for an OSD: the next one if the remaining user of a removed OSD blocks the lowest. */
-function idFor(uuid: string, osdNew: OsdNew, options: Parameters<OsdNew>[1]): number {
-  for (let id: number | undefined; ; ) {
-    try {
-      return osdNew(uuid, { ...options, ...(id === undefined ? {} : { id }) });
-    } catch (error) {
-      const [, taken] = (error instanceof CephError && /\b(?:entity osd\.|id )(\d+) (?:exists|already in use)\b/.exec(error.words)) || [];
-      if (taken === undefined) throw error;
-      id = Number(taken) + 1;
-    }
-  }
-}
-
-const told = (osds: readonly (readonly unknown[])[], refused: readonly Refused[], more: number) => JSON.stringify({ osds, refused, more });
-
-/** The answer, shortened by the script's rules: if it is too long, less important parts are dropped. */
-function fitted(found: readonly Osd[], why: readonly Refused[]): string {
-  const osds = found.map(([id, uuid, ...rest]) => [id, uuid.slice(0, 6), ...rest.filter((word) => word !== "")]);
-  if (told(osds, why, 0).length <= room) return told(osds, why, 0);
-  const refused = why.map((each) => each.map((words) => (words.length <= 100 ? words : `${words.slice(0, 97)}...`)));
-  for (const few of [5, 0]) {
-    while (told(osds, refused, why.length - refused.length).length > room && refused.length > few) refused.pop();
-    for (let index = osds.length - 1; index >= 0 && told(osds, refused, why.length - refused.length).length > room; index -= 1)
-      osds[index] = (osds[index] ?? []).slice(0, 2);
-  }
-  return told(osds, refused, why.length - refused.length);
-}
-
 interface Selected {
   readonly path: string;
   readonly disk: SimDisk | undefined;
   readonly deviceClass: string;
   /** The number of OSDs that it should have. */
   readonly count: number;
+  readonly layout: Layout | undefined;
 }
 
 /** Wipes the disk of another cluster if that is allowed, and divides an empty disk for several OSDs. */
 function makeReady({ disk, count }: Selected, wanted: Wanted, node: Node, disks: SimDisks): void {
-  if (disk === undefined || wanted.findOnly) return;
+  if (disk === undefined) return;
   const { content } = disk;
   if ("fsid" in content && content.fsid !== wanted.fsid && wanted.wipeOthersBut?.includes(content.fsid) === false)
     wipeCluster(disks, node, disk, content.fsid);
@@ -163,7 +118,8 @@ function withPartitions(chosen: readonly Selected[], { fsid }: Wanted, all: read
         ...each,
         disk: part,
         count: 1,
-        path: path === `/dev/${disk.name}` ? `/dev/${part.name}` : `${path}-part${index + 1}`,
+        // logical volumes are simulated as partitions
+        path: each.layout ? path : path === `/dev/${disk.name}` ? `/dev/${part.name}` : `${path}-part${index + 1}`,
       }))
       .filter((part) => !chosen.some((other) => other.disk === part.disk));
   });
@@ -172,15 +128,16 @@ function withPartitions(chosen: readonly Selected[], { fsid }: Wanted, all: read
 function selected(wanted: Wanted, all: readonly SimDisk[]): Selected[] {
   const count = Number(wanted.osdsPerDevice ?? 1);
   if (wanted.devices.length > 0)
-    return wanted.devices.map(({ name, fullpath, deviceClass, osdsPerDevice }) => {
+    return wanted.devices.map(({ name, fullpath, deviceClass, osdsPerDevice, layout }) => {
       const given = fullpath ?? name ?? "";
       const short = given.replace(/^\/dev\//, "");
-      const disk = all.find(({ name: kernels, serial }) => kernels === short || (serial !== undefined && short === `disk/by-id/${serial}`));
+      const disk = diskNamed(all, given);
       return {
         path: disk === undefined ? given : `/dev/${short}`,
         disk,
         deviceClass: deviceClass ?? wanted.deviceClass,
         count: Number(osdsPerDevice ?? count),
+        layout,
       };
     });
   const pattern = wanted.deviceFilter || wanted.devicePathFilter;
@@ -191,12 +148,14 @@ function selected(wanted: Wanted, all: readonly SimDisk[]): Selected[] {
       if (filter !== undefined) return (wanted.deviceFilter === "" ? paths : [name]).some((text) => filter.test(text));
       return wanted.useAllDevices && !name.startsWith("loop") && !isVolume(content);
     })
-    .map((disk) => ({ path: `/dev/${disk.name}`, disk, deviceClass: wanted.deviceClass, count }));
+    .map((disk) => ({ path: `/dev/${disk.name}`, disk, deviceClass: wanted.deviceClass, count, layout: wanted.layout }));
 }
 
 /** The code and arguments of the rejection; undefined for a disk that is usable or already in use. */
 function refusal({ name, content, sizeGiB }: SimDisk, { fsid, devices }: Wanted, all: readonly SimDisk[]): Refused | undefined {
   if (content.type === "osd" && content.fsid !== fsid) return ["foreign", content.fsid];
+  if (content.type === "metadata")
+    return content.fsid === fsid ? ["companion", "DB", Object.keys(content.usedMiB)[0] ?? ""] : ["foreign", content.fsid];
   if (name.startsWith("loop") && devices.length === 0) return ["loop"];
   if (content.type === "filesystem") return ["fileSystem", content.name];
   if (isVolume(content)) return devices.length === 0 ? ["lvm"] : undefined;
@@ -214,22 +173,15 @@ function isPartOf(name: string, disk: string): boolean {
   return name.startsWith(disk) && (/\d$/.test(disk) ? /^p\d+$/ : /^\d+$/).test(name.slice(disk.length));
 }
 
-function freeUuid({ fsid, node }: Wanted, disk: SimDisk, taken: ReadonlySet<string>): string {
+/** An OSD on logical volumes has a random uuid; here it differs from that of any other form. */
+function freeUuid({ fsid, node }: Wanted, disk: SimDisk, layout: Layout | undefined, taken: ReadonlySet<string>): string {
   for (let attempt = 0; ; attempt += 1) {
-    const uuid = nameUuid(fsid, [node, disk.name, ...(disk.serial === undefined ? [] : [disk.serial]), attempt].join("/"));
+    const uuid = nameUuid(
+      fsid,
+      [node, disk.name, ...(disk.serial === undefined ? [] : [disk.serial]), ...(layout ? [JSON.stringify(layout)] : []), attempt].join(
+        "/",
+      ),
+    );
     if (!taken.has(uuid)) return uuid;
   }
-}
-
-/** The name-based UUID for a name within a namespace (RFC 9562, version 5). */
-function nameUuid(namespace: string, name: string): string {
-  const bytes = createHash("sha1")
-    .update(Buffer.from(namespace.replaceAll("-", ""), "hex"))
-    .update(name)
-    .digest()
-    .subarray(0, 16);
-  bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x50;
-  bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80;
-  const hex = bytes.toString("hex");
-  return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join("-");
 }

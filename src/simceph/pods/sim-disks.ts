@@ -1,11 +1,24 @@
-import type { Node } from "../../kube/index.ts";
+import { type Node, type PersistentVolumeClaim, parseQuantity } from "../../kube/index.ts";
 import { disksAnnotation } from "../../simkube/index.ts";
+
+/** The data of an OSD. */
+export interface OsdContent {
+  readonly type: "osd";
+  readonly fsid: string;
+  readonly uuid: string;
+  readonly id: number;
+  /** How much of the disk the OSD manages; all of it if absent. */
+  readonly usesGiB?: number;
+  /** Only on a logical volume. */
+  readonly lvm?: { readonly isEncrypted: boolean; readonly metadataDevice: string | undefined };
+}
 
 /** The content of a disk. */
 export type DiskContent =
   | { readonly type: "empty" }
-  /** `usesGiB`: how much of the disk the OSD manages; all of it if absent. */
-  | { readonly type: "osd"; readonly fsid: string; readonly uuid: string; readonly id: number; readonly usesGiB?: number }
+  | OsdContent
+  /** The databases and logs of OSDs, by their uuids. */
+  | { readonly type: "metadata"; readonly fsid: string; readonly usedMiB: Readonly<Record<string, number>> }
   /** A table with so many equal partitions, which this cluster wrote for its OSDs. */
   | { readonly type: "divided"; readonly fsid: string; readonly count: number }
   /** A foreign file system, by its name. */
@@ -52,6 +65,8 @@ export interface SimDisk {
   content: DiskContent;
   /** The key of the OSD on the disk, if any. */
   osdKey?: string;
+  /** What opens the volume of an encrypted claim. */
+  passphrase?: string;
   /** Only for a divided disk. */
   partitions?: readonly SimDisk[];
 }
@@ -70,8 +85,10 @@ export interface DiskWrite {
  */
 export interface SimDisks {
   on(node: Node): readonly SimDisk[];
-  /** Writes an OSD to a disk, or wipes the disk. */
-  write(node: Node, disk: SimDisk, content: DiskContent): void;
+  /** The volume of a claim, which every node can attach. Its serial number counts the volumes that claims of this name had before. */
+  volume(claim: PersistentVolumeClaim): SimDisk;
+  /** Writes an OSD to a disk, or wipes the disk. A claim's volume has no node. */
+  write(node: Node | undefined, disk: SimDisk, content: DiskContent): void;
   /** All writes so far. */
   writes(): readonly DiskWrite[];
   /** The content of all disks, as initial state for another instance. */
@@ -160,8 +177,18 @@ export function createSimDisks(from?: SimDisksState): SimDisks {
           known.set(id, disk);
           return [disk, ...partitionsOf(disk)];
         }),
+    volume({ metadata: { namespace = "", name = "" }, spec, status }) {
+      const prefix = `claim ${namespace}/${name} `;
+      const id = `${prefix}${spec?.volumeName ?? ""}`;
+      const serial = () => String([...known.keys()].filter((each) => each.startsWith(prefix)).length);
+      const disk = known.get(id) ?? { name, serial: serial(), sizeGiB: 0, content: { type: "empty" } };
+      disk.sizeGiB = (parseQuantity(status?.capacity?.["storage"] ?? "0") ?? 0) / 2 ** 30;
+      known.set(id, disk);
+      return disk;
+    },
     write(node, disk, content) {
-      written.push({ node: node.metadata.name ?? "", disk: disk.name, before: disk.content, after: content });
+      if (content.type === "empty") delete disk.passphrase;
+      written.push({ node: node?.metadata.name ?? "", disk: disk.name, before: disk.content, after: content });
       disk.content = content;
       delete disk.partitions;
     },

@@ -168,7 +168,8 @@ function observeOsds(state: SimState, pods: readonly DaemonPod[], now: number): 
     changeOsdMap(state, now);
     if (osd.autoOut) osd.in = true;
     osd.autoOut = false;
-    const isFirst = osd.upFrom === 0;
+    const isFirst = osd.upFrom === 0 || osd.isRecreated === true;
+    delete osd.isRecreated;
     osd.upFrom = state.osdEpoch;
     if (pod !== undefined && updatesCrushOnStart(state)) osd.location = placeOf(state, osd, askedPlace(pod));
     if (isFirst && !state.osdFlags.has("noin")) osd.in = true;

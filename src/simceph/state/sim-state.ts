@@ -148,6 +148,12 @@ export interface SimOsd {
   crushWeight: number;
   /** In KiB. */
   sizeKib: number;
+  /** It has lost its uuid and keys, and keeps its id and place for a new disk. */
+  readonly isDestroyed?: true;
+  /** It has taken the id of a destroyed OSD, and was not up since. */
+  isRecreated?: true;
+  /** 1 if absent. */
+  primaryAffinity?: number;
 }
 
 export interface SimHealthCheck {

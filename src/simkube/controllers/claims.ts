@@ -1,4 +1,5 @@
 import { PersistentVolumeClaim, type Pod, Pod as PodKind } from "../../kube/kinds.ts";
+import { parseQuantity } from "../../kube/objects/quantity.ts";
 import { isStaying } from "./owned.ts";
 import type { TypedStore } from "./sim-kinds.ts";
 
@@ -26,24 +27,28 @@ export function missingClaim(store: TypedStore, pod: Pod): string | undefined {
 }
 
 /**
- * Gives a new claim a volume of its own, unless it asks for a storage class named `missing`, and lets a claim go that is being deleted and
- * that no Pod uses.
+ * Gives a new claim a volume of its own, unless it asks for a storage class named `missing`, enlarges it on request, and lets a claim go
+ * that is being deleted and that no scheduled Pod uses.
  */
 export function keepClaim({ store }: { readonly store: TypedStore }, claim: PersistentVolumeClaim): void {
   const { namespace = "", name = "", uid = "", finalizers = [] } = claim.metadata;
   const setFinalizers = (changed: string[]) =>
     store.change(PersistentVolumeClaim, claim, (now) => ({ ...now, metadata: { ...now.metadata, finalizers: changed } }));
   if (!isStaying(claim)) {
-    const isUsed = store.list(PodKind, namespace).some((pod) => claimNames(pod).includes(name));
+    const isUsed = store.list(PodKind, namespace).some((pod) => pod.spec?.nodeName && claimNames(pod).includes(name));
     if (!isUsed && finalizers.includes(protection)) setFinalizers(finalizers.filter((each) => each !== protection));
     return;
   }
   if (!finalizers.includes(protection)) setFinalizers([...finalizers, protection]);
-  if (claim.status?.phase === "Bound" || claim.spec?.storageClassName === "missing") return;
+  const isSmaller = sizeOf(claim.status?.capacity) < sizeOf(claim.spec?.resources?.requests);
+  if ((claim.status?.phase === "Bound" && !isSmaller) || claim.spec?.storageClassName === "missing") return;
   const bound = store.change(PersistentVolumeClaim, claim, (now) => ({ ...now, spec: { ...now.spec, volumeName: `pvc-${uid}` } }));
   store.setStatus(PersistentVolumeClaim, bound, {
     phase: "Bound",
     accessModes: claim.spec?.accessModes,
-    capacity: claim.spec?.resources?.requests,
+    // as with local volumes, a claim for a few bytes gets a whole disk
+    capacity: sizeOf(claim.spec?.resources?.requests) < 2 ** 20 ? { storage: "10Gi" } : claim.spec?.resources?.requests,
   });
 }
+
+const sizeOf = (amounts: Readonly<Record<string, string>> | undefined) => parseQuantity(String(amounts?.["storage"] ?? 0)) ?? 0;

@@ -108,7 +108,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   test("operating: replace a disk", async () => {
     const tree = await ceph<OsdTree>("osd", "tree");
     const node = tree.nodes.find(({ type, children }) => type === "host" && children?.includes(1) === true)?.name ?? "no node has osd.1";
-    const [empty = "", remove = ""] = commandsOf("docs/operating.md", "Replace a disk");
+    const [empty = "", remove = ""] = commandsOf("docs/disks.md", "Remove an OSD by hand");
 
     await eventually("the OSD is safe to destroy", () => reader.do(empty), { seconds: 120 });
     const { spec } = await getObject<Deployment>(namespace, "deployment", "rook-ceph-osd-1");

@@ -169,19 +169,9 @@ describe("a cluster among labels, webhooks and settings of others", () => {
     expect((await getObject<Deployment>(namespace, "deployment", "rook-ceph-osd-0")).metadata.generation).toBe(before.metadata.generation);
   });
 
-  test("creates no OSD where the spec asks for an encrypted one, and says so", async () => {
-    const { spec } = await readCephCluster();
-    const { nodes } = spec["storage"] as { readonly nodes: readonly { readonly devices: readonly object[] }[] };
-    const devices = [...(nodes[0]?.devices ?? []), { name: empty, config: { encryptedDevice: "true" } }];
-    await patch(`cephcluster/${clusterName}`, "merge", { spec: { storage: { nodes: [{ name: "node1", devices }] } } });
-
-    await expectRefusal("StorageNotSupported", "encryptedDevice");
-    expect(await ceph("osd", "stat")).toMatchObject({ num_osds: 1, num_up_osds: 1 });
-  });
-
   test.each([
-    ["metadataDevice", "StorageNotSupported", { metadataDevice: "sdz" }],
-    ["osdsPerDevice", "InvalidSpec", { metadataDevice: null, osdsPerDevice: "two" }],
+    ["databaseSizeMB", "InvalidSpec", { metadataDevice: "sdz", databaseSizeMB: "2G" }],
+    ["osdsPerDevice", "InvalidSpec", { metadataDevice: null, databaseSizeMB: null, osdsPerDevice: "two" }],
     ["crushRoot", "InvalidSpec", { osdsPerDevice: null, crushRoot: "my root" }],
   ])("creates no OSD with a %s that it cannot follow, and reports %s", async (field, reason, config) => {
     await setStorage({ config, nodes: [{ name: "node1", devices: [{ name: disk }, { name: empty }] }] });
@@ -190,11 +180,11 @@ describe("a cluster among labels, webhooks and settings of others", () => {
     expect(await ceph("osd", "stat")).toMatchObject({ num_osds: 1, num_up_osds: 1 });
   });
 
-  test("is not Ready while the spec asks for OSDs on volume claims", async () => {
+  test("is not Ready while the spec asks for volume claims without a size", async () => {
     const storageClassDeviceSets = [{ name: "set1", count: 1, volumeClaimTemplates: [{ metadata: { name: "data" } }] }];
     await setStorage({ config: null, nodes: [{ name: "node1", devices: [{ name: disk }] }], storageClassDeviceSets });
 
-    await expectRefusal("StorageNotSupported", "storageClassDeviceSets");
+    await expectRefusal("InvalidSpec", "storageClassDeviceSets");
   });
 
   test("reads a device filter as Go does", async () => {

@@ -233,17 +233,19 @@ export const clusterCases: readonly WhyNotCase[] = [
     cause: "daemons of Rook that the operator cannot run",
     reason: "DaemonsNotSupported",
     message:
-      "Rook created daemons that this operator cannot run yet: <osd> (encrypted); it changes nothing in this cluster; install Rook's operator again",
+      "Rook created daemons that this operator cannot run yet: <osd> (encrypted or with a metadata device, on a node's devices without LVM); it changes nothing in this cluster; install Rook's operator again",
     plant: (world) => {
-      const setEncrypted = (encrypted: string) => {
+      const setMetadata = (value: string) => {
         const { store } = world.sim;
         const found = world.user.get(Deployment, { namespace, name: "rook-ceph-osd-0" });
         if (found === undefined) throw new Error("osd.0 has no Deployment");
-        const metadata = { ...found.metadata, labels: { ...found.metadata.labels, encrypted } };
-        store.update(store.resource(Deployment), { ...found, metadata }, { fieldManager: "rook" });
+        const changed = structuredClone(found);
+        for (const container of changed.spec?.template.spec?.containers ?? [])
+          container.env = [...(container.env ?? []).filter(({ name }) => name !== "ROOK_WAL_DEVICE"), { name: "ROOK_WAL_DEVICE", value }];
+        store.update(store.resource(Deployment), changed, { fieldManager: "rook" });
       };
-      setEncrypted("true");
-      return () => setEncrypted("false");
+      setMetadata("/dev/sdc");
+      return () => setMetadata("");
     },
     values: { osd: "osd.0" },
   },

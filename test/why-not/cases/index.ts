@@ -4,6 +4,7 @@ import { csiCases } from "./csi.ts";
 import { daemonCases } from "./daemons.ts";
 import { diskCases } from "./disks.ts";
 import { jobCases } from "./jobs.ts";
+import { osdFormCases } from "./osd-forms.ts";
 import { selectionCases } from "./selection.ts";
 import { storageCases } from "./storage.ts";
 
@@ -11,7 +12,7 @@ import { storageCases } from "./storage.ts";
 export const whyNotCases = {
   cluster: clusterCases,
   daemons: daemonCases,
-  disks: diskCases,
+  disks: [...diskCases, ...osdFormCases],
   jobs: [...jobCases, ...selectionCases],
   storage: [...storageCases, ...csiCases],
 } satisfies Readonly<Record<string, readonly WhyNotCase[]>>;

@@ -60,19 +60,19 @@ export const securityFields = {
           enabled: z.boolean().describe("Rotate the keys of encrypted OSDs on a schedule.").default(false),
           schedule: text("Cron schedule of the rotation. Defaults to @weekly."),
         })
-        .describe("Rotation of the keys of encrypted OSDs.")
+        .describe("Rotation of the keys of encrypted OSDs on volume claims.")
         .nullable()
         .optional()
-        .meta({ reportedAsOne: true }),
+        .meta(acts("reset")),
       kms: z
         .object({
           connectionDetails: textMap("Connection settings of the key management service: KMS_PROVIDER, VAULT_ADDR …"),
           tokenSecretName: text("Secret that contains the credentials for the key management service."),
         })
-        .describe("The key management service (KMS) that stores the keys of encrypted OSDs.")
+        .describe("The key management service (KMS) that stores the keys of encrypted OSDs on volume claims.")
         .nullable()
         .optional()
-        .meta({ reportedAsOne: true }),
+        .meta(acts("reset")),
     })
     .describe("Keys and encryption.")
     .nullable()

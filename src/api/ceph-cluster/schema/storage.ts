@@ -2,14 +2,20 @@ import { z } from "zod";
 import { claimTemplate, placement, resources } from "../../shared/common.ts";
 import { acts, flag, obsolete, oneOf, ratio, text, textLike, whole } from "../../shared/fields.ts";
 
-const osdSettings = {
+const weighting = {
   deviceClass: acts("reset"),
-  crushRoot: {},
-  metadataDevice: {},
-  databaseSizeMB: {},
-  walSizeMB: {},
+  crushRoot: acts("fixed"),
+  initialWeight: acts("fixed"),
+  primaryAffinity: acts("kept"),
+} as const;
+
+const osdSettings = {
+  ...weighting,
+  metadataDevice: acts("fixed"),
+  databaseSizeMB: acts("fixed"),
+  walSizeMB: acts("fixed"),
   osdsPerDevice: acts("fixed"),
-  encryptedDevice: { usual: "false" },
+  encryptedDevice: acts("fixed"),
 } as const;
 
 const config = z
@@ -47,21 +53,25 @@ const node = z.object({
 });
 
 const deviceSet = z.object({
-  config,
-  count: z.int().min(1).describe("Number of OSDs. Decreasing it removes no OSDs."),
-  encrypted: flag("Encrypt the volumes."),
-  name: z.string().describe("Name of the set, and prefix of its volume claims' names."),
-  placement: placement.describe("Scheduling constraints of the OSDs.").nullable().optional(),
-  portable: flag("Whether the OSDs may move between nodes with their volumes."),
+  config: config.meta({ knownKeys: weighting }),
+  count: z.int().min(1).describe("Number of OSDs. Decreasing it removes no OSDs.").meta(acts("reset")),
+  encrypted: flag("Encrypt the volumes of new OSDs.").meta(acts("fixed")),
+  name: z.string().describe("Name of the set, and prefix of its volume claims' names.").meta(acts("reset")),
+  placement: placement.describe("Scheduling constraints of the OSDs.").nullable().optional().meta(acts("reset")),
+  portable: flag("Whether new OSDs may move between nodes with their volumes.").meta(acts("fixed")),
   preparePlacement: placement
     .describe("Scheduling constraints of the Jobs that prepare the OSDs. Defaults to placement.")
     .nullable()
-    .optional(),
-  resources: resources.describe("Requests and limits of the OSDs.").nullable().optional(),
-  schedulerName: text("Scheduler of the OSD Pods."),
-  tuneDeviceClass: flag("Tune the OSDs for slow volumes."),
-  tuneFastDeviceClass: flag("Tune the OSDs for fast volumes."),
-  volumeClaimTemplates: z.array(claimTemplate).describe("Volume claim templates for each OSD: data, and optionally metadata and wal."),
+    .optional()
+    .meta(acts("reset")),
+  resources: resources.describe("Requests and limits of the OSDs.").nullable().optional().meta(acts("reset")),
+  schedulerName: text("Scheduler of the OSD Pods.").meta(acts("reset")),
+  tuneDeviceClass: flag("Tune the OSDs for slow volumes.").meta(acts("reset")),
+  tuneFastDeviceClass: flag("Tune the OSDs for fast volumes.").meta(acts("reset")),
+  volumeClaimTemplates: z
+    .array(claimTemplate)
+    .describe("Volume claim templates for each OSD: data, and optionally metadata and wal. A larger size also applies to existing claims.")
+    .meta(acts("fixed")),
 });
 
 /** Nodes and devices for OSDs. */
@@ -81,8 +91,8 @@ export const storageFields = {
         .object({
           confirmation: textLike(
             "^$|^yes-really-migrate-osds$",
-            "Set to yes-really-migrate-osds to re-create OSDs that differ from these settings, one at a time.",
-          ),
+            "Set to yes-really-migrate-osds to re-create OSDs whose encryption differs from these settings, one at a time.",
+          ).meta(acts("reset")),
         })
         .describe("Migration of existing OSDs to changed settings.")
         .optional(),
@@ -97,14 +107,16 @@ export const storageFields = {
       onlyApplyOSDPlacement: flag("Apply only placement.osd to OSDs, not placement.all.").meta(acts("reset")),
       osdMaxUpdatesInParallel: whole("Maximum number of OSDs to update at once.", { minimum: 1, format: "int32" }).meta(acts("reset")),
       scheduleAlways: flag("Use the listed nodes even if they are unschedulable.").meta(acts("reset")),
-      storageClassDeviceSets: z.array(deviceSet).describe("OSDs on volume claims.").nullable().optional().meta({ reportedAsOne: true }),
+      storageClassDeviceSets: z.array(deviceSet).describe("OSDs on volume claims.").nullable().optional(),
       store: z
         .object({
-          type: oneOf(["bluestore", "bluestore-rdr"], "Store type of the OSDs. Defaults to bluestore.").meta({ usual: "bluestore" }),
+          type: oneOf(["bluestore", "bluestore-rdr"], "Store type of the OSDs. Ceph's releases have only bluestore.").meta({
+            usual: "bluestore",
+          }),
           updateStore: textLike(
             "^$|^yes-really-update-store$",
             "Set to yes-really-update-store to re-create existing OSDs with this type.",
-          ),
+          ).meta(acts("reset")),
         })
         .describe("Store of the OSDs.")
         .optional(),

@@ -31,6 +31,8 @@ def label(path):
         raise Unreadable("bad crc")
     labelled.add(path)
     return {"ceph_fsid": WANTED["fsid"], "osd_uuid": path}
+def is_physical_volume(device):
+    return False
 def partition_names(disk):
     opened.add(disk.name)
     return {}
@@ -151,7 +153,6 @@ withPython("the answer of the script that cleans a node", () => {
     const { answer, wiped } = clean({ devices, fails });
     expect(wiped).toEqual(["dm-0", "sde"]);
     expect(answer.split("\n").map((line) => readAnswerLine(failureCodes, line))).toEqual([
-      { code: "lvmStays", device: "/dev/dm-0", words: "device-mapper: remove failed: Device or resource busy" },
       { code: "inUse", device: "/dev/sdb" },
       { code: "unopenable", device: "/dev/sdc", words: "No such device or address" },
       { code: "unwritable", device: "/dev/sdd", words: "Input/output error" },

@@ -104,5 +104,5 @@ export function hostOf(pod: Pod, nodes: readonly Node[]): string | undefined {
 /** Whether it is one of the operator's Jobs that open a node's disks: it must finish before the disks are wiped. */
 function opensDisks(job: Job): boolean {
   const app = appOf(job);
-  return app === apps.prepare || app === apps.osdKey;
+  return app === apps.prepare || app === apps.osdKey || app === apps.osdWipe;
 }

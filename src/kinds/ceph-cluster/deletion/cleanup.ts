@@ -1,6 +1,15 @@
 import { identityOf } from "../../../daemons/identity.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
-import { createOnce, Deployment, isKubeError, Job, type Kind, type KubeObject, Secret } from "../../../kube/index.ts";
+import {
+  createOnce,
+  Deployment,
+  isKubeError,
+  Job,
+  type Kind,
+  type KubeObject,
+  PersistentVolumeClaim,
+  Secret,
+} from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
@@ -8,6 +17,7 @@ import { blocked, done, waiting } from "../pass/outcome.ts";
 import type { ClusterEvent } from "../pass/reasons.ts";
 import { removeClaim } from "../pass/remove-own.ts";
 import type { World } from "../pass/world.ts";
+import { claimLabels, claimNamesOf, removeClaims } from "../storage/osd-claims.ts";
 import { cleanupJob } from "./build.ts";
 import { boundTo, type CleanupWorld, cleanupWorld } from "./cleanup-world.ts";
 import { explainObstacle, sayCleaned, sayProgress, saySkipped } from "./explain.ts";
@@ -60,11 +70,22 @@ export async function cleanup(world: World, act: Act): Promise<StepResult<never>
   for (const { metadata, spec } of plan.stop.deployments)
     for (const { persistentVolumeClaim: claim } of spec?.template.spec?.volumes ?? [])
       if (claim !== undefined && claim.claimName === metadata.name) await removeClaim(act, { namespace, name: claim.claimName });
+  if (plan.stop.deployments.length > 0) await removeClaimsOfSets(world, act, plan.stop.deployments);
   await Promise.all(plan.stop.deployments.map((deployment) => stop(world, act, Deployment, deployment)));
   await Promise.all(plan.stop.jobs.map((job) => stop(world, act, Job, job)));
   // the others start after the last Pod of the cluster has left their node, which triggers a pass
   await Promise.all(plan.start.map((job) => start(world, act, job)));
   return tellEnd(world, act, plan);
+}
+
+/** Deletes the claims of OSDs with their passphrases, also those that have no OSD yet. */
+async function removeClaimsOfSets({ context: { namespace, spec } }: World, act: Act, deployments: readonly Deployment[]): Promise<void> {
+  for (const claims of deployments.flatMap((each) => claimNamesOf(each) ?? [])) await removeClaims(act, namespace, claims);
+  const sets = new Set(spec.storage.deviceSets.map(({ name }) => name));
+  for (const { metadata } of sets.size === 0 ? [] : await act.live.list(PersistentVolumeClaim, { namespace })) {
+    const { name = "", labels = {} } = metadata;
+    if (sets.has(labels[claimLabels.set] ?? "") && labels[claimLabels.id] !== undefined) await removeClaims(act, namespace, { data: name });
+  }
 }
 
 /**

@@ -45,6 +45,7 @@ describe("the container that compares the key of an OSD before its start", () =>
   ])("exists if Rook may have rotated the key: %s", (_what, keyRecord, daemonKeyGeneration, has) => {
     const { keyRecord: _, ...osd } = rotated;
     const security = {
+      ...plain.spec.security,
       cephx: { ...plain.spec.security.cephx, daemon: { isRotated: true, generation: daemonKeyGeneration, type: undefined } },
     };
     const context = { ...plain, spec: { ...plain.spec, security } };

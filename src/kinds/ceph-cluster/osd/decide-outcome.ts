@@ -7,16 +7,27 @@ import { blocked, done, notYet, type Outcome, recheckDelay, waiting } from "../p
 import { selectionOf, selectsAnything } from "../storage/storage-nodes.ts";
 import { sayDevicesRefused, sayNoDevices, sayOsdHold, sayPending, sayPreparationFailed, sayPreparing, sayStarting } from "./explain.ts";
 import type { OsdFindings } from "./osd-findings.ts";
+import { sayRemovals } from "./removal/explain.ts";
 
 /** Chooses the state, the reason and the time of the next check from what the step found. */
 export function outcomeOfOsds(findings: OsdFindings): Outcome {
-  return withRejections(outcomeOfProgress(findings), "UpdatingOSDs", findings.rollout.rejected);
+  const outcome = withRejections(outcomeOfProgress(findings), "UpdatingOSDs", findings.rollout.rejected);
+  return withRemovals(withRejections(outcome, "PreparingOSDs", findings.rejected), findings);
+}
+
+/** A removal comes first, because a user waits for it. Only Ceph knows when its data has moved. */
+function withRemovals(outcome: Outcome, { world, removals }: OsdFindings): Outcome {
+  const { underWay, queued } = removals;
+  if (underWay.length === 0 && (queued.length === 0 || outcome.state !== "done")) return outcome;
+  const rest = "message" in outcome ? `; ${outcome.message}` : "";
+  const isSlow = underWay.every(({ stage }) => stage.type === "draining" || (stage.type === "wiping" && stage.trouble !== undefined));
+  return waiting("RemovingOSDs", `${sayRemovals(world, removals)}${rest}`, isSlow ? 10_000 : 1000);
 }
 
 function outcomeOfProgress(findings: OsdFindings): Outcome {
-  const { world, looks, wanted, running, rollout, isDue } = findings;
+  const { world, looks, claims, wanted, running, rollout, isDue } = findings;
   const { held, pending, progress } = rollout;
-  const preparations = looks.map(({ preparation }) => preparation);
+  const preparations = [...looks, ...claims].map(({ preparation }) => preparation);
   const retries = preparations.flatMap((each) => (each.state === "failed" ? each.recheckAfterMs : []));
   if (running.length < wanted.length) {
     const since = newestRunning(world.pods.filter((pod) => appOf(pod) === apps.osd));
@@ -43,8 +54,8 @@ function namesUnusable({ refused, unknown, unusable, looks }: OsdFindings): bool
   return refused.some(({ named }) => named) || unknown.length > 0 || unusable.length > 0 || isTooLarge;
 }
 
-/** Whether the spec selects devices, and only for OSDs that the operator can create. */
-function requestsOsds({ isWhole, world, looks, refused }: OsdFindings): boolean {
+/** Whether the spec selects devices. */
+function requestsOsds({ world, looks, refused, removals }: OsdFindings): boolean {
   const selections = looks.length === 0 ? [selectionOf(world.context.spec.storage)] : looks.map(({ node }) => node.selection);
-  return isWhole && (refused.length > 0 || selections.some(selectsAnything));
+  return removals.underWay.length === 0 && (refused.length > 0 || selections.some(selectsAnything));
 }

@@ -1,11 +1,27 @@
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { configVolume, hostFolder, imageEnv, imageOf, keyringVolume, lastMessage, monEnv } from "../../../daemons/pod/pod-parts.ts";
-import { escapeReferences, type PodSpec, type PodTemplateSpec } from "../../../kube/index.ts";
+import { type Container, escapeReferences, type PodSpec, type PodTemplateSpec } from "../../../kube/index.ts";
 import { names, serviceAccounts } from "../pass/names.ts";
 import { podTemplate, settingsOf } from "../pods/component-settings.ts";
 
-interface DevicePod {
-  readonly hostname: string;
+/**
+ * Seconds after which the kubelet terminates the Pod of a Job that prepares OSDs. The script ends earlier, unless it hangs. The next Job finds
+ * the OSDs created until then.
+ */
+export const prepareDeadlineSeconds = 1800;
+
+/** The node's folder in which LVM and the programs keep their locks. */
+export const lvmLocks = {
+  volume: hostFolder("lvm-locks", "/run/lock/lvm"),
+  mount: { name: "lvm-locks", mountPath: "/run/lock/lvm" },
+} as const;
+
+/** What a program has in addition to the usual. */
+export type DevicePodParts = Pick<Container, "env" | "volumeMounts" | "volumeDevices"> & Pick<PodSpec, "volumes">;
+
+interface DevicePod extends DevicePodParts {
+  /** If absent, `spec` places the Pod. */
+  readonly hostname?: string | undefined;
   readonly image: string;
   readonly labels: Record<string, string>;
   readonly containerName: string;
@@ -25,11 +41,11 @@ export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTe
     labels: pod.labels,
     spec: {
       ...pod.spec,
-      nodeSelector: { "kubernetes.io/hostname": pod.hostname },
+      ...(pod.hostname !== undefined && { nodeSelector: { "kubernetes.io/hostname": pod.hostname } }),
       serviceAccountName: serviceAccounts.osd,
-      automountServiceAccountToken: false,
+      automountServiceAccountToken: pod.spec.automountServiceAccountToken ?? false,
       enableServiceLinks: false,
-      restartPolicy: "Never",
+      restartPolicy: pod.spec.restartPolicy ?? "Never",
       // the program needs the node's processes to see which devices are mounted there, and must end although a disk hangs
       hostPID: true,
       containers: [
@@ -42,6 +58,7 @@ export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTe
             { name: "WANTED", value: escapeReferences(JSON.stringify(pod.wanted)) },
             ...monEnv,
             { name: "CEPH_ARGS", value: "--mon-host $(ROOK_CEPH_MON_HOST)" },
+            ...(pod.env ?? []),
           ],
           ...lastMessage,
           securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false },
@@ -50,11 +67,13 @@ export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTe
             keyring.mount,
             { name: "devices", mountPath: "/dev" },
             { name: "udev", mountPath: "/run/udev", readOnly: true },
+            ...(pod.volumeMounts ?? []),
           ],
+          ...(pod.volumeDevices && { volumeDevices: pod.volumeDevices }),
           ...(resources ? { resources } : {}),
         },
       ],
-      volumes: [configVolume, keyring.volume, hostFolder("devices", "/dev"), hostFolder("udev", "/run/udev")],
+      volumes: [configVolume, keyring.volume, hostFolder("devices", "/dev"), hostFolder("udev", "/run/udev"), ...(pod.volumes ?? [])],
     },
   });
 }

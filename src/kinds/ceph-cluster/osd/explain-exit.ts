@@ -4,7 +4,7 @@ import { type AnswerCodes, readAnswerLine, type ScriptAnswer } from "../../../da
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { helpWithLabel } from "./devices/device-refusal.ts";
 
-/** The answers of osd.sh, compare_key.py and prepare_osds.py when they give up. */
+/** The answers of osd.sh and of the Python programs for OSDs when they give up. */
 export const osdCodes = {
   /** `device` is its last name, if known. */
   diskMissing: ["node", "osd", "uuid", "device"],
@@ -14,6 +14,14 @@ export const osdCodes = {
   cephRefused: ["command", "errno", "words"],
   labelNotWritten: ["status"],
   diskAmbiguous: ["osd", "uuid", "devices"],
+  metadataMissing: ["osd", "device"],
+  passphraseLost: ["osd", "place"],
+  passphraseWrong: ["osd", "place"],
+  vaultFailed: ["address", "path", "words"],
+  secretRefused: ["secret", "words"],
+  notOpened: ["osd"],
+  notDestroyed: ["osd"],
+  stillInUse: ["device"],
 } as const satisfies AnswerCodes;
 
 /** The trouble of an OSD, or of a Job for OSDs, with words for the answer of its script. */
@@ -24,7 +32,51 @@ export function isLabelUnreadable(trouble: Trouble | undefined): boolean {
   return readAnswerLine(osdCodes, trouble?.exit?.message.trim() ?? "")?.code === "labelUnreadable";
 }
 
-function sayAnswer(answer: ScriptAnswer<typeof osdCodes>): ExitWords {
+const replaceIt = (osd: string) =>
+  `if it is lost, replace the OSD: kubectl annotate deployment rook-ceph-osd-${osd} osd.rook.io/replace=yes-really-replace-osd-${osd}`;
+
+type Answer = ScriptAnswer<typeof osdCodes>;
+
+/** Those of the programs that open, wipe and lock devices. */
+type OfVolumes = Exclude<
+  Answer,
+  { code: "diskMissing" | "labelUnreadable" | "cephSilent" | "cephRefused" | "labelNotWritten" | "diskAmbiguous" }
+>;
+
+function sayOfVolumes(answer: OfVolumes): ExitWords {
+  switch (answer.code) {
+    case "metadataMissing":
+      return {
+        what: `the metadata volume ${visible(answer.device)} of OSD ${answer.osd} is missing`,
+        help: `reattach its disk; ${replaceIt(answer.osd)}`,
+      };
+    case "passphraseLost":
+      return { what: `the passphrase of OSD ${answer.osd} is missing in ${answer.place}`, help: `restore it; ${replaceIt(answer.osd)}` };
+    case "passphraseWrong":
+      return {
+        what: `the passphrase in ${answer.place} does not open OSD ${answer.osd}`,
+        help: `restore the right one; ${replaceIt(answer.osd)}`,
+      };
+    case "vaultFailed":
+      return {
+        what: `Vault at ${answer.address} fails for ${answer.path}: ${answer.words}`,
+        help: "check security.kms, that Vault is unsealed, and that its policy allows this path",
+      };
+    case "secretRefused":
+      return { what: `the API server refuses Secret ${answer.secret}: ${answer.words}`, help: "apply the operator's current Roles" };
+    case "notOpened":
+      return { what: `the volumes of OSD ${answer.osd} are not open on this node`, help: "wait until the OSD runs" };
+    case "notDestroyed":
+      return {
+        what: `Ceph still has OSD ${answer.osd}, so nothing was wiped`,
+        help: "delete the Job; the operator starts it at the right time",
+      };
+    case "stillInUse":
+      return { what: `${visible(answer.device)} is in use by another process of the node`, help: "stop what uses it" };
+  }
+}
+
+function sayAnswer(answer: Answer): ExitWords {
   switch (answer.code) {
     case "diskMissing": {
       const was = answer.device === "" ? "" : `; it was ${visible(answer.device)}`;
@@ -49,5 +101,14 @@ function sayAnswer(answer: ScriptAnswer<typeof osdCodes>): ExitWords {
         what: `several disks contain an OSD ${answer.osd} with uuid ${answer.uuid}: ${answer.devices}`,
         help: "detach the one that was replaced",
       };
+    case "metadataMissing":
+    case "passphraseLost":
+    case "passphraseWrong":
+    case "vaultFailed":
+    case "secretRefused":
+    case "notOpened":
+    case "notDestroyed":
+    case "stillInUse":
+      return sayOfVolumes(answer);
   }
 }

@@ -1,3 +1,4 @@
+import type { SpecProblem } from "../../../api/shared/spec-problem.ts";
 import { visible } from "../../../ceph/quote.ts";
 import { nodeRefusal } from "../../../daemons/diagnosis/node-refusal.ts";
 import { sayObjects, sayShortly, sayTime, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
@@ -5,6 +6,7 @@ import { timeOfDay } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { sayHold, sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../../daemons/rollout/roll-out.ts";
+import { sayProblems } from "../../../reconcile/say-problems.ts";
 import { names } from "../pass/names.ts";
 import type { ClusterEvent } from "../pass/reasons.ts";
 import type { World } from "../pass/world.ts";
@@ -14,8 +16,10 @@ import { whyNotStop } from "../storage/why-not-stop.ts";
 import { explainRefusal } from "./devices/device-refusal.ts";
 import type { OthersKept } from "./devices/others-kept.ts";
 import type { OverriddenField } from "./devices/overridden-selection.ts";
+import type { Preparation } from "./devices/prepare.ts";
 import { mostRequestBytes, prepareJobNames } from "./devices/prepare-job.ts";
 import { explainOsdExit, isLabelUnreadable } from "./explain-exit.ts";
+import { isNodeGone } from "./is-node-gone.ts";
 import { sayKey } from "./keys/say-key.ts";
 import type { OsdFindings, RefusedDevice } from "./osd-findings.ts";
 import type { OsdHold } from "./rollout/hold.ts";
@@ -47,10 +51,13 @@ export function sayPreparationFailed(findings: OsdFindings): string {
 
 /** For Jobs that are running. */
 export function sayPreparing(findings: OsdFindings): string {
-  const smooth = findings.looks.filter(
-    ({ preparation: each }) => each.state === "preparing" && each.hasStarted && each.troubled === undefined,
-  );
-  const said = smooth.length === 0 ? [] : [`inspecting the devices of ${sayObjects(smooth.map(({ node }) => node.hostname))}`];
+  const isSmooth = (each: Preparation) => each.state === "preparing" && each.hasStarted && each.troubled === undefined;
+  const smooth = findings.looks.filter(({ preparation }) => isSmooth(preparation));
+  const claims = findings.claims.filter(({ preparation }) => isSmooth(preparation)).map(({ name }) => name);
+  const said = [
+    ...(smooth.length === 0 ? [] : [`inspecting the devices of ${sayObjects(smooth.map(({ node }) => node.hostname))}`]),
+    ...(claims.length === 0 ? [] : [`preparing PersistentVolumeClaim ${sayObjects(claims)}`]),
+  ];
   return `Preparing OSDs: ${[...said, ...sayJobTroubles(findings), ...sayUnfulfilled(findings)].join("; ")}`;
 }
 
@@ -69,8 +76,8 @@ export function sayNoDevices(findings: OsdFindings): string {
   return ["Starting OSDs: no device can be used", ...sayNone(findings)].join("; ");
 }
 
-function sayJobTroubles({ looks, world }: OsdFindings): string[] {
-  const troubled = looks.flatMap(({ preparation }) => ("troubled" in preparation ? (preparation.troubled ?? []) : []));
+function sayJobTroubles({ looks, claims, world }: OsdFindings): string[] {
+  const troubled = [...looks, ...claims].flatMap(({ preparation }) => ("troubled" in preparation ? (preparation.troubled ?? []) : []));
   return sayTroubles(troubled, world.now);
 }
 
@@ -196,9 +203,9 @@ function sayDown({ world, wanted, running, dump, keys }: OsdFindings): { told: R
   const down = wanted
     .filter((osd) => !running.includes(osd))
     .map((osd) => ({ osd, node: world.nodes.find((node) => hostnameOf(node) === osd.hostname) }));
-  const lost = down.flatMap(({ osd, node }) => (node === undefined ? [osd] : []));
+  const lost = down.flatMap(({ osd }) => (isNodeGone(world, osd) ? [osd] : []));
   const troubled = down.flatMap(({ osd, node }) => {
-    const trouble = node === undefined || node.spec?.unschedulable === true ? undefined : osdTrouble(world, osd, dump);
+    const trouble = isNodeGone(world, osd) || node?.spec?.unschedulable === true ? undefined : osdTrouble(world, osd, dump);
     const key = keys.get(osd.id);
     const told = trouble && key ? sayKey(trouble, key, osd.id) : trouble;
     return told === undefined ? [] : [{ id: osd.id, object: `osd.${osd.id} on ${osd.hostname}`, trouble: told }];
@@ -308,4 +315,9 @@ export function sayLooksRejected(jobs: readonly Troubled[]): string[] {
 /** Reports that Ceph refuses to require this release from its OSDs; `words` is Ceph's error message. */
 export function sayReleaseRefused(release: string, words: string): string {
   return `Updating OSDs: Ceph refuses osd require-osd-release ${release}: ${words}`;
+}
+
+/** For a `security.kms` that the operator cannot use. */
+export function sayKeyStore(problems: readonly SpecProblem[]): string {
+  return `Starting OSDs: ${sayProblems(problems)}; until then the operator neither creates nor updates OSDs on encrypted volume claims`;
 }

@@ -3,25 +3,28 @@ import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
 import type { StorageNode } from "../storage/storage-nodes.ts";
+import { setOf } from "./claims/build.ts";
 import { classOf } from "./crush/requested-class.ts";
 import { removeDeadOsds } from "./remove-dead.ts";
-import { ensureCrushWeights, ensureDeviceClasses, ensureRatios } from "./settings.ts";
+import { ensureCrushWeights, ensureDeviceClasses, ensurePrimaryAffinities, ensureRatios } from "./settings.ts";
 
 /**
- * Applies what the spec requests for existing OSDs: removes dead ones, and sets usage ratios, changed device classes and CRUSH weights. Returns the OSDs
+ * Applies what the spec requests for existing OSDs: removes dead ones, and sets usage ratios, changed device classes, affinities and CRUSH weights. Returns the OSDs
  * with a Deployment afterwards, and Ceph's map of all OSDs.
  */
 export async function maintainOsds(
   world: World,
   act: Act,
-  { deployed, nodes }: { readonly deployed: readonly PlacedOsd[]; readonly nodes: readonly StorageNode[] },
+  { deployed, nodes, dump }: { readonly deployed: readonly PlacedOsd[]; readonly nodes: readonly StorageNode[]; readonly dump: OsdMap },
 ): Promise<{ readonly dump: OsdMap; readonly existing: readonly PlacedOsd[] }> {
-  const dump = await osdDump(act.ceph);
   const removed = await removeDeadOsds(world, act, { existing: deployed, dump });
   const remaining = deployed.filter(({ id }) => !removed.has(id));
   await ensureRatios(world, act, dump);
-  const changed = world.context.spec.storage.allowsDeviceClassUpdate ? remaining.flatMap((osd) => withRequestedClass(nodes, osd)) : [];
+  const changed = world.context.spec.storage.allowsDeviceClassUpdate
+    ? remaining.flatMap((osd) => withRequestedClass(world, nodes, osd))
+    : [];
   await ensureDeviceClasses(world, act, changed);
+  await ensurePrimaryAffinities(world, act, remaining, dump);
   if (world.context.spec.storage.allowsCrushWeightUpdate) await ensureCrushWeights(world, act);
   return {
     dump: removed.size === 0 ? dump : await osdDump(act.ceph),
@@ -30,8 +33,8 @@ export async function maintainOsds(
 }
 
 /** The OSD with the class that the spec requests for its device; nothing if the spec requests none. */
-function withRequestedClass(nodes: readonly StorageNode[], osd: PlacedOsd): PlacedOsd[] {
+function withRequestedClass({ context }: World, nodes: readonly StorageNode[], osd: PlacedOsd): PlacedOsd[] {
   const node = nodes.find(({ hostname }) => hostname === osd.hostname);
-  const deviceClass = node === undefined ? "" : classOf(node, osd.device);
+  const deviceClass = (osd.claims ? setOf(context, osd.claims)?.deviceClass : node && classOf(node, osd.device)) ?? "";
   return deviceClass === "" ? [] : [{ ...osd, deviceClass }];
 }

@@ -1,16 +1,20 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
+import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import type { Rollout } from "../../../daemons/rollout/roll-out.ts";
 import type { World } from "../pass/world.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
 import type { StorageNode } from "../storage/storage-nodes.ts";
+import type { ClaimLook } from "./claims/step.ts";
 import type { DeviceRefusal } from "./devices/device-refusal.ts";
 import type { OthersKept } from "./devices/others-kept.ts";
 import type { Preparation } from "./devices/prepare.ts";
 import type { KeyFinding } from "./keys/keys.ts";
+import type { Removals } from "./removal/step.ts";
 import type { OsdHold } from "./rollout/hold.ts";
 
 /** A device that was inspected and is not used. */
 export interface RefusedDevice {
+  /** For a volume claim, `PersistentVolumeClaim` and its name. */
   readonly hostname: string;
   /** Empty if the Job's answer had no room for its name. */
   readonly device: string;
@@ -25,8 +29,8 @@ export interface RefusedDevice {
 export interface OsdFindings {
   readonly world: World;
   readonly looks: readonly { readonly node: StorageNode; readonly preparation: Preparation }[];
-  /** Whether OSDs may be created on all selected nodes; false if some nodes request unsupported OSDs. */
-  readonly isWhole: boolean;
+  readonly claims: readonly ClaimLook[];
+  readonly removals: Removals;
   /** Names in the spec that match no node. */
   readonly unknown: readonly string[];
   /** Nodes named in the spec that are not schedulable and have no OSD. */
@@ -38,6 +42,8 @@ export interface OsdFindings {
   readonly running: readonly PlacedOsd[];
   readonly dump: OsdMap;
   readonly rollout: Rollout<OsdHold>;
+  /** Claims, Secrets and CronJobs that the API server rejects. */
+  readonly rejected: readonly Troubled[];
   /** The state of the keys of OSDs that do not start. */
   readonly keys: ReadonlyMap<number, KeyFinding>;
   /** Whether OSDs may update now, as far as other daemons are concerned. */

@@ -8,6 +8,7 @@ import { names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
 import { newestEpochBefore } from "../storage/newest-epoch-before.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
+import { hostOfLocation } from "./crush/crush-location.ts";
 import { sayRemoved } from "./explain.ts";
 
 /** Milliseconds that an OSD must be down before it is removed: long enough for a reboot or a new Pod. */
@@ -54,7 +55,7 @@ async function isGone(
   // an earlier pass was interrupted after it had removed the OSD from Ceph
   if (!dump.osds.some((each) => each.osd === osd.id)) return true;
   const epoch = lostAt(world, osd, dump);
-  if (epoch === undefined || epoch > newest || !(await isSafe(act, osd.id))) return false;
+  if (epoch === undefined || epoch > newest || !(await isSafeToDestroy(act, osd.id))) return false;
   await purgeOsd(act.ceph, osd.id);
   act.tell({ type: "Warning", reason: "OSDRemoved", message: sayRemoved(osd.id, osd.hostname) });
   return true;
@@ -66,7 +67,8 @@ function mayComeBack({ nodes }: World, hostname: string): boolean {
   return node !== undefined && (node.spec?.unschedulable === true || !isNodeReady(node));
 }
 
-async function isSafe({ ceph }: Act, id: number): Promise<boolean> {
+/** Whether Ceph says that all data of the OSD has its copies elsewhere. */
+export async function isSafeToDestroy({ ceph }: Act, id: number): Promise<boolean> {
   try {
     return (await osdSafeToDestroy(ceph, [id])).safe_to_destroy.includes(id);
   } catch (error) {
@@ -75,16 +77,18 @@ async function isSafe({ ceph }: Act, id: number): Promise<boolean> {
   }
 }
 
-/** Removes the host from CRUSH if it has no other OSD, which Ceph does not do, and then the Deployment. */
-async function removeRest({ context: { namespace }, deployments }: World, { ceph, kube }: Act, osd: PlacedOsd): Promise<void> {
-  const host = osd.crushLocation
-    .split(" ")
-    .find((place) => place.startsWith("host="))
-    ?.slice("host=".length);
+/** Removes an OSD's host from CRUSH if it has no other OSD, which Ceph does not do. */
+export async function removeEmptyHost({ ceph }: Act, osd: PlacedOsd): Promise<void> {
+  const host = hostOfLocation(osd.crushLocation);
   const { nodes } = await osdTree(ceph);
   const isEmpty = nodes.some(({ type, name, children }) => type === "host" && name === host && children?.length === 0);
   if (host !== undefined && isEmpty) await removeBucket(ceph, host);
+}
+
+/** Removes the OSD's host, and then its Deployment. */
+async function removeRest({ context: { namespace }, deployments }: World, act: Act, osd: PlacedOsd): Promise<void> {
+  await removeEmptyHost(act, osd);
   const name = names.osd(osd.id);
   const uid = deployments.find(({ metadata }) => metadata.name === name)?.metadata.uid;
-  await kube.delete(Deployment, { namespace, name }, uid === undefined ? {} : { uid });
+  await act.kube.delete(Deployment, { namespace, name }, uid === undefined ? {} : { uid });
 }

@@ -4,7 +4,7 @@ import type { World } from "../pass/world.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
 
 /**
- * Adds the resources that the spec contains for an OSD's node, or else for its device class. Ceph chooses the class of an OSD at its first
+ * Adds the resources that the spec contains for an OSD's set or node, or else for its device class. Ceph chooses the class of an OSD at its first
  * start if the spec names none: such an OSD restarts once, with the resources of its class.
  */
 export async function withOwnResources({ context: { spec } }: World, { ceph }: Act, osds: readonly PlacedOsd[]): Promise<PlacedOsd[]> {
@@ -13,7 +13,9 @@ export async function withOwnResources({ context: { spec } }: World, { ceph }: A
   const { nodes, stray } = isClassUnknown ? await osdTree(ceph) : { nodes: [], stray: [] };
   const classes = new Map([...nodes, ...stray].map(({ id, device_class }) => [id, device_class]));
   return osds.map((osd) => {
-    const ofNode = spec.storage.nodes.find(({ name }) => name === osd.hostname)?.resources;
+    const ofSet = spec.storage.deviceSets.find(({ name }) => name === osd.claims?.set)?.resources;
+    if (ofSet) return { ...osd, own: { resources: ofSet, field: "storage.storageClassDeviceSets[].resources" } };
+    const ofNode = osd.claims ? undefined : spec.storage.nodes.find(({ name }) => name === osd.hostname)?.resources;
     if (ofNode) return { ...osd, own: { resources: ofNode, field: "storage.nodes[].resources" } };
     const key = `osd-${osd.deviceClass || (classes.get(osd.id) ?? "")}`;
     const ofClass = spec.resources[key];

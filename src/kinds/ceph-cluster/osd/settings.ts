@@ -1,9 +1,10 @@
 import { removeDeviceClass, reweightOsd, setDeviceClass } from "../../../ceph/commands/crush.ts";
-import { type OsdMap, osdTree, osdUse, setOsdRatio } from "../../../ceph/commands/osd.ts";
+import { type OsdMap, osdTree, osdUse, setOsdRatio, setPrimaryAffinity } from "../../../ceph/commands/osd.ts";
 import type { Act } from "../pass/act.ts";
 import { type SpecLeftover, sayLeftovers } from "../pass/say-leftovers.ts";
 import type { World } from "../pass/world.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
+import { weightingFor } from "./crush/weighting.ts";
 
 /** Ceph stores ratios with a precision of 32 bits. */
 const sameRatio = (one: number, other: number): boolean => Math.abs(one - other) < 0.0001;
@@ -122,6 +123,21 @@ export async function ensureDeviceClasses(
     // Ceph does not replace a class
     if (found.device_class) await removeDeviceClass(ceph, id);
     await setDeviceClass(ceph, id, deviceClass);
+  }
+}
+
+/** Sets the primary affinities that the spec requests. Ceph keeps one that leaves the spec. */
+export async function ensurePrimaryAffinities(
+  { context, unmanaged }: World,
+  { ceph }: Act,
+  osds: readonly PlacedOsd[],
+  dump: OsdMap,
+): Promise<void> {
+  const current = new Map(dump.osds.map(({ uuid, primary_affinity }) => [uuid, primary_affinity]));
+  for (const osd of osds) {
+    const [wanted, now] = [weightingFor(context, osd).primaryAffinity, current.get(osd.uuid)];
+    if (wanted !== undefined && now !== undefined && !sameRatio(wanted, now) && !unmanaged.has(`osd.${osd.id}`))
+      await setPrimaryAffinity(ceph, osd.id, wanted);
   }
 }
 

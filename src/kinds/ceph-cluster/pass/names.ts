@@ -28,6 +28,8 @@ export const apps = {
   osd: "rook-ceph-osd",
   prepare: "rook-ceph-osd-prepare",
   osdKey: "rook-ceph-osd-key",
+  osdKeyRotation: "rook-ceph-osd-key-rotation",
+  osdWipe: "rook-ceph-osd-wipe",
   version: "rook-ceph-detect-version",
   crashCollector: "rook-ceph-crashcollector",
   exporter: "rook-ceph-exporter",

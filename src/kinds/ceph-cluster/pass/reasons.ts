@@ -101,13 +101,13 @@ export const clusterReasons = {
     helps: "wait; the message says which keys are left",
   },
   PreparingOSDs: {
-    meaning: "a Job inspects a node's devices",
+    meaning: "a Job inspects a node's devices or a volume claim",
     helps: "if it failed, the message says why; the operator retries after 30 s",
   },
   StorageNotSupported: {
     meaning:
-      "the spec requests OSDs that the operator does not support (encrypted, with a metadata device, on volume claims); the operator creates none there and keeps existing ones",
-    helps: "remove the field that the message names",
+      "an encrypted device set needs `security.kms`, which is invalid or names a provider other than Vault; the operator creates no OSD there and keeps existing ones",
+    helps: "correct the field that the message names",
   },
   DaemonsNotSupported: commonReasons.DaemonsNotSupported,
   DevicesRefused: {
@@ -118,6 +118,10 @@ export const clusterReasons = {
   NoUsableDevices: {
     meaning: "the spec selects devices, but no node, or no empty device",
     helps: "the message names the reason for each node or device, or the missing field",
+  },
+  RemovingOSDs: {
+    meaning: "the operator replaces, removes or migrates an OSD on request; the message says how much data is left to move",
+    helps: "wait; to cancel, remove the annotation or the confirmation before the OSD is destroyed",
   },
   StartingOSDs: { meaning: "not every OSD is up and in", helps: "the message names the OSD, its node and its problem" },
   UpdatingOSDs: {
@@ -194,6 +198,11 @@ export const clusterEvents = {
   MonAdded: { type: "Normal", meaning: "the operator added a mon because `mon.count` requests more", helps: "–" },
   MonFailover: { type: "Warning", meaning: "a mon is lost; the message says since when, and which mon replaces it", helps: "–" },
   MonRemoved: { type: "Normal", meaning: "a mon has left the monmap", helps: "–" },
+  OSDDestroyed: {
+    type: "Normal",
+    meaning: "the operator destroyed an OSD on request, and wiped its disk or deleted its claims",
+    helps: "swap the disk",
+  },
   OSDRemoved: {
     type: "Warning",
     meaning: "the operator removed a dead OSD, because `removeOSDsIfOutAndSafeToRemove` is set",

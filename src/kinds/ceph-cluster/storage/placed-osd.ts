@@ -1,15 +1,24 @@
 import { keyIdAnnotation, keyRecordAnnotation, keyRecordOf } from "../../../daemons/key-record.ts";
 import { isDue, type Rotation } from "../../../daemons/key-rotation.ts";
 import { type Deployment, expandReferences, type ResourceRequirements } from "../../../kube/index.ts";
+import { claimLabels, claimNamesOf, type OsdClaims } from "./osd-claims.ts";
 
-/** An OSD on a node's device, with everything that its Deployment contains. */
+/** An OSD with everything that its Deployment contains. */
 export interface PlacedOsd {
   readonly id: number;
   readonly uuid: string;
-  /** Value of the node's label kubernetes.io/hostname. */
+  /** Value of the node's label kubernetes.io/hostname; for a portable OSD, the name of its claim. */
   readonly hostname: string;
-  /** The device's path when the OSD was created, for example /dev/sdb. */
+  /** The device's path when the OSD was created, for example /dev/sdb; empty for an OSD on claims. */
   readonly device: string;
+  /** The path of its logical volume, if it has ceph-volume's tags. */
+  readonly volume?: string;
+  readonly claims?: OsdClaims;
+  readonly isEncrypted?: true;
+  /** Its type of store, if that is not bluestore. */
+  readonly store?: string;
+  /** Its weight in CRUSH at its first start, in TiB; absent: its size. */
+  readonly initialWeight?: string;
   readonly deviceClass: string;
   /** `root=default host=node1 …`, highest bucket first. */
   readonly crushLocation: string;
@@ -46,12 +55,39 @@ export function osdOfDeployment(deployment: Deployment): PlacedOsd | undefined {
   const id = Number(deployment.metadata.labels?.["ceph-osd-id"] ?? Number.NaN);
   const hostname = env("ROOK_NODE_NAME");
   const uuid = env("ROOK_OSD_UUID");
-  const crushLocation = container?.args?.find((a) => a.startsWith("--crush-location="))?.slice("--crush-location=".length);
+  const flag = (prefix: string) => container?.args?.find((a) => a.startsWith(prefix))?.slice(prefix.length);
+  const [crushLocation, initialWeight] = [flag("--crush-location="), flag(initialWeightFlag)];
   if (!Number.isInteger(id) || hostname === "" || uuid === "" || crushLocation === undefined) return undefined;
   const { [keyRecordAnnotation]: keyRecord, [keyIdAnnotation]: keyId } = deployment.spec?.template.metadata?.annotations ?? {};
   return {
-    ...{ id, uuid, hostname, device: env("ROOK_BLOCK_PATH"), deviceClass: env("ROOK_OSD_DEVICE_CLASS"), crushLocation },
+    ...{ id, uuid, hostname, deviceClass: env("ROOK_OSD_DEVICE_CLASS"), crushLocation, ...storageOf(deployment, env) },
+    ...(initialWeight !== undefined && { initialWeight }),
     ...(keyRecord === undefined ? {} : { keyRecord }),
     ...(keyId === pendingKeyId && { takesPendingKey: true }),
   };
+}
+
+/** Precedes an OSD's `initialWeight` in its arguments. */
+export const initialWeightFlag = "--osd-crush-initial-weight=";
+
+/** The variable with the device below an OSD's logical volume. Rook has none. */
+export const deviceVariable = "OSD_DEVICE";
+
+function storageOf(
+  deployment: Deployment,
+  env: (name: string) => string,
+): Pick<PlacedOsd, "device" | "volume" | "claims" | "isEncrypted" | "store"> {
+  const { labels = {} } = deployment.metadata;
+  const [path, names, store = "bluestore"] = [env("ROOK_BLOCK_PATH"), claimNamesOf(deployment), labels["osd-store"] || undefined];
+  // older Deployments of Rook lack the label
+  const isEncrypted = labels["encrypted"] === "true" || env("ROOK_ENCRYPTED_DEVICE") === "true" || path.includes("-dmcrypt");
+  const ofStore = store === "bluestore" ? {} : { store };
+  const common = { ...ofStore, ...(isEncrypted && { isEncrypted }) };
+  if (names !== undefined) {
+    const [set = "", isPortable] = [labels[claimLabels.set], labels["portable"] === "true"];
+    const [topology, size] = [isPortable ? env("ROOK_TOPOLOGY_AFFINITY") : "", env("ROOK_OSD_PVC_SIZE")];
+    return { ...common, device: "", claims: { set, names, isPortable, topology, size } };
+  }
+  // Rook's label follows the spec, also for an OSD that is not encrypted. Its oldest OSDs have no mode, and are on logical volumes.
+  return env("ROOK_CV_MODE") === "raw" ? { ...ofStore, device: path } : { ...common, device: env(deviceVariable) || path, volume: path };
 }

@@ -1,11 +1,15 @@
 import type { Device, NormalizedClusterSpec, NormalizedNode } from "../../../api/ceph-cluster/defaults.ts";
+import { layoutOf, type OsdLayout } from "../../../api/ceph-cluster/osd-settings.ts";
 import { hostnameOf, isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node } from "../../../kube/index.ts";
+
+/** A device that the spec names. */
+export type SelectedDevice = Readonly<Omit<Device, "config">> & { readonly layout?: OsdLayout };
 
 /** Selects the devices of a node for OSDs, by at most one of the first four fields. */
 export interface DeviceSelection {
   /** By name or path. */
-  readonly devices: readonly Readonly<Device>[];
+  readonly devices: readonly SelectedDevice[];
   /** Regular expression for kernel names. */
   readonly deviceFilter: string;
   /** Regular expression for device paths and udev's links. */
@@ -15,6 +19,8 @@ export interface DeviceSelection {
   readonly deviceClass: string;
   /** Number of OSDs on each new device without its own number, as text; absent: one. */
   readonly osdsPerDevice?: string;
+  /** That of new OSDs, unless `devices` selects them; absent for OSDs on their device alone. */
+  readonly layout?: OsdLayout;
 }
 
 /** A node on which the spec selects devices. */
@@ -42,8 +48,13 @@ export function isSelecting(fields: NormalizedNode | Pick<DeviceSelection, Selec
  * not set. Only the field that decides has a value.
  */
 export function selectionOf(storage: Storage, node?: NormalizedNode): DeviceSelection {
+  const withLayout = (own?: Device["config"]) => {
+    const layout = layoutOf([own, node?.config, storage.config]);
+    return layout && { layout };
+  };
+  const devices = node !== undefined && node.devices.length > 0 ? node.devices : storage.devices;
   const all = {
-    devices: node !== undefined && node.devices.length > 0 ? node.devices : storage.devices,
+    devices: devices.map(({ config, ...device }) => ({ ...device, ...withLayout(config) })),
     deviceFilter: node?.deviceFilter || storage.deviceFilter,
     devicePathFilter: node?.devicePathFilter || storage.devicePathFilter,
     useAllDevices: node?.useAllDevices ?? storage.useAllDevices,
@@ -55,7 +66,15 @@ export function selectionOf(storage: Storage, node?: NormalizedNode): DeviceSele
     ...(field === undefined ? {} : { [field]: all[field] }),
     deviceClass,
     ...(osdsPerDevice === undefined ? {} : { osdsPerDevice }),
+    ...(field !== "devices" && withLayout()),
   };
+}
+
+/** With `useAllNodes`, the settings of a listed node have no effect, but its data must not be stored in plain text for that. */
+function selectionOfAll(storage: Storage, hostname: string): DeviceSelection {
+  const listed = storage.nodes.find(({ name }) => name === hostname);
+  const isEncrypted = [listed, ...(listed?.devices ?? [])].some((each) => layoutOf([each?.config])?.isEncrypted);
+  return selectionOf(isEncrypted ? { ...storage, config: { ...storage.config, encryptedDevice: "true" } } : storage);
 }
 
 /** The nodes on which the spec selects devices, the names in the spec that match no node, and the nodes that are not schedulable. */
@@ -65,11 +84,10 @@ export function storageNodes(
   placement: Parameters<typeof isSchedulable>[1],
 ): { nodes: StorageNode[]; unknown: string[]; unusable: string[] } {
   if (storage.useAllNodes) {
-    const common = selectionOf(storage);
     const usable = nodes.filter((node) => isSchedulable(node, placement));
     return {
       nodes: usable
-        .map((node) => ({ node, hostname: hostnameOf(node), selection: common }))
+        .map((node) => ({ node, hostname: hostnameOf(node), selection: selectionOfAll(storage, hostnameOf(node)) }))
         .sort((a, b) => (a.hostname < b.hostname ? -1 : 1)),
       unknown: [],
       unusable: [],

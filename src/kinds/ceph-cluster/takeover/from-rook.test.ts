@@ -61,6 +61,9 @@ const withVariable = (name: string, value?: string) =>
     return { ...pod, containers: change(pod.containers), initContainers: change(pod.initContainers) };
   });
 
+const onClaim = withLabels({ "ceph.rook.io/pvc": "set1-data-0abcde" });
+const withoutLvm = "encrypted or with a metadata device, on a node's devices without LVM";
+
 /** What became of the field managers of all objects. */
 const losses: readonly (readonly [string, (entries: readonly ManagedFields[]) => ManagedFields[]])[] = [
   [
@@ -127,18 +130,27 @@ describe.each(losses)("objects of Rook that %s", (_, how) => {
     await takeOver();
   });
 
-  test("stay as they are if an OSD is encrypted", async () => {
-    rewrite(Deployment, osd, withLabels({ encrypted: "true" }));
+  test("stay as they are if an OSD has a metadata device without LVM", async () => {
+    rewrite(Deployment, osd, withVariable("ROOK_METADATA_DEVICE", "/dev/sdc"));
     lose(how);
 
-    await expectRefusal("osd.0 (encrypted)");
+    await expectRefusal(`osd.0 (${withoutLvm})`);
   });
 });
 
 describe("the operator leaves a cluster to Rook", () => {
   test.each([
-    ["from before Rook recorded the mode", withVariable("ROOK_CV_MODE"), "on LVM volumes"],
-    ["from before Rook labelled encryption", withVariable("ROOK_BLOCK_PATH", "/dev/mapper/a-block-dmcrypt"), "encrypted"],
+    [
+      "on a claim, from before Rook recorded the mode",
+      (one: Deployment) => withVariable("ROOK_CV_MODE")(onClaim(one)),
+      "on LVM volumes inside volume claims",
+    ],
+    [
+      "whose passphrase KMIP has",
+      (one: Deployment) => withVariable("KMS_PROVIDER", "kmip")(onClaim(one)),
+      "with a passphrase in a KMS other than Vault",
+    ],
+    ["from before Rook labelled encryption", withVariable("ROOK_BLOCK_PATH", "/dev/mapper/a-block-dmcrypt"), withoutLvm],
   ])("with an OSD %s", async (_, how, what) => {
     rewrite(Deployment, osd, how);
 

@@ -30,7 +30,8 @@ export interface CrushView {
  * their own type to the name, in the same way on all nodes. A host with OSDs keeps its bucket, because a new one would move all of its
  * data. A hash distinguishes hosts whose names differ only in dots, and the zone distinguishes racks with the same name.
  */
-export function crushLocations({ nodes, root, existing, buckets = [] }: CrushView): CrushLocationOf {
+export function crushLocations({ nodes, root, existing: all, buckets = [] }: CrushView): CrushLocationOf {
+  const existing = all.filter(({ crushLocation }) => !hasOwnRoot(crushLocation));
   const hosts = hostBuckets(nodes, existing);
   const owners = new Map([root, firstRoot].map((name) => [name, "root"]));
   const take = (type: string, name: string) => owners.has(name) || owners.set(name, type);
@@ -52,6 +53,31 @@ export function crushLocations({ nodes, root, existing, buckets = [] }: CrushVie
     return [top, bucket("host", hosts(hostnameOf(node))), ...levels].map((each) => each.join("=")).join(" ");
   };
 }
+
+/** Ends the names of the buckets below a root that only some OSDs have: a bucket has one parent, but a node may have OSDs in several roots. */
+const rootSuffix = (root: string) => `--${root}`;
+
+/** The same place below a root of its own. */
+export function inOwnRoot(crushLocation: string, root: string): string {
+  return bucketsOf(crushLocation)
+    .map(
+      ([type, name]) =>
+        `${type}=${type === "root" ? root : `${name.slice(0, Math.max(1, 63 - rootSuffix(root).length))}${rootSuffix(root)}`}`,
+    )
+    .join(" ");
+}
+
+/** Whether a location is a result of `inOwnRoot`. */
+export function hasOwnRoot(crushLocation: string): boolean {
+  const root = bucketsOf(crushLocation).find(([type]) => type === "root")?.[1];
+  return root !== undefined && hostOfLocation(crushLocation)?.endsWith(rootSuffix(root)) === true;
+}
+
+/** The bucket that a host below a root of its own has in the usual root. */
+export const nodeBucketOf = (host: string): string => host.slice(0, Math.max(0, host.lastIndexOf("--")));
+
+export const hostOfLocation = (crushLocation: string): string | undefined =>
+  bucketsOf(crushLocation).find(([type]) => type === "host")?.[1];
 
 /** The name of each host's bucket, before the comparison with buckets of other types. */
 function hostBuckets(nodes: readonly Node[], existing: CrushView["existing"]): (hostname: string) => string {

@@ -3,12 +3,15 @@ import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
 import type { Act } from "../../pass/act.ts";
 import type { World } from "../../pass/world.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
-import { crushLocations } from "./crush-location.ts";
+import { crushLocations, hasOwnRoot, inOwnRoot } from "./crush-location.ts";
+import { crushName } from "./crush-name.ts";
 import type { Bucket } from "./nested-names.ts";
+import { weightingFor } from "./weighting.ts";
 
 /**
- * Sets the CRUSH locations of OSDs by their nodes' labels; an OSD without a node keeps its own. Asks Ceph for its buckets before an OSD gets a
- * new location, because Ceph also has buckets that no label names any more.
+ * Sets the CRUSH locations of OSDs by their nodes' labels; an OSD without a node keeps its own. A root or a weight of its own applies only to a
+ * new OSD: one that moved to another root would leave its pools. Asks Ceph for its buckets before an OSD gets a new location, because
+ * Ceph also has buckets that no label names any more.
  */
 export async function locateOsds(
   { nodes, context }: World,
@@ -16,15 +19,19 @@ export async function locateOsds(
   { osds, existing, dump }: { readonly osds: readonly PlacedOsd[]; readonly existing: readonly PlacedOsd[]; readonly dump: OsdMap },
 ): Promise<PlacedOsd[]> {
   const root = context.spec.storage.config["crushRoot"] ?? "default";
+  const deployed = new Map(existing.map(({ id, crushLocation }) => [id, crushLocation]));
   const locate = (buckets: readonly Bucket[]): PlacedOsd[] => {
     const locationOf = crushLocations({ nodes, root, existing, buckets });
     return osds.map((osd) => {
-      const node = nodes.find((each) => hostnameOf(each) === osd.hostname);
-      return node === undefined ? osd : { ...osd, crushLocation: locationOf(node) };
+      const node = nodes.find((each) => hostnameOf(each) === (osd.claims?.foundOn ?? osd.hostname));
+      if (node === undefined || hasOwnRoot(osd.crushLocation)) return osd;
+      const usual = osd.claims?.isPortable ? locationOf(node).replace(/ host=\S+/, ` host=${crushName(osd.hostname)}`) : locationOf(node);
+      if (deployed.has(osd.id)) return { ...osd, crushLocation: usual };
+      const { crushRoot = root, initialWeight } = weightingFor(context, osd);
+      return { ...osd, crushLocation: crushRoot === root ? usual : inOwnRoot(usual, crushRoot), ...(initialWeight && { initialWeight }) };
     });
   };
   const located = locate([]);
-  const deployed = new Map(existing.map(({ id, crushLocation }) => [id, crushLocation]));
   const isNew = ({ id, crushLocation }: PlacedOsd) => deployed.get(id) !== crushLocation;
   // OSDs create all buckets but the first root when they start
   if (!located.some(isNew) || dump.osds.every(({ up_from }) => up_from === 0)) return located;

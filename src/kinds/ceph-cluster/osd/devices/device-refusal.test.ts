@@ -3,8 +3,8 @@ import { describe, expect, test } from "@jest/globals";
 import { readAnswer } from "../../../../daemons/diagnosis/script-answer.ts";
 import { explainRefusal, refusalCodes } from "./device-refusal.ts";
 
-const scripts = ["../../../../scripts/devices.py", "../../../../scripts/prepare_osds.py"]
-  .map((path) => readFileSync(new URL(path, import.meta.url), "utf8"))
+const scripts = ["devices", "lvm_osds", "new_osd", "prepare_claim", "prepare_osds"]
+  .map((name) => readFileSync(new URL(`../../../../scripts/${name}.py`, import.meta.url), "utf8"))
   .join("\n");
 
 /** The codes in the scripts: in a refusal, for a signature, and next to a device's path. */

@@ -40,6 +40,14 @@ export const refusalCodes = {
   cephRefused: ["command", "errno", "words"],
   unmade: ["words"],
   unreached: [],
+  ofClaim: ["id"],
+  locked: [],
+  retired: ["id"],
+  retiredVolume: ["id", "volume"],
+  isMetadata: [],
+  metadataAbsent: ["device"],
+  metadataInUse: ["device", "words"],
+  metadataFull: ["device", "mib"],
   removed: ["id"],
   untold: ["count"],
 } as const satisfies AnswerCodes;
@@ -200,8 +208,55 @@ function explainOsdParts(part: OsdPart): ExplainedRefusal {
   }
 }
 
+/** Refusals that concern claims, replaced disks and metadata devices. */
+const layoutCodes = [
+  "ofClaim",
+  "locked",
+  "retired",
+  "retiredVolume",
+  "isMetadata",
+  "metadataAbsent",
+  "metadataInUse",
+  "metadataFull",
+] as const;
+
+type OfLayout = Extract<DeviceRefusal, { code: (typeof layoutCodes)[number] }>;
+
+const isOfLayout = (refusal: DeviceRefusal): refusal is OfLayout => layoutCodes.some((code) => code === refusal.code);
+
+function explainLayout(refusal: OfLayout): Omit<ExplainedRefusal, "isOwn"> {
+  switch (refusal.code) {
+    case "ofClaim":
+      return say(`contains OSD ${refusal.id}, which runs on a volume claim`, "do not select it as a node's device");
+    case "locked":
+      return say("is encrypted, and no passphrase opens it", "restore its passphrase and set encrypted in its set, or delete the claim");
+    case "retired":
+      return say(`is the wiped disk of OSD ${refusal.id}`, "swap it, or erase its first 4 KiB (dd) to use it again");
+    case "retiredVolume":
+      return say(
+        `has the wiped volume of OSD ${refusal.id}`,
+        `replace its other OSDs too, or remove ${refusal.volume} (lvremove) to use it again`,
+      );
+    case "isMetadata":
+      return say("is a metadataDevice too", "remove it from devices, or choose another metadataDevice");
+    case "metadataAbsent":
+      return say(`has the metadataDevice ${refusal.device}, which does not exist on this node`, "attach that, or correct its name");
+    case "metadataInUse":
+      return say(
+        `has the metadataDevice ${refusal.device}, which is not empty (${refusal.words})`,
+        "choose another, or wipe that if nothing on it is needed",
+      );
+    case "metadataFull":
+      return say(
+        `has the metadataDevice ${refusal.device}, which has only ${refusal.mib} MiB left`,
+        "reduce databaseSizeMB to that, but not below 1024, or choose another metadataDevice",
+      );
+  }
+}
+
 /** The text for a refusal, for example `has an ext4 file system`. */
 export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
+  if (isOfLayout(refusal)) return { ...explainLayout(refusal), isOwn: true };
   switch (refusal.code) {
     case "silent":
     case "unreadable":

@@ -11,6 +11,8 @@ export interface Findings {
     /** Undefined if it did not fit in the answer: the OSD finds its device by the label. */
     readonly device: string | undefined;
     readonly deviceClass: string;
+    /** Only on a logical volume. Its names are absent if they derive from the uuid. */
+    readonly lvm?: { readonly isEncrypted: boolean; readonly group: string | undefined; readonly volume: string | undefined };
   }[];
   readonly refused: readonly { readonly device: string; readonly refusal: DeviceRefusal }[];
   /** Number of refused devices that did not fit in the answer. */
@@ -22,6 +24,11 @@ export interface Findings {
 /** The request to a prepare Job, as in its container. */
 export function askedOf(job: Job): string | undefined {
   return job.spec?.template.spec?.containers[0]?.env?.find((e) => e.name === "WANTED")?.value;
+}
+
+/** The ids that a prepare Job was offered. */
+export function reuseOf(job: Job): number[] {
+  return (/"reuse":\[([\d,]+)\]/.exec(askedOf(job) ?? "")?.[1]?.split(",") ?? []).map(Number);
 }
 
 /** The answer from the Job's Pod; undefined if the Job has not answered yet or the answer is lost. */
@@ -37,10 +44,18 @@ export function findingsOf(job: Job, pods: readonly Pod[]): Findings | undefined
   return undefined;
 }
 
-/** Parses `{"osds": [[id, uuid, device?, class?]], "refused": [[device, code, arguments…]], "more": n}`; undefined for any other text. */
+/** The answer of prepare_osds.py. */
+interface Answer {
+  readonly osds: readonly [id: number, uuid: string, device?: string, deviceClass?: string][];
+  readonly refused: readonly [device: string, code: string, ...facts: string[]][];
+  readonly more?: number;
+  readonly lvm?: Readonly<Record<string, [isEncrypted: number, group?: string, volume?: string]>>;
+}
+
+/** Parses an answer; undefined for any other text. */
 export function parseFindings(text: string): Omit<Findings, "at"> | undefined {
   try {
-    const raw = JSON.parse(text) as { osds: [number, string, string?, string?][]; refused: [string, string, ...string[]][]; more?: number };
+    const raw = JSON.parse(text) as Answer;
     const refused = raw.refused.flatMap(([device, code, ...given]) => {
       const refusal = readAnswer(refusalCodes, code, given);
       return refusal === undefined ? [] : [{ device, refusal }];
@@ -48,7 +63,16 @@ export function parseFindings(text: string): Omit<Findings, "at"> | undefined {
     // an older script answered with text: the operator inspects the node again
     if (refused.length < raw.refused.length) return undefined;
     return {
-      osds: raw.osds.map(([id, uuid, device, deviceClass = ""]) => ({ id, uuid, device, deviceClass })),
+      osds: raw.osds.map(([id, uuid, device, deviceClass = ""]) => {
+        const [isEncrypted, group, volume] = raw.lvm?.[id] ?? [];
+        return {
+          id,
+          uuid,
+          device,
+          deviceClass,
+          ...(isEncrypted !== undefined && { lvm: { isEncrypted: isEncrypted === 1, group, volume } }),
+        };
+      }),
       refused,
       more: raw.more ?? 0,
     };

@@ -4,9 +4,9 @@ import type { Job, Node } from "../../../../kube/index.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { type DeviceSelection } from "../../storage/storage-nodes.ts";
 import { isDevice } from "../crush/requested-class.ts";
-import { isNodeGone } from "../is-node-gone.ts";
+import { mayHaveMoved } from "../is-node-gone.ts";
 import type { DeviceRefusal } from "./device-refusal.ts";
-import type { Findings } from "./findings.ts";
+import { type Findings, reuseOf } from "./findings.ts";
 import { bootIdAnnotation } from "./prepare-job.ts";
 
 /** Milliseconds until the operator inspects a refused device again that the spec names. */
@@ -21,12 +21,13 @@ const failures: ReadonlySet<DeviceRefusal["code"]> = new Set([
   "cephRefused",
   "unmade",
   "unreached",
+  "metadataAbsent",
 ]);
 
 /**
  * Whether to inspect a node's devices again. If the spec may select any device: periodically, because no event reports new disks, and after
  * a reboot. If it names devices: only while some of them cannot be used, or contained an OSD that was removed since: its disk may have been
- * replaced; and while an OSD's node is gone: its disk may be here now. Earlier if the creation of an OSD failed.
+ * replaced; and while an OSD's node is gone: its disk may be here now. Earlier if the creation of an OSD failed, or an id waits for a disk.
  */
 export function isLookDue(input: {
   readonly node: Node;
@@ -44,8 +45,9 @@ export function isLookDue(input: {
   const { node, selection, job, findings, osds, intervalMs, now } = input;
   const age = now - findings.at;
   const isSoon = age > refusedAgainMs;
+  if (isSoon && reuseOf(job).length > 0) return true;
   if (selection.devices.length > 0)
-    return isSoon && (findings.refused.length + findings.more > 0 || isOsdGone(input) || osds.some((osd) => isNodeGone(input, osd)));
+    return isSoon && (findings.refused.length + findings.more > 0 || isOsdGone(input) || osds.some((osd) => mayHaveMoved(input, osd)));
   if (isSoon && findings.refused.some(({ refusal }) => failures.has(refusal.code))) return true;
   const [before, bootId] = [job.metadata.annotations?.[bootIdAnnotation], node.status?.nodeInfo?.bootID];
   if (before !== undefined && bootId && before !== bootId) return true;

@@ -9,17 +9,11 @@ import { pythonProgram } from "../../../../scripts/python-program.ts";
 import { apps } from "../../pass/names.ts";
 import { placementOf } from "../../pods/placement.ts";
 import type { DeviceSelection } from "../../storage/storage-nodes.ts";
-import { devicePodTemplate } from "../device-pod.ts";
+import { devicePodTemplate, lvmLocks, prepareDeadlineSeconds } from "../device-pod.ts";
 import { askedOf } from "./findings.ts";
 
 /** Annotation of a device Job with the boot ID of the node that it inspected. */
 export const bootIdAnnotation = "ceph.rook.io/boot-id";
-
-/**
- * Seconds after which the kubelet terminates a Job's Pod. The script ends earlier, unless it hangs. The next Job finds the OSDs created
- * until then.
- */
-const deadlineSeconds = 1800;
 
 const program = pythonProgram("prepare_osds");
 
@@ -34,8 +28,8 @@ export interface PrepareInput {
   readonly keyType: CephxKeyType;
   /** The Job wipes OSDs of other clusters except those with these fsids. If absent, it wipes none. */
   readonly wipeOthersBut?: readonly string[] | undefined;
-  /** The Job finds existing OSDs but creates none, because the spec requests OSDs that are not supported. */
-  readonly findOnly: boolean;
+  /** The ids of destroyed OSDs that new ones take; none if absent. */
+  readonly reuse?: readonly number[];
   /** The node's current boot ID; undefined if the kubelet reports none. */
   readonly bootId: string | undefined;
   /** The Job's name; see `prepareJobNames`. */
@@ -47,6 +41,7 @@ export function prepareJob(context: DaemonContext, input: PrepareInput): Job {
   const labels = { ...appLabels(apps.prepare, context.namespace), [nodeLabel]: input.hostname.slice(0, 63) };
   const osdPriority = context.spec.priorityClassNames["osd"] ?? context.spec.priorityClassNames["all"];
   const placement = placementOf(context, "prepareosd");
+  const usesLvm = [input.selection, ...input.selection.devices].some(({ layout }) => layout !== undefined);
   return {
     apiVersion: "batch/v1",
     kind: "Job",
@@ -64,10 +59,11 @@ export function prepareJob(context: DaemonContext, input: PrepareInput): Job {
         containerName: "provision",
         program,
         wanted: wantedOf(context, input),
+        ...(usesLvm && { volumes: [lvmLocks.volume], volumeMounts: [lvmLocks.mount] }),
         spec: {
           ...placement,
           tolerations: [...(placement.tolerations ?? []), ...(placementOf(context, "osd").tolerations ?? [])],
-          activeDeadlineSeconds: deadlineSeconds,
+          activeDeadlineSeconds: prepareDeadlineSeconds,
           ...(osdPriority ? { priorityClassName: osdPriority } : {}),
         },
       }),
@@ -76,7 +72,7 @@ export function prepareJob(context: DaemonContext, input: PrepareInput): Job {
 }
 
 /** The script's input. */
-function wantedOf({ fsid }: DaemonContext, { hostname, keyType, selection, mkfsDefaults = {}, wipeOthersBut, findOnly }: PrepareInput) {
+function wantedOf({ fsid }: DaemonContext, { hostname, keyType, selection, mkfsDefaults = {}, wipeOthersBut, reuse = [] }: PrepareInput) {
   const filter = selection.deviceFilter || selection.devicePathFilter;
   return {
     fsid,
@@ -86,7 +82,7 @@ function wantedOf({ fsid }: DaemonContext, { hostname, keyType, selection, mkfsD
     ...(filter === "" ? {} : { automaton: regexAutomaton(filter) }),
     ...(Object.keys(mkfsDefaults).length > 0 ? { mkfsDefaults } : {}),
     ...(wipeOthersBut ? { wipeOthersBut } : {}),
-    ...(findOnly ? { findOnly } : {}),
+    ...(reuse.length > 0 ? { reuse } : {}),
   };
 }
 

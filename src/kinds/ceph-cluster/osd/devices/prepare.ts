@@ -25,9 +25,9 @@ import { prepareFields } from "../../pods/daemon-types.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { type StorageNode, selectsAnything } from "../../storage/storage-nodes.ts";
 import { explainOsdExit } from "../explain-exit.ts";
-import { isNodeGone } from "../is-node-gone.ts";
+import { mayHaveMoved } from "../is-node-gone.ts";
 import { sayLookFailed } from "./device-refusal.ts";
-import { askedOf, type Findings, findingsOf } from "./findings.ts";
+import { askedOf, type Findings, findingsOf, reuseOf } from "./findings.ts";
 import { isLookDue, looksAtATime, refusedAgainMs } from "./next-look.ts";
 import type { OthersKept } from "./others-kept.ts";
 import { mostRequestBytes, prepareJob, prepareJobNames, requestBytes } from "./prepare-job.ts";
@@ -46,13 +46,14 @@ export type Preparation =
 const lateMs = 600_000;
 
 /** What a node's Job depends on besides its devices. */
-interface PrepareSettings {
+export interface PrepareSettings {
   readonly daemons: DaemonInputs;
   readonly image: CephImage;
   readonly kept: OthersKept;
   /** Whether a Job may start. */
   readonly isConfigured: boolean;
-  readonly findOnly: boolean;
+  /** The ids that wait for a new disk on this node; undefined while Ceph does not answer. */
+  readonly reuse: readonly number[] | undefined;
 }
 
 /** A Job with the current request, and its answer. */
@@ -68,7 +69,7 @@ interface Look {
 export async function prepareNode(
   world: World,
   act: Act,
-  { daemons, image, kept, isConfigured, findOnly }: PrepareSettings,
+  { daemons, image, kept, isConfigured, reuse }: PrepareSettings,
   storage: StorageNode,
   osds: readonly PlacedOsd[],
 ): Promise<Preparation> {
@@ -77,6 +78,7 @@ export async function prepareNode(
   if (!selectsAnything(selection)) return { state: "prepared", findings: undefined };
 
   const jobNames = prepareJobNames(hostname);
+  const jobs = world.jobs.filter((j) => jobNames.includes(j.metadata.name ?? "")).sort(byAge);
   const bootId = node.status?.nodeInfo?.bootID || undefined;
   const asked = {
     hostname,
@@ -85,22 +87,21 @@ export async function prepareNode(
     selection,
     keyType: keyTypeOf({ context, version: daemons.image, versions: daemons.plan }),
     wipeOthersBut: kept.type === "these" ? kept.fsids : undefined,
-    findOnly,
+    reuse: reuse ?? jobs.slice(0, 1).flatMap(reuseOf),
     bootId,
   };
   const [first, second] = jobNames.map((name) => prepareJob(context, { ...asked, name }));
-  const jobs = world.jobs.filter((j) => jobNames.includes(j.metadata.name ?? "")).sort(byAge);
   const others = jobs.filter((job) => {
     const wanted = [first, second].find((each) => each?.metadata.name === job.metadata.name);
     return wanted === undefined || askedOf(job) !== askedOf(wanted) || isOutdated(job, wanted, world, applier);
   });
-  for (const job of others) await remove(world, act, job);
+  for (const job of others) await removeJob(world, act, job);
   const looks = await Promise.all(jobs.filter((job) => !others.includes(job)).map((job) => lookOf(world, act, job)));
 
   const latest = looks.findIndex(({ findings }) => findings !== undefined);
   const { job, findings } = looks[latest] ?? {};
   if (job !== undefined && findings !== undefined) {
-    for (const look of looks.slice(latest + 1)) await remove(world, act, look.job);
+    for (const look of looks.slice(latest + 1)) await removeJob(world, act, look.job);
     const remarks = latest > 0 ? await followAgain(world, act, hostname, looks.slice(0, latest)) : [];
     const next = job.metadata.name === jobNames[0] ? second : first;
     const { nodes, deviceIntervalMs: intervalMs } = world;
@@ -109,16 +110,22 @@ export async function prepareNode(
     return { state: "prepared", findings, remarks, ...(isDue && next !== undefined ? { again: next } : {}) };
   }
   const [current] = looks;
-  if (current !== undefined) return follow(world, act, storage, osds, current.job);
-  if (others.length > 0) return { state: "preparing", hasStarted: true };
-  if (hasNothingToFind(world, storage, osds)) return { state: "prepared", findings: undefined };
+  const isNeedless = asked.reuse.length === 0 && hasNothingToFind(world, storage, osds);
+  if (current !== undefined && !(isNeedless && isComplete(current.job))) return followJob(world, act, current.job);
+  if (current === undefined && others.length > 0) return { state: "preparing", hasStarted: true };
+  if (isNeedless) return { state: "prepared", findings: undefined };
   const bytes = first === undefined ? 0 : requestBytes(first);
   if (bytes > mostRequestBytes) return { state: "tooLarge", bytes };
   if (world.ceph === undefined || !isConfigured || first === undefined) return { state: "preparing", hasStarted: false };
-  const why = await rejectionOf(() => act.kube.apply(Job, first, { fieldManager }));
+  return startJob(act, first);
+}
+
+/** Creates a Job that prepares OSDs. */
+export async function startJob(act: Act, job: Job): Promise<Preparation> {
+  const why = await rejectionOf(() => act.kube.apply(Job, job, { fieldManager }));
   return why === undefined
     ? { state: "preparing", hasStarted: true }
-    : { state: "failed", troubled: rejectedJob(first, why), recheckAfterMs: jobRetryMs };
+    : { state: "failed", troubled: rejectedJob(job, why), recheckAfterMs: jobRetryMs };
 }
 
 /** A Job that the API server rejects, for example because of a policy or a quota. */
@@ -165,24 +172,23 @@ async function followAgain(world: World, act: Act, hostname: string, looks: read
     const failedAt = failureOf(job);
     const isStuck = failedAt !== undefined || isLate(job, world.now);
     const trouble = isStuck ? (troubleOf(world, job) ?? lateTrouble(job, world.now)) : undefined;
-    if (isComplete(job) || (failedAt !== undefined && world.now - failedAt >= refusedAgainMs)) await remove(world, act, job);
+    if (isComplete(job) || (failedAt !== undefined && world.now - failedAt >= refusedAgainMs)) await removeJob(world, act, job);
     else if (trouble !== undefined) remarks.push(sayLookFailed(hostname, { object: `Job ${job.metadata.name ?? ""}`, trouble }, world.now));
   }
   return remarks;
 }
 
-/** The progress of a node's only Job, which has no answer yet. */
-async function follow(world: World, act: Act, storage: StorageNode, osds: readonly PlacedOsd[], job: Job): Promise<Preparation> {
+/** The progress of a Job that has no answer. One that failed a while ago, or whose answer is lost, is deleted. */
+export async function followJob(world: World, act: Act, job: Job): Promise<Preparation> {
   const trouble = troubleOf(world, job) ?? (isComplete(job) ? undefined : lateTrouble(job, world.now));
   const troubled = trouble && { object: `Job ${job.metadata.name ?? ""}`, trouble };
   const againAfterMs = retryAfter(job, world.now);
   if (againAfterMs !== undefined && troubled !== undefined) {
-    if (againAfterMs === 0) await remove(world, act, job);
+    if (againAfterMs === 0) await removeJob(world, act, job);
     return { state: "failed", troubled, recheckAfterMs: Math.max(1000, againAfterMs) };
   }
   if (isComplete(job)) {
-    if (hasNothingToFind(world, storage, osds)) return { state: "prepared", findings: undefined };
-    await remove(world, act, job);
+    await removeJob(world, act, job);
     return { state: "preparing", hasStarted: true };
   }
   return { state: "preparing", hasStarted: true, troubled };
@@ -210,7 +216,7 @@ function lateTrouble(job: Job, now: number): Trouble | undefined {
  * the spec names the devices.
  */
 function hasNothingToFind(world: World, { selection, hostname }: StorageNode, osds: readonly PlacedOsd[]): boolean {
-  if (osds.some((osd) => isNodeGone(world, osd))) return false;
+  if (osds.some((osd) => mayHaveMoved(world, osd))) return false;
   const taken = new Set(osds.filter((osd) => osd.hostname === hostname).map((osd) => osd.device));
   return selection.devices.length > 0 && selection.devices.every((d) => taken.has(pathOf(d.fullpath ?? d.name ?? "")));
 }
@@ -231,7 +237,8 @@ function byAge(a: Job, b: Job): number {
   return left < right ? 1 : left > right ? -1 : 0;
 }
 
-async function remove(world: World, act: Act, job: Job): Promise<void> {
+/** Deletes a Job with its Pods. */
+export async function removeJob(world: World, act: Act, job: Job): Promise<void> {
   await act.kube.delete(
     Job,
     { namespace: world.context.namespace, name: job.metadata.name ?? "" },

@@ -53,14 +53,10 @@ describe("the spec may contain the name of a Node whose label kubernetes.io/host
     expect(containers.find(({ name }) => name === "osd")?.resources).toMatchObject(resources);
   });
 
-  test("unsupported settings of the node apply", async () => {
+  test("the settings of the node apply", async () => {
     const world = await relabelled([{ name: "node2", devices, config: { encryptedDevice: "true" } }]);
 
-    expect(await world.condition("Ready")).toMatchObject({
-      reason: "StorageNotSupported",
-      message: expect.stringContaining("the operator creates no new OSD on n2 and"),
-    });
-    expect(await world.kube.list(Deployment, { labels: { app: "rook-ceph-osd" } })).toEqual([]);
+    expect(await world.kube.list(Deployment, { labels: { app: "rook-ceph-osd", encrypted: "true" } })).toHaveLength(1);
   });
 
   test("a node that is listed by both is reported, and the label counts", async () => {
@@ -198,12 +194,4 @@ test("a selection that does not fit in a variable is refused, and other nodes ge
   expect(message).toMatch(
     /^Starting OSDs: 1 of at least 2 up; the operator cannot inspect node1: devices needs 14\d,\d{3} bytes in a variable of the Job, and Linux allows 131,064; list fewer devices, or use devicePathFilter$/,
   );
-});
-
-test('encryptedDevice: "True" creates no OSD, and the status says why once', async () => {
-  const nodes = [{ name: "node1" }, { name: "node2" }];
-  const { message, taken } = await started({ useAllDevices: true, config: { encryptedDevice: "True" }, nodes });
-
-  expect(taken).toEqual([]);
-  expect(message.match(/encryptedDevice is True: encrypted OSDs are not yet supported/g)).toHaveLength(1);
 });

@@ -17,7 +17,7 @@ const selection = { devices: [], deviceFilter: text, devicePathFilter: "", useAl
 test.each<[string, Job, object]>([
   [
     "inspects devices",
-    prepareJob(context, { hostname, image, selection, keyType: "aes", findOnly: false, bootId: undefined, name: "job" }),
+    prepareJob(context, { hostname, image, selection, keyType: "aes", bootId: undefined, name: "job" }),
     { deviceFilter: text },
   ],
   ["compares keys", keyJob(context, osd, image, text), { device: text }],

@@ -33,7 +33,7 @@ export async function ensureOsdKeys(
 ): Promise<ReadonlyMap<number, KeyFinding>> {
   const { context, image, wanted, dump } = input;
   const up = new Set(dump.osds.filter((osd) => osd.up === 1).map(({ osd }) => osd));
-  const down = wanted.filter(({ id }) => !up.has(id));
+  const down = wanted.filter(({ id, claims }) => !up.has(id) && claims === undefined);
   const jobs = new Map(world.jobs.filter(isKeyJob).map((job) => [job.metadata.name ?? "", job]));
   const findings = new Map<number, KeyFinding>();
   for (const [name, job] of jobs) if (!down.some(({ id }) => keyJobName(id) === name)) await remove(world, act, job);

@@ -59,7 +59,8 @@ export async function rollOutOsds(
   const counts = wanted.length === 0 ? undefined : await rejectionOf(() => act.apply(ConfigMap, osdsPerNode(context, wanted)));
   const up = new Set(dump.osds.filter((osd) => osd.up === 1).map(({ osd }) => `osd.${osd}`));
   // apart from the OSD's own name and location, the template depends only on settings for all OSDs and on these
-  const resources = new Map(wanted.map((osd) => [`osd.${osd.id}`, JSON.stringify(osd.own?.resources ?? {})]));
+  const resources = new Map(wanted.map((osd) => [`osd.${osd.id}`, JSON.stringify(osd.own?.resources ?? {}) + formOf(osd)]));
+  const lockboxes = new Map(wanted.filter(({ volume, isEncrypted }) => volume && isEncrypted).map(({ id, uuid }) => [`osd.${id}`, uuid]));
   const isIn = new Set(dump.osds.filter((osd) => osd.in === 1).map(({ osd }) => `osd.${osd}`));
   const fields = new Map(wanted.map((osd) => [`osd.${osd.id}`, osd.own?.field ?? osdType.fields.resources]));
   const built = wanted.map((osd) => ({
@@ -83,7 +84,9 @@ export async function rollOutOsds(
     changeKey: (daemon) => resources.get(daemon) ?? "",
     fieldsOf: (daemon) => ({ ...osdType.fields, resources: fields.get(daemon) ?? osdType.fields.resources }),
     prepare: async (daemon) => {
-      if (rotation !== undefined && due.has(daemon)) await nextOsdKey(act, daemon, rotation);
+      if (rotation === undefined || !due.has(daemon)) return;
+      await nextOsdKey(act, daemon, rotation);
+      if (lockboxes.has(daemon)) await nextOsdKey(act, `client.osd-lockbox.${lockboxes.get(daemon) ?? ""}`, rotation);
     },
     choose: (candidates, states) => choose(world, act, { candidates, states, wanted, dump }),
   });
@@ -93,6 +96,10 @@ export async function rollOutOsds(
     rejected: [{ object: `ConfigMap ${names.osdsPerNode}`, trouble: rejectionTrouble(counts) }, ...(rollout.rejected ?? [])],
   };
 }
+
+/** A change that works for one form of OSD may fail for another. */
+const formOf = ({ claims, volume, isEncrypted }: PlacedOsd) =>
+  [claims?.set, volume && "lvm", isEncrypted && "encrypted"].filter(Boolean).join();
 
 /** An OSD whose user is lost gets it back when it starts. */
 async function nextOsdKey({ ceph }: Act, daemon: string, rotation: Rotation): Promise<void> {
@@ -248,7 +255,7 @@ async function askCeph(
 }
 
 /** PGs that are not clean; undefined if all are. */
-function uncleanPgs(world: World): OsdHold | undefined {
+export function uncleanPgs(world: World): OsdHold | undefined {
   const states = (world.ceph?.status.pgmap.pgs_by_state ?? []).filter(({ state_name }) => {
     const words = state_name.split("+");
     return !words.includes("active") || !words.includes("clean");

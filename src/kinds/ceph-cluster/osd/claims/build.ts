@@ -1,0 +1,159 @@
+import { type ClaimTemplate, claimIdOf, claimRoles, type DeviceSet } from "../../../../api/ceph-cluster/device-sets.ts";
+import type { CephxKeyType } from "../../../../ceph/cephx-key.ts";
+import { appLabels } from "../../../../daemons/labels.ts";
+import type { BuildContext, DaemonContext } from "../../../../daemons/pod/context.ts";
+import { leaveLostNode } from "../../../../daemons/pod/leave-lost-node.ts";
+import { ownedBy } from "../../../../daemons/pod/metadata.ts";
+import { nodeObjectName } from "../../../../daemons/pod/node-object-name.ts";
+import { schedulingOf } from "../../../../daemons/pod/placement.ts";
+import type { Job, PersistentVolumeClaim, PodSpec } from "../../../../kube/index.ts";
+import { pythonProgram } from "../../../../scripts/python-program.ts";
+import { apps } from "../../pass/names.ts";
+import { type ClaimNames, claimLabels, type OsdClaims } from "../../storage/osd-claims.ts";
+import { type DevicePodParts, devicePodTemplate, prepareDeadlineSeconds } from "../device-pod.ts";
+import { passphraseAccess } from "./passphrase.ts";
+import { claimNameOf } from "./slots.ts";
+
+const program = pythonProgram("prepare_claim");
+
+/** A claim of a set. Like a mon's, it has no owner: Kubernetes would delete it with the CephCluster. */
+export function osdClaim(
+  { fsid, namespace }: DaemonContext,
+  set: DeviceSet,
+  template: ClaimTemplate,
+  index: number,
+): PersistentVolumeClaim {
+  const { labels, annotations, spec } = template;
+  return {
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: {
+      name: claimNameOf(fsid, set, template, index),
+      namespace,
+      labels: {
+        ...labels,
+        [claimLabels.set]: set.name,
+        [claimLabels.index]: String(index),
+        [claimLabels.id]: claimIdOf(set.name, template.name, index),
+      },
+      ...(Object.keys(annotations).length > 0 && { annotations }),
+    },
+    spec,
+  };
+}
+
+/** The claims as devices of a program; see claim_devices.py. */
+export function claimDevices(names: ClaimNames): Required<Pick<DevicePodParts, "volumes" | "volumeDevices">> {
+  const used = claimRoles.flatMap((role) => (names[role] === undefined ? [] : [{ role, claimName: names[role] }]));
+  return {
+    volumes: used.map(({ role, claimName }) => ({ name: `claim-${role}`, persistentVolumeClaim: { claimName } })),
+    volumeDevices: used.map(({ role }) => ({ name: `claim-${role}`, devicePath: `/mnt/${role}` })),
+  };
+}
+
+interface ClaimAccess extends DevicePodParts {
+  /** For its input. */
+  readonly wanted: object;
+}
+
+/** What a program needs to open the volumes of an OSD. */
+export function claimAccess(context: BuildContext, names: ClaimNames, isEncrypted: boolean): ClaimAccess {
+  const { volumes, volumeDevices } = claimDevices(names);
+  const access = isEncrypted ? passphraseAccess(context, names.data) : undefined;
+  return {
+    wanted: { claims: names, isEncrypted, ...access?.wanted },
+    volumes: [...volumes, ...(access ? [access.volume] : [])],
+    volumeMounts: access ? [access.mount] : [],
+    volumeDevices,
+  };
+}
+
+/** The set of an OSD; undefined if it has left the spec. */
+export function setOf({ spec }: BuildContext, claims: OsdClaims | undefined): DeviceSet | undefined {
+  return spec.storage.deviceSets.find(({ name }) => name === claims?.set);
+}
+
+/** A set's placement replaces `placement.osd`. */
+function schedulingIn({ spec }: BuildContext, set: DeviceSet | undefined, own: "placement" | "preparePlacement"): Partial<PodSpec> {
+  return {
+    ...schedulingOf(spec.storage.onlyApplyOSDPlacement ? undefined : spec.placement["all"], set?.[own]),
+    ...(set?.schedulerName && { schedulerName: set.schedulerName }),
+  };
+}
+
+/** Where the OSD on these claims may run: on its node, or if it is portable in its part of the topology. */
+export function claimPlacement(context: BuildContext, claims: OsdClaims, hostname: string): Partial<PodSpec> {
+  const given = schedulingIn(context, setOf(context, claims), "placement");
+  if (!claims.isPortable) return { ...given, nodeSelector: { "kubernetes.io/hostname": hostname } };
+  const tolerations = leaveLostNode(given.tolerations);
+  const [key, value] = claims.topology.split("=");
+  if (!key || value === undefined) return { ...given, tolerations };
+  const { nodeAffinity } = given.affinity ?? {};
+  const terms = nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [{}];
+  const nodeSelectorTerms = terms.map((term) => ({
+    ...term,
+    matchExpressions: [...(term.matchExpressions ?? []), { key, operator: "In", values: [value] }],
+  }));
+  const required = { ...nodeAffinity, requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } };
+  return { ...given, tolerations, affinity: { ...given.affinity, nodeAffinity: required } };
+}
+
+/** The options that Rook sets for `tuneDeviceClass` and `tuneFastDeviceClass`. */
+const tunings = {
+  slow: { "osd-recovery-sleep": 0.1, "osd-snap-trim-sleep": 2, "osd-delete-sleep": 2 },
+  fast: {
+    ...{ "osd-op-num-threads-per-shard": 2, "osd-op-num-shards": 8 },
+    ...{ "osd-recovery-sleep": 0, "osd-snap-trim-sleep": 0, "osd-delete-sleep": 0 },
+    ...{ "bluestore-min-alloc-size": 4096, "bluestore-prefer-deferred-size": 0, "bluestore-max-blob-size": 65_536 },
+    ...{ "bluestore-compression-min-blob-size": 8192, "bluestore-compression-max-blob-size": 65_536 },
+    ...{ "bluestore-cache-size": 3 * 2 ** 30, "bluestore-throttle-cost-per-io": 4000, "bluestore-deferred-batch-ops": 16 },
+  },
+} as const;
+
+/** The flags of the OSDs in a set. */
+export function tuningFlags(set: DeviceSet | undefined): string[] {
+  return set?.tuning === undefined ? [] : Object.entries(tunings[set.tuning]).map(([name, value]) => `--${name}=${value}`);
+}
+
+/** The request to the Job for the claims of one OSD. */
+export interface ClaimJobInput {
+  readonly set: DeviceSet;
+  readonly index: number;
+  readonly names: ClaimNames;
+  /** That of the data's claim. */
+  readonly claimUid: string;
+  readonly image: string;
+  readonly mkfsDefaults: Readonly<Record<string, string>>;
+  readonly keyType: CephxKeyType;
+  /** The ids of destroyed OSDs that it may take. */
+  readonly reuse: readonly number[];
+}
+
+export function claimJobName(dataClaim: string): string {
+  return nodeObjectName(apps.prepare, dataClaim);
+}
+
+/** The Job that finds or creates the OSD on claims. Where it runs decides where their volumes are created. */
+export function claimJob(context: DaemonContext, { set, index, names, image, reuse, mkfsDefaults, ...asked }: ClaimJobInput): Job {
+  const labels = {
+    ...appLabels(apps.prepare, context.namespace),
+    [claimLabels.dataClaim]: names.data,
+    [claimLabels.set]: set.name,
+    [claimLabels.id]: claimIdOf(set.name, set.templates.find(({ role }) => role === "data")?.name ?? "data", index),
+  };
+  const { wanted, ...parts } = claimAccess(context, names, set.isEncrypted);
+  const scheduling = schedulingIn(context, set, "preparePlacement");
+  return {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: ownedBy(context, claimJobName(names.data), labels),
+    spec: {
+      backoffLimit: 0,
+      template: devicePodTemplate(context, {
+        ...{ image, labels, containerName: "provision", program, ...parts },
+        wanted: { fsid: context.fsid, ...wanted, ...asked, deviceClass: set.deviceClass, mkfsDefaults, ...(reuse.length > 0 && { reuse }) },
+        spec: { ...scheduling, tolerations: leaveLostNode(scheduling.tolerations), activeDeadlineSeconds: prepareDeadlineSeconds },
+      }),
+    },
+  };
+}

@@ -1,0 +1,86 @@
+import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
+import type { Troubled } from "../../../../daemons/diagnosis/trouble.ts";
+import { appLabels } from "../../../../daemons/labels.ts";
+import { applier } from "../../../../daemons/names.ts";
+import type { DaemonContext } from "../../../../daemons/pod/context.ts";
+import { CronJob, type Deployment, isApplied, rejectionOf } from "../../../../kube/index.ts";
+import { pythonProgram } from "../../../../scripts/python-program.ts";
+import type { Act } from "../../pass/act.ts";
+import { apps, names } from "../../pass/names.ts";
+import type { World } from "../../pass/world.ts";
+import type { PlacedOsd } from "../../storage/placed-osd.ts";
+import { devicePodTemplate, lvmLocks } from "../device-pod.ts";
+import { claimPlacement } from "./build.ts";
+import { passphraseAccess } from "./passphrase.ts";
+
+const program = pythonProgram("rotate_passphrase");
+
+/** What a CronJob depends on nextToOsds its OSD. */
+interface RotationInput {
+  readonly schedule: string;
+  readonly image: string;
+  /** The OSD's, with which the CronJob is deleted. */
+  readonly deployment: Pick<Deployment, "metadata">;
+}
+
+/** The CronJob that replaces the passphrase of an OSD on encrypted claims. It runs next to the OSD, whose node has the volumes. */
+export function rotationCronJob(
+  context: DaemonContext,
+  osd: PlacedOsd,
+  { schedule, image, deployment }: RotationInput,
+): CronJob | undefined {
+  if (osd.claims === undefined) return undefined;
+  const { namespace } = context;
+  const { name = "", uid = "" } = deployment.metadata;
+  const labels = { ...appLabels(apps.osdKeyRotation, namespace), "ceph-osd-id": String(osd.id) };
+  const { wanted, volume, mount } = passphraseAccess(context, osd.claims.names.data);
+  const { tolerations } = claimPlacement(context, osd.claims, osd.hostname);
+  const nextToOsd = { labelSelector: { matchLabels: { ...labels, app: apps.osd } }, topologyKey: "kubernetes.io/hostname" };
+  const template = devicePodTemplate(context, {
+    ...{ image, containerName: "key-rotation", program, volumes: [volume, lvmLocks.volume], volumeMounts: [mount, lvmLocks.mount] },
+    // without the OSD's id, by which users select the OSD's own Pod
+    labels: appLabels(apps.osdKeyRotation, namespace),
+    wanted: { fsid: context.fsid, osd: osd.id, claims: osd.claims.names, ...wanted },
+    spec: {
+      affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [nextToOsd] } },
+      ...(tolerations && { tolerations }),
+      automountServiceAccountToken: true,
+    },
+  });
+  return {
+    apiVersion: "batch/v1",
+    kind: "CronJob",
+    metadata: {
+      ...{ name: `${apps.osdKeyRotation}-${osd.id}`, namespace, labels },
+      ownerReferences: [{ apiVersion: "apps/v1", kind: "Deployment", name, uid, controller: true }],
+    },
+    spec: { schedule, concurrencyPolicy: "Forbid", jobTemplate: { spec: { backoffLimit: 2, activeDeadlineSeconds: 1800, template } } },
+  };
+}
+
+/** Ensures a CronJob for each OSD on encrypted claims while `security.keyRotation` is enabled. Returns those that the API server rejects. */
+export async function ensureRotations(
+  { deployments, unmanaged }: World,
+  act: Act,
+  { context, image, osds }: { readonly context: DaemonContext; readonly image: string; readonly osds: readonly PlacedOsd[] },
+): Promise<Troubled[]> {
+  const { namespace, spec } = context;
+  const { passphraseSchedule: schedule, keyStore } = spec.security;
+  const encrypted = osds.filter(({ claims, isEncrypted }) => claims !== undefined && isEncrypted);
+  if (encrypted.length === 0 || (keyStore.type === "unusable" && schedule !== undefined)) return [];
+  const found = await act.live.list(CronJob, { namespace });
+  const named = (name: string | undefined) => found.find(({ metadata }) => metadata.name === name);
+  const rejected: Troubled[] = [];
+  for (const osd of encrypted.filter(({ id }) => !unmanaged.has(`osd.${id}`))) {
+    const deployment = deployments.find(({ metadata }) => metadata.name === names.osd(osd.id));
+    const wanted = schedule !== undefined && deployment && rotationCronJob(context, osd, { schedule, image, deployment });
+    const current = named(`${apps.osdKeyRotation}-${osd.id}`);
+    const { name = "", uid } = current?.metadata ?? {};
+    if (schedule === undefined && uid !== undefined)
+      await act.kube.delete(CronJob, { namespace, name }, { uid, propagationPolicy: "Background" });
+    if (!wanted || (current !== undefined && isApplied(wanted, current, applier))) continue;
+    const why = await rejectionOf(() => act.apply(CronJob, wanted));
+    if (why !== undefined) rejected.push({ object: `CronJob ${wanted.metadata.name ?? ""}`, trouble: rejectionTrouble(why) });
+  }
+  return rejected;
+}

@@ -1,0 +1,159 @@
+import { type OsdMap, osdDump, osdTree } from "../../../ceph/commands/osd.ts";
+import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
+import type { Act } from "../pass/act.ts";
+import type { World } from "../pass/world.ts";
+import type { PlacedOsd } from "../storage/placed-osd.ts";
+import { type StorageNode, selectsAnything } from "../storage/storage-nodes.ts";
+import { type ClaimFindings, type ClaimLook, ensureClaims } from "./claims/step.ts";
+import { classOf, isDevice } from "./crush/requested-class.ts";
+import type { Findings } from "./devices/findings.ts";
+import { type OthersKept, othersKept } from "./devices/others-kept.ts";
+import { lookAgain, type Preparation, type PrepareSettings, prepareNode } from "./devices/prepare.ts";
+import type { RefusedDevice } from "./osd-findings.ts";
+import { freeIds } from "./reuse.ts";
+
+/** The state of the Jobs that find and create OSDs. */
+export interface Inspection {
+  readonly looks: readonly { readonly node: StorageNode; readonly preparation: Preparation }[];
+  readonly claims: ClaimFindings;
+  readonly kept: OthersKept;
+  /** Repeated inspections whose Jobs the API server rejects. */
+  readonly rejected: readonly Troubled[];
+  /** Not older than the findings. */
+  readonly dump: OsdMap;
+  /** Whether no OSD is being created, and no id waits for one. */
+  readonly isWhole: boolean;
+}
+
+interface InspectionInput extends Omit<PrepareSettings, "kept" | "reuse"> {
+  readonly nodes: readonly StorageNode[];
+  readonly deployed: readonly PlacedOsd[];
+}
+
+/** Ensures the Jobs for all storage nodes and claims. Undefined while Ceph does not answer: then no Job starts. */
+export async function inspectStorage(
+  world: World,
+  act: Act,
+  { nodes, deployed, ...settings }: InspectionInput,
+): Promise<Inspection | undefined> {
+  const kept = await othersKept(world, act);
+  const before = world.ceph && (await osdDump(act.ceph));
+  const storage = nodes.filter(({ selection }) => selectsAnything(selection));
+  const free = before && (await freeIds(world, act, { dump: before, deployed, storage }));
+  const looks = await Promise.all(
+    nodes.map(async (node) => {
+      const reuse = free?.onNode(node.hostname);
+      return { node, preparation: await prepareNode(world, act, { ...settings, kept, reuse }, node, deployed) };
+    }),
+  );
+  const claims = await ensureClaims(world, act, { ...settings, reuse: free?.onClaim }, deployed);
+  const rejected = settings.isConfigured
+    ? await lookAgain(
+        world,
+        act,
+        looks.map(({ preparation }) => preparation),
+      )
+    : [];
+  if (before === undefined) return undefined;
+  const preparations = [...looks, ...claims.looks].map(({ preparation }) => preparation);
+  // an answer that came from the API server may be newer than the map
+  const isNewer = preparations.some((each) => each.state === "prepared" && each.findings?.osds.some((osd) => !uuidOf(before, osd)));
+  const isWhole =
+    claims.looks.length === 0 &&
+    looks.every(({ node, preparation }) => preparation.state === "prepared" && free?.onNode(node.hostname).length === 0);
+  return { looks, claims, kept, rejected, isWhole, dump: isNewer ? await osdDump(act.ceph) : before };
+}
+
+/** What the inspection of devices gave. */
+interface Inspected {
+  readonly found: readonly PlacedOsd[];
+  readonly refused: readonly RefusedDevice[];
+}
+
+/** What is known of the OSDs apart from the findings. `isStaying` is false for one that is being removed. */
+interface Known {
+  readonly dump: OsdMap;
+  readonly existing: readonly PlacedOsd[];
+  readonly isStaying: (osd: { readonly id: number }) => boolean;
+}
+
+/** The OSDs and the refused devices of all nodes and claims. */
+export async function foundOsds(act: Act, { looks, claims }: Inspection, { dump, existing, isStaying }: Known): Promise<Inspected> {
+  const found = looks.flatMap(({ node, preparation: each }) =>
+    each.state === "prepared" && each.findings
+      ? [{ node, findings: { ...each.findings, osds: each.findings.osds.filter(isStaying) } }]
+      : [],
+  );
+  const isNew = (id: number) => !existing.some((osd) => osd.id === id);
+  const isUntold = found.some(({ findings }) => findings.osds.some(({ id, device }) => device === undefined && isNew(id)));
+  const classes = isUntold ? await osdClasses(act) : new Map<number, string>();
+  const all = [
+    ...found.map(({ node, findings }) => placed(node, findings, { dump, classes })),
+    ...claims.looks.map((look) => onClaim(look, dump)),
+  ];
+  return { found: all.flatMap((each) => each.found), refused: all.flatMap((each) => each.refused) };
+}
+
+/** The whole uuid of an OSD in a Job's answer; undefined if Ceph does not have that OSD. */
+function uuidOf({ osds }: OsdMap, { id, uuid }: { readonly id: number; readonly uuid: string }): string | undefined {
+  return osds.find((each) => each.osd === id && each.uuid.startsWith(uuid) && !each.state.includes("destroyed"))?.uuid;
+}
+
+function onClaim({ name, preparation, osd }: ClaimLook, dump: OsdMap): Inspected {
+  const findings = preparation.state === "prepared" ? preparation.findings : undefined;
+  const uuid = osd && uuidOf(dump, osd);
+  if (osd && uuid) return { found: [{ ...osd, uuid }], refused: [] };
+  const refusals = osd ? [{ device: "data", refusal: { code: "removed", id: String(osd.id) } } as const] : (findings?.refused ?? []);
+  const refused = refusals.map(({ device, refusal }) => {
+    const claim = device === "data" ? name : `for the ${device} of ${name}`;
+    return { hostname: "PersistentVolumeClaim", device: claim, refusal, named: true, foundAt: findings?.at ?? 0 };
+  });
+  return { found: [], refused };
+}
+
+/**
+ * The device classes of OSDs in Ceph, by OSD id. They are needed for OSDs whose devices did not fit in an answer, because the spec defines
+ * classes by device.
+ */
+async function osdClasses({ ceph }: Act): Promise<ReadonlyMap<number, string>> {
+  const { nodes, stray } = await osdTree(ceph);
+  return new Map([...nodes, ...stray].map(({ id, device_class }) => [id, device_class ?? ""]));
+}
+
+/** The OSDs among one node's findings that Ceph knows; refuses those that it does not know. */
+function placed(
+  node: StorageNode,
+  findings: Findings,
+  { dump, classes }: { readonly dump: OsdMap; readonly classes: ReadonlyMap<number, string> },
+): Inspected {
+  const named = node.selection.devices.length > 0;
+  const { hostname } = node;
+  const { more, at: foundAt } = findings;
+  const refused: RefusedDevice[] = findings.refused.map(({ device, refusal }) => ({ hostname, device, refusal, named, foundAt }));
+  if (more > 0) refused.push({ hostname, device: "", refusal: { code: "untold", count: String(more) }, named, foundAt });
+  const found = findings.osds.flatMap(({ id, uuid: beginning, device = "", deviceClass: told, lvm }): PlacedOsd[] => {
+    const uuid = uuidOf(dump, { id, uuid: beginning });
+    if (uuid === undefined) {
+      refused.push({
+        hostname,
+        device,
+        refusal: { code: "removed", id: String(id) },
+        named: isNamed(node, device),
+        foundAt,
+      });
+      return [];
+    }
+    // a device's label has no class: the class comes from the spec, as when the OSD was created
+    const deviceClass = told || (device === "" ? (classes.get(id) ?? "") : classOf(node, device));
+    const volume = lvm && { volume: `/dev/${lvm.group ?? `ceph-${uuid}`}/${lvm.volume ?? `osd-block-${uuid}`}` };
+    return [{ id, uuid, hostname, device, deviceClass, crushLocation: "", ...volume, ...(lvm?.isEncrypted && { isEncrypted: true }) }];
+  });
+  return { found, refused };
+}
+
+/**
+ * Whether `storage.devices` names a device: the Job's answer contains the name from the spec, also if it is a link. An answer without room for
+ * names may be about any device.
+ */
+const isNamed = ({ selection: { devices } }: StorageNode, device: string) =>
+  devices.length > 0 && (device === "" || devices.some((each) => isDevice(each, device)));

@@ -1,0 +1,85 @@
+import { visible } from "../../../../ceph/quote.ts";
+import { sayObjects, sayTrouble } from "../../../../daemons/diagnosis/trouble.ts";
+import { apps, names } from "../../pass/names.ts";
+import type { World } from "../../pass/world.ts";
+import type { PlacedOsd } from "../../storage/placed-osd.ts";
+import { explainOsdExit } from "../explain-exit.ts";
+import { annotationOf, confirmationsOf, type RemovalGoal, type UnconfirmedRequest } from "./request.ts";
+import type { Removal, Removals } from "./step.ts";
+
+const verbs: Readonly<Record<RemovalGoal, string>> = { replace: "Replacing", remove: "Removing", migrate: "Migrating" };
+
+const daemonsOf = (osds: readonly PlacedOsd[]) => sayObjects(osds.map(({ id }) => `osd.${id}`));
+
+/** The progress of the first few removals, or what the next migration waits for. */
+export function sayRemovals(world: World, { underWay, queued }: Removals): string {
+  if (underWay.length === 0) return `Migrating OSDs: ${queued.length} left; the next one waits until all OSDs are up and all PGs are clean`;
+  const [first, others] = [underWay.slice(0, 3), underWay.slice(3)];
+  return [
+    ...first.map((each) => `${verbs[each.goal]} osd.${each.osd.id}: ${sayStage(world, each)}`),
+    ...(others.length === 0 ? [] : [`and ${others.length} more OSDs`]),
+    ...(queued.length === 0 ? [] : [`${queued.length} more to migrate`]),
+    ...underWay.flatMap(({ osd, stage }) => (stage.type === "draining" && !isMoving(world) ? [sayStalled(osd)] : [])).slice(0, 1),
+  ].join("; ");
+}
+
+const isMoving = ({ ceph }: World) =>
+  ceph?.status.pgmap.pgs_by_state?.some(({ state_name }) => /backfilling|recovering|peering|activating/.test(state_name));
+
+function sayStalled({ id }: PlacedOsd): string {
+  const force = `scale Deployment ${names.osd(id)} to 0 and run ceph osd destroy ${id} --force`;
+  return `no data is moving now; if the other OSDs cannot take all copies, add a disk first, or accept fewer copies for a while: ${force}`;
+}
+
+function sayStage({ now }: World, { osd, stage }: Removal): string {
+  switch (stage.type) {
+    case "beginning":
+      return "marking it out";
+    case "cancelling":
+      return "cancelled, marking it in again";
+    case "draining":
+      if (stage.left !== undefined) return `${stage.left.pgs} PGs with ${(stage.left.kib / 2 ** 20).toFixed(1)} GiB are left to move`;
+      return stage.isUp ? "waiting for a mgr" : "it is down, and Ceph has not restored all copies of its data yet";
+    case "stopping":
+      return "stopping it";
+    case "wiping":
+      return stage.trouble ? `Job ${apps.osdWipe}-${osd.id} ${sayTrouble(explainOsdExit(stage.trouble), now)}` : "wiping its devices";
+    case "deletingClaims":
+      return "waiting for Kubernetes to delete its volume claims";
+    case "ending":
+      return "deleting its Deployment";
+  }
+}
+
+/** The event at the end of a removal. */
+export function sayEnded({ id, hostname, device, claims }: PlacedOsd, goal: RemovalGoal, isWiped: boolean): string {
+  const disk = `${visible(device) || "its disk"} on ${hostname}`;
+  const done =
+    claims && goal !== "migrate"
+      ? "deleted its volume claims"
+      : isWiped
+        ? `wiped ${claims ? "its volumes" : disk}`
+        : `left ${disk} as it is, because the node is gone`;
+  const next = {
+    remove: "",
+    migrate: "; creating it again",
+    replace: claims ? "; new claims take its id" : "; the next new disk of that node takes its id",
+  };
+  return `${goal === "remove" ? "Purged" : "Destroyed"} osd.${id} and ${done}${next[goal]}`;
+}
+
+/** The remarks about annotations that request nothing. */
+export function sayUnconfirmed(requests: readonly UnconfirmedRequest[]): string[] {
+  return requests.slice(0, 3).map(({ goal, value, osd }) => {
+    const [own] = confirmationsOf(goal, osd);
+    return `annotation ${annotationOf(goal)} of Deployment ${names.osd(osd.id)} is ${JSON.stringify(value.slice(0, 80))} and has no effect: set it to ${own}`;
+  });
+}
+
+/** The remarks about OSDs that the spec would create with another encryption. */
+export function sayDiffering(osds: readonly PlacedOsd[]): string[] {
+  return [...Map.groupBy(osds, ({ isEncrypted }) => isEncrypted === true)].map(([isEncrypted, some]) => {
+    const state = `${some.length === 1 ? "is" : "are"} ${isEncrypted ? "" : "not "}encrypted, unlike new OSDs`;
+    return `${daemonsOf(some)} ${state}: set storage.migration.confirmation to yes-really-migrate-osds to create them again`;
+  });
+}

@@ -1,0 +1,223 @@
+import { describe, expect, test } from "@jest/globals";
+import {
+  isReady,
+  namespace,
+  osdWorld,
+  patchSpec,
+  placedOsds,
+  readiness,
+  setDisks,
+  withSet,
+} from "../../../../../test/support/osd-world.ts";
+import type { TestWorld } from "../../../../../test/support/test-world.ts";
+import { Deployment, Job, Node, PersistentVolumeClaim, Secret } from "../../../../kube/kinds.ts";
+
+const all = { useAllNodes: true, useAllDevices: true };
+/** Pools have three copies, so the data of one node can move. */
+const four = ["sdb#a", "sdb#b", "sdb#c", "sdb#d"];
+const three = four.slice(0, 3);
+
+async function annotate(world: TestWorld, ids: readonly number[], goal: string, value: string | null): Promise<void> {
+  for (const id of ids)
+    await world.kube.mergePatch(
+      Deployment,
+      { namespace, name: `rook-ceph-osd-${id}` },
+      { metadata: { annotations: { [`osd.rook.io/${goal}`]: value } } },
+    );
+  await rest(world);
+}
+
+async function rest(world: TestWorld, rounds = 3): Promise<void> {
+  for (let round = 0; round < rounds; round += 1) {
+    await world.settle();
+    await world.clock.advance(10_000);
+  }
+  await world.settle();
+}
+
+const request = (world: TestWorld, goal: string, id: number) => annotate(world, [id], goal, `yes-really-${goal}-osd-${id}`);
+const idsOn = async (world: TestWorld, node: string) =>
+  (await placedOsds(world)).filter(({ hostname }) => hostname === node).map(({ id }) => id);
+const inCeph = (world: TestWorld, id: number) => world.ceph.state()?.osds.get(id);
+const wipeJobs = async (world: TestWorld) => (await world.names(Job)).filter((name) => name.includes("wipe"));
+
+describe("the replacement of an OSD", () => {
+  test("destroys and wipes it, leaves its disk alone, and gives a new disk its id", async () => {
+    const world = await osdWorld(four, all);
+    const [id = -1] = await idsOn(world, "node4");
+    const before = inCeph(world, id)?.uuid;
+    await request(world, "replace", id);
+
+    expect(inCeph(world, id)).toMatchObject({ isDestroyed: true });
+    expect(await readiness(world)).toMatch(new RegExp(`^ClusterCreated: .*node4 /dev/sdb is the wiped disk of OSD ${id}; swap it`));
+    expect(await wipeJobs(world)).toEqual([]);
+
+    await setDisks(world, "node4", "sdb#new");
+    expect(await idsOn(world, "node4")).toEqual([id]);
+    expect(inCeph(world, id)).toMatchObject({ up: true, in: true, uuid: expect.not.stringMatching(before ?? "") });
+  });
+
+  test("keeps the id for its own node", async () => {
+    const world = await osdWorld(four, all);
+    const [id = -1] = await idsOn(world, "node4");
+    await request(world, "replace", id);
+    await setDisks(world, "node1", "sdb#a sdc#new");
+
+    expect(await idsOn(world, "node1")).not.toContain(id);
+  });
+
+  test("gives the new disk the space of the old one on the metadata device", async () => {
+    const world = await osdWorld(
+      four.map((disk) => `${disk} nvme0n1`),
+      { ...all, config: { metadataDevice: "nvme0n1", encryptedDevice: "true" } },
+    );
+    const [id = -1] = await idsOn(world, "node4");
+    await request(world, "replace", id);
+    await setDisks(world, "node4", "sdb#new nvme0n1");
+
+    expect(await idsOn(world, "node4")).toEqual([id]);
+    expect(await readiness(world)).toMatch(isReady);
+  });
+
+  test("works for a disk that is gone, and for a node that is gone", async () => {
+    const world = await osdWorld([...four, "sdb#e"], all);
+    const [[pulled = -1], [lost = -1]] = [await idsOn(world, "node4"), await idsOn(world, "node5")];
+    await setDisks(world, "node4", "");
+    await world.kube.delete(Node, { name: "node5" });
+    await world.clock.advance(120_000);
+    await request(world, "replace", pulled);
+    await request(world, "remove", lost);
+
+    expect([inCeph(world, pulled)?.isDestroyed, inCeph(world, lost)]).toEqual([true, undefined]);
+    expect(await readiness(world)).toMatch(isReady);
+  });
+
+  test("waits while its data has nowhere else to go, and says what helps", async () => {
+    const world = await osdWorld(three, all);
+    await request(world, "replace", 1);
+
+    expect(inCeph(world, 1)).toMatchObject({ up: true, in: false });
+    expect(await readiness(world)).toMatch(
+      /^RemovingOSDs: Replacing osd.1: 1 PGs with 0.0 GiB are left to move; no data is moving now.*add a disk/,
+    );
+  });
+
+  test("can be cancelled until the OSD is destroyed", async () => {
+    const world = await osdWorld(three, all);
+    await request(world, "replace", 1);
+    await world.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-osd-1" }, { spec: { replicas: 0 } });
+    await annotate(world, [1], "replace", null);
+
+    expect(inCeph(world, 1)).toMatchObject({ up: true, in: true });
+    expect(await wipeJobs(world)).toEqual([]);
+    expect(await readiness(world)).toMatch(isReady);
+  });
+
+  test("goes on when a user destroys the OSD, whatever happens to the annotation", async () => {
+    const world = await osdWorld(three, all);
+    await request(world, "replace", 1);
+    await world.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-osd-1" }, { spec: { replicas: 0 } });
+    await rest(world);
+    await world.ceph.admin().command({ prefix: "osd destroy-actual", id: 1, yes_i_really_mean_it: true });
+    await annotate(world, [1], "replace", null);
+
+    expect((await placedOsds(world)).map(({ id }) => id)).toEqual([0, 2]);
+    expect(world.disks.writes().at(-1)?.after).toEqual({ type: "obstacle", why: ["retired", "1"] });
+  });
+
+  test("leaves an OSD out that a user has marked out", async () => {
+    const world = await osdWorld(four, all);
+    await world.ceph.admin().command({ prefix: "osd out", ids: ["1"] });
+    await rest(world);
+
+    expect(inCeph(world, 1)).toMatchObject({ in: false });
+  });
+
+  test("needs the OSD's own id in the annotation", async () => {
+    const world = await osdWorld(four, all);
+    await annotate(world, [1], "replace", "yes-really-replace-osd-2");
+
+    expect([1, 2].map((id) => inCeph(world, id)?.in)).toEqual([true, true]);
+    expect(await readiness(world)).toMatch(/^ClusterCreated: .*has no effect: set it to yes-really-replace-osd-1/);
+  });
+
+  test("never follows from a name that left the spec", async () => {
+    const world = await osdWorld(four, all);
+    const migration = { confirmation: "yes-really-migrate-osds" };
+    await patchSpec(world, { storage: { useAllNodes: false, nodes: [], config: { encryptedDevice: "true" }, migration } });
+    await rest(world);
+
+    expect([0, 1, 2, 3].map((id) => inCeph(world, id)?.in)).toEqual([true, true, true, true]);
+  });
+});
+
+describe("the removal of a node's OSDs", () => {
+  test("purges them, and their host", async () => {
+    const world = await osdWorld([...three, "sdb#d sdc#e"], all);
+    await annotate(world, await idsOn(world, "node4"), "remove", "yes-really-remove-node-node4");
+
+    expect(world.ceph.state()?.osds.size).toBe(3);
+    expect(await idsOn(world, "node4")).toEqual([]);
+    expect(await readiness(world)).toMatch(isReady);
+  });
+});
+
+describe("an OSD on claims", () => {
+  const set = { count: 4, portable: true, encrypted: true };
+  const uids = async (world: TestWorld) => {
+    const objects = [...(await world.kube.list(PersistentVolumeClaim, { namespace })), ...(await world.kube.list(Secret, { namespace }))];
+    return objects.filter(({ metadata }) => metadata.name?.includes("set1")).map(({ metadata }) => metadata.uid);
+  };
+
+  test("is replaced with new claims and a new passphrase, under its id", async () => {
+    const world = await osdWorld(["", "", ""], withSet(set));
+    const [before, uuid] = [await uids(world), inCeph(world, 2)?.uuid];
+    await request(world, "replace", 2);
+
+    expect((await uids(world)).filter((uid) => !before.includes(uid))).toHaveLength(2);
+    expect((await placedOsds(world)).map(({ id }) => id)).toEqual([0, 1, 2, 3]);
+    expect(inCeph(world, 2)).toMatchObject({ up: true, in: true, uuid: expect.not.stringMatching(uuid ?? "") });
+  });
+
+  test("is removed for good after the count was lowered", async () => {
+    const world = await osdWorld(["", "", ""], withSet(set));
+    await patchSpec(world, { storage: withSet({ ...set, count: 3 }) });
+    await request(world, "remove", 2);
+
+    expect(await uids(world)).toHaveLength(6);
+    expect((await placedOsds(world)).map(({ id }) => id)).toEqual([0, 1, 3]);
+  });
+});
+
+describe("a migration", () => {
+  const migration = { confirmation: "yes-really-migrate-osds" };
+
+  test.each([
+    ["devices", four, all, { ...all, config: { encryptedDevice: "true" } }],
+    ["claims", ["", "", ""], withSet({ count: 4, portable: true }), withSet({ count: 4, portable: true, encrypted: true })],
+  ])("encrypts the OSDs on %s in place, one at a time", async (_, disks, from, to) => {
+    const world = await osdWorld(disks, from);
+    const claims = await world.kube.list(PersistentVolumeClaim, { namespace });
+    let mostAway = 0;
+    world.sim.store.subscribe(() => {
+      mostAway = Math.max(mostAway, [0, 1, 2, 3].filter((id) => inCeph(world, id)?.in !== true).length);
+    });
+    await patchSpec(world, { storage: { ...to, migration } });
+    await rest(world, 12);
+
+    expect((await placedOsds(world)).map(({ id, isEncrypted }) => [id, isEncrypted])).toEqual([0, 1, 2, 3].map((id) => [id, true]));
+    expect(mostAway).toBe(1);
+    expect(await world.kube.list(PersistentVolumeClaim, { namespace })).toEqual(claims);
+    expect(await readiness(world)).toMatch(isReady);
+  });
+
+  test("is cancelled with its confirmation", async () => {
+    const world = await osdWorld(three, all);
+    await patchSpec(world, { storage: { config: { encryptedDevice: "true" }, migration } });
+    expect(await readiness(world)).toMatch(/^RemovingOSDs: Migrating osd.0: .*2 more to migrate/);
+
+    await patchSpec(world, { storage: { migration: null } });
+    await rest(world);
+    expect(await readiness(world)).toMatch(isReady);
+  });
+});

@@ -1,0 +1,234 @@
+import { destroyOsd, markOsdsIn, markOsdsOut, type OsdMap, osdUse, purgeOsd } from "../../../../ceph/commands/osd.ts";
+import { jobTrouble } from "../../../../daemons/diagnosis/job-trouble.ts";
+import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
+import type { Trouble } from "../../../../daemons/diagnosis/trouble.ts";
+import { appOf, nodeLabel } from "../../../../daemons/labels.ts";
+import type { DaemonContext } from "../../../../daemons/pod/context.ts";
+import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
+import { createOnce, Deployment, Job, jobEnd, type Pod, rejectionOf } from "../../../../kube/index.ts";
+import type { Act } from "../../pass/act.ts";
+import { apps, names } from "../../pass/names.ts";
+import type { World } from "../../pass/world.ts";
+import { prepareFields } from "../../pods/daemon-types.ts";
+import { hasClaims, removeClaims } from "../../storage/osd-claims.ts";
+import type { PlacedOsd } from "../../storage/placed-osd.ts";
+import type { StorageNode } from "../../storage/storage-nodes.ts";
+import { isPrepareJob, removeJob } from "../devices/prepare.ts";
+import { isNodeGone } from "../is-node-gone.ts";
+import { isSafeToDestroy, removeEmptyHost } from "../remove-dead.ts";
+import { uncleanPgs } from "../rollout/roll-out.ts";
+import { decideRemoval, type RemovalAction } from "./decide.ts";
+import { sayEnded } from "./explain.ts";
+import { isToMigrate, type RemovalGoal, requestOn, type UnconfirmedRequest } from "./request.ts";
+import { type BegunRemoval, begunRemovals, wipeJob } from "./wipe-job.ts";
+
+/** How far the removal of one OSD is. */
+export type RemovalStage =
+  | { readonly type: "beginning" | "cancelling" | "stopping" | "deletingClaims" | "ending" }
+  /** `left`: undefined while the OSD is down, or without a mgr. */
+  | { readonly type: "draining"; readonly isUp: boolean; readonly left: { readonly pgs: number; readonly kib: number } | undefined }
+  | { readonly type: "wiping"; readonly trouble: Trouble | undefined };
+
+/** An OSD that is being removed. No other step changes it. */
+export interface Removal {
+  readonly osd: PlacedOsd;
+  readonly goal: RemovalGoal;
+  readonly stage: RemovalStage;
+}
+
+/** The state of all requests. */
+export interface Removals {
+  readonly underWay: readonly Removal[];
+  /** The OSDs whose migration is confirmed and has not begun. */
+  readonly queued: readonly PlacedOsd[];
+  readonly unconfirmed: readonly UnconfirmedRequest[];
+}
+
+/** What earlier steps found. */
+interface RemovalInput {
+  readonly context: DaemonContext;
+  readonly image: string;
+  readonly deployed: readonly PlacedOsd[];
+  readonly nodes: readonly StorageNode[];
+  readonly dump: OsdMap;
+  /** Whether no new OSD is missing or being created, so that a migration may take the next one. */
+  readonly isWhole: boolean;
+}
+
+/** One OSD with all that its removal needs. */
+interface Subject extends Pick<RemovalInput, "context" | "image" | "dump"> {
+  readonly osd: PlacedOsd;
+  readonly deployment: Deployment;
+  readonly requested: RemovalGoal | undefined;
+  readonly begun: BegunRemoval | undefined;
+  readonly goal: RemovalGoal;
+}
+
+/** Takes each requested replacement, removal or migration one step further: out, safe to destroy, stop, destroy, wipe. */
+export async function removeOsds(world: World, act: Act, input: RemovalInput): Promise<Removals> {
+  const { deployed, nodes, dump } = input;
+  const jobs = begunRemovals(world.jobs);
+  for (const begun of jobs) if (!deployed.some(({ uuid }) => uuid === begun.uuid)) await forget(world, act, begun, dump);
+  const deployments = new Map(world.deployments.map((each) => [each.metadata.name, each]));
+  const all = deployed.flatMap((osd) => {
+    const deployment = world.unmanaged.has(`osd.${osd.id}`) ? undefined : deployments.get(names.osd(osd.id));
+    return deployment ? [{ osd, deployment, ...requestOn(deployment, osd), begun: jobs.find(({ uuid }) => uuid === osd.uuid) }] : [];
+  });
+  const due = all.filter(({ osd, goal }) => goal === undefined && isToMigrate(world, nodes, osd));
+  const isQuiet = jobs.length === 0 && all.every(({ goal }) => goal === undefined) && input.isWhole && isSound(world, input);
+  const migrating = due.filter(({ begun }, index) => begun !== undefined || (index === 0 && isQuiet));
+  const underWay: Removal[] = [];
+  for (const each of all) {
+    const requested = migrating.includes(each) ? "migrate" : each.goal;
+    const goal = each.begun?.goal ?? requested;
+    if (goal !== undefined)
+      underWay.push({ osd: each.osd, goal, stage: await advance(world, act, { ...input, ...each, requested, goal }) });
+  }
+  const queued = due.filter((each) => !migrating.includes(each)).map(({ osd }) => osd);
+  return { underWay, queued, unconfirmed: all.flatMap(({ unconfirmed }) => unconfirmed) };
+}
+
+/** Whether all OSDs serve, and all data has its copies. */
+function isSound(world: World, { deployed, dump }: RemovalInput): boolean {
+  const serving = new Set(dump.osds.filter((osd) => osd.up === 1 && osd.in === 1).map(({ osd }) => osd));
+  return deployed.every(({ id }) => serving.has(id)) && uncleanPgs(world) === undefined;
+}
+
+/** Deletes a Job whose Deployment is gone: at the end, or because a user has deleted it and the request with it. */
+async function forget(world: World, act: Act, { job, id, uuid }: BegunRemoval, dump: OsdMap): Promise<void> {
+  if (dump.osds.some((osd) => osd.uuid === uuid && osd.in === 0)) await markOsdsIn(act.ceph, [id]);
+  await removeJob(world, act, job);
+}
+
+const podsOf = ({ pods }: World, id: number): Pod[] =>
+  pods.filter((pod) => appOf(pod) === apps.osd && pod.metadata.labels?.["ceph-osd-id"] === String(id));
+
+async function advance(world: World, act: Act, subject: Subject): Promise<RemovalStage> {
+  const { osd, deployment, requested, begun, dump } = subject;
+  const known = dump.osds.find((each) => each.osd === osd.id && each.uuid === osd.uuid && !each.state.includes("destroyed"));
+  const state = begun?.job.spec?.suspend ? "suspended" : begun && jobEnd(begun.job, "Complete") ? "complete" : "running";
+  const bound = begun?.job.spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"];
+  const action = decideRemoval({
+    requested,
+    job: begun && { goal: begun.goal, state },
+    inCeph: known && { isIn: known.in === 1, isUp: known.up === 1 },
+    isScaledDown: deployment.spec?.replicas === 0,
+    hasPod: podsOf(world, osd.id).length > 0,
+    isNodeGone: bound !== undefined && isNodeGone(world, { hostname: bound }),
+  });
+  if (action === "begin" || begun === undefined) return begin(world, act, subject);
+  if ((action === "stopIfSafe" || action === "destroyIfSafe") && !(await mayDestroy(world, act, osd.id)))
+    return draining(world, act, osd.id, known?.up === 1);
+  return perform(world, act, action, { ...subject, begun });
+}
+
+async function begin(world: World, act: Act, { context, osd, goal, image }: Subject): Promise<RemovalStage> {
+  // an older cache may lack the Job of the OSD that migrates now
+  const others = goal === "migrate" ? await act.live.list(Job, { namespace: context.namespace, labels: { app: apps.osdWipe } }) : [];
+  if (others.length > 0) return { type: "beginning" };
+  const job = wipeJob(context, osd, { goal, image, hostname: lastNodeOf(world, osd) });
+  const why = await rejectionOf(() => createOnce(() => act.kube.create(Job, job)));
+  return why === undefined ? { type: "beginning" } : { type: "wiping", trouble: rejectionTrouble(why, prepareFields) };
+}
+
+/** The node that has an OSD's devices now. */
+function lastNodeOf(world: World, { id, hostname, claims }: PlacedOsd): string | undefined {
+  if (claims?.isPortable !== true) return hostname;
+  const node = world.nodes.find(({ metadata }) => podsOf(world, id).some(({ spec }) => spec?.nodeName === metadata.name));
+  return node && hostnameOf(node);
+}
+
+const hasMgr = ({ ceph }: World) => ceph?.status.mgrmap.available === true;
+
+const mayDestroy = async (world: World, act: Act, id: number) => hasMgr(world) && (await isSafeToDestroy(act, id));
+
+async function draining(world: World, act: Act, id: number, isUp: boolean): Promise<RemovalStage> {
+  const use = isUp && hasMgr(world) ? (await osdUse(act.ceph)).find((each) => each.id === id) : undefined;
+  return { type: "draining", isUp, left: use && { pgs: use.pgs, kib: use.kb_used_data } };
+}
+
+type Begun = Subject & { readonly begun: BegunRemoval };
+
+async function perform(world: World, act: Act, action: Exclude<RemovalAction, "begin">, subject: Begun): Promise<RemovalStage> {
+  const { osd, deployment, begun, context } = subject;
+  const patchJob = (spec: object) =>
+    act.kube.mergePatch(
+      Job,
+      { namespace: context.namespace, name: begun.job.metadata.name ?? "" },
+      { metadata: { uid: begun.job.metadata.uid }, spec },
+    );
+  switch (action) {
+    case "cancel":
+      if (!(await isAsSeen(act, subject))) return { type: "cancelling" };
+      if (deployment.spec?.replicas === 0) await scale(act, deployment, 1);
+      await forget(world, act, begun, subject.dump);
+      return { type: "cancelling" };
+    case "changeGoal":
+      await removeJob(world, act, begun.job);
+      return { type: "beginning" };
+    case "markOut":
+      if (await isAsSeen(act, subject)) await markOsdsOut(act.ceph, [osd.id]);
+      return { type: "beginning" };
+    case "stopIfSafe":
+    case "stop": {
+      // a portable OSD may have moved while its data did
+      const hostname = begun.job.spec?.suspend ? lastNodeOf(world, osd) : undefined;
+      if (hostname !== undefined && hostname !== begun.job.spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"])
+        await patchJob({ template: { spec: { nodeSelector: { "kubernetes.io/hostname": hostname } } } });
+      await scale(act, deployment, 0);
+      return { type: "stopping" };
+    }
+    case "awaitStop":
+      return { type: "stopping" };
+    case "destroyIfSafe":
+      if (!(await isAsSeen(act, subject))) return { type: "stopping" };
+      await destroyOsd(act.ceph, osd.id);
+      await patchJob({ suspend: false });
+      return { type: "wiping", trouble: undefined };
+    case "wipe":
+      await patchJob({ suspend: false });
+      return { type: "wiping", trouble: undefined };
+    case "awaitWipe":
+      return { type: "wiping", trouble: jobTrouble(world, begun.job, prepareFields) };
+    case "finish":
+      return finish(world, act, subject);
+  }
+}
+
+/** Whether the API server has the Deployment with the same request and replicas: the cache may lack a user's last word. */
+async function isAsSeen({ live }: Act, { deployment, osd, context }: Subject): Promise<boolean> {
+  const now = await live.get(Deployment, { namespace: context.namespace, name: names.osd(osd.id) });
+  const viewOf = (each: Deployment) => JSON.stringify([each.metadata.uid, each.spec?.replicas, requestOn(each, osd).goal]);
+  return now !== undefined && viewOf(now) === viewOf(deployment);
+}
+
+async function scale(
+  { kube }: Act,
+  { metadata: { namespace = "", name = "", uid, resourceVersion } }: Deployment,
+  replicas: number,
+): Promise<void> {
+  await kube.mergePatch(Deployment, { namespace, name }, { metadata: { uid, resourceVersion }, spec: { replicas } });
+}
+
+/** The Deployment goes last: while it exists, no new OSD takes the id or the names of the claims. */
+async function finish(world: World, act: Act, subject: Begun): Promise<RemovalStage> {
+  const { osd, deployment, begun, dump, context } = subject;
+  const { namespace } = context;
+  // with an older cache, these would already be the claims and the id of the new OSD
+  if (!(await isAsSeen(act, subject))) return { type: "ending" };
+  if (begun.goal === "remove") {
+    if (dump.osds.some((each) => each.osd === osd.id && each.state.includes("destroyed"))) await purgeOsd(act.ceph, osd.id);
+    await removeEmptyHost(act, osd);
+  }
+  if (osd.claims !== undefined && begun.goal !== "migrate") {
+    await removeClaims(act, namespace, osd.claims.names);
+    if (await hasClaims(act, namespace, osd.claims.names)) return { type: "deletingClaims" };
+  }
+  // their findings are from before the wipe
+  const outdated = world.jobs.filter((job) => isPrepareJob(job) && job.metadata.labels?.[nodeLabel] === osd.hostname.slice(0, 63));
+  for (const job of osd.claims === undefined ? outdated : []) await removeJob(world, act, job);
+  const { uid } = deployment.metadata;
+  await act.kube.delete(Deployment, { namespace, name: names.osd(osd.id) }, uid === undefined ? {} : { uid });
+  act.tell({ type: "Normal", reason: "OSDDestroyed", message: sayEnded(osd, begun.goal, jobEnd(begun.job, "Complete") !== undefined) });
+  return { type: "ending" };
+}

@@ -1,0 +1,75 @@
+import { appLabels, appOf } from "../../../../daemons/labels.ts";
+import type { DaemonContext } from "../../../../daemons/pod/context.ts";
+import { ownedBy } from "../../../../daemons/pod/metadata.ts";
+import type { Job } from "../../../../kube/index.ts";
+import { pythonProgram } from "../../../../scripts/python-program.ts";
+import { apps } from "../../pass/names.ts";
+import type { PlacedOsd } from "../../storage/placed-osd.ts";
+import { claimDevices } from "../claims/build.ts";
+import { passphraseAccess } from "../claims/passphrase.ts";
+import { devicePodTemplate, lvmLocks } from "../device-pod.ts";
+import type { RemovalGoal } from "./request.ts";
+
+const program = pythonProgram("wipe_osd");
+
+/** Labels of the Job with its input. */
+const [goalLabel, uuidLabel] = ["osd.rook.io/goal", "osd.rook.io/uuid"] as const;
+
+/** What a Job depends on besides its OSD. */
+interface WipeInput {
+  readonly goal: RemovalGoal;
+  readonly image: string;
+  /** Undefined for a portable OSD without a node. */
+  readonly hostname: string | undefined;
+}
+
+/**
+ * The Job that closes and wipes an OSD's devices. The operator creates it suspended before it marks the OSD out, and deletes it last. So it
+ * also says that the operator has begun, and has to finish or to undo that.
+ */
+export function wipeJob(context: DaemonContext, { id, uuid, claims, volume, isEncrypted }: PlacedOsd, { goal, image, hostname }: WipeInput): Job {
+  const labels = appLabels(apps.osdWipe, context.namespace);
+  // claims that are deleted afterwards may have lost their volumes, and a Pod that mounts them would never start
+  const kept = claims && goal === "migrate" ? claimDevices(claims.names) : undefined;
+  const usesVault = claims && isEncrypted && context.spec.security.keyStore.type === "vault";
+  const vault = usesVault ? passphraseAccess(context, claims.names.data) : undefined;
+  const template = devicePodTemplate(context, {
+    ...{ hostname, image, labels, containerName: "wipe", program },
+    wanted: {
+      fsid: context.fsid,
+      osd: id,
+      uuid,
+      retires: goal !== "migrate" && claims === undefined,
+      claims: claims?.names,
+      ...(volume !== undefined && { isOnVolumes: true }),
+      ...vault?.wanted,
+    },
+    volumes: [lvmLocks.volume, ...(kept?.volumes ?? []), ...(vault ? [vault.volume] : [])],
+    volumeMounts: [lvmLocks.mount, ...(vault ? [vault.mount] : [])],
+    ...(kept && { volumeDevices: kept.volumeDevices }),
+    // it has to run where the disk is, and the kubelet retries it: there is no gap without the Job
+    spec: { tolerations: [{ operator: "Exists" }], restartPolicy: "OnFailure" },
+  });
+  return {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: ownedBy(context, `${apps.osdWipe}-${id}`, { ...labels, "ceph-osd-id": String(id), [goalLabel]: goal, [uuidLabel]: uuid }),
+    spec: { suspend: true, backoffLimit: 2_147_483_647, template },
+  };
+}
+
+/** A Job with what it was created for. */
+export interface BegunRemoval {
+  readonly job: Job;
+  readonly id: number;
+  readonly uuid: string;
+  readonly goal: RemovalGoal;
+}
+
+export function begunRemovals(jobs: readonly Job[]): BegunRemoval[] {
+  return jobs.flatMap((job) => {
+    const { [goalLabel]: given, [uuidLabel]: uuid = "", "ceph-osd-id": id } = job.metadata.labels ?? {};
+    const goal = (["replace", "remove", "migrate"] as const).find((each) => each === given);
+    return appOf(job) === apps.osdWipe && goal !== undefined ? [{ job, id: Number(id), uuid, goal }] : [];
+  });
+}

@@ -1,0 +1,71 @@
+import type { Container, Pod } from "../../kube/index.ts";
+import type { DaemonsAndMounts } from "./daemon-view.ts";
+import { answerOf, createOsd, nameUuid, type OsdMaker } from "./new-osd.ts";
+import type { SimDisk, SimDisks } from "./sim-disks.ts";
+
+/** Where the volumes and Secrets of a Pod are. */
+export interface ClaimSurroundings {
+  readonly disks: SimDisks;
+  readonly view: Pick<DaemonsAndMounts, "secret" | "claim">;
+}
+
+/** The volumes that a container has as devices, by their roles. */
+export function volumesOf(pod: Pod, container: Container | undefined, { disks, view }: ClaimSurroundings): Map<string, SimDisk> {
+  const volumes = (container?.volumeDevices ?? []).flatMap(({ name, devicePath }) => {
+    const claimName = pod.spec?.volumes?.find((volume) => volume.name === name)?.persistentVolumeClaim?.claimName ?? "";
+    const claim = view.claim(pod.metadata.namespace ?? "", claimName);
+    // Rook's containers name the device after the claim
+    return claim === undefined ? [] : [[/^\/mnt\/(\w+)$/.exec(devicePath)?.[1] ?? "data", disks.volume(claim)] as const];
+  });
+  return new Map(volumes);
+}
+
+/** The passphrase that a Pod gets. The simulated Vault always answers, and never changes one. */
+export function passphraseOf(pod: Pod, request: string, { view }: ClaimSurroundings): string | undefined {
+  const { claims, vault } = JSON.parse(request) as { readonly claims: { readonly data: string }; readonly vault?: object };
+  const name = pod.spec?.volumes?.find((volume) => volume.name === "encryption")?.projected?.sources?.[0]?.secret?.name ?? "";
+  return view.secret(pod.metadata.namespace ?? "", name)?.data?.["dmcrypt-key"] ?? (vault && `in Vault for ${claims.data}`);
+}
+
+/** The input of a claim's Job in its variable WANTED. */
+interface Wanted {
+  readonly fsid: string;
+  readonly isEncrypted: boolean;
+  readonly deviceClass: string;
+  readonly reuse?: readonly number[];
+}
+
+/** Simulates prepare_claim.py, and returns its answer. */
+export function prepareClaim(pod: Pod, request: string, surroundings: ClaimSurroundings, maker: OsdMaker): string {
+  const wanted = JSON.parse(request) as Wanted;
+  const { fsid, deviceClass } = wanted;
+  const volumes = volumesOf(pod, pod.spec?.containers[0], surroundings);
+  const passphrase = wanted.isEncrypted ? passphraseOf(pod, request, surroundings) : undefined;
+  const data = volumes.get("data");
+  const why = data ? refusalOf(data, fsid, passphrase) : ["absent"];
+  if (data === undefined || why !== undefined) return answerOf([], [["data", ...(why ?? [])]]);
+  const isNew = data.content.type === "empty";
+  if (isNew) {
+    const uuid = nameUuid(fsid, `${data.name}/${data.serial ?? ""}/${wanted.isEncrypted}`);
+    const refused = createOsd(maker, { ...wanted, node: undefined, disk: data, uuid, more: {} });
+    if (refused !== undefined) return answerOf([], [["data", ...refused]]);
+    for (const volume of volumes.values()) {
+      if (passphrase !== undefined) volume.passphrase = passphrase;
+      if (volume !== data) surroundings.disks.write(undefined, volume, { type: "metadata", fsid, usedMiB: { [uuid]: 0 } });
+    }
+  }
+  if (data.content.type !== "osd") return answerOf([], [["data", "unfinished"]]);
+  const { id, uuid } = data.content;
+  const roles = [...volumes].filter(
+    ([, { content }]) => content === data.content || (content.type === "metadata" && uuid in content.usedMiB),
+  );
+  const form = [...roles.map(([role]) => role), ...(data.passphrase === undefined ? [] : ["encrypted"])].join(" ");
+  return answerOf([[id, uuid, form, isNew ? deviceClass : ""]], []);
+}
+
+function refusalOf({ content, sizeGiB, passphrase: needed }: SimDisk, fsid: string, passphrase: string | undefined): string[] | undefined {
+  if (needed !== undefined && needed !== passphrase) return ["locked"];
+  if (content.type === "osd") return content.fsid === fsid ? undefined : ["foreign", content.fsid];
+  if (content.type === "filesystem") return ["fileSystem", content.name];
+  return sizeGiB < 5 ? ["tooSmall", sizeGiB.toFixed(1)] : undefined;
+}

@@ -1,0 +1,32 @@
+import type { Node, Pod } from "../../kube/index.ts";
+import type { SimState } from "../state/sim-state.ts";
+import { type ClaimSurroundings, volumesOf } from "./claim-volumes.ts";
+
+/** The input of a wipe Job in its variable WANTED. */
+interface Wanted {
+  readonly fsid: string;
+  readonly osd: number;
+  readonly uuid: string;
+  readonly retires: boolean;
+}
+
+/** Simulates wipe_osd.py. */
+export function wipeOsd(
+  { pod, node, request }: { readonly pod: Pod; readonly node: Node; readonly request: string },
+  surroundings: ClaimSurroundings,
+  clusterOf: (fsid: string) => SimState | undefined,
+): { readonly exitCode: number; readonly message: string } {
+  const { fsid, osd, uuid, retires } = JSON.parse(request) as Wanted;
+  const { disks } = surroundings;
+  if (clusterOf(fsid)?.osds.get(osd)?.uuid === uuid) return { exitCode: 1, message: `notDestroyed osd=${osd}` };
+  for (const volume of volumesOf(pod, pod.spec?.containers[0], surroundings).values())
+    if (volume.content.type !== "empty") disks.write(undefined, volume, { type: "empty" });
+  for (const disk of disks.on(node)) {
+    const { content } = disk;
+    if (content.type === "metadata")
+      disk.content = { ...content, usedMiB: Object.fromEntries(Object.entries(content.usedMiB).filter(([of]) => of !== uuid)) };
+    if (content.type === "osd" && content.uuid === uuid)
+      disks.write(node, disk, retires ? { type: "obstacle", why: ["retired", String(osd)] } : { type: "empty" });
+  }
+  return { exitCode: 0, message: "" };
+}

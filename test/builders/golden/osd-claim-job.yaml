@@ -1,0 +1,145 @@
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: rook-ceph-osd-prepare-set1-data-0abcde
+  namespace: rook-ceph
+  labels:
+    app: rook-ceph-osd-prepare
+    rook_cluster: rook-ceph
+    ceph.rook.io/pvc: set1-data-0abcde
+    ceph.rook.io/DeviceSet: set1
+    ceph.rook.io/DeviceSetPVCId: set1-data-0
+  ownerReferences:
+    - apiVersion: ceph.rook.io/v1
+      kind: CephCluster
+      name: my-cluster
+      uid: cluster-uid
+      controller: true
+      blockOwnerDeletion: true
+spec:
+  backoffLimit: 0
+  template:
+    metadata:
+      labels:
+        app: rook-ceph-osd-prepare
+        rook_cluster: rook-ceph
+        ceph.rook.io/pvc: set1-data-0abcde
+        ceph.rook.io/DeviceSet: set1
+        ceph.rook.io/DeviceSetPVCId: set1-data-0
+    spec:
+      tolerations:
+        - key: node.kubernetes.io/not-ready
+          operator: Exists
+          effect: NoExecute
+          tolerationSeconds: 5
+        - key: node.kubernetes.io/unreachable
+          operator: Exists
+          effect: NoExecute
+          tolerationSeconds: 5
+        - key: preparing
+          operator: Exists
+      schedulerName: storage
+      activeDeadlineSeconds: 1800
+      serviceAccountName: rook-ceph-osd
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      restartPolicy: Never
+      hostPID: true
+      containers:
+        - name: provision
+          image: quay.io/ceph/ceph:v20.2.4
+          imagePullPolicy: IfNotPresent
+          command:
+            - python3
+            - -c
+            - <prepare_claim.py>
+          env:
+            - name: CONTAINER_IMAGE
+              value: quay.io/ceph/ceph:v20.2.4
+            - name: WANTED
+              value: "{\"fsid\":\"11111111-2222-3333-4444-555555555555\",\"claims\":{\"data\":\"set1-data-0abcde\",\"metadata\":\"set1-metadata-0fghij\"},\"isEncrypted\":true,\"passphraseIn\":\"Vault's entry rook-ceph-osd-encryption-key-set1-data-0abcde\",\"vault\":{\"address\":\"https://vault.example:8200\",\"engine\":\"rook\",\"role\":\"rook-ceph\",\"authPath\":\"kubernetes\"},\"claimUid\":\"claim-uid\",\"keyType\":\"aes256k\",\"deviceClass\":\"ssd\",\"mkfsDefaults\":{}}"
+            - name: ROOK_CEPH_MON_HOST
+              valueFrom:
+                secretKeyRef:
+                  name: rook-ceph-config
+                  key: mon_host
+            - name: ROOK_CEPH_MON_INITIAL_MEMBERS
+              valueFrom:
+                secretKeyRef:
+                  name: rook-ceph-config
+                  key: mon_initial_members
+            - name: CEPH_ARGS
+              value: --mon-host $(ROOK_CEPH_MON_HOST)
+          terminationMessagePath: /tmp/termination-log
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            privileged: true
+            runAsUser: 0
+            readOnlyRootFilesystem: false
+          volumeMounts:
+            - name: rook-config-override
+              mountPath: /etc/ceph
+              readOnly: true
+            - name: rook-ceph-admin-keyring
+              mountPath: /etc/ceph/admin-keyring-store/
+              readOnly: true
+            - name: devices
+              mountPath: /dev
+            - name: udev
+              mountPath: /run/udev
+              readOnly: true
+            - name: encryption
+              mountPath: /etc/osd-encryption
+              readOnly: true
+          volumeDevices:
+            - name: claim-data
+              devicePath: /mnt/data
+            - name: claim-metadata
+              devicePath: /mnt/metadata
+      volumes:
+        - name: rook-config-override
+          projected:
+            defaultMode: 292
+            sources:
+              - configMap:
+                  name: rook-config-override
+                  items:
+                    - key: config
+                      path: ceph.conf
+                      mode: 292
+        - name: rook-ceph-admin-keyring
+          secret:
+            secretName: rook-ceph-admin-keyring
+            defaultMode: 292
+        - name: devices
+          hostPath:
+            path: /dev
+            type: DirectoryOrCreate
+        - name: udev
+          hostPath:
+            path: /run/udev
+            type: DirectoryOrCreate
+        - name: claim-data
+          persistentVolumeClaim:
+            claimName: set1-data-0abcde
+        - name: claim-metadata
+          persistentVolumeClaim:
+            claimName: set1-metadata-0fghij
+        - name: encryption
+          projected:
+            defaultMode: 256
+            sources:
+              - secret:
+                  name: rook-ceph-osd-encryption-key-set1-data-0abcde
+                  items:
+                    - key: dmcrypt-key
+                      path: passphrase
+                  optional: true
+              - secret:
+                  name: vault-ca
+                  items:
+                    - key: cert
+                      path: ca.crt
+              - serviceAccountToken:
+                  path: jwt
+                  expirationSeconds: 3600

@@ -46,10 +46,12 @@ export function deploymentTrouble(
 }
 
 function scaleTrouble({ metadata: { namespace = "", name = "" } }: Deployment, scaled: ScaledDown): Trouble {
-  const by = scaled.by === "operator" || scaled.manager === undefined ? "" : ` by ${scaled.manager}`;
+  if (scaled.by === "operator")
+    return { what: "is stopped to make room for its successor", since: undefined, help: "it is removed once that one is in quorum" };
+  const by = scaled.manager === undefined ? "" : ` by ${scaled.manager}`;
   return {
     what: `is scaled to 0${by}`,
-    since: scaled.by === "operator" ? undefined : scaled.since,
+    since: scaled.since,
     help: `to start it: kubectl -n ${namespace} scale deployment ${name} --replicas=1`,
   };
 }

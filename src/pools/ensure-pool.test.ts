@@ -103,6 +103,16 @@ describe("a replicated pool", () => {
     expect(changes()).toEqual([]);
   });
 
+  test.each([{}, { min_size: "2" }])("keeps the min_size that Ceph has lowered while a site is away: %j", async (parameters) => {
+    await settle(replicated(3, { parameters }));
+    const { pools = [] } = scene.running().fake.state() ?? {};
+    const degraded = { min_size: 1, peering_crush_bucket_count: 1, peering_crush_bucket_target: 2 };
+    for (const [index, each] of pools.entries()) pools[index] = { ...each, ...degraded };
+    changes();
+
+    expect([(await ensure(replicated(3, { parameters }))).remarks, changes()]).toEqual([[], []]);
+  });
+
   test("changes its size, and keeps the min_size of its spec", async () => {
     await settle(replicated(3, { parameters: { min_size: "1" } }));
     await settle(replicated(2, { parameters: { min_size: "2" } }));

@@ -1,5 +1,6 @@
 import { isErasureCoded, type PoolSpec, type WantedPool } from "../api/shared/pool-spec.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
+import { lacksSite } from "./stretched.ts";
 import { wantedSettings } from "./wanted-settings.ts";
 
 /** A setting of a pool in Ceph that is not in its spec. It may come from an earlier spec or from a user: Ceph does not record that. */
@@ -65,7 +66,7 @@ function fieldsThatDiffer(pool: PoolDetail, { spec, defaults }: WantedPool): Par
   const least = isErasureCoded(spec) ? dataChunks + Math.min(1, codingChunks - 1) : asked;
   const usual = defaults?.osd_pool_default_pg_autoscale_mode ?? "on";
   return [
-    ...(min_size === least ? [] : [{ name: "min_size", is: String(min_size), clearedBy: String(least) }]),
+    ...(min_size === least || lacksSite(pool) ? [] : [{ name: "min_size", is: String(min_size), clearedBy: String(least) }]),
     ...(mode === usual ? [] : [{ name: "pg_autoscale_mode", is: mode, clearedBy: usual }]),
     ...(pool.fast_read ? [{ name: "fast_read", is: "true", clearedBy: "false" }] : []),
   ];

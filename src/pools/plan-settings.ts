@@ -8,6 +8,7 @@ import { type RuleObstacle, ruleOf } from "./crush-rules.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import { type KeptRule, planRule, type UnnamedRule } from "./plan-rule.ts";
 import type { PoolAction } from "./pool-action.ts";
+import { lacksSite } from "./stretched.ts";
 import { wantedSettings } from "./wanted-settings.ts";
 
 /** Why an existing pool cannot match its spec. */
@@ -128,6 +129,7 @@ function planParameters({ settings }: PoolView, pool: PoolDetail, spec: PoolSpec
   const autoscales = (wanted.get("pg_autoscale_mode") ?? pool.pg_autoscale_mode) === "on";
   const resized = !isErasureCoded(spec) && pool.size !== sizeOf(spec);
   for (const [name, value] of wanted) {
+    if (name === "min_size" && lacksSite(pool)) continue;
     const target = name === "pg_num" ? pool.pg_num_target : name === "pgp_num" ? pool.pg_placement_num_target : undefined;
     // the autoscaler would revert it after each pass
     if (target !== undefined && autoscales) {

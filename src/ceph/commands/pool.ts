@@ -15,6 +15,9 @@ export interface PoolDetail {
   /** Number of replicas, or of data and coding chunks. */
   readonly size: number;
   readonly min_size: number;
+  /** In stretch mode: how many sites a PG needs now, and how many there are. */
+  readonly peering_crush_bucket_count?: number;
+  readonly peering_crush_bucket_target?: number;
   /** The id of its CRUSH rule. */
   readonly crush_rule: number;
   readonly pg_num: number;

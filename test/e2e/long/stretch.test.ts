@@ -2,12 +2,14 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { KubeObject } from "../../../src/kube/index.ts";
 import { stretchMons, stretchZones, zoneLabel } from "../../support/stretch-cluster.ts";
 import { type CephStatus, ceph, cephCluster, clusterName, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";
+import { applyCeph, whenReady } from "../support/child-objects.ts";
 import { eventually } from "../support/eventually.ts";
 import { applyObjects, kubectl } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
 const west = [3, 4];
+const copies = { replicated: { size: 4 }, parameters: { pg_autoscale_mode: "off", pg_num: "8" } };
 const monmap = () => ceph<{ stretch_mode: boolean; tiebreaker_mon: string; mons: { name: string }[] }>("mon", "dump");
 const put = (name: string) => toolbox(["sh", "-c", `echo ${name} | timeout 20 rados -p data put ${name} -`]);
 const checks = async () => Object.keys((await ceph<CephStatus>("status")).health.checks);
@@ -33,7 +35,6 @@ describe("a stretch cluster of five nodes", () => {
     const placement = { mgr: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: east } } };
     const small = { dashboard: { enabled: false }, crashCollector: { disable: true } };
     const pool = { apiVersion: "ceph.rook.io/v1", kind: "CephBlockPool", metadata: { name: "data", namespace } };
-    const copies = { replicated: { size: 4 }, parameters: { pg_autoscale_mode: "off", pg_num: "8" } };
     await applyObjects(
       { ...rest, spec: { ...spec, ...small, mon: stretchMons, placement } } as KubeObject,
       { ...pool, spec: copies } as KubeObject,
@@ -62,6 +63,10 @@ describe("a stretch cluster of five nodes", () => {
         seconds: 180,
       });
       await eventually("a write is acknowledged", () => put("during"), { seconds: 90 });
+      // the min_size that Ceph has lowered stays, whatever the spec says
+      await applyCeph(namespace, "CephBlockPool", "data", { ...copies, parameters: { ...copies.parameters, min_size: "2" } });
+      await whenReady(namespace, "cephblockpool", "data", 120);
+      expect(await ceph("osd", "pool", "get", "data", "min_size")).toMatchObject({ min_size: 1 });
     } finally {
       for (const node of west) await testCluster.setLink(node, "up");
     }

@@ -3,7 +3,7 @@ import { type StopVerdict, stopVerdict } from "./stop-verdict.ts";
 
 /** Addresses of a daemon, one for each protocol; `addr` is host:port, with IPv6 in brackets. */
 export interface AddressVector {
-  readonly addrvec: readonly { readonly type: "v1" | "v2" | "any"; readonly addr: string; readonly nonce: number }[];
+  readonly addrvec: readonly { readonly type: "v1" | "v2" | "any" | "none"; readonly addr: string; readonly nonce: number }[];
 }
 
 export interface MonMap {
@@ -105,13 +105,16 @@ interface MonSession {
 
 /**
  * Clients that are connected to these mons with the older protocol (v1), such as `client.csi-rbd-node at 10.0.0.7`. Only kernel clients
- * insist on it: librados changes to msgr2 by itself, and its address has the type `any`.
+ * insist on it: librados changes to msgr2 by itself, and its address has the type `any`. That of a kernel client has the type `none`
+ * in its first session, and `v1` in later ones.
  */
 export async function clientsOfMsgr1(ceph: Ceph, mons: readonly string[]): Promise<string[]> {
   const sessions = await Promise.all(mons.map((mon) => ceph.command<MonSession[]>({ prefix: "sessions" }, { target: `mon.${mon}` })));
   const old = sessions.flat().flatMap(({ con_type: type, entity_name: name, addrs }) => {
     const [address] = addrs.addrvec;
-    return type === "client" && address?.type === "v1" ? [`${name} at ${address.addr.replace(/:\d+$/, "")}`] : [];
+    const isOld = address?.type === "v1" || address?.type === "none";
+    // a session has no name until its client is authenticated
+    return type === "client" && isOld ? [`${name || "a client"} at ${address.addr.replace(/:\d+$/, "")}`] : [];
   });
   return [...new Set(old)].sort();
 }

@@ -18,7 +18,13 @@ const patient = { probe: { timeoutSeconds: 60, periodSeconds: 60 } };
 export async function createKernelCluster(fields: object): Promise<void> {
   await operator.deploy();
   const { spec, ...rest } = await cephCluster({ mons: 1, mgrs: 1, devices: {}, config });
-  const few = { dashboard: { enabled: false }, crashCollector: { disable: true }, disruptionManagement: { managePodBudgets: false } };
+  // with one copy, Ceph would let no OSD stop
+  const few = {
+    skipUpgradeChecks: true,
+    dashboard: { enabled: false },
+    crashCollector: { disable: true },
+    disruptionManagement: { managePodBudgets: false },
+  };
   const healthCheck = { livenessProbe: { osd: patient }, startupProbe: { osd: patient } };
   await applyObjects({ ...rest, spec: { ...spec, ...few, healthCheck, placement: kernelNode.placement, ...fields } } as typeof rest);
 }

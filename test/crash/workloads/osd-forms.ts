@@ -7,6 +7,7 @@ import { type CrashWorld, clusterKey } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";
 import { editObject, removeObject, setClusterSpec, withMetadata } from "../user-acts.ts";
 import { removeCluster, type Workload } from "../workload.ts";
+import { bothRotate } from "./rotation.ts";
 
 const { namespace } = clusterKey;
 
@@ -57,6 +58,8 @@ export const osdFormWorkloads: readonly Workload[] = [
     name: "rotate-keys-of-an-encrypted-osd",
     nodes: 1,
     disks: () => "sdb nvme0n1",
+    mayDiffer: bothRotate,
+    underFaults: ["write:kill", "write:stale", "command:kill", "command:timeOutBefore", "command:timeOutAfter", "twoOperators"],
     from: oneCopy(onVolumes),
     act: (world) => setClusterSpec(world, { security: { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } } }),
     wants: (world) => {

@@ -46,7 +46,8 @@ function insecure({ sim }: CrashWorld): string | undefined {
 
 const inSecret = (world: CrashWorld, name: string, entry: string) => atob(mustGet(world, Secret, name).data?.[entry] ?? "");
 
-const bothRotate: MayDiffer = {
+/** What two operators do twice in a rotation. */
+export const bothRotate: MayDiffer = {
   what: /^ceph (auth rotate|config-key set)/,
   under: /^twoOperators$/,
   times: 2,

@@ -22,7 +22,8 @@ export async function rotateIdentity(
 ): Promise<StepResult<ClusterIdentity>> {
   if (identity === undefined || rotation === undefined || world.ceph === undefined) return { outcome: done, found: identity };
   const cached = tasksOf(world, identity, rotation);
-  if (!cached.isAdminDue && !cached.isMonDue && !cached.hasRooks) return { outcome: done, found: identity };
+  const isDone = !cached.isAdminDue && !cached.isMonDue && !cached.hasRooks;
+  if (isDone && (await replacedMonKey(act, identity, rotation)) === undefined) return { outcome: done, found: identity };
   // an outdated record would rotate a key twice
   const place = { namespace: world.context.namespace, name: names.identity };
   const secret = await act.live.get(Secret, place);
@@ -35,6 +36,7 @@ export async function rotateIdentity(
   const next: ClusterIdentity = {
     ...present,
     ...records,
+    ...(isDone && { monKey: (await replacedMonKey(act, present, rotation)) ?? present.monKey }),
     ...(isAdminDue && { adminKey: await nextAdminKey(act, present, rotation), adminRecord: rotation.record }),
     ...(isMonDue && !isMonHeld && { monKey: await nextMonKey(act, present, rotation), monRecord: rotation.record }),
   };
@@ -66,10 +68,16 @@ async function nextAdminKey({ ceph }: Act, { adminUser, adminKey }: ClusterIdent
   return nextKey(ceph, adminUser, rotation);
 }
 
-async function nextMonKey({ ceph }: Act, { monKey }: ClusterIdentity, { type = "aes" }: Rotation): Promise<string> {
+async function nextMonKey(act: Act, identity: ClusterIdentity, rotation: Rotation): Promise<string> {
+  const { type = "aes" } = rotation;
+  return (await replacedMonKey(act, identity, rotation)) ?? authRotate(act.ceph, "mon.", await allowKeyType(act.ceph, type));
+}
+
+/** The key of `mon.` in Ceph if the Secret lacks it: a rotation was interrupted, or two operators have both rotated it. */
+async function replacedMonKey({ ceph }: Act, { monKey }: ClusterIdentity, { type }: Rotation): Promise<string | undefined> {
+  if (type === undefined) return undefined;
   const key = (await authGet(ceph, "mon."))?.key;
-  const isInterrupted = key !== undefined && key !== monKey && cephxKeyType(key) === type;
-  return isInterrupted ? key : authRotate(ceph, "mon.", await allowKeyType(ceph, type));
+  return key !== undefined && key !== monKey && cephxKeyType(key) === type ? key : undefined;
 }
 
 /** The entries in which the Secret differs from the identity, in base64. */

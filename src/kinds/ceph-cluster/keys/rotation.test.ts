@@ -10,7 +10,7 @@ import { CephObjectStore } from "../../../api/ceph-object-store/ceph-object-stor
 import { CephRBDMirror } from "../../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { cephxKeyType } from "../../../ceph/cephx-key.ts";
-import { authGetOrCreate, authPendingKey } from "../../../ceph/commands/auth.ts";
+import { authGetOrCreate, authPendingKey, authRotate } from "../../../ceph/commands/auth.ts";
 import { CustomResourceDefinition, Deployment, type Kind, Node, Secret } from "../../../kube/index.ts";
 
 const namespace = "rook-ceph";
@@ -203,6 +203,15 @@ test("a status that is ahead of an interrupted rotation does not pass for Rook's
   await world.kube.mergePatch(CephCluster, cluster, { status: { cephx: { mgr: { keyGeneration: 2 } } } }, { subresource: "status" });
   await change(world, rotation);
   expect(keys(world).get("mgr.a")).toBe(pending);
+});
+
+test("the Secret gets the mons' key that a second operator has rotated once more", async () => {
+  const world = await start("20.2.4");
+  await change(world, rotation);
+  const key = await authRotate(world.ceph.admin(), "mon.", "aes256k");
+  await change(world, { labels: { mgr: { team: "storage" } } });
+  const secret = await world.kube.get(Secret, { namespace, name: "rook-ceph-mon" });
+  expect([atob(secret?.data?.["mon-secret"] ?? ""), keys(world).get("mon.")]).toEqual([key, key]);
 });
 
 test("a CephClient that is created with a generation keeps its first key, also without its Secret and status", async () => {

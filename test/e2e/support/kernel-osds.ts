@@ -25,7 +25,7 @@ export async function createKernelCluster(fields: object): Promise<void> {
     crashCollector: { disable: true },
     disruptionManagement: { managePodBudgets: false },
   };
-  const healthCheck = { livenessProbe: { osd: patient }, startupProbe: { osd: patient } };
+  const healthCheck = { livenessProbe: { osd: patient, mon: patient, mgr: patient }, startupProbe: { osd: patient } };
   await applyObjects({ ...rest, spec: { ...spec, ...few, healthCheck, placement: kernelNode.placement, ...fields } } as typeof rest);
 }
 

@@ -1,4 +1,5 @@
 import type { Ceph } from "../ceph.ts";
+import { configKeyRemove } from "./config-key.ts";
 import { inClient, type RbdPlace } from "./rbd.ts";
 
 // Unless a function says otherwise, it throws `EAGAIN` if no OSD serves the pool.
@@ -86,6 +87,11 @@ export async function setPeerAccess(ceph: Ceph, pool: string, uuid: string, acce
 
 export async function removeMirrorPeer(ceph: Ceph, pool: string, uuid: string): Promise<void> {
   await inClient(ceph, { prefix: "rbd mirror peer rm", pool, namespace: "", uuid });
+}
+
+/** Removes the addresses and the key of a peer from the mons, which needs no OSD. The pool still lists the peer. */
+export async function removePeerAccess(ceph: Ceph, poolId: number, uuid: string): Promise<void> {
+  await configKeyRemove(ceph, `rbd/mirror/peer/${poolId}/${uuid}`);
 }
 
 const levelOf = ({ pool, namespace }: RbdPlace) => (namespace === "" ? `${pool}/` : `${pool}/${namespace}/`);

@@ -6,7 +6,14 @@ import { isErasureCoded } from "../../api/shared/pool-spec.ts";
 import { authGet, authGetOrCreate } from "../../ceph/commands/auth.ts";
 import { allowKeyType } from "../../ceph/commands/ciphers.ts";
 import { omapKeys } from "../../ceph/commands/object.ts";
-import { type MirrorInfo, mirroredNamespaces, mirrorInfo, removeMirrorPeer, setMirrorMode } from "../../ceph/commands/rbd-mirror.ts";
+import {
+  type MirrorInfo,
+  mirroredNamespaces,
+  mirrorInfo,
+  removeMirrorPeer,
+  removePeerAccess,
+  setMirrorMode,
+} from "../../ceph/commands/rbd-mirror.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { Secret } from "../../kube/index.ts";
 import { tokenSecret } from "../../pools/mirroring/build.ts";
@@ -129,12 +136,13 @@ async function disable(world: World, act: Act): Promise<StepOutcome<string>> {
 }
 
 /** Removes the peers of a pool that is about to be deleted: the mons would keep their keys. The peers keep their copies. */
-export async function forgetPeers(world: World, act: Act): Promise<void> {
+export async function forgetPeers(world: World, act: Act, poolId: number): Promise<void> {
   if ((await ownTokenSecret(world, act, tokenSecretOf(world.object))) === undefined) return;
   const place = placeOfPool(world);
   // a pool that no OSD serves can still be deleted
   await withRefusals(async () => {
-    for (const { uuid } of (await mirrorInfo(act.ceph, place)).peers) await removeMirrorPeer(act.ceph, place.pool, uuid);
+    for (const { uuid } of (await mirrorInfo(act.ceph, place)).peers)
+      await removeMirrorPeer(act.ceph, place.pool, uuid).catch(() => removePeerAccess(act.ceph, poolId, uuid));
     return { outcome: done };
   });
 }

@@ -50,7 +50,7 @@ export async function removeBlockPool(world: World, act: Act): Promise<StepOutco
   if (stats.state !== "done") return stats;
   const pool = await poolIn(ceph, object);
   if (await isKept(world, act, pool)) return stats;
-  if (pool !== undefined) await forgetPeers(world, act);
+  if (pool !== undefined) await forgetPeers(world, act, pool.pool_id ?? pool.pool ?? -1);
   return removePool(ceph, poolNameOf(object));
 }
 

@@ -89,6 +89,12 @@ export const workloads: readonly Workload[] = [
     from: clusterOf(),
     before: createPool({ mirroring }),
     act: (world) => removeObject(world, CephBlockPool, "images"),
+    mayDiffer: {
+      what: /^ceph (rbd mirror peer rm|config-key rm) /,
+      under: /^command:/,
+      times: 1,
+      why: "if the pool does not answer, the peer's key is removed through the mons",
+    },
     wants: poolHas(/^$/),
   },
   {

@@ -19,14 +19,21 @@ export function watchCommands(
   say: (violation: string) => void,
 ): void {
   const keysBefore = new WeakMap<CephCommand, ReadonlySet<string>>();
+  const upBefore = new WeakMap<CephCommand, number>();
   const isDeadly = createMonHostCheck();
   sim.ceph.intercept((command, when, { target }, { namespace, monHost }) => {
     if (when === "before") {
       const fault = isDeadly(monHost) ? `the operator ends: ${monTwice}` : misfitOf(command, target, sim.ceph.state(namespace));
       if (fault !== undefined) say(fault);
     }
-    if (!isMutation(command)) return;
     const state = sim.ceph.state(namespace);
+    if (!isMutation(command)) {
+      // the simulated Ceph notices an OSD's new Pod only when it is asked
+      const up = [...(state?.osds.values() ?? [])].filter((osd) => osd.up).length;
+      if (when === "before") upBefore.set(command, up);
+      else if (up > (upBefore.get(command) ?? up)) check();
+      return;
+    }
     if (when === "before") {
       secrets.hearCommand(command);
       keysBefore.set(command, new Set(state?.entities.keys()));

@@ -16,11 +16,17 @@ export function keyMask(sim: SimCluster): (json: string, secret: SimObject) => s
     const say = sayValue(own, others);
     let out = json;
     for (const [field, value] of Object.entries(fieldsOf(secret["data"]))) {
-      const shown = say(field, Buffer.from(String(value), "base64").toString());
+      const plain = Buffer.from(String(value), "base64").toString();
+      const shown = field === "dmcrypt-key" ? sayPassphrase(sim, plain) : say(field, plain);
       out = out.replace(`${JSON.stringify(field)}:${JSON.stringify(value)}`, () => `${JSON.stringify(field)}:${JSON.stringify(shown)}`);
     }
     return out;
   };
+}
+
+function sayPassphrase({ disks }: SimCluster, plain: string): string {
+  const opened = [...disks.save().values()].filter(({ passphrase }) => passphrase === btoa(plain));
+  return `<the passphrase of ${opened.length} volumes>`;
 }
 
 /** Shows a value of a Secret, by its field. */

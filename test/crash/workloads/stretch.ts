@@ -49,5 +49,11 @@ export const stretchWorkloads: readonly Workload[] = [
       if (node !== undefined) world.user.remove(Node, node);
     },
     wants: hasTiebreaker("f"),
+    mayDiffer: {
+      what: /^(added|deleted) Deployment rook-ceph\/rook-ceph-mon-c$/,
+      under: /^write:pause:/,
+      times: 1,
+      why: "a paused operator applies the stopped mon's Deployment again, which starts no Pod, and the next pass deletes it",
+    },
   },
 ];

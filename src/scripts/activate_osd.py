@@ -12,10 +12,10 @@ from typing import NoReturn, Optional
 from .claim_devices import claim_devices, view_names
 from .compare_key import repair
 from .devices import WANTED, Device, MiB, Refused, coded, device_at, label, log
-from .luks import opens, unlock
+from .luks import opens, run_tool, unlock
 from .lvm import Lvm, Volume
 from .lvm_osds import own_volumes, slots_of
-from .new_osd import Cluster, GivesUp, answering, place_device
+from .new_osd import CLAIM_MARK, Cluster, GivesUp, answering, place_device
 from .passphrases import passphrase_of_claim
 
 NUMBER, UUID = WANTED["osd"], WANTED["uuid"]
@@ -105,12 +105,22 @@ def on_claims() -> dict[str, Device]:
     return {name: decrypted(device, view_names()[name], passphrase) for name, device in claim_devices().items()}
 
 
+def mark_as_on_claim(device: Device) -> None:
+    """Rook's labels do not say so, and a node's Job that sees the volume as a disk would report the OSD as the node's."""
+    try:
+        run_tool("ceph-bluestore-tool", "set-label-key", "--dev", device.path, "-k", "osdspec_affinity", "-v", CLAIM_MARK)
+    except (Refused, OSError) as why:
+        log("the OSD's label does not say that it is on a claim:", why)
+
+
 def main() -> None:
     cluster = Cluster()
     parts = on_claims() if "claims" in WANTED else on_volumes(cluster)
     own = label(parts["block"].path)
     if own is None or own.get("osd_uuid") != UUID:
         disk_missing()
+    if "claims" in WANTED and own.get("osdspec_affinity") != CLAIM_MARK:
+        mark_as_on_claim(parts["block"])
     os.makedirs(FOLDER, exist_ok=True)
     shutil.chown(FOLDER, "ceph", "ceph")
     for name, device in parts.items():

@@ -6,6 +6,7 @@ import fcntl
 import functools
 import glob
 import os
+import signal
 import subprocess
 from typing import Optional
 
@@ -18,6 +19,8 @@ os.environ["DM_DISABLE_UDEV"] = "1"
 TOOL_SECONDS = 4 * PATIENCE
 LOCKS = "/run/lock/lvm"
 RANDOM_BYTES = 128
+# an exit code of cryptsetup
+OUT_OF_MEMORY = 3
 
 
 def run_tool(*command: str, given: Optional[str] = None) -> str:
@@ -58,9 +61,12 @@ def encrypt(device: Device, passphrase: str, *options: str) -> None:
 
 
 def opens(device: Device, passphrase: str, *options: str) -> bool:
-    """Whether the passphrase fits."""
+    """Whether the passphrase fits. Raises OSError if the Pod lacks the memory to find out: ceph-volume's headers use Argon2."""
     command = ["cryptsetup", "open", "--test-passphrase", "--key-file", "-", *options, device.path]
-    return bool(run(*command, input=passphrase, seconds=TOOL_SECONDS).returncode == 0)
+    status = run(*command, input=passphrase, seconds=TOOL_SECONDS).returncode
+    if status in (OUT_OF_MEMORY, -signal.SIGKILL):
+        raise OSError(errno.ENOMEM, f"cryptsetup ran out of memory for the key of {device.path}, which may need 1 GiB: raise the limit")
+    return bool(status == 0)
 
 
 def by_kernel_name(name: str) -> Device:

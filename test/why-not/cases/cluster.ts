@@ -242,7 +242,7 @@ export const clusterCases: readonly WhyNotCase[] = [
         const changed = structuredClone(found);
         for (const container of changed.spec?.template.spec?.containers ?? [])
           container.env = [...(container.env ?? []).filter(({ name }) => name !== "ROOK_WAL_DEVICE"), { name: "ROOK_WAL_DEVICE", value }];
-        store.update(store.resource(Deployment), changed, { fieldManager: "rook" });
+        store.update(store.resource(Deployment), { ...changed, metadata: { ...changed.metadata } }, { fieldManager: "rook" });
       };
       setMetadata("/dev/sdc");
       return () => setMetadata("");

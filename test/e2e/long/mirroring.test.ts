@@ -2,6 +2,8 @@ import { readFile } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import type { KubeObject, Pod, Secret } from "../../../src/kube/index.ts";
+import { mirrorCounters } from "../../monitoring/mirror-counters.ts";
+import { samplesOf } from "../../monitoring/scrape.ts";
 import { cephCluster, clusterName } from "../support/ceph-cluster.ts";
 import { applyCeph, type CephObject, deleteCeph, whenReady } from "../support/child-objects.ts";
 import { eventually } from "../support/eventually.ts";
@@ -12,6 +14,8 @@ import { testCluster } from "../support/test-cluster.ts";
 const second = "rook-ceph-second";
 const both = [first, second] as const;
 const replicated = { size: 1, requireSafeReplicaSize: false };
+// after PGs have split, Ceph's statistics show objects until the next scrub, and these would block the pool's deletion
+const pool = { replicated, parameters: { pg_autoscale_mode: "off", pg_num: "8" } };
 const manifest = (name: string) => readFile(new URL(`../../../manifests/${name}`, import.meta.url), "utf8");
 const shell = (namespace: string, script: string) =>
   execInPod(namespace, "deploy/rook-ceph-tools", ["bash", "-ec", script], { seconds: 60 });
@@ -23,7 +27,7 @@ async function set(namespace: string, kind: string, name: string, spec: object):
 }
 
 const setPool = (namespace: string, mirroring: object) =>
-  set(namespace, "CephBlockPool", "images", { replicated, mirroring, statusCheck: { mirror: { interval: "10s" } } });
+  set(namespace, "CephBlockPool", "images", { ...pool, mirroring, statusCheck: { mirror: { interval: "10s" } } });
 
 const filesystem = { metadataPool: { replicated }, dataPools: [{ replicated }], metadataServer: { activeCount: 1 } };
 
@@ -46,6 +50,22 @@ ${code}
 fs.shutdown()
 END`,
   );
+
+/** Checks that a mirror daemon has the counters and labels that alerts use; their names begin with `prefix`. */
+async function expectCounters(namespace: string, deployment: string, prefix: string): Promise<void> {
+  const ask = `ceph --admin-daemon /run/ceph/ceph-${deployment.replace(/-a$/, "")}.*.asok counter dump`;
+  const said = await execInPod(namespace, `deploy/rook-ceph-${deployment}`, ["bash", "-c", ask]);
+  const found = Object.entries(JSON.parse(said) as Record<string, { labels: object; counters: object }[]>).flatMap(([group, sets]) =>
+    sets.flatMap(({ labels, counters }) =>
+      Object.keys(counters).flatMap((name) => Object.keys(labels).map((label) => `ceph_${group}_${name} ${label}`)),
+    ),
+  );
+  const used = samplesOf(mirrorCounters).flatMap(({ metric, labels }) =>
+    metric.startsWith(prefix) ? labels.map((label) => `${metric} ${label}`) : [],
+  );
+  expect(used).not.toEqual([]);
+  expect(used.filter((each) => !found.includes(each))).toEqual([]);
+}
 
 describe("two CephClusters that mirror each other", () => {
   beforeAll(async () => {
@@ -71,16 +91,17 @@ describe("two CephClusters that mirror each other", () => {
       await applyCeph(namespace, "CephRBDMirror", "mirror", { count: 1 });
     }
     await applyCeph(first, "CephFilesystemMirror", "mirror", {});
-  }, 600_000);
+    // the mgrs restart for the modules of mirrored file systems
+    for (const namespace of both) await whenReady(namespace, "cephfilesystem", "files", 300);
+  }, 900_000);
 
   afterAll(() => testCluster.down());
 
   test("an RBD image arrives with the same checksum, and is writable there once it is promoted", async () => {
     const mirroring = { enabled: true, mode: "image" };
-    for (const namespace of both) {
-      await setPool(namespace, mirroring);
-      await copyToken(namespace, "pool-peer-token-images", "rbd-peer");
-    }
+    for (const namespace of both) await setPool(namespace, mirroring);
+    await copyToken(first, "pool-peer-token-images", "rbd-peer");
+    await copyToken(second, `cluster-peer-token-${clusterName}`, "rbd-peer");
     const snapshotSchedules = [{ interval: "24h", startTime: "14:00-05:00" }];
     for (const namespace of both) await setPool(namespace, { ...mirroring, snapshotSchedules, peers: { secretNames: ["rbd-peer"] } });
     for (const namespace of both) await whenReady(namespace, "cephrbdmirror", "mirror");
@@ -101,6 +122,7 @@ describe("two CephClusters that mirror each other", () => {
         snapshotScheduleStatus: { snapshotSchedules: [{ items: [{ interval: "1d", start_time: "14:00:00-05:00" }] }] },
       }),
     );
+    await expectCounters(second, "rbd-mirror-a", "ceph_rbd_");
     const write = "rbd bench --io-type write --io-total 64K images/disk";
     await shell(first, "rbd mirror image demote images/disk");
     await patiently("the copy is promoted", () => shell(second, "rbd mirror image promote images/disk"));
@@ -108,7 +130,6 @@ describe("two CephClusters that mirror each other", () => {
   }, 500_000);
 
   test("a CephFS directory arrives with the same checksum", async () => {
-    for (const namespace of both) await whenReady(namespace, "cephfilesystem", "files");
     await whenReady(first, "cephfilesystemmirror", "mirror");
     await copyToken(second, "fs-peer-token-files", "fs-peer");
     const sum = await inFilesystem(
@@ -137,6 +158,7 @@ print(hashlib.sha256(data).hexdigest())`,
 
     const read = 'print(hashlib.sha256(fs.read(fs.open("/work/.snap/one/report", "r"), 0, 4000000)).hexdigest())';
     await patiently("the copy is equal", async () => expect(await inFilesystem(second, read)).toBe(sum));
+    await expectCounters(first, "fs-mirror", "ceph_cephfs_");
     const { status } = await set(first, "CephFilesystem", "files", scheduled("2d", "12h4w"));
     expect(JSON.parse(await shell(first, "ceph fs snap-schedule status /work --fs files --format json"))).toMatchObject([
       { schedule: "2d", start: "2000-01-01T11:55:00", retention: { h: 12, w: 4 } },
@@ -166,7 +188,7 @@ print(hashlib.sha256(data).hexdigest())`,
   });
 
   test("mirroring is switched off once no image is mirrored, and leaves no key of a peer", async () => {
-    await applyCeph(first, "CephBlockPool", "images", { replicated });
+    await applyCeph(first, "CephBlockPool", "images", pool);
     await eventually("the pool refuses", async () =>
       expect(JSON.stringify((await getObject<CephObject>(first, "cephblockpool", "images")).status)).toContain(
         "still has mirrored images (1)",

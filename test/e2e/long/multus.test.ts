@@ -48,13 +48,16 @@ describe("a cluster with the provider multus", () => {
     expect(await toolbox(["sh", "-c", "echo kept | rados -p files-data put a - && rados -p files-data get a -"])).toBe("kept\n");
   }, 700_000);
 
-  test("runs its mgr on the node's address with mgr.hostNetwork", async () => {
+  test("runs its mgr on an address of the node with mgr.hostNetwork", async () => {
     await select({ public: "front@eth0" }, { mgr: { count: 1, hostNetwork: true } });
-    const { status } = (await podOf("osd")) ?? {};
+    // it takes the address from which it reaches the mon, which may be that of the Pods' bridge
+    const ofNode = (await testCluster.exec(1, "ip", "-o", "-4", "address")).match(/(?<=inet )[\d.]+/g);
     await eventually(
       "the mgr is active there",
-      async () =>
-        expect(await ceph("mgr", "dump")).toMatchObject({ available: true, active_addr: expect.stringContaining(`${status?.hostIP}:`) }),
+      async () => {
+        const { available, active_addr: address } = await ceph<{ available: boolean; active_addr: string }>("mgr", "dump");
+        expect([available, ofNode]).toEqual([true, expect.arrayContaining([address.split(":")[0]])]);
+      },
       { seconds: 180, everyMs: 3000 },
     );
     await waitForReady();

@@ -100,5 +100,8 @@ function judge(
   if (securePort && !isExternal(object) && tlsSecretOf(object) === undefined) facts.push({ type: "noCertificate" });
   if (readAffinity !== undefined && major < 20) facts.push({ type: "noReadAffinity" });
   // no watch reports that Admin Ops answer again
-  return { outcome: admin !== undefined && "error" in admin ? doneFor(10_000) : done, remarks: facts.map((fact) => explainStore(object, fact)) };
+  return {
+    outcome: admin !== undefined && "error" in admin ? doneFor(10_000) : done,
+    remarks: facts.map((fact) => explainStore(object, fact)),
+  };
 }

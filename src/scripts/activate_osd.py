@@ -9,7 +9,7 @@ import os
 import shutil
 from typing import NoReturn, Optional
 
-from .claim_devices import claim_devices, view_names
+from .claim_devices import absent_roles, claim_devices, view_names
 from .compare_key import repair
 from .devices import WANTED, Device, MiB, Refused, coded, device_at, label, log
 from .luks import opens, run_tool, unlock
@@ -99,6 +99,8 @@ def on_volumes(cluster: Cluster) -> dict[str, Device]:
 
 
 def on_claims() -> dict[str, Device]:
+    if absent_roles():
+        disk_missing()
     if not WANTED["isEncrypted"]:
         return claim_devices()
     passphrase = passphrase_of_claim(may_create=False)

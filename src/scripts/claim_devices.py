@@ -14,6 +14,11 @@ def claim_devices() -> dict[str, Device]:
     return {name: Device(f"{MOUNTS}/{role}", role) for role, name, _ in PARTS if os.path.exists(f"{MOUNTS}/{role}")}
 
 
+def absent_roles() -> list[str]:
+    """The claims whose volumes the Pod lacks."""
+    return [role for role in WANTED["claims"] if not os.path.exists(f"{MOUNTS}/{role}")]
+
+
 def view_names() -> dict[str, str]:
     """The names of the decrypted views in the device mapper, by BlueStore's names."""
     return {name: f"{WANTED['claims'][role]}-{kind}-dmcrypt" for role, name, kind in PARTS if role in WANTED["claims"]}

@@ -9,7 +9,7 @@ import uuid
 from functools import partial
 from typing import Optional
 
-from .claim_devices import claim_devices, view_names
+from .claim_devices import absent_roles, claim_devices, view_names
 from .devices import WANTED, Device, GiB, Refused, label, log, signature, wipe
 from .luks import close, encrypt, header_of, opens, unlock
 from .new_osd import (
@@ -98,6 +98,8 @@ def create(parts: dict[str, Device], views: dict[str, Device], passphrase: Optio
 
 
 def prepare(parts: dict[str, Device], views: dict[str, Device]) -> tuple[list[Json], list[list[str]]]:
+    if absent_roles():
+        return [], [[role, "absent"] for role in absent_roles()]
     is_locked = any(header_of(device) for device in parts.values())
     # a new passphrase would only hide that the right one is lost
     passphrase = passphrase_of_claim(may_create=not is_locked) if WANTED["isEncrypted"] or is_locked else None

@@ -9,13 +9,18 @@ export interface ClaimSurroundings {
   readonly view: Pick<DaemonsAndMounts, "secret" | "claim">;
 }
 
-/** The volumes that a container has as devices, by their roles. */
-export function volumesOf(pod: Pod, container: Container | undefined, { disks, view }: ClaimSurroundings): Map<string, SimDisk> {
-  const volumes = (container?.volumeDevices ?? []).flatMap(({ name, devicePath }) => {
+/** runc creates no devices in a container that mounts /dev. */
+const devicesOf = ({ volumeMounts = [], volumeDevices = [] }: Container) =>
+  volumeMounts.some(({ mountPath }) => mountPath === "/dev") ? [] : volumeDevices;
+
+/** The volumes that a Pod has as devices, by their roles. */
+export function volumesOf(pod: Pod, { disks, view }: ClaimSurroundings): Map<string, SimDisk> {
+  const containers = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])];
+  const volumes = containers.flatMap(devicesOf).flatMap(({ name, devicePath }) => {
     const claimName = pod.spec?.volumes?.find((volume) => volume.name === name)?.persistentVolumeClaim?.claimName ?? "";
     const claim = view.claim(pod.metadata.namespace ?? "", claimName);
     // Rook's containers name the device after the claim
-    return claim === undefined ? [] : [[/^\/mnt\/(\w+)$/.exec(devicePath)?.[1] ?? "data", disks.volume(claim)] as const];
+    return claim === undefined ? [] : [[/^\/mnt\/(\w+)$/.exec(devicePath)?.[1] ?? claimName, disks.volume(claim)] as const];
   });
   return new Map(volumes);
 }
@@ -39,7 +44,7 @@ interface Wanted {
 export function prepareClaim(pod: Pod, request: string, surroundings: ClaimSurroundings, maker: OsdMaker): string {
   const wanted = JSON.parse(request) as Wanted;
   const { fsid, deviceClass } = wanted;
-  const volumes = volumesOf(pod, pod.spec?.containers[0], surroundings);
+  const volumes = volumesOf(pod, surroundings);
   const passphrase = wanted.isEncrypted ? passphraseOf(pod, request, surroundings) : undefined;
   const data = volumes.get("data");
   const why = data ? refusalOf(data, fsid, passphrase) : ["absent"];

@@ -18,7 +18,7 @@ const envOf = (pod: Pod, name: string) => pod.spec?.containers[0]?.env?.find((va
 
 /** The disks and volumes that an OSD's Pod can reach. */
 export function disksOfOsd(pod: Pod, node: Node, surroundings: ClaimSurroundings): SimDisk[] {
-  const volumes = (pod.spec?.initContainers ?? []).flatMap((container) => [...volumesOf(pod, container, surroundings).values()]);
+  const volumes = [...volumesOf(pod, surroundings).values()];
   return envOf(pod, "ROOK_PVC_BACKED_OSD") === "true" ? volumes : [...surroundings.disks.on(node)];
 }
 

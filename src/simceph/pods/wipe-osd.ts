@@ -19,7 +19,7 @@ export function wipeOsd(
   const { fsid, osd, uuid, retires } = JSON.parse(request) as Wanted;
   const { disks } = surroundings;
   if (clusterOf(fsid)?.osds.get(osd)?.uuid === uuid) return { exitCode: 1, message: `notDestroyed osd=${osd}` };
-  for (const volume of volumesOf(pod, pod.spec?.containers[0], surroundings).values())
+  for (const volume of volumesOf(pod, surroundings).values())
     if (volume.content.type !== "empty") disks.write(undefined, volume, { type: "empty" });
   for (const disk of disks.on(node)) {
     const { content } = disk;

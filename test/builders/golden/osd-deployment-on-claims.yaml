@@ -95,6 +95,30 @@ spec:
       serviceAccountName: rook-ceph-osd
       automountServiceAccountToken: false
       initContainers:
+        - name: map-claims
+          image: quay.io/ceph/ceph:v20.2.4
+          imagePullPolicy: IfNotPresent
+          command:
+            - cp
+            - --archive
+            - --remove-destination
+            - /mnt/data
+            - /mnt/metadata
+            - /claims
+          terminationMessagePath: /tmp/termination-log
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            privileged: true
+            runAsUser: 0
+            readOnlyRootFilesystem: false
+          volumeMounts:
+            - name: claim-nodes
+              mountPath: /claims
+          volumeDevices:
+            - name: claim-data
+              devicePath: /mnt/data
+            - name: claim-metadata
+              devicePath: /mnt/metadata
         - name: activate
           image: quay.io/ceph/ceph:v20.2.4
           imagePullPolicy: IfNotPresent
@@ -147,11 +171,8 @@ spec:
               readOnly: true
             - name: ceph-daemon-data
               mountPath: /var/lib/ceph/osd
-          volumeDevices:
-            - name: claim-data
-              devicePath: /mnt/data
-            - name: claim-metadata
-              devicePath: /mnt/metadata
+            - name: claim-nodes
+              mountPath: /mnt
       enableServiceLinks: false
       containers:
         - name: osd
@@ -399,3 +420,6 @@ spec:
               - serviceAccountToken:
                   path: jwt
                   expirationSeconds: 3600
+        - name: claim-nodes
+          emptyDir:
+            medium: Memory

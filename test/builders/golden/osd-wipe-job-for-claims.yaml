@@ -34,6 +34,31 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       hostPID: true
+      initContainers:
+        - name: map-claims
+          image: quay.io/ceph/ceph:v20.2.4
+          imagePullPolicy: IfNotPresent
+          command:
+            - cp
+            - --archive
+            - --remove-destination
+            - /mnt/data
+            - /mnt/metadata
+            - /claims
+          terminationMessagePath: /tmp/termination-log
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            privileged: true
+            runAsUser: 0
+            readOnlyRootFilesystem: false
+          volumeMounts:
+            - name: claim-nodes
+              mountPath: /claims
+          volumeDevices:
+            - name: claim-data
+              devicePath: /mnt/data
+            - name: claim-metadata
+              devicePath: /mnt/metadata
       containers:
         - name: wipe
           image: quay.io/ceph/ceph:v20.2.4
@@ -82,11 +107,8 @@ spec:
             - name: encryption
               mountPath: /etc/osd-encryption
               readOnly: true
-          volumeDevices:
-            - name: claim-data
-              devicePath: /mnt/data
-            - name: claim-metadata
-              devicePath: /mnt/metadata
+            - name: claim-nodes
+              mountPath: /mnt
       volumes:
         - name: rook-config-override
           projected:
@@ -138,3 +160,6 @@ spec:
               - serviceAccountToken:
                   path: jwt
                   expirationSeconds: 3600
+        - name: claim-nodes
+          emptyDir:
+            medium: Memory

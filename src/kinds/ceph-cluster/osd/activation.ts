@@ -30,7 +30,7 @@ export function activationOf(context: DaemonContext, osd: PlacedOsd, image: stri
   const { spec } = (isActivated(osd) ? opening(context, osd, image) : isRotated ? keyComparison(context, osd, image) : undefined) ?? {};
   if (spec === undefined) return { volumes: [] };
   return {
-    initContainers: spec.containers.map(({ resources: _ofTheJob, ...container }) => ({
+    initContainers: [...(spec.initContainers ?? []), ...spec.containers].map(({ resources: _ofTheJob, ...container }) => ({
       ...container,
       ...(Object.keys(resources).length > 0 ? { resources } : {}),
     })),

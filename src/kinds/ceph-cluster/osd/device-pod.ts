@@ -1,6 +1,6 @@
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { configVolume, hostFolder, imageEnv, imageOf, keyringVolume, lastMessage, monEnv } from "../../../daemons/pod/pod-parts.ts";
-import { type Container, escapeReferences, type PodSpec, type PodTemplateSpec } from "../../../kube/index.ts";
+import { type Container, escapeReferences, type PodSpec, type PodTemplateSpec, type Volume } from "../../../kube/index.ts";
 import { names, serviceAccounts } from "../pass/names.ts";
 import { podTemplate, settingsOf } from "../pods/component-settings.ts";
 
@@ -33,6 +33,24 @@ interface DevicePod extends DevicePodParts {
   readonly spec: Partial<PodSpec>;
 }
 
+const claimNodes: Volume = { name: "claim-nodes", emptyDir: { medium: "Memory" } };
+const asRoot = { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false } as const;
+
+/** The runtime creates no device of a claim in a container that mounts the node's /dev, so an earlier container copies them to a folder. */
+function claimMapper(context: DaemonContext, image: string, volumeDevices: NonNullable<Container["volumeDevices"]>): Container {
+  const { resources } = settingsOf(context, "prepareosd");
+  return {
+    name: "map-claims",
+    ...imageOf(context, image),
+    command: ["cp", "--archive", "--remove-destination", ...volumeDevices.map(({ devicePath }) => devicePath), "/claims"],
+    ...lastMessage,
+    securityContext: asRoot,
+    volumeMounts: [{ name: claimNodes.name, mountPath: "/claims" }],
+    volumeDevices,
+    ...(resources ? { resources } : {}),
+  };
+}
+
 /** The Pod of a Job that runs a program once, with a node's devices and as Ceph's admin. It has the spec's settings for `prepareosd`. */
 export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTemplateSpec {
   const keyring = keyringVolume(names.adminKeyring, "/etc/ceph/admin-keyring-store/");
@@ -48,6 +66,7 @@ export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTe
       restartPolicy: pod.spec.restartPolicy ?? "Never",
       // the program needs the node's processes to see which devices are mounted there, and must end although a disk hangs
       hostPID: true,
+      ...(pod.volumeDevices && { initContainers: [claimMapper(context, pod.image, pod.volumeDevices)] }),
       containers: [
         {
           name: pod.containerName,
@@ -61,19 +80,26 @@ export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTe
             ...(pod.env ?? []),
           ],
           ...lastMessage,
-          securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false },
+          securityContext: asRoot,
           volumeMounts: [
             { name: "rook-config-override", mountPath: "/etc/ceph", readOnly: true },
             keyring.mount,
             { name: "devices", mountPath: "/dev" },
             { name: "udev", mountPath: "/run/udev", readOnly: true },
             ...(pod.volumeMounts ?? []),
+            ...(pod.volumeDevices ? [{ name: claimNodes.name, mountPath: "/mnt" }] : []),
           ],
-          ...(pod.volumeDevices && { volumeDevices: pod.volumeDevices }),
           ...(resources ? { resources } : {}),
         },
       ],
-      volumes: [configVolume, keyring.volume, hostFolder("devices", "/dev"), hostFolder("udev", "/run/udev"), ...(pod.volumes ?? [])],
+      volumes: [
+        configVolume,
+        keyring.volume,
+        hostFolder("devices", "/dev"),
+        hostFolder("udev", "/run/udev"),
+        ...(pod.volumes ?? []),
+        ...(pod.volumeDevices ? [claimNodes] : []),
+      ],
     },
   });
 }

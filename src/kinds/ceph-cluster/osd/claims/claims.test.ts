@@ -163,7 +163,7 @@ describe("an encrypted device set", () => {
       data: { token: btoa("t") },
     });
 
-  test("has one passphrase for each OSD, which only the first container mounts", async () => {
+  test("has one passphrase for each OSD, which only the activation mounts", async () => {
     const world = await start({ encrypted: true, volumeClaimTemplates: three });
     const [spec] = await podSpecs(world);
     const mounts = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].map(({ volumeMounts }) =>
@@ -172,7 +172,7 @@ describe("an encrypted device set", () => {
 
     expect(await readiness(world)).toMatch(isReady);
     expect(await passphrases(world)).toHaveLength(3);
-    expect(mounts.map((names) => names?.includes("encryption"))).toEqual([true, false]);
+    expect(mounts.map((names) => names?.includes("encryption"))).toEqual([false, true, false]);
   });
 
   test("keeps claims and passphrases when the CephCluster is deleted, unless its data is to be destroyed", async () => {

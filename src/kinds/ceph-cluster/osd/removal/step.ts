@@ -122,10 +122,11 @@ async function advance(world: World, act: Act, subject: Subject): Promise<Remova
   return perform(world, act, action, { ...subject, begun });
 }
 
-async function begin(world: World, act: Act, { context, osd, goal, image }: Subject): Promise<RemovalStage> {
-  // an older cache may lack the Job of the OSD that migrates now
+async function begin(world: World, act: Act, subject: Subject): Promise<RemovalStage> {
+  const { context, osd, goal, image } = subject;
+  // an older cache may lack the Job of the OSD that migrates now, or have an OSD that is gone
   const others = goal === "migrate" ? await act.live.list(Job, { namespace: context.namespace, labels: { app: apps.osdWipe } }) : [];
-  if (others.length > 0) return { type: "beginning" };
+  if (others.length > 0 || !(await isAsSeen(act, subject))) return { type: "beginning" };
   const job = wipeJob(context, osd, { goal, image, hostname: lastNodeOf(world, osd) });
   const why = await rejectionOf(() => createOnce(() => act.kube.create(Job, job)));
   return why === undefined ? { type: "beginning" } : { type: "wiping", trouble: rejectionTrouble(why, prepareFields) };

@@ -43,7 +43,13 @@ export function claimNamesOf({ metadata, spec }: Deployment): ClaimNames | undef
     const claim = volumes.find((volume) => volume.name === name)?.persistentVolumeClaim?.claimName;
     return claim === undefined ? [] : [[role, claim] as const];
   });
-  return { ...Object.fromEntries(others), data };
+  return inOrderOfRoles({ ...Object.fromEntries(others), data });
+}
+
+/** The same names in a fixed order. They are text in a Pod's input, where another order would restart the OSD. */
+export function inOrderOfRoles(names: ClaimNames): ClaimNames {
+  const entries = claimRoles.flatMap((role) => (names[role] === undefined ? [] : [[role, names[role]] as const]));
+  return { ...Object.fromEntries(entries), data: names.data };
 }
 
 /** Deletes an OSD's claims with their data, and its passphrase. */

@@ -9,7 +9,7 @@ import { schedulingOf } from "../../../../daemons/pod/placement.ts";
 import type { Job, PersistentVolumeClaim, PodSpec } from "../../../../kube/index.ts";
 import { pythonProgram } from "../../../../scripts/python-program.ts";
 import { apps } from "../../pass/names.ts";
-import { type ClaimNames, claimLabels, type OsdClaims } from "../../storage/osd-claims.ts";
+import { type ClaimNames, claimLabels, inOrderOfRoles, type OsdClaims } from "../../storage/osd-claims.ts";
 import { type DevicePodParts, devicePodTemplate, prepareDeadlineSeconds } from "../device-pod.ts";
 import { passphraseAccess } from "./passphrase.ts";
 import { claimNameOf } from "./slots.ts";
@@ -61,7 +61,7 @@ export function claimAccess(context: BuildContext, names: ClaimNames, isEncrypte
   const { volumes, volumeDevices } = claimDevices(names);
   const access = isEncrypted ? passphraseAccess(context, names.data) : undefined;
   return {
-    wanted: { claims: names, isEncrypted, ...access?.wanted },
+    wanted: { claims: inOrderOfRoles(names), isEncrypted, ...access?.wanted },
     volumes: [...volumes, ...(access ? [access.volume] : [])],
     volumeMounts: access ? [access.mount] : [],
     volumeDevices,

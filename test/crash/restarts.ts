@@ -20,7 +20,7 @@ export interface Restarts {
  * Watches the Pods that come from now on: each daemon starts once at most, in the order of an update, and crash collectors come last.
  * `monsTwice`: the mons also move to another port, which restarts them once more.
  */
-export function watchRestarts({ sim }: CrashWorld, { monsTwice = false }: { readonly monsTwice?: boolean } = {}): Restarts {
+export function watchRestarts({ sim }: Pick<CrashWorld, "sim">, { monsTwice = false }: { readonly monsTwice?: boolean } = {}): Restarts {
   const started: Started[] = [];
   const problems: string[] = [];
   const end = sim.store.subscribe(({ kind }, { type, object }) => {

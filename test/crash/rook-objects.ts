@@ -92,8 +92,8 @@ function createRooksUsers({ sim, clock }: CrashWorld): void {
 export const rooksObjects = (world: CrashWorld): SimObject[] => recordedObjects((what) => valueOf(world, what));
 
 /** The recorded objects with the cluster's own values, such as the `address of mon a`. Objects with an unknown value are left out. */
-export const recordedObjects = (valueFor: (what: string) => string | undefined): SimObject[] =>
-  recorded.flatMap((object) => fill(JSON.stringify(object), valueFor));
+export const recordedObjects = (valueFor: (what: string) => string | undefined, objects: readonly object[] = recorded): SimObject[] =>
+  objects.flatMap((object) => fill(JSON.stringify(object), valueFor));
 
 function fill(text: string, valueFor: (what: string) => string | undefined): SimObject[] {
   let isComplete = true;

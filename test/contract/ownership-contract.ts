@@ -7,6 +7,7 @@ import { type Applier, isApplied } from "../../src/kube/apply/is-applied.ts";
 import {
   ConfigMap,
   type Container,
+  CronJob,
   Deployment,
   EndpointSlice,
   Job,
@@ -21,7 +22,17 @@ import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import { builtObjects } from "../builders/built-objects.ts";
 
 const applier: Applier = { fieldManager: "contract" };
-const kinds: readonly Kind[] = [ConfigMap, Deployment, EndpointSlice, Job, PersistentVolumeClaim, PodDisruptionBudget, Secret, Service];
+const kinds: readonly Kind[] = [
+  ConfigMap,
+  CronJob,
+  Deployment,
+  EndpointSlice,
+  Job,
+  PersistentVolumeClaim,
+  PodDisruptionBudget,
+  Secret,
+  Service,
+];
 
 /** Kinds that an API server has only with the Prometheus Operator or ceph-csi-operator. */
 const installed: readonly string[] = [ServiceMonitor.kind, CephConnection.kind, ClientProfile.kind];
@@ -151,6 +162,6 @@ function atRest(object: KubeObject): KubeObject {
   const spec = (object as { spec?: Record<string, unknown> }).spec;
   if (spec === undefined) return object;
   const { clusterIP: _address, ipFamilies: _families, ipFamilyPolicy: _policy, ...fields } = spec;
-  const rest = object.kind === "Deployment" ? { replicas: 0 } : object.kind === "Job" ? { suspend: true } : {};
+  const rest = object.kind === "Deployment" ? { replicas: 0 } : object.kind?.endsWith("Job") ? { suspend: true } : {};
   return { ...object, ...{ spec: { ...fields, ...rest } } };
 }

@@ -75,9 +75,9 @@ export const mutants = [
   {
     name: "runs-osds-without-disks",
     what: "a simulated OSD runs although nothing is on its disk",
-    file: "src/simceph/pods/ceph-pods.ts",
+    file: "src/simceph/pods/osd-pod.ts",
     find: 'const [id = "", device = ""] = ',
-    put: 'if (uuid) return { type: "serve", readyAfterMs: readyMs };\n  const [id = "", device = ""] = ',
+    put: 'if (uuid) return { type: "serve", readyAfterMs: surroundings.readyMs };\n  const [id = "", device = ""] = ',
     test: "test/crash/harness.test.ts",
   },
   {

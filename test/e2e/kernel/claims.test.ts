@@ -8,6 +8,7 @@ import {
   createKernelCluster,
   deployedOsds,
   expectKeepsakes,
+  osdMap,
   patchCluster,
   publicTexts,
   readyWith,
@@ -150,6 +151,9 @@ describe("OSDs on volume claims", () => {
       `deploy/rook-ceph-osd-${before.id}`,
       `osd.rook.io/replace=yes-really-replace-osd-${before.id}`,
     ]);
+    // after the power cut, the mon may send the new map to a dead session; a client brings it to the OSDs
+    await eventually("the OSD is out", async () => expect((await osdMap()).find(({ osd }) => osd === before.id)?.in).toBe(0), slowly);
+    await expectKeepsakes();
     await readyWith(2, ({ uuid }) => uuid !== before.uuid);
 
     expect((await osdOf("open")).id).toBe(before.id);

@@ -1,6 +1,6 @@
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { configVolume, hostFolder, imageEnv, imageOf, keyringVolume, lastMessage, monEnv } from "../../../daemons/pod/pod-parts.ts";
-import { type Container, escapeReferences, type PodSpec, type PodTemplateSpec, type Volume } from "../../../kube/index.ts";
+import { type Container, escapeReferences, type PodSpec, type PodTemplateSpec } from "../../../kube/index.ts";
 import { names, serviceAccounts } from "../pass/names.ts";
 import { podTemplate, settingsOf } from "../pods/component-settings.ts";
 
@@ -33,7 +33,7 @@ interface DevicePod extends DevicePodParts {
   readonly spec: Partial<PodSpec>;
 }
 
-const claimNodes: Volume = { name: "claim-nodes", emptyDir: { medium: "Memory" } };
+const claimNodes = { name: "claim-nodes", emptyDir: { medium: "Memory" } } as const;
 const asRoot = { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false } as const;
 
 /** The runtime creates no device of a claim in a container that mounts the node's /dev, so an earlier container copies them to a folder. */

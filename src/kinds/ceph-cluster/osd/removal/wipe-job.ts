@@ -27,7 +27,11 @@ interface WipeInput {
  * The Job that closes and wipes an OSD's devices. The operator creates it suspended before it marks the OSD out, and deletes it last. So it
  * also says that the operator has begun, and has to finish or to undo that.
  */
-export function wipeJob(context: DaemonContext, { id, uuid, claims, volume, isEncrypted }: PlacedOsd, { goal, image, hostname }: WipeInput): Job {
+export function wipeJob(
+  context: DaemonContext,
+  { id, uuid, claims, volume, isEncrypted }: PlacedOsd,
+  { goal, image, hostname }: WipeInput,
+): Job {
   const labels = appLabels(apps.osdWipe, context.namespace);
   // claims that are deleted afterwards may have lost their volumes, and a Pod that mounts them would never start
   const kept = claims && goal === "migrate" ? claimDevices(claims.names) : undefined;

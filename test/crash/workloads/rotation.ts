@@ -74,6 +74,7 @@ export const rotationWorkloads: readonly Workload[] = [
     name: "rotation-of-daemons",
     nodes: 1,
     exportersSince: 20,
+    mayDiffer: bothRotate,
     underFaults: [
       "write:kill",
       "write:refuse",

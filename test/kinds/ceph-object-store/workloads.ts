@@ -143,6 +143,12 @@ export const workloads: readonly Workload[] = [
     },
     act: remove,
     wants: isGone(0),
+    mayDiffer: {
+      what: /^ceph rados purge namespaces /,
+      under: /^command:/,
+      times: 1,
+      why: "only the answer of a purge says that the namespaces are empty, so one whose answer was lost is sent again",
+    },
   },
   {
     name: "delete-object-store-with-bucket",

@@ -111,14 +111,14 @@ describe("the notes after the installation", () => {
 
   test("name values that older charts of Rook had, also below those that have an effect", async () => {
     const operator = { "csi.csiAddons.enabled": true, "csi.enableLiveness": true, "csi.csiAddons.tag": "v0.14.0", pspEnable: true };
-    const overrides = { CephOSDDown: { for: "3m" }, NVMeoFSingleGateway: { disabled: true } };
+    const overrides = { CephOSDDown: { for: "3m" }, NVMeoFHighClientCount: { disabled: true } };
     const cluster = { kubeVersion: "1.34", "toolbox.image": "ceph", pspEnable: true, "monitoring.prometheusRuleOverrides": overrides };
 
     expect(withoutEffect(await notesOf("rook-ceph", operator))).toEqual(["csi.csiAddons.enabled", "csi.enableLiveness", "pspEnable"]);
     expect(withoutEffect(await notesOf("rook-ceph-cluster", cluster))).toEqual([
       "kubeVersion",
       "pspEnable",
-      "monitoring.prometheusRuleOverrides.NVMeoFSingleGateway",
+      "monitoring.prometheusRuleOverrides.NVMeoFHighClientCount",
     ]);
   });
 

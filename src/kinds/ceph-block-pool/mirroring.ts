@@ -3,6 +3,7 @@ import { poolMirroringProblems } from "../../api/ceph-block-pool/problems.ts";
 import { CephBlockPoolRadosNamespace, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import type { MirrorStatus } from "../../api/shared/mirror-status-schema.ts";
 import { isErasureCoded } from "../../api/shared/pool-spec.ts";
+import { isCephError } from "../../ceph/ceph-error.ts";
 import { authGet, authGetOrCreate } from "../../ceph/commands/auth.ts";
 import { allowKeyType } from "../../ceph/commands/ciphers.ts";
 import { omapKeys } from "../../ceph/commands/object.ts";
@@ -142,7 +143,10 @@ export async function forgetPeers(world: World, act: Act, poolId: number): Promi
   // a pool that no OSD serves can still be deleted
   await withRefusals(async () => {
     for (const { uuid } of (await mirrorInfo(act.ceph, place)).peers)
-      await removeMirrorPeer(act.ceph, place.pool, uuid).catch(() => removePeerAccess(act.ceph, poolId, uuid));
+      await removeMirrorPeer(act.ceph, place.pool, uuid).catch((error: unknown) => {
+        if (!isCephError(error, "EAGAIN")) throw error;
+        return removePeerAccess(act.ceph, poolId, uuid);
+      });
     return { outcome: done };
   });
 }

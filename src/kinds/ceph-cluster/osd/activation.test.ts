@@ -9,6 +9,7 @@ import types
 SCENE = json.loads(os.environ["SCENE"])
 os.makedirs = shutil.chown = place_device = lambda *_, **__: None
 answer = print
+absent_roles = lambda: []
 claim_devices = lambda: {"block": types.SimpleNamespace(path="/mnt/data")}
 passphrase_of_claim = lambda may_create: "passphrase"
 unlock = lambda device, *_: device

@@ -21,7 +21,9 @@ export interface DaemonType {
   readonly caps?: Readonly<Record<string, string>>;
   /** The admin socket command that its probes run. */
   readonly question: string;
-  /** How many times its startup probe, which runs every 5 s, may fail before the kubelet restarts the daemon. */
+  /** The values of `state` in that command's answer with which it serves: then its Pod is ready at once. If absent, that takes 5 to 10 s. */
+  readonly servingStates?: readonly string[];
+  /** How many periods of 5 s it may take to start before the kubelet restarts it. */
   readonly startupFailures: number;
   /** The fields of the spec that configure its Pods. */
   readonly fields: SettingFields;

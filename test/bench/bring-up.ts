@@ -1,18 +1,19 @@
 // `make bench`: how long a CephCluster takes to come up, what the operator asks of the API server and of the machine for it, and what a
-// restart and rest cost, and how long an object store takes; beside Rook's numbers. It prints and judges nothing.
+// restart and rest cost, and how long a roll-out and an object store take; beside Rook's numbers. It prints and judges nothing.
+// `ONLY=bring-up` ends after the bring-up, and `ONLY=roll-out` skips the restart, the rest and the store.
 
 import { join } from "node:path";
 import { type ApiRequest, apiRequests, isExtra, isWrite, operatorUser } from "../e2e/support/audit.ts";
-import { createCephCluster, waitForReady } from "../e2e/support/ceph-cluster.ts";
+import { clusterName, createCephCluster, waitForReady } from "../e2e/support/ceph-cluster.ts";
 import { eventually, rest } from "../e2e/support/eventually.ts";
 import { kubectl } from "../e2e/support/kubectl.ts";
 import { namespace, operator } from "../e2e/support/operator.ts";
 import { testCluster, top } from "../e2e/support/test-cluster.ts";
-import { CephObserver } from "./ceph-observer.ts";
+import { type CephMoment, CephObserver } from "./ceph-observer.ts";
 import { usageOf } from "./process-usage.ts";
-import { goal, rook } from "./rook-numbers.ts";
+import { type Figure, goal, rook } from "./rook-numbers.ts";
 
-type Numbers = { [name in keyof typeof rook]: number };
+type Numbers = Record<Figure, number>;
 
 const rows: [keyof Numbers, string][] = [
   ["quorumSeconds", "3 mons in quorum, s"],
@@ -32,6 +33,9 @@ const rows: [keyof Numbers, string][] = [
   ["restWritesPerMinute", "  of them writes"],
   ["restCpuSecondsPerMinute", "  operator's CPU a minute, s"],
   ["residentMb", "operator's memory, MB"],
+  ["rolloutSeconds", "a change of all daemons, s"],
+  ["monGapSeconds", "  from a mon's return to the next restart, s"],
+  ["osdGapSeconds", "  from an OSD's return to the next restart, s"],
   ["storeSeconds", "a new CephObjectStore Ready, s"],
 ];
 
@@ -124,6 +128,32 @@ async function atRest() {
   };
 }
 
+async function rollOut() {
+  await settled();
+  const observer = await CephObserver.start(3);
+  try {
+    const began = Date.now();
+    const cluster = ["-n", namespace, `cephcluster/${clusterName}`];
+    const change = JSON.stringify({ spec: { annotations: { all: { "example.com/bench": "changed" } } } });
+    const generation = await kubectl(["patch", ...cluster, "--type=merge", "-p", change, "-o", "jsonpath={.metadata.generation}"]);
+    await kubectl(["wait", ...cluster, `--for=jsonpath={.status.observedGeneration}=${generation}`]);
+    await waitForReady(600);
+    const rolloutSeconds = (Date.now() - began) / 1000;
+    const changes = (await extraRequests(began)).filter((request) => isWrite(request) && request.resource === "apps/deployments");
+    const meanGap = (app: string, of: (moment: CephMoment) => number) => {
+      const [, ...later] = changes.filter(({ name }) => name.startsWith(`${app}-`));
+      return later.reduce((sum, { time }) => sum + time - (observer.lastChange(time, of) ?? Number.NaN), 0) / later.length / 1000;
+    };
+    return {
+      rolloutSeconds,
+      monGapSeconds: meanGap("rook-ceph-mon", (moment) => moment.election),
+      osdGapSeconds: meanGap("rook-ceph-osd", (moment) => moment.osdsUp),
+    };
+  } finally {
+    observer.stop();
+  }
+}
+
 async function objectStore() {
   const began = Date.now();
   await kubectl(["apply", "-f", join(top, "manifests/examples/object-store.yaml")]);
@@ -145,7 +175,8 @@ async function settled(): Promise<void> {
 
 function print(numbers: Partial<Numbers>): void {
   const text = (value: number | undefined) => (value === undefined ? "" : String(Math.round(value * 100) / 100));
-  const ratio = (ours: number, theirs: number) => (ours === 0 ? "none" : `${(theirs / ours).toFixed(1)} x less`);
+  const ratio = (ours: number, theirs: number | undefined) =>
+    theirs === undefined ? "" : ours === 0 ? "none" : `${(theirs / ours).toFixed(1)} x less`;
   process.stdout.write(`${"".padEnd(52)}${"Jackdaw".padStart(10)}${"goal".padStart(8)}${"Rook".padStart(8)}\n`);
   for (const [name, title] of rows) {
     const ours = numbers[name];
@@ -158,7 +189,10 @@ function print(numbers: Partial<Numbers>): void {
 await testCluster.up(3);
 const numbers: Partial<Numbers> = await bringUp();
 print(numbers);
-Object.assign(numbers, await restart(), await atRest(), await objectStore());
+const only = process.env["ONLY"];
+if (!only) Object.assign(numbers, await restart(), await atRest());
+if (!only || only === "roll-out") Object.assign(numbers, await rollOut());
+if (!only) Object.assign(numbers, await objectStore());
 process.stdout.write(`\n${(await kubectl(["get", "cephcluster", "-A"])).trim()}\n\n`);
 print(numbers);
 await testCluster.down();

@@ -12,6 +12,7 @@ import { testCluster } from "../e2e/support/test-cluster.ts";
 export interface CephMoment {
   readonly time: number;
   readonly quorum: number;
+  readonly election: number;
   readonly mgr: boolean;
   readonly osdsUp: number;
   readonly osdsIn: number;
@@ -57,6 +58,11 @@ export class CephObserver {
       },
       { seconds: 300, everyMs: 50 },
     );
+  }
+
+  /** When this last changed before `time`; undefined if it never did. */
+  lastChange(time: number, of: (moment: CephMoment) => number): number | undefined {
+    return this.moments.findLast((moment, index) => moment.time < time && of(moment) !== of(this.moments[index - 1] ?? moment))?.time;
   }
 
   stop(): void {

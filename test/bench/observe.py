@@ -30,6 +30,7 @@ while True:
         status = json.loads(out)
         seen = {
             "quorum": len(status["quorum"]),
+            "election": status["election_epoch"],
             "mgr": status["mgrmap"]["available"],
             "osdsUp": status["osdmap"]["num_up_osds"],
             "osdsIn": status["osdmap"]["num_in_osds"],

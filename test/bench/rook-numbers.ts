@@ -1,8 +1,11 @@
+/** What `make bench` measures. */
+export type Figure = keyof typeof measured | "rolloutSeconds" | "monGapSeconds" | "osdGapSeconds";
+
 /**
  * What Rook 1.20.6 takes on the same test cluster: 3 nodes, 3 mons, 2 mgrs, 3 OSDs, Ceph 20.2.4, 2 CPU cores, seconds from creating
  * the CephCluster. The middle of two runs or more, measured with the audit log as here.
  */
-export const rook = {
+const measured = {
   quorumSeconds: 51,
   mgrSeconds: 77,
   osdsSeconds: 115,
@@ -24,8 +27,10 @@ export const rook = {
   storeSeconds: 32,
 } as const;
 
+export const rook: { readonly [name in Figure]?: number } = measured;
+
 /** What the project aims at on that cluster, where it has said so. */
-export const goal: { readonly [name in keyof typeof rook]?: number } = {
+export const goal: { readonly [name in Figure]?: number } = {
   quorumSeconds: 4,
   mgrSeconds: 8,
   osdsSeconds: 10,

@@ -1,4 +1,5 @@
 import adminSocket from "../../src/daemons/pod/admin-socket.py";
+import awaitStart from "../../src/daemons/pod/await-start.py";
 import mirror from "../../src/daemons/pod/mirror.sh";
 import ownAddress from "../../src/daemons/pod/own-address.sh";
 import rotateLogs from "../../src/kinds/ceph-cluster/agents/rotate-logs.sh";
@@ -29,6 +30,7 @@ export const podPrograms: Readonly<Record<string, string>> = Object.fromEntries(
 export const podScripts: Readonly<Record<string, string>> = {
   ...podPrograms,
   "admin-socket.py": adminSocket,
+  "await-start.py": awaitStart,
   "bind-msgr2.sh": bindMsgr2,
   "rotate-logs.sh": rotateLogs,
   "configure.sh": configure,

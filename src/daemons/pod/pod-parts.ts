@@ -14,6 +14,7 @@ import {
 import type { DaemonType } from "../daemon-type.ts";
 import { applier, names } from "../names.ts";
 import adminSocketScript from "./admin-socket.py";
+import awaitStartScript from "./await-start.py";
 import type { BuildContext, DaemonContext } from "./context.ts";
 
 /** A Ceph image and its pull policy, which all containers of the operator share. */
@@ -195,34 +196,38 @@ export interface ProbeChanges {
   readonly startupProbe?: ProbeSettings | null | undefined;
 }
 
+/** Seconds for which one startup probe waits until its daemon serves: as long as the mons need to notice that one of them has stopped. */
+const startSeconds = 10;
+
 /**
  * Liveness and startup probes on the daemon's admin socket, with the user's changes; the probe command cannot be changed. They also succeed
  * while `restFile` exists.
  */
 export function probesOf(
-  { type, question, startupFailures }: DaemonType,
+  { type, question, servingStates, startupFailures }: DaemonType,
   id: string,
   given: ProbeChanges,
   restFile?: string,
 ): Pick<Container, "livenessProbe" | "startupProbe"> {
-  const socket = `/run/ceph/ceph-${type}.${id}.asok`;
-  const ask = ["python3", "-E", "-S", "-c", adminSocketScript, socket, question];
-  const exec = { command: restFile === undefined ? ask : ["/bin/bash", "-c", `[ -e ${restFile} ] || exec "$@"`, "probe", ...ask] };
-  const make = (settings: ProbeSettings | null | undefined, base: Probe) => changedProbe(settings, { ...base, exec });
-  const livenessProbe = make(given.livenessProbe, {
-    initialDelaySeconds: 10,
-    periodSeconds: 10,
-    timeoutSeconds: 5,
-    successThreshold: 1,
-    failureThreshold: 3,
-  });
-  const startupProbe = make(given.startupProbe, {
-    initialDelaySeconds: 5,
-    periodSeconds: 5,
-    timeoutSeconds: 5,
-    successThreshold: 1,
-    failureThreshold: startupFailures,
-  });
+  const running = (script: string, ...more: readonly string[]): Probe => {
+    const ask = ["python3", "-E", "-S", "-c", script, `/run/ceph/ceph-${type}.${id}.asok`, question, ...more];
+    const command = restFile === undefined ? ask : ["/bin/bash", "-c", `[ -e ${restFile} ] || exec "$@"`, "probe", ...ask];
+    return { exec: { command }, timeoutSeconds: 5, successThreshold: 1 };
+  };
+  const asking = running(adminSocketScript);
+  const livenessProbe = changedProbe(given.livenessProbe, { ...asking, initialDelaySeconds: 10, periodSeconds: 10, failureThreshold: 3 });
+  // the user's numbers are meant for a probe that asks once
+  const startupProbe = changedProbe(
+    given.startupProbe,
+    servingStates === undefined || Object.keys(withoutHandler(given.startupProbe?.probe)).length > 0
+      ? { ...asking, initialDelaySeconds: 5, periodSeconds: 5, failureThreshold: startupFailures }
+      : {
+          ...running(awaitStartScript, String(startSeconds), ...servingStates),
+          periodSeconds: 1,
+          timeoutSeconds: startSeconds + 10,
+          failureThreshold: Math.ceil((startupFailures * 5) / startSeconds) + 1,
+        },
+  );
   return { ...(livenessProbe ? { livenessProbe } : {}), ...(startupProbe ? { startupProbe } : {}) };
 }
 

@@ -58,7 +58,7 @@ spec:
           command:
             - /bin/bash
             - -c
-            - install -d -o ceph -g ceph /var/lib/ceph/crash/posted && exec ceph-crash
+            - install -d -o ceph -g ceph /var/lib/ceph/crash/posted && exec ceph-crash --name client.crash
           env:
             - name: CONTAINER_IMAGE
               value: quay.io/ceph/ceph:v20.2.4

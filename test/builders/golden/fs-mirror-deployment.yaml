@@ -176,11 +176,21 @@ spec:
               mountPath: /etc/ceph/keyring-store/
               readOnly: true
           livenessProbe:
+            exec:
+              command:
+                - python3
+                - -E
+                - -S
+                - -c
+                - <admin-socket.py>
+                - /run/ceph/ceph-fs-mirror.fs-mirror.asok
+                - version
+            timeoutSeconds: 5
+            successThreshold: 1
             initialDelaySeconds: 10
             periodSeconds: 10
-            timeoutSeconds: 5
-            successThreshold: 1
             failureThreshold: 3
+          startupProbe:
             exec:
               command:
                 - python3
@@ -190,21 +200,11 @@ spec:
                 - <admin-socket.py>
                 - /run/ceph/ceph-fs-mirror.fs-mirror.asok
                 - version
-          startupProbe:
+            timeoutSeconds: 5
+            successThreshold: 1
             initialDelaySeconds: 5
             periodSeconds: 5
-            timeoutSeconds: 5
-            successThreshold: 1
             failureThreshold: 12
-            exec:
-              command:
-                - python3
-                - -E
-                - -S
-                - -c
-                - <admin-socket.py>
-                - /run/ceph/ceph-fs-mirror.fs-mirror.asok
-                - version
       volumes:
         - name: rook-config-override
           projected:

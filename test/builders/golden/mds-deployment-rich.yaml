@@ -218,11 +218,6 @@ spec:
             requests:
               memory: 4Gi
           startupProbe:
-            initialDelaySeconds: 5
-            periodSeconds: 5
-            timeoutSeconds: 5
-            successThreshold: 1
-            failureThreshold: 99
             exec:
               command:
                 - python3
@@ -232,6 +227,11 @@ spec:
                 - <admin-socket.py>
                 - /run/ceph/ceph-mds.myfs-a.asok
                 - version
+            timeoutSeconds: 5
+            successThreshold: 1
+            initialDelaySeconds: 5
+            periodSeconds: 5
+            failureThreshold: 99
       volumes:
         - name: rook-config-override
           projected:

@@ -202,11 +202,21 @@ spec:
             - name: ceph-daemon-data
               mountPath: /var/lib/ceph/mds/ceph-myfs-a
           livenessProbe:
+            exec:
+              command:
+                - python3
+                - -E
+                - -S
+                - -c
+                - <admin-socket.py>
+                - /run/ceph/ceph-mds.myfs-a.asok
+                - version
+            timeoutSeconds: 5
+            successThreshold: 1
             initialDelaySeconds: 10
             periodSeconds: 10
-            timeoutSeconds: 5
-            successThreshold: 1
             failureThreshold: 3
+          startupProbe:
             exec:
               command:
                 - python3
@@ -216,21 +226,11 @@ spec:
                 - <admin-socket.py>
                 - /run/ceph/ceph-mds.myfs-a.asok
                 - version
-          startupProbe:
+            timeoutSeconds: 5
+            successThreshold: 1
             initialDelaySeconds: 5
             periodSeconds: 5
-            timeoutSeconds: 5
-            successThreshold: 1
             failureThreshold: 12
-            exec:
-              command:
-                - python3
-                - -E
-                - -S
-                - -c
-                - <admin-socket.py>
-                - /run/ceph/ceph-mds.myfs-a.asok
-                - version
       volumes:
         - name: rook-config-override
           projected:

@@ -207,11 +207,21 @@ spec:
             - name: ceph-daemon-data
               mountPath: /var/lib/ceph/mgr/ceph-b
           livenessProbe:
+            exec:
+              command:
+                - python3
+                - -E
+                - -S
+                - -c
+                - <admin-socket.py>
+                - /run/ceph/ceph-mgr.b.asok
+                - status
+            timeoutSeconds: 5
+            successThreshold: 1
             initialDelaySeconds: 10
             periodSeconds: 10
-            timeoutSeconds: 5
-            successThreshold: 1
             failureThreshold: 3
+          startupProbe:
             exec:
               command:
                 - python3
@@ -221,21 +231,11 @@ spec:
                 - <admin-socket.py>
                 - /run/ceph/ceph-mgr.b.asok
                 - status
-          startupProbe:
+            timeoutSeconds: 5
+            successThreshold: 1
             initialDelaySeconds: 5
             periodSeconds: 5
-            timeoutSeconds: 5
-            successThreshold: 1
             failureThreshold: 12
-            exec:
-              command:
-                - python3
-                - -E
-                - -S
-                - -c
-                - <admin-socket.py>
-                - /run/ceph/ceph-mgr.b.asok
-                - status
       volumes:
         - name: rook-config-override
           projected:

@@ -194,11 +194,21 @@ spec:
             - name: ceph-daemon-data
               mountPath: /var/lib/ceph/mgr/ceph-a
           livenessProbe:
+            exec:
+              command:
+                - python3
+                - -E
+                - -S
+                - -c
+                - <admin-socket.py>
+                - /run/ceph/ceph-mgr.a.asok
+                - status
+            timeoutSeconds: 5
+            successThreshold: 1
             initialDelaySeconds: 10
             periodSeconds: 10
-            timeoutSeconds: 5
-            successThreshold: 1
             failureThreshold: 3
+          startupProbe:
             exec:
               command:
                 - python3
@@ -208,21 +218,11 @@ spec:
                 - <admin-socket.py>
                 - /run/ceph/ceph-mgr.a.asok
                 - status
-          startupProbe:
+            timeoutSeconds: 5
+            successThreshold: 1
             initialDelaySeconds: 5
             periodSeconds: 5
-            timeoutSeconds: 5
-            successThreshold: 1
             failureThreshold: 12
-            exec:
-              command:
-                - python3
-                - -E
-                - -S
-                - -c
-                - <admin-socket.py>
-                - /run/ceph/ceph-mgr.a.asok
-                - status
       volumes:
         - name: rook-config-override
           projected:

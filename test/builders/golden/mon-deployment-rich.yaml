@@ -250,20 +250,22 @@ spec:
             limits:
               memory: 2Gi
           startupProbe:
-            initialDelaySeconds: 5
-            periodSeconds: 5
-            timeoutSeconds: 5
-            successThreshold: 1
-            failureThreshold: 12
             exec:
               command:
                 - python3
                 - -E
                 - -S
                 - -c
-                - <admin-socket.py>
+                - <await-start.py>
                 - /run/ceph/ceph-mon.a.asok
                 - mon_status
+                - "10"
+                - leader
+                - peon
+            timeoutSeconds: 20
+            successThreshold: 1
+            periodSeconds: 1
+            failureThreshold: 7
       volumes:
         - name: rook-config-override
           projected:

@@ -219,35 +219,37 @@ spec:
             - name: ceph-daemon-data
               mountPath: /var/lib/ceph/mon/ceph-a
           livenessProbe:
+            exec:
+              command:
+                - python3
+                - -E
+                - -S
+                - -c
+                - <admin-socket.py>
+                - /run/ceph/ceph-mon.a.asok
+                - mon_status
+            timeoutSeconds: 5
+            successThreshold: 1
             initialDelaySeconds: 10
             periodSeconds: 10
-            timeoutSeconds: 5
-            successThreshold: 1
             failureThreshold: 3
-            exec:
-              command:
-                - python3
-                - -E
-                - -S
-                - -c
-                - <admin-socket.py>
-                - /run/ceph/ceph-mon.a.asok
-                - mon_status
           startupProbe:
-            initialDelaySeconds: 5
-            periodSeconds: 5
-            timeoutSeconds: 5
-            successThreshold: 1
-            failureThreshold: 12
             exec:
               command:
                 - python3
                 - -E
                 - -S
                 - -c
-                - <admin-socket.py>
+                - <await-start.py>
                 - /run/ceph/ceph-mon.a.asok
                 - mon_status
+                - "10"
+                - leader
+                - peon
+            timeoutSeconds: 20
+            successThreshold: 1
+            periodSeconds: 1
+            failureThreshold: 7
       volumes:
         - name: rook-config-override
           projected:

@@ -239,11 +239,25 @@ spec:
             limits:
               memory: 4Gi
           livenessProbe:
+            exec:
+              command:
+                - /bin/bash
+                - -c
+                - '[ -e /tmp/osd-rests ] || exec "$@"'
+                - probe
+                - python3
+                - -E
+                - -S
+                - -c
+                - <admin-socket.py>
+                - /run/ceph/ceph-osd.0.asok
+                - status
+            timeoutSeconds: 5
+            successThreshold: 1
             initialDelaySeconds: 10
             periodSeconds: 10
-            timeoutSeconds: 5
-            successThreshold: 1
             failureThreshold: 3
+          startupProbe:
             exec:
               command:
                 - /bin/bash
@@ -257,25 +271,11 @@ spec:
                 - <admin-socket.py>
                 - /run/ceph/ceph-osd.0.asok
                 - status
-          startupProbe:
+            timeoutSeconds: 5
+            successThreshold: 1
             initialDelaySeconds: 5
             periodSeconds: 5
-            timeoutSeconds: 5
-            successThreshold: 1
             failureThreshold: 99
-            exec:
-              command:
-                - /bin/bash
-                - -c
-                - '[ -e /tmp/osd-rests ] || exec "$@"'
-                - probe
-                - python3
-                - -E
-                - -S
-                - -c
-                - <admin-socket.py>
-                - /run/ceph/ceph-osd.0.asok
-                - status
       volumes:
         - name: rook-config-override
           projected:

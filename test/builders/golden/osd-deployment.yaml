@@ -202,35 +202,36 @@ spec:
             - name: run-udev
               mountPath: /run/udev
           livenessProbe:
+            exec:
+              command:
+                - python3
+                - -E
+                - -S
+                - -c
+                - <admin-socket.py>
+                - /run/ceph/ceph-osd.0.asok
+                - status
+            timeoutSeconds: 5
+            successThreshold: 1
             initialDelaySeconds: 10
             periodSeconds: 10
-            timeoutSeconds: 5
-            successThreshold: 1
             failureThreshold: 3
-            exec:
-              command:
-                - python3
-                - -E
-                - -S
-                - -c
-                - <admin-socket.py>
-                - /run/ceph/ceph-osd.0.asok
-                - status
           startupProbe:
-            initialDelaySeconds: 5
-            periodSeconds: 5
-            timeoutSeconds: 5
-            successThreshold: 1
-            failureThreshold: 1440
             exec:
               command:
                 - python3
                 - -E
                 - -S
                 - -c
-                - <admin-socket.py>
+                - <await-start.py>
                 - /run/ceph/ceph-osd.0.asok
                 - status
+                - "10"
+                - active
+            timeoutSeconds: 20
+            successThreshold: 1
+            periodSeconds: 1
+            failureThreshold: 721
       volumes:
         - name: rook-config-override
           projected:

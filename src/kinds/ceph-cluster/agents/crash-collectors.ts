@@ -33,7 +33,8 @@ export function crashCollector(context: DaemonContext, place: AgentPlace): Deplo
     component: "crashcollector",
     container: {
       name: "ceph-crash",
-      command: ["/bin/bash", "-c", "install -d -o ceph -g ceph /var/lib/ceph/crash/posted && exec ceph-crash"],
+      // without a name, it first tries a user that does not exist
+      command: ["/bin/bash", "-c", "install -d -o ceph -g ceph /var/lib/ceph/crash/posted && exec ceph-crash --name client.crash"],
       env: [...monEnv, { name: "CEPH_ARGS", value: "-m $(ROOK_CEPH_MON_HOST) -k /etc/ceph/crash-collector-keyring-store/keyring" }],
       volumeMounts: [
         { name: "rook-config-override", mountPath: "/etc/ceph", readOnly: true },

@@ -12,6 +12,7 @@ import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { blockedRestarts } from "../../../daemons/rollout/blocked-restarts.ts";
 import { Deployment, isApplied, isLabelValue, isPartApplied, rejectionOf, type Toleration } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
+import { apps } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
 import { done, doneFor, notYet, waiting } from "../pass/outcome.ts";
 import type { ConditionReason } from "../pass/reasons.ts";
@@ -44,8 +45,8 @@ export interface AgentInputs {
 }
 
 /**
- * Ensures an agent on every node that runs a daemon, and removes all others. New ones start only once the OSDs are up: they would slow down
- * a cluster that is starting. One that runs restarts only after all daemons.
+ * Ensures an agent on every node that runs a daemon, and removes all others. The first ones start with the first OSD: earlier, they would
+ * slow down the creation of OSDs. One that runs restarts only after all daemons.
  *
  * The operator waits for agents only while the cluster starts or is being updated, see `isAwaited`. One that cannot run is only a remark: no
  * data depends on it, so it never keeps a cluster from Ready.
@@ -60,7 +61,8 @@ export async function ensureAgents(
   const { context } = daemons;
   const wanted = input.isWanted ? hostsWithDaemons(world) : [];
   const current = world.deployments.filter((d) => appOf(d) === agent.app);
-  if (current.length === 0 && wanted.length > 0 && !input.osdsAreDone) return { outcome: notYet };
+  const isDue = input.osdsAreDone || world.deployments.some((d) => appOf(d) === apps.osd);
+  if (current.length === 0 && wanted.length > 0 && !isDue) return { outcome: notYet };
   const nameOn = (hostname: string) => nodeObjectName(agent.app, hostname);
   const tolerations = tolerationsOfDaemons(world);
   const nodeNames = nodeNamesIn(world);
@@ -206,8 +208,8 @@ export function isAwaited({ pods, now }: Pick<World, "pods" | "now">, found: Dep
 
 /** Whether a mon, mgr or OSD has just started. */
 export function isSettling({ pods, now }: Pick<World, "pods" | "now">): boolean {
-  const apps = new Set<string | undefined>(updatedTypes.map(({ app }) => app));
-  return pods.some((pod) => apps.has(pod.metadata.labels?.["app"]) && isReady(pod) && now - readySince(pod) < settlingMs);
+  const ofDaemons = new Set<string | undefined>(updatedTypes.map(({ app }) => app));
+  return pods.some((pod) => ofDaemons.has(pod.metadata.labels?.["app"]) && isReady(pod) && now - readySince(pod) < settlingMs);
 }
 
 /** Whether a Deployment has been available: then its condition has changed since its creation. */

@@ -14,6 +14,7 @@ export const monType: Readonly<CappedDaemonType> = {
   selector: (id, namespace) => ({ ceph_daemon_id: id, mon: id, mon_cluster: namespace }),
   caps: { mon: "allow *" },
   question: "mon_status",
+  servingStates: ["leader", "peon"],
   startupFailures: usualFailures,
   fields: fieldsOf("mon"),
 };
@@ -35,6 +36,7 @@ export const osdType: Readonly<DaemonType> = {
   updateTurn: 3,
   selector: (id) => ({ "ceph-osd-id": id }),
   question: "status",
+  servingStates: ["active"],
   // an OSD may replay its log or compact its database for a long time
   startupFailures: 1440,
   fields: fieldsOf("osd"),

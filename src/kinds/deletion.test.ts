@@ -18,12 +18,11 @@ const pairOrders = (some: readonly Kind[]) =>
 const turningOrders = (some: readonly Kind[]) => some.map((_, index) => [...some.slice(index), ...some.slice(0, index)]);
 
 /** Kinds that depend on each other, each after those that it needs. All orders of all kinds would take too long. */
-const families = [
+const namedFamilies = [
   {
     kinds: named("Cluster", "Client", "BlockPool", "BlockPoolRadosNamespace", "Filesystem", "FilesystemSubVolumeGroup"),
     ordersOf: pairOrders,
   },
-  { kinds: named("Cluster", "BlockPool", "NFS", "RBDMirror", "FilesystemMirror", "NVMeOFGateway"), ordersOf: turningOrders },
   { kinds: named("Cluster", "ObjectRealm", "ObjectZoneGroup", "ObjectZone"), ordersOf: turningOrders },
   {
     kinds: named(
@@ -40,9 +39,9 @@ const families = [
   },
 ];
 
-test("every kind is in a family", () => {
-  expect(kinds.filter((kind) => !families.some((family) => family.kinds.includes(kind)))).toEqual([]);
-});
+/** The other kinds need at most a pool. */
+const others = kinds.filter((kind) => !namedFamilies.some((family) => family.kinds.includes(kind)));
+const families = [...namedFamilies, { kinds: [...named("Cluster", "BlockPool"), ...others], ordersOf: turningOrders }];
 
 /** A cluster of one node. */
 const options = (spec: CephClusterSpec) => ({

@@ -1,11 +1,9 @@
 import { CephBlockPoolRadosNamespace } from "../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
-import type { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { cephConnection, clientProfile } from "../../src/csi/build.ts";
 import { daemonKeySecret } from "../../src/daemons/daemon-key-secret.ts";
 import { endpointSlice } from "../../src/daemons/endpoint-slice.ts";
-import { mirrorDeployment } from "../../src/daemons/pod/mirror-deployment.ts";
 import { profileSpec as namespaceProfile } from "../../src/kinds/ceph-block-pool-rados-namespace/profile.ts";
 import { clientSecret } from "../../src/kinds/ceph-client/build.ts";
 import { crashCollector } from "../../src/kinds/ceph-cluster/agents/crash-collectors.ts";
@@ -32,36 +30,18 @@ import type { PlacedMon } from "../../src/kinds/ceph-cluster/pass/placed-mon.ts"
 import type { PlacedOsd } from "../../src/kinds/ceph-cluster/storage/placed-osd.ts";
 import { versionJob } from "../../src/kinds/ceph-cluster/version/build.ts";
 import { driverDeployment } from "../../src/kinds/ceph-cosi-driver/build.ts";
-import { mdsBudget, mdsDeployment } from "../../src/kinds/ceph-filesystem/build.ts";
-import { filesystemMirrors } from "../../src/kinds/ceph-filesystem-mirror/build.ts";
 import { profileSpec as groupProfile } from "../../src/kinds/ceph-filesystem-subvolume-group/profile.ts";
-import { nfsDeployment, nfsService } from "../../src/kinds/ceph-nfs/build.ts";
-import { gatewayDeployment, gatewayService } from "../../src/kinds/ceph-nvmeof-gateway/build.ts";
 import { realmKeysSecret } from "../../src/kinds/ceph-object-realm/build.ts";
-import { adminOpsSecret, rgwBudget, rgwDeployment, rgwService } from "../../src/kinds/ceph-object-store/build.ts";
-import { rbdMirrors } from "../../src/kinds/ceph-rbd-mirror/build.ts";
 import type { Node } from "../../src/kube/kinds.ts";
-import type { Kind, KubeObject } from "../../src/kube/object.ts";
+import type { Kind } from "../../src/kube/object.ts";
 import { tokenSecret } from "../../src/pools/mirroring/build.ts";
+import { all as ofKinds } from "../kinds/generated/built.ts";
 import { buildContexts } from "./build-contexts.ts";
+import { type BuiltObjects, built, image, objectOf } from "./built.ts";
 import { claimOsd, claimRequest, dataTemplate, deviceSet, layout, rotation, withSets } from "./osd-inputs.ts";
-import { contextOf, cosiDriver, fsMirror, gateways, nfs, rbdMirror, richNfs, richStore, servedZone, store } from "./server-inputs.ts";
-
-/** An object, and the function that made it. */
-export interface BuiltObject {
-  readonly builder: unknown;
-  readonly object: KubeObject;
-}
-
-function built<A extends unknown[]>(builder: (...input: A) => KubeObject | undefined, ...input: A): BuiltObject {
-  const object = builder(...input);
-  if (object === undefined) throw new Error(`${builder.name} makes nothing of this`);
-  return { builder, object };
-}
 
 const { plain, twoMgrs, hostNetwork, rich } = buildContexts;
 const key = "AQBkeyOfTheTestsAAAAAAAAAAAAAAAAAAAAAAAA==";
-const image = { image: "quay.io/ceph/ceph:v20.2.4", label: "20.2.4-0" };
 const mon: PlacedMon = { id: "a", hostname: "node1", address: "10.96.0.1", port: 6789 };
 const newMon: PlacedMon = { ...mon, port: 3300 };
 const mons: readonly PlacedMon[] = [mon, { id: "c", hostname: "node3", address: "fd00::3", port: 3300 }];
@@ -101,33 +81,7 @@ const filtered: PrepareInput = {
 };
 const cleanup = { hostname: "node1", fsid: plain.fsid, image: image.image };
 const owner = { apiVersion: "ceph.rook.io/v1", kind: "CephFilesystem", name: "myfs", uid: "filesystem-uid" };
-const ofFilesystem = <C extends object>(context: C) => ({ ...context, owner });
-const filesystem: CephFilesystem = {
-  apiVersion: owner.apiVersion,
-  kind: owner.kind,
-  metadata: { name: owner.name, namespace: "rook-ceph" },
-  spec: {
-    metadataPool: { replicated: { size: 3 } },
-    dataPools: [{ replicated: { size: 3 } }],
-    metadataServer: { activeCount: 1, activeStandby: true },
-  },
-};
-const richFilesystem: CephFilesystem = {
-  ...filesystem,
-  spec: {
-    ...filesystem.spec,
-    metadataServer: {
-      activeCount: 3,
-      placement: { tolerations: [{ key: "mds", operator: "Exists" }] },
-      labels: { team: "files" },
-      annotations: { contact: "files" },
-      priorityClassName: "mds",
-      resources: { requests: { memory: "4Gi" } },
-      livenessProbe: { disabled: true },
-      startupProbe: { probe: { failureThreshold: 99 } },
-    },
-  },
-};
+const cosiDriver = objectOf("CephCOSIDriver", "ceph-cosi-driver", { deploymentStrategy: "Always" as const });
 
 const tolerant = { hostname: "node1", nodeName: "node1", image, tolerations: [{ key: "of-an-mds", operator: "Exists" as const }] };
 
@@ -155,8 +109,9 @@ const radosNamespace: CephBlockPoolRadosNamespace = {
 };
 const mounting: Pick<CephCluster, "spec"> = { spec: { csi: { cephfs: { kernelMountOptions: "ms_mode=secure" } } } };
 
-/** Objects of every builder, by the name of their golden file. */
-export const builtObjects: Readonly<Record<string, BuiltObject>> = {
+/** Objects of every builder. A kind adds its own in `built.ts` of its folder in test/kinds. */
+export const builtObjects: BuiltObjects = {
+  ...Object.fromEntries(ofKinds.flatMap((objects) => Object.entries(objects))),
   "mon-deployment": built(monDeployment, plain, mon, image),
   "mon-deployment-stopped": built(monDeployment, plain, mon, image, { isStopped: true }),
   "mon-deployment-on-host-network": built(monDeployment, hostNetwork, mon, image),
@@ -246,29 +201,7 @@ export const builtObjects: Readonly<Record<string, BuiltObject>> = {
   "budget-of-osds-of-a-zone": built(blockingOsdBudget, plain, "zone", "a"),
   "version-job": built(versionJob, plain),
   "version-job-rich": built(versionJob, rich),
-  "mds-deployment": built(mdsDeployment, ofFilesystem(plain), filesystem, "myfs-a", image),
-  "mds-deployment-on-host-network": built(mdsDeployment, ofFilesystem(hostNetwork), filesystem, "myfs-a", image),
-  "mds-deployment-rich": built(mdsDeployment, ofFilesystem(rich), richFilesystem, "myfs-a", image),
-  "mds-budget": built(mdsBudget, ofFilesystem(plain), filesystem),
-  "mds-budget-without-standbys": built(mdsBudget, ofFilesystem(plain), richFilesystem),
-  "nfs-deployment": built(nfsDeployment, contextOf(plain, nfs), nfs, "my-nfs-a", image),
-  "nfs-deployment-rich": built(nfsDeployment, contextOf(plain, nfs), richNfs, "my-nfs-b", image),
-  "nfs-service": built(nfsService, contextOf(plain, nfs), nfs, "my-nfs-a"),
-  "nfs-service-rich": built(nfsService, contextOf(plain, nfs), richNfs, "my-nfs-b"),
-  "rbd-mirror-deployment": built(mirrorDeployment, rbdMirrors, contextOf(plain, rbdMirror), { object: rbdMirror, id: "a", image }),
-  "fs-mirror-deployment": built(mirrorDeployment, filesystemMirrors, contextOf(plain, fsMirror), {
-    object: fsMirror,
-    id: "fs-mirror",
-    image,
-  }),
   "peer-token-secret": built(tokenSecret, { namespace: "rook-ceph", name: "fs-peer-token-myfs", owner }, { key }, { fs: "myfs" }),
-  "nvmeof-deployment": built(gatewayDeployment, contextOf(plain, gateways), gateways, "nvme-a", { image, base: undefined }),
-  "nvmeof-service": built(gatewayService, contextOf(plain, gateways), gateways, "nvme-a"),
-  "rgw-deployment": built(rgwDeployment, contextOf(plain, store), store, servedZone, image),
-  "rgw-deployment-rich": built(rgwDeployment, contextOf(plain, store), richStore, servedZone, image),
-  "rgw-service": built(rgwService, contextOf(plain, store), store, undefined),
-  "rgw-budget": built(rgwBudget, contextOf(plain, store), richStore),
-  "rgw-admin-secret": built(adminOpsSecret, contextOf(plain, store), store, { accessKey: "access", secretKey: "secret" }),
   "realm-keys-secret": built(realmKeysSecret, { namespace: "rook-ceph", name: "earth-keys" }, owner, { access_key: "a", secret_key: "s" }),
   "cosi-driver-deployment": built(driverDeployment, { ...cosiDriver.metadata, owner, object: cosiDriver }),
   "external-mgr-endpoints": built(

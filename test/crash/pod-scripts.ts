@@ -1,22 +1,5 @@
-import adminSocket from "../../src/daemons/pod/admin-socket.py";
-import awaitStart from "../../src/daemons/pod/await-start.py";
-import mirror from "../../src/daemons/pod/mirror.sh";
-import ownAddress from "../../src/daemons/pod/own-address.sh";
-import rotateLogs from "../../src/kinds/ceph-cluster/agents/rotate-logs.sh";
-import mgr from "../../src/kinds/ceph-cluster/mgr/mgr.sh";
-import bindMsgr2 from "../../src/kinds/ceph-cluster/mon/bind-msgr2.sh";
-import mon from "../../src/kinds/ceph-cluster/mon/mon.sh";
-import osd from "../../src/kinds/ceph-cluster/osd/osd.sh";
-import placedDevice from "../../src/kinds/ceph-cluster/osd/placed-device.sh";
-import restAfterFlapping from "../../src/kinds/ceph-cluster/osd/rest-after-flapping.sh";
-import version from "../../src/kinds/ceph-cluster/version/version.sh";
-import mds from "../../src/kinds/ceph-filesystem/mds.sh";
-import ganesha from "../../src/kinds/ceph-nfs/ganesha.sh";
-import configure from "../../src/kinds/ceph-nvmeof-gateway/configure.sh";
-import drain from "../../src/kinds/ceph-object-store/drain.sh";
-import opsLog from "../../src/kinds/ceph-object-store/ops-log.sh";
-import rgw from "../../src/kinds/ceph-object-store/rgw.sh";
 import { pythonProgram } from "../../src/scripts/python-program.ts";
+import { scripts } from "../kinds/generated/scripts.ts";
 
 /** The programs of the Python package that are in objects, each with all its modules, by the file of the main one. */
 export const podPrograms: Readonly<Record<string, string>> = Object.fromEntries(
@@ -27,27 +10,7 @@ export const podPrograms: Readonly<Record<string, string>> = Object.fromEntries(
 );
 
 /** The scripts that Pods run, by the names of their files. */
-export const podScripts: Readonly<Record<string, string>> = {
-  ...podPrograms,
-  "admin-socket.py": adminSocket,
-  "await-start.py": awaitStart,
-  "bind-msgr2.sh": bindMsgr2,
-  "rotate-logs.sh": rotateLogs,
-  "configure.sh": configure,
-  "drain.sh": drain,
-  "ganesha.sh": ganesha,
-  "mds.sh": mds,
-  "mgr.sh": mgr,
-  "mirror.sh": mirror,
-  "mon.sh": mon,
-  "ops-log.sh": opsLog,
-  "osd.sh": osd,
-  "own-address.sh": ownAddress,
-  "placed-device.sh": placedDevice,
-  "rest-after-flapping.sh": restAfterFlapping,
-  "rgw.sh": rgw,
-  "version.sh": version,
-};
+export const podScripts: Readonly<Record<string, string>> = { ...podPrograms, ...scripts };
 
 const inJson = Object.entries(podScripts).map(([file, script]) => [`<${file}>`, JSON.stringify(script).slice(1, -1)] as const);
 const shortest = Math.min(...inJson.map(([, script]) => script.length));

@@ -1612,7 +1612,7 @@ spec:
                       properties:
                         type:
                           type: string
-                          description: Store type of the OSDs. Ceph's releases have only bluestore.
+                          description: "Store type of the OSDs. No effect: Ceph's releases have only bluestore, and their ceph-volume refuses bluestore-rdr."
                           enum:
                             - bluestore
                             - bluestore-rdr

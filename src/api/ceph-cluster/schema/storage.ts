@@ -110,7 +110,10 @@ export const storageFields = {
       storageClassDeviceSets: z.array(deviceSet).describe("OSDs on volume claims.").nullable().optional(),
       store: z
         .object({
-          type: oneOf(["bluestore", "bluestore-rdr"], "Store type of the OSDs. Ceph's releases have only bluestore.").meta({
+          type: oneOf(
+            ["bluestore", "bluestore-rdr"],
+            "Store type of the OSDs. No effect: Ceph's releases have only bluestore, and their ceph-volume refuses bluestore-rdr.",
+          ).meta({
             usual: "bluestore",
           }),
           updateStore: textLike(

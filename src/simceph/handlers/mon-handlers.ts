@@ -96,9 +96,9 @@ export const monHandlers: Readonly<SimHandlers> = {
 
 /** Commands of a mon itself: `ceph tell mon.a …`. */
 export const monTellHandlers: Readonly<SimHandlers> = {
-  // as for a kernel client in its first session, whose address has no type
-  sessions: ({ state }) =>
-    [...state.oldClients].map((client) => {
+  // the worst case of kernel clients: they take 30 s to return after an election, and their addresses have no type
+  sessions: ({ state, now }) =>
+    (quorumAge(state, now) < 30 ? [] : [...state.oldClients]).map((client) => {
       const [name, host = ""] = client.split(" at ");
       return { con_type: "client", entity_name: name, addrs: { addrvec: [{ type: "none", addr: hostPort(host, 0), nonce: 1 }] } };
     }),

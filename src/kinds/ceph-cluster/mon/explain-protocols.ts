@@ -7,6 +7,8 @@ const mostNamed = 6;
 export type ProtocolFact =
   /** The mon restarts with this port in its addresses; see `MonPort`. */
   | { readonly type: "newPorts"; readonly id: string; readonly port: MonPort }
+  /** Clients may not have reconnected since the last election. */
+  | { readonly type: "youngQuorum" }
   /** These clients still use the older protocol. */
   | { readonly type: "oldClients"; readonly clients: readonly string[] }
   /** There are two mons: while one restarts, there is no quorum. */
@@ -17,6 +19,8 @@ export function explainProtocols(fact: ProtocolFact): string {
   switch (fact.type) {
     case "newPorts":
       return `mon ${fact.id} restarts ${fact.port === msgr2Port ? "without port 6789, as spec.network.connections requests" : "with port 6789 in addition"}`;
+    case "youngQuorum":
+      return "the mons keep port 6789 until clients have had time to reconnect after the last election, because some may use the older protocol";
     case "oldClients": {
       const others = fact.clients.length - mostNamed;
       const named = `${fact.clients.slice(0, mostNamed).join(", ")}${others > 0 ? ` and ${others} others` : ""}`;

@@ -103,6 +103,16 @@ describe("a cluster whose spec changes", () => {
     expect(await monmap(world)).toEqual(["a v2", "b v2", "c v2"]);
   });
 
+  test("keeps it for clients that have not yet reconnected after the restarts for encryption", async () => {
+    world.ceph.setOldClients("client.csi-rbd-node at 192.0.2.7");
+
+    await connect(world, { encryption: { enabled: true } });
+
+    expect(await argumentsOf(world, "mon-b")).toContain("--ms-service-mode=secure");
+    expect(await monmap(world)).toEqual(["a v2+v1", "b v2+v1", "c v2+v1"]);
+    expect(await world.condition("Ready")).toMatchObject({ status: "True", message: expect.stringContaining("192.0.2.7") });
+  });
+
   test("encrypts and compresses, which also requires msgr2, and stops", async () => {
     await connect(world, { encryption: { enabled: true }, compression: { enabled: true } });
     const secure = [

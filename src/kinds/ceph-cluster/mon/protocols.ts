@@ -11,6 +11,9 @@ import type { PlannedMons } from "./step.ts";
 /** Milliseconds that a mon takes to restart with its new addresses. */
 const restartMs = 1000;
 
+/** Milliseconds after an election until every kernel client has a session again: it pauses up to 30 s between two attempts. */
+const reconnectMs = 35_000;
+
 /**
  * Gives the mons' entries in the monmap the ports that the spec requests, one mon at a time: each restarts by itself within a second, and
  * its Deployment follows. While a client still uses the older protocol, the mons keep its port, because the client would lose its storage.
@@ -27,6 +30,9 @@ export async function ensureProtocols(world: World, act: Act, mons: PlannedMons 
   if (port === msgr2Port) {
     const clients = await clientsOfMsgr1(act.ceph, [...quorum.inQuorum]);
     if (clients.length > 0) return { outcome: done, remarks: [explainProtocols({ type: "oldClients", clients })] };
+    // once a mon has lost the port, this was checked
+    if (quorum.ageMs < reconnectMs && mons.placed.every((mon) => mon.port !== port))
+      return { outcome: waiting("UpdatingMons", explainProtocols({ type: "youngQuorum" }), reconnectMs - quorum.ageMs) };
   }
   await setMonAddresses(act.ceph, other.id, formatMonHost([monAddressAt(other.address, port)]));
   return { outcome: waiting("UpdatingMons", explainProtocols({ type: "newPorts", id: other.id, port }), restartMs) };

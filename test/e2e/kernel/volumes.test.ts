@@ -70,8 +70,9 @@ describe("volumes that a node's kernel mounts with what the CSI drivers get", ()
   beforeAll(async () => {
     await testCluster.up(1);
     const devices = { node1: [await testCluster.addDisk(1)] };
-    await operator.deploy();
+    // first, because a running operator notices new kinds only after a while
     await applyObjects(...driverDefinitions, ...csiDefinitions);
+    await operator.deploy();
     await createCephCluster({ mons: 1, mgrs: 1, devices, config: oneCopy });
     await kernelNode.up();
     await waitForReady(600);
@@ -155,7 +156,8 @@ describe("volumes that a node's kernel mounts with what the CSI drivers get", ()
   });
 
   test("survive a rotation of the daemons' keys", async () => {
-    const hasNewKey = ({ metadata }: Pod) => metadata.annotations?.["cephx-key-identifier"]?.endsWith("/2") === true;
+    // an OSD's key is in no Secret: it takes the one that is pending in Ceph
+    const hasNewKey = ({ metadata }: Pod) => /\/2$|^pending$/.test(metadata.annotations?.["cephx-key-identifier"] ?? "");
 
     await change({ security: { cephx: { daemon: generation(2) } } }, hasNewKey);
 

@@ -45,6 +45,7 @@ const reading = [
   "osd tree",
   "pg dump_stuck",
   "quorum_status",
+  "rados ls",
   "rbd mirror info",
   "rbd mirror namespace ls",
   "rbd mirror snapshot schedule list",

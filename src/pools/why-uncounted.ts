@@ -1,7 +1,7 @@
 import type { Ceph } from "../ceph/ceph.ts";
 import type { CephStatus } from "../ceph/commands/cluster.ts";
 import { inactivePgs } from "../ceph/commands/pg.ts";
-import type { PoolDetail, PoolUsage } from "../ceph/commands/pool.ts";
+import { type PoolDetail, type PoolUsage, poolUsage } from "../ceph/commands/pool.ts";
 import { hasFlag } from "./plan-settings.ts";
 import type { Uncounted } from "./say-uncounted.ts";
 
@@ -24,4 +24,10 @@ export async function whyUncounted(
   return first === undefined
     ? undefined
     : { type: "inactive", inactive: dark.length, all: pool.pg_num, such: first.pgid, state: first.state };
+}
+
+/** Whether the mgr has counted all PGs of a pool, and found no object. For a pool that no client can read, nothing else shows that. */
+export async function isCountedEmpty(pass: { readonly ceph: Ceph; readonly status: CephStatus }, pool: PoolDetail): Promise<boolean> {
+  const usage = (await poolUsage(pass.ceph)).find(({ id }) => id === (pool.pool_id ?? pool.pool));
+  return usage?.stats.objects === 0 && (await whyUncounted(pass, pool, usage)) === undefined;
 }

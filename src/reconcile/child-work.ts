@@ -3,7 +3,7 @@ import type { SpecProblem } from "../api/shared/spec-problem.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
 import { Deployment, isKubeError, type KubeReader, missingRight } from "../kube/index.ts";
-import { type Dependents, sayDependents } from "./dependents.ts";
+import { type Dependents, sayAllDependents } from "./dependents.ts";
 import { guarded } from "./guarded.ts";
 import { isNamespaceGoing } from "./is-namespace-going.ts";
 import type { Holding, KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
@@ -158,7 +158,7 @@ const withoutDaemons = ({ metadata: { name = "" } }: CephCluster) =>
   `CephCluster ${name} is external, and the operator runs no daemons for it; create them in that cluster itself`;
 
 function heldUp(object: ManagedObject, dependents: readonly Dependents[]): DeletionState {
-  const message = `${whoIs(object)} will not be deleted until all dependents are removed: ${dependents.map(sayDependents).join(", ")}`;
+  const message = `${whoIs(object)} will not be deleted until all dependents are removed: ${sayAllDependents(dependents)}`;
   return { state: "blocked", reason: "ObjectHasDependents", message };
 }
 

@@ -7,11 +7,20 @@ export interface Dependents {
   readonly count: number;
   /** Their names, if they have any; the list may be incomplete. */
   readonly names: readonly string[];
+  /** The pool whose statistics gave the count, if nothing has listed them. */
+  readonly countedIn?: string;
 }
 
 /** `CephBlockPool: [a b] (2)`, `images: 3`. */
 export function sayDependents({ what, count, names }: Dependents): string {
   return names.length === 0 ? `${what}: ${count}` : `${what}: [${names.slice(0, 10).join(" ")}${names.length > 10 ? " …" : ""}] (${count})`;
+}
+
+/** All of them, and what helps if a count is out of date: Ceph divides it among the PGs of a split, and only a scrub corrects that. */
+export function sayAllDependents(all: readonly Dependents[]): string {
+  const pool = all.find(({ countedIn }) => countedIn !== undefined)?.countedIn;
+  const remedy = `; if you have removed all data, Ceph's count may be out of date after a split of PGs: run ceph osd pool scrub ${pool}`;
+  return all.map(sayDependents).join(", ") + (pool === undefined ? "" : remedy);
 }
 
 /** Objects of Kubernetes as dependents, one entry for each kind. */

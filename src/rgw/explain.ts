@@ -1,3 +1,5 @@
+import { forceDeletion } from "../reconcile/is-forced.ts";
+
 /** Facts to report about the pools of a zone. */
 export type ZonePoolFact =
   /** `isShared`: `sharedPools` names them; else the spec has no settings from which to create them. */
@@ -6,6 +8,9 @@ export type ZonePoolFact =
   | { readonly type: "erasureCoded"; readonly pool: string }
   /** The zone keeps these places, although the spec names others. */
   | { readonly type: "kept"; readonly places: readonly string[] }
+  /** The pools with the zone or its list of buckets do not serve. */
+  | { readonly type: "bucketsUnknown" }
+  | { readonly type: "bucketsFound"; readonly count: number }
   | { readonly type: "purging"; readonly place: string };
 
 /** The sentence for a fact. */
@@ -19,6 +24,10 @@ export function explainZonePools(zone: string, fact: ZonePoolFact): string {
       return `Pool ${fact.pool} is erasure coded, and cannot store the metadata of zone ${zone}; name a replicated pool in spec.sharedPools`;
     case "kept":
       return `zone ${zone} keeps using ${fact.places.slice(0, 3).join(", ")}${fact.places.length > 3 ? " and more" : ""}, although spec.sharedPools names other places: RGW does not move data`;
+    case "bucketsUnknown":
+      return `Cannot check the pools of zone ${zone} for buckets, because placement groups are inactive; bring back their OSDs, or delete the pools with all their data by the annotation ${forceDeletion}: "true"`;
+    case "bucketsFound":
+      return `The pools of zone ${zone} stay, because they have buckets (${fact.count}); to delete them with all their data, set the annotation ${forceDeletion}: "true"`;
     case "purging":
       return `Removing the objects of zone ${zone} from ${fact.place}`;
   }

@@ -8,11 +8,12 @@ import { purgeNamespaces } from "../ceph/commands/object.ts";
 import { type PoolDetail, poolDetails } from "../ceph/commands/pool.ts";
 import { listRealms, type RgwZone, radosgwAdmin, rootPool } from "../ceph/commands/rgw.ts";
 import { isKubeError, type Kind, type KubeObject, type KubeReader } from "../kube/index.ts";
-import { ensurePool, isServing, specOfCopies } from "../pools/ensure-pool.ts";
+import { ensurePool, isServing, type PoolPass, specOfCopies } from "../pools/ensure-pool.ts";
 import { lookAtMaps } from "../pools/look-at-pool.ts";
 import { otherService } from "../pools/plan-settings.ts";
 import { poolPassOf } from "../pools/pool-pass.ts";
 import { removePool } from "../pools/remove-pool.ts";
+import { isCountedEmpty } from "../pools/why-uncounted.ts";
 import { type Dependents, objectDependents } from "../reconcile/dependents.ts";
 import { olderOf } from "../reconcile/older-of.ts";
 import { blocked, done, type StepOutcome, waiting } from "../reconcile/outcome.ts";
@@ -132,11 +133,25 @@ export async function hasRootPool(ceph: Ceph): Promise<boolean> {
   return (await poolDetails(ceph)).some(({ pool_name }) => pool_name === rootPool);
 }
 
-/** Removes a zone's objects from its RADOS namespaces in shared pools. Call it while the zone exists, and after its RGWs have stopped. */
-export async function purgeSharedPools(ceph: Ceph, zone: RgwZone): Promise<StepOutcome<"Deleting">> {
-  const existing = new Set((await poolDetails(ceph)).map(({ pool_name }) => pool_name));
-  const places = placesOf(zone).filter((place) => existing.has(poolOf(place)) && place.startsWith(`${poolOf(place)}:${zone.name}.`));
+/** What a deletion finds in `.rgw.root`. `empty`: there is no realm, zonegroup or zone. `unreadable`: radosgw-admin would wait for its PGs. */
+export async function rootStateOf(pass: PoolPass): Promise<"serving" | "empty" | "unreadable"> {
+  const root = (await poolDetails(pass.ceph)).find(({ pool_name }) => pool_name === rootPool);
+  if (root === undefined) return "empty";
+  if (await isServing(pass, root)) return "serving";
+  return (await isCountedEmpty(pass, root)) ? "empty" : "unreadable";
+}
+
+/**
+ * Removes a zone's objects from its RADOS namespaces in shared pools. Call it while the zone exists, and after its RGWs have stopped. A
+ * forced deletion leaves the objects in pools with inactive PGs.
+ */
+export async function purgeSharedPools(pass: PoolPass, zone: RgwZone, isForced: boolean): Promise<StepOutcome<"Deleting">> {
+  const { ceph } = pass;
+  const pools = await poolDetails(ceph);
+  const places = placesOf(zone).filter((place) => place.startsWith(`${poolOf(place)}:${zone.name}.`));
   for (const [pool, own] of Map.groupBy(places, poolOf)) {
+    const found = pools.find(({ pool_name }) => pool_name === pool);
+    if (found === undefined || (!(await isServing(pass, found)) && (isForced || (await isCountedEmpty(pass, found))))) continue;
     const namespaces = own.map((place) => place.slice(pool.length + 1));
     if (!(await purgeNamespaces(ceph, pool, namespaces)))
       return waiting("Deleting", explainZonePools(zone.name, { type: "purging", place: pool }), 500);
@@ -163,27 +178,20 @@ export async function guestsOfPools(live: KubeReader, object: ZoneOwner): Promis
   );
 }
 
-/**
- * Removes the pools that the object's spec has created, after its zone was deleted. `.rgw.root` goes last, if no realm, zone or other object
- * needs it.
- */
-export async function removeZonePools(world: ChildWorld<ZoneOwner>, act: Act): Promise<Outcome> {
-  const { namespace, object } = world;
-  const { ceph, live } = act;
-  const own = ownPoolsOf(object);
+/** Removes the pools that the object's spec has created. */
+export async function removeOwnPools(ceph: Ceph, object: ZoneOwner): Promise<Outcome> {
   const ofOthers = (await poolDetails(ceph)).filter(
     (pool) => otherService(pool, "rgw") !== undefined || "rbd" in pool.application_metadata,
   );
-  const outcomes = await Promise.all(
-    own.filter((pool) => ofOthers.every((each) => each.pool_name !== pool)).map((pool) => removePool(ceph, pool)),
-  );
-  const open = outcomes.find(({ state }) => state !== "done");
-  if (open !== undefined) return open;
-  const root = (await poolDetails(ceph)).find(({ pool_name }) => pool_name === rootPool);
-  if (root === undefined || (await isServing(poolPassOf(world, act), root))) return removeRootPool(namespace, { ceph, live });
-  // no client can read it; if it is older than the object, it may have the realms of others
-  const isOlder = Date.parse(root.create_time.replace(/\+0000$/, "Z")) < Date.parse(object.metadata.creationTimestamp ?? "");
-  return isOlder || (await isRootNeeded(live, namespace)) ? done : removePool(ceph, rootPool);
+  const own = ownPoolsOf(object).filter((pool) => ofOthers.every((each) => each.pool_name !== pool));
+  const outcomes = await Promise.all(own.map((pool) => removePool(ceph, pool)));
+  return outcomes.find(({ state }) => state !== "done") ?? done;
+}
+
+/** Removes the object's own pools after its zone was deleted, and then `.rgw.root` if nothing else needs it. */
+export async function removeZonePools(world: ChildWorld<ZoneOwner>, act: Act): Promise<Outcome> {
+  const outcome = await removeOwnPools(act.ceph, world.object);
+  return outcome.state === "done" ? removeRootPool(world, act) : outcome;
 }
 
 async function isRootNeeded(live: KubeReader, namespace: string): Promise<boolean> {
@@ -192,14 +200,26 @@ async function isRootNeeded(live: KubeReader, namespace: string): Promise<boolea
 }
 
 /** Removes `.rgw.root` if no realm, zone or other object needs it. */
-export async function removeRootPool(namespace: string, { ceph, live }: Pick<Act, "ceph" | "live">): Promise<Outcome> {
-  if (await isRootNeeded(live, namespace)) return done;
-  if (await hasRootPool(ceph)) {
+export async function removeRootPool(world: ChildWorld, act: Act): Promise<Outcome> {
+  const { ceph, live } = act;
+  if (await isRootNeeded(live, world.namespace)) return done;
+  const state = await rootStateOf(poolPassOf(world, act));
+  if (state === "serving") {
     const [{ realms }, { zones }] = await Promise.all([
       listRealms(ceph),
       radosgwAdmin<{ zones: readonly string[] }>(ceph, "zone list", {}),
     ]);
     if (realms.length + zones.length > 0) return done;
   }
+  if (state === "unreadable" && mayHaveOthers(world.object, await poolDetails(ceph))) return done;
   return removePool(ceph, rootPool);
+}
+
+/** Whether a `.rgw.root` that no client can read may have the realms of others: it is older than the object, or RGW has more pools. */
+function mayHaveOthers({ metadata }: KubeObject, pools: readonly PoolDetail[]): boolean {
+  return pools.some(({ pool_name, create_time, application_metadata }) =>
+    pool_name === rootPool
+      ? Date.parse(create_time.replace(/\+0000$/, "Z")) < Date.parse(metadata.creationTimestamp ?? "")
+      : "rgw" in application_metadata,
+  );
 }

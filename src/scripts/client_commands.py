@@ -18,6 +18,8 @@ def run_in_client(cluster, command, data=""):
         return json.dumps(pins_of(cluster, command["vol_name"], command["path"]))
     if command["prefix"] == "rados purge namespaces":
         return json.dumps(purge_namespaces(cluster, command["pool"], command["namespaces"]))
+    if command["prefix"] == "rados ls":
+        return json.dumps(list_objects(cluster, command["pool"], command["namespace"]))
     if command["prefix"] == "crush rule create-two-step":
         create_two_step_rule(cluster, command)
     elif command["prefix"].startswith("nfs "):
@@ -39,6 +41,12 @@ def pins_of(cluster, filesystem, path):
         return {pin: value if math.isfinite(value) else None for pin, value in pins.items()}
     finally:
         client.shutdown()
+
+
+def list_objects(cluster: "rados.Rados", pool_name: str, namespace: str) -> list:
+    with cluster.open_ioctx(pool_name) as pool:
+        pool.set_namespace(namespace)
+        return [found.key for found in pool.list_objects()]
 
 
 # Returns False if the time has run out before all objects were removed.

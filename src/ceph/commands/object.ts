@@ -44,3 +44,8 @@ async function ask(ceph: Ceph, osd: number, pool: string, object: string): Promi
 export async function purgeNamespaces(ceph: Ceph, pool: string, namespaces: readonly string[]): Promise<boolean> {
   return (await ceph.command({ prefix: "rados purge namespaces", pool, namespaces }, { target: "client" })) === true;
 }
+
+/** The names of all objects in a RADOS namespace. It waits for inactive PGs until its time limit. */
+export function listObjects(ceph: Ceph, pool: string, namespace: string): Promise<readonly string[]> {
+  return ceph.command({ prefix: "rados ls", pool, namespace }, { target: "client" });
+}

@@ -32,7 +32,7 @@ export async function poolContents(pass: { readonly ceph: Ceph; readonly status:
   /** Objects other than RBD's metadata. */
   const others = (left: number) =>
     why === undefined || left > 0
-      ? named("objects", Math.max(0, left), [])
+      ? named("objects", Math.max(0, left), []).map((each) => ({ ...each, countedIn: name }))
       : named(`objects that Ceph cannot count yet (${sayUncounted(why)})`, 1, []);
   if (pool.type === 3) return others(objects - (why === undefined && hasOnlyItsBook(pool, objects, stored) ? 1 : 0));
   const found = new Map<string, readonly string[]>();

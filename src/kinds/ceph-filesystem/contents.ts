@@ -3,7 +3,7 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
 import { type Filesystem, isServed, takenAway, wasServed } from "../../ceph/commands/fs.ts";
-import { poolDetails, poolUsage } from "../../ceph/commands/pool.ts";
+import { type PoolDetail, poolDetails, poolUsage } from "../../ceph/commands/pool.ts";
 import { subvolumeGroups, subvolumes } from "../../ceph/commands/subvolume-groups.ts";
 import { sayUncounted } from "../../pools/say-uncounted.ts";
 import { whyUncounted } from "../../pools/why-uncounted.ts";
@@ -39,7 +39,12 @@ export async function contentsOf(world: World, act: Act, filesystem: Filesystem)
     if (!isCephError(error)) throw error;
     return { state: "unknown", why: `the mgr module volumes does not respond: ${error.message}` };
   }
-  return found.length > 0 ? { state: "known", found } : filesOf({ ceph, status }, filesystem);
+  return found.length > 0
+    ? { state: "known", found }
+    : filesIn(
+        { ceph, status },
+        (await poolDetails(ceph)).filter((each) => mdsmap.data_pools.includes(each.pool_id ?? each.pool ?? -1)),
+      );
 }
 
 /** What is in a file system, or why Ceph cannot tell. */
@@ -51,18 +56,18 @@ export type Contents =
  * Looks for files by the objects in the data pools: users also mount a file system without subvolumes. The mgr's count is a few seconds old,
  * and Ceph deletes the objects of deleted files a little later.
  */
-export async function filesOf(
+export async function filesIn(
   { ceph, status }: { readonly ceph: Ceph; readonly status: CephStatus },
-  { mdsmap }: Filesystem,
+  pools: readonly PoolDetail[],
 ): Promise<Contents> {
-  const [pools, usages] = await Promise.all([poolDetails(ceph), poolUsage(ceph)]);
+  const usages = pools.length === 0 ? [] : await poolUsage(ceph);
   const found: Dependents[] = [];
-  for (const pool of pools.filter((each) => mdsmap.data_pools.includes(each.pool_id ?? each.pool ?? -1))) {
+  for (const pool of pools) {
     const usage = usages.find(({ id }) => id === (pool.pool_id ?? pool.pool));
     const why = await whyUncounted({ ceph, status }, pool, usage);
     if (why !== undefined) return { state: "unknown", why: sayUncounted(why) };
     const count = usage?.stats.objects ?? 0;
-    if (count > 0) found.push({ what: `objects of files in pool ${pool.pool_name}`, count, names: [] });
+    if (count > 0) found.push({ what: `objects of files in pool ${pool.pool_name}`, count, names: [], countedIn: pool.pool_name });
   }
   return { state: "known", found };
 }

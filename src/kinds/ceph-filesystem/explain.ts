@@ -9,6 +9,7 @@ import {
 import type { MdsMap } from "../../ceph/commands/fs.ts";
 import { csiGroup } from "../../ceph/commands/subvolume-groups.ts";
 import { shellWord } from "../../ceph/quote.ts";
+import { type Dependents, sayAllDependents } from "../../reconcile/dependents.ts";
 import { forceDeletion } from "../../reconcile/is-forced.ts";
 import type { MdsHold, MdsVersions } from "./decide.ts";
 
@@ -30,6 +31,8 @@ export type FilesystemFact =
   | { readonly type: "csiGroupRefused"; readonly words: string }
   /** Subvolumes were created after the last check. */
   | { readonly type: "subvolumesCame" }
+  /** Its pools have objects of files, although Ceph has no file system on them. */
+  | { readonly type: "filesLeft"; readonly found: readonly Dependents[] }
   /** Ceph cannot list its contents; `more`: what its MDSs wait for. */
   | { readonly type: "contentsUnknown"; readonly why: string; readonly more: string | undefined }
   | { readonly type: "removing"; readonly words: string }
@@ -61,6 +64,8 @@ export function explainFilesystem(filesystem: CephFilesystem, fact: FilesystemFa
       return `cannot create group ${csiGroup}, because the mgr module volumes does not respond: ${fact.words}`;
     case "subvolumesCame":
       return `File system ${name} has new subvolumes or files`;
+    case "filesLeft":
+      return `The pools of file system ${name} are not empty: ${sayAllDependents(fact.found)}; to keep them, set spec.preservePoolsOnDelete; to delete them with all their data, set the annotation ${forceDeletion}: "true"`;
     case "contentsUnknown":
       return `Cannot check file system ${name} for subvolumes: ${fact.why}${fact.more === undefined ? "" : `; ${fact.more}`}; to delete it with all its data, set the annotation ${forceDeletion}: "true"`;
     case "removing":

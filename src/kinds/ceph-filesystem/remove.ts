@@ -2,7 +2,7 @@ import { type CephFilesystem, dataPoolsOf, nameOf } from "../../api/ceph-filesys
 import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { configDump } from "../../ceph/commands/config.ts";
-import { type Filesystem, failFilesystem, filesystemIn, fsDump, removeFilesystem } from "../../ceph/commands/fs.ts";
+import { type Filesystem, failFilesystem, filesystemIn, fsDump, removeFilesystem, wasServed } from "../../ceph/commands/fs.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
 import { isKubeError } from "../../kube/index.ts";
 import { removePool } from "../../pools/remove-pool.ts";
@@ -11,7 +11,7 @@ import type { Dependents } from "../../reconcile/dependents.ts";
 import { isForced } from "../../reconcile/is-forced.ts";
 import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
-import { contentsOf } from "./contents.ts";
+import { contentsOf, filesIn } from "./contents.ts";
 import { explainFilesystem } from "./explain.ts";
 import { ensureMdss } from "./mdss.ts";
 import { disableMirroring } from "./mirroring.ts";
@@ -78,16 +78,32 @@ export async function removeFilesystemOf(world: World, act: Act): Promise<Outcom
       return waiting("Deleting", explainFilesystem(object, { type: "removing", words: error.message }), 1000);
     }
   }
-  if (!isKept && object.spec.preservePoolsOnDelete !== true)
-    for (const pool of poolsToRemove(object, await poolDetails(ceph), await fsDump(ceph))) {
-      const outcome = await removePool(ceph, pool);
-      if (outcome.state !== "done") return outcome;
-    }
+  if (!isKept && object.spec.preservePoolsOnDelete !== true) {
+    const outcome = await removePools(world, act, isForced(object) || (filesystem !== undefined && wasServed(filesystem.mdsmap)));
+    if (outcome.state !== "done") return outcome;
+  }
   const config = await configDump(ceph);
   const left = await mdssLeft(world, act, config);
   const gone = await Promise.all(left.map((mds) => removeMds(world, act, mds, config)));
   const staying = left.filter((_, index) => gone[index] !== true);
   return staying.length === 0 ? done : waiting("Deleting", explainFilesystem(object, { type: "endingMdss", mdss: staying }), 1000);
+}
+
+/** Removes the pools. Unless `isChecked`, no MDS could be asked, and they may have the files of an earlier file system. */
+async function removePools({ object, ceph: { status } }: World, { ceph }: Act, isChecked: boolean): Promise<Outcome> {
+  const all = await poolDetails(ceph);
+  const pools = poolsToRemove(object, all, await fsDump(ceph));
+  const withFiles = all.filter((each) => pools.includes(each.pool_name) && each.application_metadata["cephfs"]?.["data"] !== undefined);
+  const inside = await filesIn({ ceph, status }, isChecked ? [] : withFiles);
+  if (inside.state === "unknown")
+    return blocked("SubvolumesUnknown", explainFilesystem(object, { type: "contentsUnknown", why: inside.why, more: undefined }), 5000);
+  if (inside.found.length > 0)
+    return blocked("ObjectHasDependents", explainFilesystem(object, { type: "filesLeft", found: inside.found }), 5000);
+  for (const pool of pools) {
+    const outcome = await removePool(ceph, pool);
+    if (outcome.state !== "done") return outcome;
+  }
+  return done;
 }
 
 /** Ceph cannot list the contents: the operator keeps the MDSs running, so that Ceph can list them later. */

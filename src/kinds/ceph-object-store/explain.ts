@@ -1,5 +1,4 @@
 import { type CephObjectStore, nameOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
-import { forceDeletion } from "../../reconcile/is-forced.ts";
 import type { SecretProblem } from "./inputs.ts";
 
 /** Facts to report about a store. `words` is the error of Ceph or of RGW. */
@@ -12,8 +11,6 @@ export type StoreFact =
   | { readonly type: "noAnswer"; readonly url: string; readonly words: string }
   | { readonly type: "noAdminOps"; readonly url: string; readonly words: string }
   | { readonly type: "noCertificate" | "noReadAffinity" | "noAdminApi" }
-  /** The pools with the list of buckets do not serve. */
-  | { readonly type: "contentsUnknown" }
   | { readonly type: "endingGateways" };
 
 /** The sentence for a fact. */
@@ -38,8 +35,6 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
       return "spec.gateway.readAffinity has no effect before Ceph 20";
     case "noAdminApi":
       return "the operator cannot manage users and claims, because spec.protocols.enableAPIs lacks admin";
-    case "contentsUnknown":
-      return `Cannot check object store ${name} for buckets, because placement groups of its pools are inactive; bring back their OSDs, or delete it with all its data by the annotation ${forceDeletion}: "true"`;
     case "endingGateways":
       return `Removing the RGWs of ${name}`;
   }

@@ -14,21 +14,19 @@ import { givenPool, sharesPools } from "../../api/shared/zone-pools.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { authGet, authRemove } from "../../ceph/commands/auth.ts";
 import { configDump, configRemove } from "../../ceph/commands/config.ts";
-import { poolDetails } from "../../ceph/commands/pool.ts";
-import { getPeriod, getRealm, getZone, getZoneGroup, type RgwSite, type RgwZone, radosgwAdmin, rootPool } from "../../ceph/commands/rgw.ts";
+import { getPeriod, getRealm, getZone, getZoneGroup, type RgwSite, type RgwZone, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import { listBuckets } from "../../ceph/gateway/buckets.ts";
 import { Deployment, type KubeObject, Pod } from "../../kube/index.ts";
-import { isServing } from "../../pools/ensure-pool.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
 import type { ChildReason } from "../../reconcile/child-kind.ts";
 import type { Dependents } from "../../reconcile/dependents.ts";
 import { findGateway } from "../../reconcile/find-gateway.ts";
 import { isForced } from "../../reconcile/is-forced.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import { committedGroupOf, followerDependents, followersOf, named, peersOfLastGateway, storesOfZone } from "../../rgw/joined-site.ts";
-import { poolOf } from "../../rgw/placements.ts";
-import { guestsOfPools, listed, purgeSharedPools, removeZonePools } from "../../rgw/zone-pools.ts";
+import { bucketDependents, bucketPlaces, bucketsIn, bucketsUnknown, confirmNoBuckets, placesToList } from "../../rgw/zone-buckets.ts";
+import { guestsOfPools, listed, purgeSharedPools, removeZonePools, rootStateOf } from "../../rgw/zone-pools.ts";
 import { rgwType } from "./daemon-type.ts";
 import { explainStore } from "./explain.ts";
 import { attempt, servedZoneOf, type World } from "./observe.ts";
@@ -39,23 +37,19 @@ import { dashboardOptions, isByRealm } from "./users.ts";
 
 type Outcome = StepOutcome<ChildReason<StoreReason>>;
 
-/** The zone of a store in Ceph. `unreadable`: pools that radosgw-admin needs do not serve. */
-type ZoneState = { readonly type: "absent" | "unreadable" } | { readonly type: "there"; readonly site: RgwSite; readonly zone: RgwZone };
+/** The zone of a store in Ceph. `unreadable`: `.rgw.root` may have it, and does not serve. `foreign`: it belongs to another realm. */
+type ZoneState =
+  | { readonly type: "absent" | "unreadable" | "foreign"; readonly zone?: undefined }
+  | { readonly type: "there"; readonly site: RgwSite; readonly zone: RgwZone };
 
 async function zoneStateOf(world: World, act: Act): Promise<ZoneState> {
   const site = (await servedZoneOf(act.live, world.object))?.site;
-  const pools = await poolDetails(act.ceph);
-  const poolNamed = (name: string) => pools.find(({ pool_name }) => pool_name === name);
-  const root = poolNamed(rootPool);
-  if (site === undefined || root === undefined) return { type: "absent" };
-  const pass = poolPassOf(world, act);
-  if (!(await isServing(pass, root))) return { type: "unreadable" };
+  if (site === undefined) return { type: "absent" };
+  const root = await rootStateOf(poolPassOf(world, act));
+  if (root !== "serving") return { type: root === "empty" ? "absent" : root };
   const zone = await getZone(act.ceph, site);
-  // without its pool the zone has no buckets, and asking for them would create the pool
-  const metadata = zone && poolNamed(poolOf(zone.domain_root));
-  if (zone === undefined || metadata === undefined || zone.realm_id !== (await getRealm(act.ceph, site.realm))?.id)
-    return { type: "absent" };
-  return (await isServing(pass, metadata)) ? { type: "there", site, zone } : { type: "unreadable" };
+  if (zone === undefined) return { type: "absent" };
+  return zone.realm_id === (await getRealm(act.ceph, site.realm))?.id ? { type: "there", site, zone } : { type: "foreign" };
 }
 
 /** What still uses the store: its users and accounts, others in its pools, zones that follow it, and its buckets unless it is forced. */
@@ -68,51 +62,55 @@ export async function storeDependents(world: World, act: Act): Promise<readonly 
   });
   const accounts = (await listed(live, CephObjectStoreAccount, namespace)).filter(({ spec }) => spec.store === name);
   const shown = ({ metadata }: KubeObject) => (metadata.namespace === namespace ? "" : `${metadata.namespace}/`) + metadata.name;
+  const isRemoved = !(isExternal(object) || (await outlives(world, act)));
   const objects = [
     ...dependents(CephObjectStoreUser.kind, users.map(shown)),
     ...dependents(CephObjectStoreAccount.kind, accounts.map(shown)),
-    ...(isExternal(object) || (await outlives(world, act)) ? [] : await guestsOfPools(live, object)),
+    ...(isRemoved ? await guestsOfPools(live, object) : []),
   ];
   const state = isExternal(object) || isForced(object) ? undefined : await zoneStateOf(world, act);
-  if (state?.type !== "there") return objects;
+  if (state === undefined || state.type === "foreign") return objects;
 
-  const period = await getPeriod(ceph, state.site.realm);
-  const group = committedGroupOf(period, state.zone.id);
-  // no RGW can have served a zone that was never committed
-  if (period === undefined || group === undefined) return objects;
+  const period = state.type === "there" ? await getPeriod(ceph, state.site.realm) : undefined;
+  const group = state.zone && committedGroupOf(period, state.zone.id);
+  // no RGW has served this zone, but the pools may be those of an earlier one
+  if (state.type !== "there" || period === undefined || group === undefined)
+    return [...objects, ...(isRemoved ? bucketDependents(await bucketsIn(poolPassOf(world, act), placesFor(world, state))) : [])];
   const isJoined = joinedZoneOf(object) !== undefined;
   const others = (await storesOfZone(live, namespace, state.site.zone)).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   const peers = isJoined ? await peersOfLastGateway(live, ceph, object) : followerDependents(followersOf(state.zone.id, group, period));
   // the buckets of a multisite zone stay within reach through its other stores, or through the master zone
   const areReachable = isJoined && (others.length > 0 || period.master_zone !== state.zone.id);
-  return [...objects, ...peers, ...dependents("buckets", areReachable ? [] : await bucketsOf(world, act, state.site))];
+  return [...objects, ...peers, ...bucketDependents(areReachable ? [] : await bucketsOf(world, act, state))];
 }
 
 function dependents(what: string, all: readonly string[]): Dependents[] {
   return all.length === 0 ? [] : [{ what, count: all.length, names: all.toSorted() }];
 }
 
-/** Asks the RGWs, or radosgw-admin if none answers. */
-async function bucketsOf({ object, deployments, name }: World, { kube, ceph }: Act, site: RgwSite): Promise<readonly string[]> {
+const placesFor = ({ name, object }: World, { zone }: ZoneState) => bucketPlaces(zone?.name ?? name, object.spec, zone);
+
+/** Asks the RGWs, or the pools if none answers; undefined if they cannot tell. */
+async function bucketsOf(world: World, act: Act, state: ZoneState): Promise<readonly string[] | undefined> {
+  const { object, deployments, name } = world;
   const runs = deployments.some(({ metadata, status }) => metadata.name === names.deployment(name) && (status?.readyReplicas ?? 0) > 0);
-  const gateway = runs ? (await findGateway(kube, object)).found : undefined;
-  const result = gateway && (await attempt(listBuckets(ceph, gateway)));
-  return result !== undefined && "answer" in result ? result.answer : radosgwAdmin(ceph, "bucket list", site);
+  const gateway = runs ? (await findGateway(act.kube, object)).found : undefined;
+  const result = gateway && (await attempt(listBuckets(act.ceph, gateway)));
+  return result !== undefined && "answer" in result ? result.answer : bucketsIn(poolPassOf(world, act), placesFor(world, state));
 }
 
-/**
- * Removes the RGWs, and then the store's zone, zonegroup, realm and pools, unless they are to stay. The RGWs' key goes last: while it exists,
- * the store may have served clients.
- */
+/** Removes the RGWs, and then the store's zone, zonegroup, realm and pools, unless they are to stay. */
 export async function removeStore(world: World, act: Act): Promise<Outcome> {
   const { object, namespace, name } = world;
   const { ceph, live, kube } = act;
   if (isExternal(object)) return done;
   const entity = names.entity(name);
-  const hasServed = (await authGet(ceph, entity)) !== undefined;
   const state = (await outlives(world, act)) ? undefined : await zoneStateOf(world, act);
-  if (state?.type === "unreadable" && hasServed && !isForced(object))
-    return blocked("PlacementGroupsInactive", explainStore(object, { type: "contentsUnknown" }), 10_000);
+  const pass = poolPassOf(world, act);
+  const isChecked = state !== undefined && state.type !== "foreign" && !isForced(object);
+  // the RGWs stay meanwhile, because they can serve again
+  if (isChecked && (state.type === "unreadable" || (await placesToList(pass, placesFor(world, state))) === undefined))
+    return bucketsUnknown(name);
 
   const key = { namespace, name: names.deployment(name) };
   const uid = (await live.get(Deployment, key))?.metadata.uid;
@@ -123,14 +121,15 @@ export async function removeStore(world: World, act: Act): Promise<Outcome> {
   )
     return waiting("Deleting", explainStore(object, { type: "endingGateways" }), 1000);
 
-  if (state !== undefined) {
-    const outcome = await removeData(world, act, state);
+  if (state !== undefined && state.type !== "foreign") {
+    const checked = isChecked ? await confirmNoBuckets(pass, name, placesFor(world, state)) : done;
+    const outcome = checked.state === "done" ? await removeData(world, act, state) : checked;
     if (outcome.state !== "done") return outcome;
   }
   await Promise.all((await ownOptions(world, ceph)).map((option) => configRemove(ceph, entity, option.name)));
   if ((await live.list(CephObjectStore, { namespace })).every(({ metadata }) => metadata.deletionTimestamp !== undefined))
     await removeDashboardKeys(ceph);
-  if (hasServed) await authRemove(ceph, entity);
+  if ((await authGet(ceph, entity)) !== undefined) await authRemove(ceph, entity);
   return done;
 }
 
@@ -153,12 +152,12 @@ async function removeData(world: World, act: Act, state: ZoneState): Promise<Out
   const { object } = world;
   const { ceph } = act;
   const site = ownSiteOf(object);
+  const pass = poolPassOf(world, act);
   if (state.type === "there" && object.spec.sharedPools?.preserveRadosNamespaceDataOnDelete !== true) {
-    const outcome = await purgeSharedPools(ceph, state.zone);
+    const outcome = await purgeSharedPools(pass, state.zone, isForced(object));
     if (outcome.state !== "done") return outcome;
   }
-  const root = (await poolDetails(ceph)).find(({ pool_name }) => pool_name === rootPool);
-  if (root !== undefined && (await isServing(poolPassOf(world, act), root))) {
+  if ((await rootStateOf(pass)) === "serving") {
     const [realm, group, zone] = await Promise.all([getRealm(ceph, site.realm), getZoneGroup(ceph, site), getZone(ceph, site)]);
     // the pools of this name belong to that zone
     if (zone !== undefined && zone.realm_id !== realm?.id) return done;

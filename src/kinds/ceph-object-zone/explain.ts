@@ -47,3 +47,6 @@ export function explainZone({ realm, zonegroup, zone }: RgwSite, fact: ZoneFact)
 /** The message of a zone that cannot leave its realm, with the way out. */
 export const explainStuck = (cause: string) =>
   `${cause}; to delete the zone without removing it from the realm, set the annotation ${forceDeletion}: "true"`;
+
+/** Why no zone can be read. */
+export const rootUnreadable = "Placement groups of pool .rgw.root are inactive; bring back their OSDs";

@@ -3,15 +3,17 @@ import type { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
 import { sharesPools } from "../../api/shared/zone-pools.ts";
 import { getPeriod, getZone, type RgwZone, radosgwAdmin, setZoneGroup } from "../../ceph/commands/rgw.ts";
+import { poolPassOf } from "../../pools/pool-pass.ts";
 import { type Dependents, objectDependents } from "../../reconcile/dependents.ts";
 import { isForced } from "../../reconcile/is-forced.ts";
-import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { explainMultisite } from "../../rgw/explain-multisite.ts";
 import { committedGroupOf, findSite, followerDependents, followersOf, storesOfZone } from "../../rgw/joined-site.ts";
-import { guestsOfPools, hasRootPool, purgeSharedPools, removeZonePools } from "../../rgw/zone-pools.ts";
+import { bucketDependents, bucketPlaces, bucketsIn, bucketsUnknown, confirmNoBuckets } from "../../rgw/zone-buckets.ts";
+import { guestsOfPools, purgeSharedPools, removeOwnPools, removeZonePools, rootStateOf } from "../../rgw/zone-pools.ts";
 import { leadsRealm, nameConflict } from "./decide.ts";
-import { explainStuck, explainZone } from "./explain.ts";
+import { explainStuck, explainZone, rootUnreadable } from "./explain.ts";
 import { observeMaster, observeZone, type ZoneView } from "./observe.ts";
 import { catchUp, committing, type Place } from "./period.ts";
 
@@ -22,15 +24,29 @@ function keepsData({ spec }: CephObjectZone): boolean {
   return spec.preservePoolsOnDelete !== false || (sharesPools(spec) && spec.sharedPools?.preserveRadosNamespaceDataOnDelete === true);
 }
 
-/** The stores that name the zone; and, for a zone that is to be removed, others in its pools and the zones that follow it. */
-export async function zoneDependents({ object, namespace, name }: World, { live, ceph }: Act): Promise<Dependents[]> {
-  const stores = objectDependents((await storesOfZone(live, namespace, name)).filter((store) => joinedZoneOf(store) !== undefined));
+/** Whether another zone leads its zonegroup, and so has the buckets of which this one has copies. */
+const isFollower = ({ group, zone }: ZoneView) => zone !== undefined && group.master_zone !== "" && group.master_zone !== zone.id;
+
+/**
+ * The stores that name the zone; and, for a zone that is to be removed, others in its pools, the zones that follow it, and the buckets that
+ * no other zone has.
+ */
+export async function zoneDependents(world: World, act: Act): Promise<Dependents[]> {
+  const { object, namespace, name } = world;
+  const { live, ceph } = act;
+  const serving = await storesOfZone(live, namespace, name);
+  const stores = objectDependents(serving.filter((store) => joinedZoneOf(store) !== undefined));
   if (keepsData(object)) return stores;
   const users = [...stores, ...(await guestsOfPools(live, object))];
-  if (isForced(object)) return users;
+  const pass = poolPassOf(world, act);
+  if (isForced(object) || (await rootStateOf(pass)) !== "serving") return users;
   const place = await findSite(live, object);
   const view = "missing" in place ? undefined : await observeZone(ceph, place.site);
-  return [...users, ...followerDependents(view?.zone === undefined ? [] : followersOf(view.zone.id, view.group, view.period))];
+  if (view === undefined) return users;
+  const followers = followerDependents(view.zone === undefined ? [] : followersOf(view.zone.id, view.group, view.period));
+  // a store names its buckets itself
+  const isAsked = serving.length === 0 && !isFollower(view) && nameConflict(name, view) === undefined;
+  return [...users, ...followers, ...bucketDependents(isAsked ? await bucketsIn(pass, bucketPlaces(name, object.spec, view.zone)) : [])];
 }
 
 /** Takes the zone out of its realm, then removes it and, unless the spec preserves them, its pools. */
@@ -39,9 +55,18 @@ export async function removeZone(world: World, act: Act): Promise<Outcome> {
   const { ceph, live } = act;
   // the zone is that of a store without `zone.name`
   if ((await storesOfZone(live, namespace, name)).length > 0) return done;
+  const pass = poolPassOf(world, act);
+  const root = await rootStateOf(pass);
+  if (root === "unreadable" && !isForced(object))
+    return keepsData(object) ? blocked("PlacementGroupsInactive", explainStuck(rootUnreadable), 10_000) : bucketsUnknown(name);
+  const zone = root === "serving" ? await getZone(ceph, { zone: name }) : undefined;
+  const noBuckets = () =>
+    keepsData(object) || isForced(object) ? done : confirmNoBuckets(pass, name, bucketPlaces(name, object.spec, zone));
   const removePools = () => (keepsData(object) ? done : removeZonePools(world, act));
-  const zone = (await hasRootPool(ceph)) ? await getZone(ceph, { zone: name }) : undefined;
-  if (zone === undefined) return removePools();
+  if (zone === undefined) {
+    const checked = await noBuckets();
+    return checked.state === "done" ? removePools() : checked;
+  }
 
   const place = await findSite(live, object);
   const view = "missing" in place ? undefined : await observeZone(ceph, place.site);
@@ -56,12 +81,20 @@ export async function removeZone(world: World, act: Act): Promise<Outcome> {
   // the buckets in its pools can be opened only with its zonegroup, and other zones may depend on it
   if (keepsData(object) && view.group.master_zone === zone.id) return done;
 
+  const checked = isFollower(view) ? done : await noBuckets();
+  if (checked.state !== "done") return checked;
   const left = leadsRealm(view.group, zone.id) ? done : await leaveRealm(act, place, { ...view, zone });
   if ("message" in left && !isForced(object)) return { ...left, message: explainStuck(left.message) };
-  const purged = keepsData(object) ? done : await purgeSharedPools(ceph, zone);
+  const purged = keepsData(object) ? done : await removeData(world, act, zone);
   if (purged.state !== "done") return purged;
   await radosgwAdmin(ceph, "zone delete", place.site);
   return removePools();
+}
+
+/** It comes before the zone is deleted: afterwards nothing would say that the buckets in the pools are copies. */
+async function removeData(world: World, act: Act, zone: RgwZone): Promise<Outcome> {
+  const purged = await purgeSharedPools(poolPassOf(world, act), zone, isForced(world.object));
+  return purged.state === "done" ? removeOwnPools(act.ceph, world.object) : purged;
 }
 
 /** Commits a period without the zone. Otherwise the other zones keep their logs for it without end. */

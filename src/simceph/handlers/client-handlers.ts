@@ -1,6 +1,7 @@
 import { CephError } from "../../ceph/ceph-error.ts";
 import { pgState } from "../state/placement-groups.ts";
 import { isServed } from "../state/sim-filesystem.ts";
+import { bucketObjects } from "../state/sim-realm-data.ts";
 import { addReplicatedRule } from "./crush-handlers.ts";
 import { rgwAdminHandlers } from "./rgw-admin-handlers.ts";
 import { rgwPeriodHandlers } from "./rgw-period-handlers.ts";
@@ -59,6 +60,11 @@ export const clientHandlers: Readonly<SimHandlers> = {
   "rados rm": served((objects, call) => {
     if (!objects.delete(inNamespace(call, text(call, "objname")))) throw refuse(call, "ENOENT", "refused with errno 2");
     return "";
+  }),
+  "rados ls": served((objects, call) => {
+    const start = inNamespace(call, "");
+    const all = new Set([...objects.keys(), ...bucketObjects(call.state, text(call, "pool"))]);
+    return [...all].flatMap((name) => (name.startsWith(start) ? name.slice(start.length) : []));
   }),
   "rados purge namespaces": served((objects, call) => {
     for (const name of objects.keys()) if (list(call, "namespaces").some((each) => name.startsWith(`${each}/`))) objects.delete(name);

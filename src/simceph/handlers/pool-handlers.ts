@@ -2,6 +2,7 @@ import type { CephCommand } from "../../ceph/ceph.ts";
 import { changeOsdMap } from "../state/observe.ts";
 import { pgState } from "../state/placement-groups.ts";
 import { smallestSize } from "../state/sim-pools.ts";
+import { bucketObjects } from "../state/sim-realm-data.ts";
 import { globalSetting, releaseName, type SimPool, type SimState, stamp } from "../state/sim-state.ts";
 import { parseBytes } from "./config-rules.ts";
 import { addRule } from "./crush-handlers.ts";
@@ -81,7 +82,8 @@ export const poolHandlers: Readonly<SimHandlers> = {
 /** The statistics of an mgr that has just started: 0 for pools without reports from OSDs, and nothing without an mgr. */
 function counted(state: SimState, pool: SimPool): number {
   const isTold = state.mgrs.length > 0 && pgState(state, pool) !== "unknown";
-  return isTold ? (state.objects.get(pool.pool)?.size ?? 0) : 0;
+  const sites = pool.pool_name === ".rgw.root" ? (state.rgw?.realms.size ?? 0) : 0;
+  return isTold ? (state.objects.get(pool.pool)?.size ?? 0) + bucketObjects(state, pool.pool_name).length + sites : 0;
 }
 
 function known(call: SimCall): SimPool {
@@ -195,7 +197,11 @@ function remove(call: SimCall): string {
   if (name === ".rgw.root") state.rgw = undefined;
   // users and buckets outlive their realm until this pool is removed
   if (name.endsWith(".rgw.meta"))
-    for (const realm of state.realmData?.keys() ?? []) if (state.rgw?.realms.has(realm) !== true) state.realmData?.delete(realm);
+    for (const realm of state.realmData?.keys() ?? []) {
+      const id = state.rgw?.realms.get(realm)?.id;
+      const zones = [...(state.rgw?.zones.values() ?? [])].filter(({ realm_id }) => realm_id === id);
+      if (zones.every(({ domain_root }) => domain_root.startsWith(`${name}:`))) state.realmData?.delete(realm);
+    }
   // since 20, removing an erasure-coded pool also removes its rule
   const rule = state.crushRules.findIndex(({ rule_id }) => rule_id === found.crush_rule);
   if (

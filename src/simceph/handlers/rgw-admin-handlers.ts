@@ -1,6 +1,6 @@
 import type { RgwRealm, RgwZone, RgwZoneGroup } from "../../ceph/commands/rgw.ts";
 import type { RgwUser } from "../../ceph/gateway/users.ts";
-import { newKey, newUser, realmData, type SimRealmData } from "../state/sim-realm-data.ts";
+import { bucketObjects, newKey, newUser, realmData, type SimRealmData } from "../state/sim-realm-data.ts";
 import { newZone } from "../state/sim-rgw.ts";
 import { type AdminCall, adminHandlers, endpointsIn, openZone, realmIn, stored, zoneGroupIn, zoneIn } from "./rgw-admin-call.ts";
 import { monVersion, refuse, type SimHandlers, text } from "./sim-command.ts";
@@ -45,6 +45,10 @@ export const rgwAdminHandlers: Readonly<SimHandlers> = adminHandlers({
   "zone delete": (call) => {
     const zone = zoneIn(call);
     for (const group of call.rgw.zonegroups.values()) leave(call, group, zone);
+    // its buckets stay in its pools
+    for (const { pool, pool_name } of call.state.pools)
+      for (const name of bucketObjects(call.state, pool_name, [zone]))
+        call.state.objects.set(pool, new Map(call.state.objects.get(pool)).set(name, []));
     return removed(call.rgw.zones, zone.name);
   },
   "user info": userIn,
@@ -55,7 +59,6 @@ export const rgwAdminHandlers: Readonly<SimHandlers> = adminHandlers({
     return storeUser(call, { ...user, keys: [...user.keys, keyFor(call)] });
   },
   "caps add": (call) => storeUser(call, withCaps(call, userIn(call))),
-  "bucket list": (call) => [...dataOf(call).buckets.keys()],
 });
 
 const majorOf = (call: AdminCall) => Number.parseInt(monVersion(call), 10);

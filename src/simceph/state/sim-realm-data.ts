@@ -1,8 +1,10 @@
+import type { RgwZone } from "../../ceph/commands/rgw.ts";
 import type { RgwAccount } from "../../ceph/gateway/accounts.ts";
 import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
 import type { RgwBucket } from "../../ceph/gateway/buckets.ts";
 import type { RgwNotification } from "../../ceph/gateway/notifications.ts";
 import type { RgwUser } from "../../ceph/gateway/users.ts";
+import type { SimRgw } from "./sim-rgw.ts";
 
 /** What the gateways of one realm keep. A changed entry is replaced, not modified. */
 export interface SimRealmData {
@@ -58,4 +60,18 @@ export function newKey({ users }: SimRealmData, uid: string, random: (n: number)
   let count = 0;
   while (taken.has(accessKey(count))) count += 1;
   return { user: uid, access_key: accessKey(count), secret_key: hex(20) };
+}
+
+/** The objects for the buckets of a zone, with their RADOS namespace, if this pool has them. */
+export function bucketObjects(
+  state: { readonly rgw?: SimRgw | undefined; readonly realmData?: Map<string, SimRealmData> },
+  pool: string,
+  zones: Iterable<RgwZone> = state.rgw?.zones.values() ?? [],
+): string[] {
+  return [...zones].flatMap(({ domain_root, realm_id }) => {
+    const [own, namespace = ""] = domain_root.split(":");
+    const realm = [...(state.rgw?.realms.values() ?? [])].find(({ id }) => id === realm_id);
+    const buckets = own === pool ? (state.realmData?.get(realm?.name ?? "")?.buckets.keys() ?? []) : [];
+    return [...buckets].flatMap((bucket) => [`${namespace}/${bucket}`, `${namespace}/.bucket.meta.${bucket}:1`]);
+  });
 }

@@ -153,7 +153,8 @@ describe("a realm with zones in two CephClusters", () => {
     await kubectl(["delete", "-n", second, kinds, "--all", "--wait=false"]);
 
     const allGone = async () => expect(await kubectl(["get", kinds, "--all-namespaces", "-o", "name"])).toBe("");
-    await eventually("all objects are gone", allGone, { seconds: 240, everyMs: 4000 });
+    // in turn, each RGW takes up to 60 s to end, and the master's pauses for 35 s after the commit
+    await eventually("all objects are gone", allGone, { seconds: 360, everyMs: 4000 });
     expect(await toolbox(["ceph", "osd", "pool", "ls"])).not.toContain("rgw");
-  }, 400_000);
+  }, 520_000);
 });

@@ -51,7 +51,6 @@ async function story(ceph: Ceph): Promise<unknown[]> {
   for (const caps of ["users=*;zone=read", "accounts=*"]) await run("caps add", { uid: "a", caps });
   const user = await findUser(ceph, site, "a");
   told.push([user?.display_name, user?.caps, user?.keys.map(({ access_key, secret_key }) => [access_key, secret_key])]);
-  told.push(await radosgwAdmin(ceph, "bucket list", site));
   for (const words of ["zone delete", "zone delete", "zonegroup delete", "zonegroup delete", "realm rm", "realm rm"]) await run(words);
   return [...told, await siteIn(ceph)];
 }

@@ -1,0 +1,68 @@
+import type { ZonePoolsSpec } from "../api/shared/zone-pools.ts";
+import { listObjects } from "../ceph/commands/object.ts";
+import { poolDetails } from "../ceph/commands/pool.ts";
+import type { RgwZone } from "../ceph/commands/rgw.ts";
+import { isServing, type PoolPass } from "../pools/ensure-pool.ts";
+import { isCountedEmpty } from "../pools/why-uncounted.ts";
+import type { Dependents } from "../reconcile/dependents.ts";
+import { blocked, done, type StepOutcome, waiting } from "../reconcile/outcome.ts";
+import { explainZonePools } from "./explain.ts";
+import { poolOf, sharedMetadataPool } from "./placements.ts";
+
+/**
+ * The places with an object for each bucket that the pools of this name and spec may have. Pools outlive their zone: Rook deletes the
+ * zone of preserved pools, and so does the operator for a zone that has left its realm.
+ */
+export function bucketPlaces(name: string, { sharedPools }: ZonePoolsSpec, zone: RgwZone | undefined): string[] {
+  const shared = sharedMetadataPool(sharedPools ?? {});
+  return [...new Set([`${name}.rgw.meta:root`, shared && `${shared}:${name}.meta.root`, zone?.domain_root].flatMap((each) => each ?? []))];
+}
+
+/** The places that can be listed and may have buckets; undefined if one may have buckets and cannot be listed. */
+export async function placesToList(pass: PoolPass, places: readonly string[]): Promise<string[] | undefined> {
+  const pools = await poolDetails(pass.ceph);
+  const served: string[] = [];
+  for (const place of places) {
+    const pool = pools.find(({ pool_name }) => pool_name === poolOf(place));
+    if (pool === undefined) continue;
+    if (await isServing(pass, pool)) served.push(place);
+    else if (!(await isCountedEmpty(pass, pool))) return undefined;
+  }
+  return served;
+}
+
+/** The names of the buckets in these places, sorted; undefined if Ceph cannot tell. It needs no zone, and creates no pool. */
+export async function bucketsIn(pass: PoolPass, places: readonly string[]): Promise<string[] | undefined> {
+  const served = await placesToList(pass, places);
+  if (served === undefined) return undefined;
+  const names: string[][] = [];
+  for (const place of served) names.push([...(await listObjects(pass.ceph, poolOf(place), place.slice(poolOf(place).length + 1)))]);
+  // the instances of a deleted bucket can stay
+  return names
+    .flat()
+    .filter((name) => !name.startsWith(".bucket.meta."))
+    .sort();
+}
+
+/** Buckets as dependents. Those that Ceph cannot list are left to `confirmNoBuckets`. */
+export function bucketDependents(names: readonly string[] = []): Dependents[] {
+  return names.length === 0 ? [] : [{ what: "buckets", count: names.length, names: names.toSorted() }];
+}
+
+/** The outcome of a deletion that cannot tell whether the pools of a zone have buckets. */
+export function bucketsUnknown(zone: string): StepOutcome<"PlacementGroupsInactive"> {
+  return blocked("PlacementGroupsInactive", explainZonePools(zone, { type: "bucketsUnknown" }), 10_000);
+}
+
+/** Done only if Ceph has shown that the places have no bucket. Call it directly before their data is removed: PGs may have come back. */
+export async function confirmNoBuckets(
+  pass: PoolPass,
+  zone: string,
+  places: readonly string[],
+): Promise<StepOutcome<"PlacementGroupsInactive" | "ObjectHasDependents">> {
+  const found = await bucketsIn(pass, places);
+  if (found === undefined) return bucketsUnknown(zone);
+  return found.length === 0
+    ? done
+    : waiting("ObjectHasDependents", explainZonePools(zone, { type: "bucketsFound", count: found.length }), 1000);
+}

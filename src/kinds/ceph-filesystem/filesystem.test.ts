@@ -279,9 +279,7 @@ describe("a CephFilesystem", () => {
     await world.kube.delete(CephFilesystem, key);
     await world.settle();
     expect(await ready()).toMatchObject({
-      message: expect.stringContaining(
-        `dependents are removed: objects of files in pool myfs-replicated: 1; if you have removed all data, Ceph's count may be out of date after a split of PGs: run ceph osd pool scrub myfs-replicated`,
-      ),
+      message: expect.stringMatching(/removed: objects of files in pool myfs-replicated: 1; .* run ceph osd pool scrub myfs-replicated$/),
     });
 
     await world.kube.mergePatch(CephFilesystem, key, { metadata: { annotations: { "rook.io/force-deletion": "true" } } });

@@ -58,9 +58,11 @@ export async function reconcileStore(world: World, act: Act, steps: Steps): Prom
     const budget = ({ context }: DaemonsSeen) => ({ name: names.budget(name), wanted: rgwBudget(context, object) });
     await run("rgws", () => ensureDaemons(world, act, rgwsWith({ ...zone, filesHash }), { seen, budget }));
   }
-  if (site !== undefined) await run("adminUser", () => ensureAdminUser(world, act, site, { ...seen, answers }));
+  const made = site && (await run("adminUser", () => ensureAdminUser(world, act, site, { ...seen, answers })));
   report(judge(world, answers, seen, image && majorOf(image)));
-  if (site !== undefined && admin !== undefined) await run("dashboardUser", () => ensureDashboardUser(world, act, site, admin));
+  const keys = admin?.gateway.keys ?? made?.found;
+  if (site !== undefined && keys !== undefined)
+    await run("dashboardUser", () => ensureDashboardUser(world, act, site, { gateway: admin?.gateway, keys }));
   return statusOf(object, deployment);
 }
 

@@ -5,14 +5,16 @@ import { adminOpsSecretOf, adminOpsUser, gatewayOf, joinedZoneOf } from "../../a
 import type { Ceph, S3Keys } from "../../ceph/ceph.ts";
 import { type ConfigSetting, configDump, configSet } from "../../ceph/commands/config.ts";
 import { findUser, radosgwAdmin } from "../../ceph/commands/rgw.ts";
+import type { Gateway } from "../../ceph/gateway/gateway.ts";
 import { getUser, keysOf, putKey, type RgwUser, removeUser } from "../../ceph/gateway/users.ts";
 import { Secret } from "../../kube/index.ts";
 import type { DaemonsSeen } from "../../reconcile/child-daemons.ts";
 import { secretText } from "../../reconcile/find-gateway.ts";
 import { done, notYet, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
+import type { StepResult } from "../../reconcile/steps.ts";
 import { adminOpsSecret, majorOf } from "./build.ts";
-import { type AdminOps, type Answers, adminOpsOf, type World } from "./observe.ts";
+import { type Answers, adminOpsOf, type World } from "./observe.ts";
 import type { ReadySite } from "./site.ts";
 
 /** The capabilities of the operator's user; accounts exist from Ceph 19 on. */
@@ -22,15 +24,15 @@ function capsFor(major: number): Readonly<Record<string, string>> {
 
 /**
  * Ensures the operator's user in the zone, and its keys in the store's Secret. The zone is authoritative for the keys. radosgw-admin runs
- * only if the Secret has no keys, the RGWs refuse them, or capabilities are missing.
+ * only if the Secret has no keys, the RGWs refuse them, or capabilities are missing. Finds the keys if it has just created the user.
  */
 export async function ensureAdminUser(
   { object, namespace }: World,
   { ceph, kube, apply }: Act,
   { site, isMaster }: ReadySite,
   { context, oldest, answers }: Pick<DaemonsSeen, "context" | "oldest"> & { readonly answers: Answers | undefined },
-): Promise<StepOutcome<never>> {
-  if (oldest === undefined) return notYet;
+): Promise<StepResult<S3Keys, never>> {
+  if (oldest === undefined) return { outcome: notYet };
   const caps = Object.entries(capsFor(majorOf(oldest)));
   const hasCaps = (user: RgwUser) =>
     caps.every(([type, perm]) => user.caps.some((cap) => cap.type === type && ["*", perm].includes(cap.perm)));
@@ -41,13 +43,14 @@ export async function ensureAdminUser(
   const isRefused = failure !== undefined && "error" in failure && failure.error.code === "EACCES";
   if (accessKey !== undefined && secretKey !== undefined && !isRefused && (known === undefined || hasCaps(known))) {
     await apply(Secret, adminOpsSecret(context, object, { accessKey, secretKey }));
-    return done;
+    return { outcome: done };
   }
 
   // another zone copies the master's user over this one later
   const who = { uid: adminOpsUser, "yes-i-really-mean-it": !isMaster };
   const withCaps = { ...who, caps: caps.map((cap) => cap.join("=")).join(";") };
   let user: RgwUser | "" | undefined = await findUser(ceph, site, adminOpsUser);
+  const isNew = user === undefined;
   user ??= await radosgwAdmin<RgwUser | "">(ceph, "user create", site, { ...withCaps, "display-name": "RGW Admin Ops User" });
   if (user !== "" && !hasCaps(user)) user = await radosgwAdmin<RgwUser | "">(ceph, "caps add", site, withCaps);
   if (user !== "" && keysOf(user).length === 0)
@@ -59,9 +62,9 @@ export async function ensureAdminUser(
     });
   // a plan answers each change with ""
   const [keys] = user === "" ? [] : keysOf(user);
-  if (keys === undefined) return notYet;
+  if (keys === undefined) return { outcome: notYet };
   await apply(Secret, adminOpsSecret(context, object, keys));
-  return done;
+  return { outcome: done, found: isNew ? keys : undefined };
 }
 
 /** The user as which Ceph's dashboard calls RGW; the same as Rook's. */
@@ -73,28 +76,31 @@ export const dashboardOptions = { accessKey: "mgr/dashboard/RGW_API_ACCESS_KEY",
 /** Whether an option has keys for each realm: the dashboard has then created users of its own. */
 export const isByRealm = ({ value }: Pick<ConfigSetting, "value">): boolean => value.startsWith("{");
 
-/** Gives Ceph's dashboard a system user in the store, or removes that user if the spec disables it. */
+/**
+ * Gives Ceph's dashboard a system user in the store, or removes that user if the spec disables it. A new store has no `gateway` yet, and
+ * gets the user while its RGWs start. `keys` are those of the operator's user.
+ */
 export async function ensureDashboardUser(
   world: World,
   { ceph }: Act,
   { site, isMaster }: ReadySite,
-  admin: AdminOps,
+  { gateway, keys: seed }: { readonly gateway: Gateway | undefined; readonly keys: S3Keys },
 ): Promise<StepOutcome<never>> {
   const { object, cluster } = world;
   const isDisabled = gatewayOf(object).dashboardEnabled === false;
   // other stores of a zone may want the user
   if (!isMaster || (isDisabled ? joinedZoneOf(object) !== undefined : !withDefaults(cluster.spec).dashboard.enabled)) return done;
-  const user = await getUser(ceph, admin.gateway, dashboardUser);
+  const user = await (gateway === undefined ? findUser(ceph, site, dashboardUser) : getUser(ceph, gateway, dashboardUser));
   if (isDisabled) {
-    if (user !== undefined) await removeUser(ceph, admin.gateway, dashboardUser);
+    if (user !== undefined && gateway !== undefined) await removeUser(ceph, gateway, dashboardUser);
     return done;
   }
-  const keys = await dashboardKeys(ceph, admin.gateway.keys);
+  const keys = await dashboardKeys(ceph, seed);
   if (keys === undefined || (user !== undefined && keysOf(user).some((each) => isDeepStrictEqual(each, keys)))) return done;
   // only a system user can create another one over HTTP
   const options = { uid: dashboardUser, "access-key": keys.accessKey, "secret-key": keys.secretKey };
   if (user === undefined) await radosgwAdmin(ceph, "user create", site, { ...options, "display-name": dashboardUser, system: true });
-  else await putKey(ceph, admin.gateway, dashboardUser, keys);
+  else if (gateway !== undefined) await putKey(ceph, gateway, dashboardUser, keys);
   return done;
 }
 

@@ -24,7 +24,7 @@ function keepsData({ spec }: CephObjectZone): boolean {
   return spec.preservePoolsOnDelete !== false || (sharesPools(spec) && spec.sharedPools?.preserveRadosNamespaceDataOnDelete === true);
 }
 
-/** Whether another zone leads its zonegroup, and so has the buckets of which this one has copies. */
+/** Whether another zone leads its zonegroup, so that its own buckets are copies. */
 const isFollower = ({ group, zone }: ZoneView) => zone !== undefined && group.master_zone !== "" && group.master_zone !== zone.id;
 
 /**

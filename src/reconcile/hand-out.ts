@@ -28,6 +28,8 @@ export interface Handout {
   readonly labels: Readonly<Record<string, string>>;
   /** Gets what it contains now. */
   readonly data: (current: Texts) => Texts;
+  /** A finalizer to remove from it. */
+  readonly formerFinalizer?: string;
 }
 
 type Texts = Readonly<Record<string, string | undefined>>;
@@ -40,7 +42,7 @@ export async function handOut(
   world: ChildWorld,
   { kube }: Act,
   kind: Kind<Secret> | Kind<ConfigMap>,
-  { name, type, labels, data: textsOf }: Handout,
+  { name, type, labels, data: textsOf, formerFinalizer }: Handout,
 ): Promise<StepOutcome<"NameTaken" | "MissingRights">> {
   const of = kind as Kind<KubeObject & { data?: Record<string, string> }>;
   const key = { namespace: world.namespace, name };
@@ -62,12 +64,16 @@ export async function handOut(
     const isOwn = isOwnedBy(found, owner.uid);
     if (!isOwn && !isAbandoned(found, world, labels))
       return blocked("NameTaken", `${kind.kind} ${name} exists and does not belong to this ${owner.kind}`, 10_000);
-    const { uid, resourceVersion } = found.metadata;
+    const { uid, resourceVersion, finalizers } = found.metadata;
     const patch = mergePatchTo(
-      { data: found.data, metadata: { labels: found.metadata.labels } },
+      { data: found.data, metadata: { labels: found.metadata.labels, finalizers } },
       {
         data: { ...found.data, ...data },
-        metadata: { labels: { ...found.metadata.labels, ...labels }, ownerReferences: isOwn ? undefined : [owner] },
+        metadata: {
+          labels: { ...found.metadata.labels, ...labels },
+          finalizers: finalizers?.filter((each) => each !== formerFinalizer),
+          ownerReferences: isOwn ? undefined : [owner],
+        },
       },
     );
     if (patch !== undefined)

@@ -45,17 +45,20 @@ export function objectBucket(
   };
 }
 
+/** Rook's, on a claim's Secret and ConfigMap. It would hold up the deletion of their namespace, which also removes the operator's rights. */
+const formerFinalizer = "objectbucket.io/finalizer";
+
 /** The claim's Secret, with the names of the variables that AWS's clients read. */
 export function claimSecret(name: string, { labels }: Source, keys: readonly S3Keys[]): Handout {
   const data: Handout["data"] = (current) => {
     const chosen = keysToHandOut(keys, current["AWS_ACCESS_KEY_ID"]);
     return { AWS_ACCESS_KEY_ID: chosen?.accessKey, AWS_SECRET_ACCESS_KEY: chosen?.secretKey };
   };
-  return { name, labels, type: "Opaque", data };
+  return { name, labels, type: "Opaque", data, formerFinalizer };
 }
 
 /** The claim's ConfigMap. */
 export function claimConfigMap(name: string, { labels, bucket }: Source, { host, port }: StoreEndpoint): Handout {
   const data = () => ({ BUCKET_NAME: bucket, BUCKET_HOST: host, BUCKET_PORT: String(port), BUCKET_REGION: "", BUCKET_SUBREGION: "" });
-  return { name, labels, data };
+  return { name, labels, data, formerFinalizer };
 }

@@ -66,8 +66,10 @@ async function isClaimed({ kube, live }: Act, source: Source, bucket: RgwBucket 
   const all = await (bucket === undefined ? kube : live).list(ObjectBucket);
   return all.some((other) => {
     const binding = other.spec.additionalState?.["shared"] === "true" ? undefined : bindingOf(other);
+    if (binding?.bucket !== source.bucket) return false;
+    // several stores may serve one zone
     return (
-      binding?.bucket === source.bucket && binding.store.name === source.store.name && binding.store.namespace === source.store.namespace
+      binding.user === bucket?.owner || (binding.store.name === source.store.name && binding.store.namespace === source.store.namespace)
     );
   });
 }

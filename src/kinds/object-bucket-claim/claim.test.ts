@@ -131,6 +131,23 @@ describe("the bucket of a claim", () => {
     expect([sids(), data.buckets.size]).toEqual([undefined, 1]);
   });
 
+  test("stays if bucketOwner had it before the claim", async () => {
+    const { create, remove, data } = await createStoreScene();
+    await create(CephObjectStoreUser, "ann", { store: "my-store" });
+    data.buckets.set("photos", { bucket: "photos", owner: "ann", bucket_quota: quotaOf(), objects: 7 });
+
+    expect(await create(Claim, "apps/one", photos("deleted", { bucketOwner: "ann" }))).toBe(ready);
+    expect([await remove(Claim, "apps/one"), data.buckets.get("photos")?.objects]).toEqual(["gone", 7]);
+  });
+
+  test("is not given to a second claim while the first has it through another store of the zone", async () => {
+    const { create, kube } = await createStoreScene();
+    await create(Claim, "apps/one", photos("kept"));
+    await kube.mergePatch(ObjectBucket, { name: "obc-apps-one" }, { spec: { additionalState: { objectStoreName: "other-store" } } });
+
+    expect(await create(Claim, "apps/two", photos("deleted"))).toMatch(/^BucketTaken/);
+  });
+
   test("moves to bucketOwner, who stays after the claim", async () => {
     const { create, patch, remove, data, holder } = await createStoreScene();
     await create(Claim, "apps/one", photos("deleted"));
@@ -177,11 +194,10 @@ test.each(["obc-apps-one-UID", "obc-apps-one", "ceph-user-aB3dE6gH"])(
     });
 
     expect(await pass(Claim, "apps/one")).toBe(ready);
-    expect([await kube.get(Secret, keyOf("apps/one")), holder("apps/one")?.keys, data.buckets.get("photos")?.objects]).toEqual([
-      secret,
-      keys,
-      7,
-    ]);
+    const handed = [await kube.get(Secret, keyOf("apps/one")), await kube.get(ConfigMap, keyOf("apps/one"))];
+    expect([handed[0]?.data, holder("apps/one")?.keys, data.buckets.get("photos")?.objects]).toEqual([secret.data, keys, 7]);
+    // the operator may lose its rights before the claim's last pass, when the namespace is deleted
+    expect(handed.flatMap((each) => each?.metadata.finalizers ?? [])).toEqual([]);
 
     await kube.delete(Claim, keyOf("apps/one"), { propagationPolicy: "Foreground" });
     await pass(Claim, "apps/one");

@@ -46,7 +46,14 @@ export async function reconcileClaim(
   if (choice === undefined) return;
   const known = { ...choice, source, config, gateway: reached.gateway };
   const endpoint = advertisedEndpointOf(reached.store);
-  const wanted = objectBucket(claim, { source, uid: choice.uid, config, endpoint });
+  // a bucket that `bucketOwner` had before the claim is not the claim's to delete
+  const isBorrowed = choice.bucket !== undefined && config.bucketOwner !== undefined;
+  const wanted = objectBucket(claim, {
+    source: isBorrowed ? { ...source, reclaimPolicy: "Retain" } : source,
+    uid: choice.uid,
+    config,
+    endpoint,
+  });
   const held = await hold();
   const record = source.bound?.object ?? (await act.kube.create(ObjectBucket, wanted));
   const { found: user } = await run("user", () => ensureUser(claim, act, known));

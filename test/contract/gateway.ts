@@ -1,6 +1,6 @@
 import { expect, test } from "@jest/globals";
 import type { Ceph } from "../../src/ceph/ceph.ts";
-import { createAccount, getAccount, removeAccount, renameAccount } from "../../src/ceph/gateway/accounts.ts";
+import { createAccount, getAccount, listAccountUsers, removeAccount, renameAccount } from "../../src/ceph/gateway/accounts.ts";
 import { quotaOf } from "../../src/ceph/gateway/admin-ops.ts";
 import * as buckets from "../../src/ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../src/ceph/gateway/gateway.ts";
@@ -143,9 +143,12 @@ async function checkAccounts(way: Way, major: number): Promise<void> {
   const [id, other] = ["RGW00000000000000001", "RGW00000000000000002"];
   if (major < 19) return expect(await answerTo(getAccount(ceph, gateway, id))).toBe("MethodNotAllowed");
   await createAccount(ceph, gateway, { id, name: "a team" });
-  await buckets.createBucket(ceph, await createUser(way, "member", { accountId: id, isRoot: true }), "of-team");
+  const root = await createUser(way, "member", { accountId: id, isRoot: true });
+  await buckets.createBucket(ceph, root, "of-team");
   expect(await answerTo(buckets.createBucket(ceph, await createUser(way, "plain", { accountId: id }), "of-plain"))).toBe("AccessDenied");
+  expect(await listAccountUsers(ceph, root)).toEqual(["plain"]);
   await users.removeUser(ceph, gateway, "plain");
+  expect(await listAccountUsers(ceph, root)).toEqual([]);
 
   expect(await buckets.getBucket(ceph, gateway, "of-team")).toMatchObject({ owner: id });
   expect(await buckets.listBuckets(ceph, gateway, "member")).toEqual(["of-team"]);

@@ -7,14 +7,14 @@ export interface Gateway extends GatewayAccess {
   readonly store: string;
 }
 
-/** A request of Admin Ops, S3 or SNS. */
+/** A request of Admin Ops, S3, IAM or SNS. */
 export interface GatewayRequest extends Pick<CephCommandOptions, "secretArguments" | "signal" | "timeoutMs"> {
   /** Its name in logs, plans and the simulation, such as `rgw user create`. Only names that end in `get` or `ls` count as reads. */
   readonly prefix: string;
   readonly method: "GET" | "PUT" | "POST" | "DELETE";
   /** Not encoded, such as `/admin/user` or `/my-bucket`. */
   readonly path: string;
-  /** The query; for `POST /`, which is SNS, the form. A subresource such as `?policy` has the value "". */
+  /** The query; for `POST /`, which is IAM or SNS, the form. A subresource such as `?policy` has the value "". */
   readonly parameters?: Readonly<Record<string, string | number | boolean | undefined>>;
   /** JSON or XML. */
   readonly body?: string;

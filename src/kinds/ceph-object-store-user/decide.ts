@@ -21,23 +21,39 @@ export function refusalOf(
   store: CephObjectStore,
   all: readonly CephObjectStoreUser[],
 ): StepOutcome<"NamespaceNotAllowed" | "UserTaken"> | undefined {
-  const { namespace = "", name: user = "", uid } = object.metadata;
-  const storeOf = (each: CephObjectStoreUser) => `${storeOfUser(each).namespace}/${storeOfUser(each).name}`;
+  const { namespace = "", name: user = "" } = object.metadata;
   if (!allowsUsersIn(store, namespace))
     return blocked("NamespaceNotAllowed", explainStoreUser({ type: "namespaceNotAllowed", store: storeOf(object), namespace }));
   if (isReservedUid(user)) return blocked("UserTaken", explainStoreUser({ type: "reserved", user }));
-  const rivals = all.filter(
+  const rivals = rivalsOf(object, store, all).filter(isCreator);
+  return takenBy(isCreator(object) ? olderOf(object, rivals, storeOf) : rivals[0]);
+}
+
+/** Why the object must not create its user: an older one is about to. Objects that waited for their store have their passes together. */
+export function yieldToOlder(
+  object: CephObjectStoreUser,
+  store: CephObjectStore,
+  all: readonly CephObjectStoreUser[],
+): StepOutcome<"UserTaken"> | undefined {
+  return isCreator(object) ? undefined : takenBy(olderOf(object, rivalsOf(object, store, all), storeOf));
+}
+
+const storeOf = (object: CephObjectStoreUser) => `${storeOfUser(object).namespace}/${storeOfUser(object).name}`;
+
+/** The other objects that may have the same user. */
+function rivalsOf(object: CephObjectStoreUser, store: CephObjectStore, all: readonly CephObjectStoreUser[]): CephObjectStoreUser[] {
+  return all.filter(
     (each) =>
-      each.metadata.name === user &&
-      each.metadata.uid !== uid &&
+      each.metadata.name === object.metadata.name &&
+      each.metadata.uid !== object.metadata.uid &&
       storeOf(each) === storeOf(object) &&
-      isCreator(each) &&
       allowsUsersIn(store, each.metadata.namespace ?? ""),
   );
-  const other = isCreator(object) ? olderOf(object, rivals, storeOf) : rivals[0];
-  return (
-    other && blocked("UserTaken", explainStoreUser({ type: "managedByOther", user, namespace: other.metadata.namespace ?? "" }), 10_000)
-  );
+}
+
+function takenBy(other: CephObjectStoreUser | undefined): StepOutcome<"UserTaken"> | undefined {
+  const { name: user = "", namespace = "" } = other?.metadata ?? {};
+  return other && blocked("UserTaken", explainStoreUser({ type: "managedByOther", user, namespace }), 10_000);
 }
 
 /** The user that the spec describes. */

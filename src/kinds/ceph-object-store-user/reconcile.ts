@@ -14,7 +14,7 @@ import { blocked, done, notYet, type StepOutcome, waiting } from "../../reconcil
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { isDone, type StepResult } from "../../reconcile/steps.ts";
 import { ensureRgwUser, labelValue, userSecret } from "../../rgw/store-users.ts";
-import { capabilityChanges, isCreator, refusalOf, wantedUser } from "./decide.ts";
+import { capabilityChanges, isCreator, refusalOf, wantedUser, yieldToOlder } from "./decide.ts";
 import { explainStoreUser } from "./explain.ts";
 import { usersOf } from "./observe.ts";
 
@@ -41,7 +41,7 @@ export async function reconcileStoreUser(world: World, act: Act, { run, hold }: 
   const { found: given } = await run("keys", () => orRefused(() => ensureGivenKeys(world, act, gateway, user)));
   if (given === undefined) return {};
   const labels = { app: "rook-ceph-rgw", user: labelValue(name), rook_cluster: namespace, rook_object_store: labelValue(gateway.store) };
-  const secret = userSecret(store, wanted.hasKey ? keysOf(user) : given.keys, { name: userSecretOf(object), labels });
+  const secret = userSecret(store, wanted.hasKey ? keysOf(user) : given.keys.slice(0, 1), { name: userSecretOf(object), labels });
   if (!isDone(await run("secret", () => handOut(world, act, Secret, secret)))) return {};
   if (wanted.hasKey) return { info: { secretName: secret.name } };
   await run("former keys", () => removeOtherKeys(act, gateway, user, given.keys));
@@ -54,9 +54,12 @@ async function observeUser(
   { kube, ceph }: Act,
   { store, gateway }: ReachedStore,
 ): Promise<StepResult<{ readonly user: RgwUser | undefined; readonly accountId: string | undefined }>> {
-  const refusal = refusalOf(object, store, await usersOf(kube, store));
+  const all = await usersOf(kube, store);
+  const refusal = refusalOf(object, store, all);
   if (refusal !== undefined) return { outcome: refusal };
   const user = await getUser(ceph, gateway, name);
+  const yielding = user === undefined ? yieldToOlder(object, store, all) : undefined;
+  if (yielding !== undefined) return { outcome: yielding };
   const isAdopted = user !== undefined && !isCreator(object);
   if (isAdopted && namespace !== store.metadata.namespace)
     return { outcome: blocked("UserTaken", explainStoreUser({ type: "exists", user: name }), 10_000) };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import { keyOf } from "../../../test/support/store-objects.ts";
+import { keyOf, objectOf } from "../../../test/support/store-objects.ts";
 import { createStoreScene } from "../../../test/support/store-scene.ts";
 import { CephObjectStoreAccount as Account } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
 import { CephObjectStoreUser as User } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
@@ -71,6 +71,25 @@ describe("a CephObjectStoreUser", () => {
     expect(data.users).toEqual(before);
   });
 
+  test("leaves the creation of the user to an older object that has not had its pass yet", async () => {
+    const { create, pass, kube, world, holder } = await createStoreScene();
+    await kube.create(User, objectOf(User, "apps/ann", spec));
+    await world.clock.advance(1000);
+
+    expect([await create(User, "ann", spec), await pass(User, "apps/ann")]).toEqual([expect.stringMatching(/^UserTaken/), ready]);
+    expect([holder(secret), holder(`apps/${secret}`)?.user_id]).toEqual([undefined, "ann"]);
+  });
+
+  test("has the first of its keys in the Secret, while the others stay valid", async () => {
+    const { create, patch, kube, holder } = await createStoreScene();
+    await kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: keyOf("keys"), stringData: { old: "OLD", new: "NEW" } });
+    const refs = (key: string) => ({ accessKeyRef: { name: "keys", key }, secretKeyRef: { name: "keys", key } });
+    await create(User, "ann", { ...spec, keys: [refs("old")] });
+
+    expect(await patch(User, "ann", { keys: [refs("new"), refs("old")] })).toBe(ready);
+    expect([(await kube.get(Secret, keyOf(secret)))?.data?.["AccessKey"], holder(secret)?.keys.length]).toEqual([btoa("NEW"), 2]);
+  });
+
   test("keeps its keys until all new ones can be read and set", async () => {
     const { create, patch, pass, kube, data, holder } = await createStoreScene();
     await create(User, "ann", spec);
@@ -100,6 +119,18 @@ describe("a CephObjectStoreAccount", () => {
     expect(await remove(User, "ann")).toBe("gone");
     await kube.mergePatch(Account, keyOf("team"), { metadata: { annotations: { "rook.io/force-deletion": "true" } } });
     expect([await pass(Account, "team"), data.accounts.size, data.buckets.size]).toEqual(["gone", 0, 0]);
+  });
+
+  test("keeps its root user while it has a user that was made through IAM", async () => {
+    const { create, remove, pass, data, holder } = await createStoreScene();
+    await create(Account, "team", { store: "my-store" });
+    const root = holder("rook-ceph-object-root-user-team");
+    data.users.set("bob", { ...newUser("bob", "bob"), account_id: root?.account_id ?? "" });
+
+    expect(await remove(Account, "team")).toMatch(/^ObjectHasDependents: .*users: \[bob\]/);
+    expect(holder("rook-ceph-object-root-user-team")).toEqual(root);
+    data.users.delete("bob");
+    expect(await pass(Account, "team")).toBe("gone");
   });
 
   test("neither enters nor removes an account that existed before", async () => {

@@ -1,4 +1,5 @@
 import type { RgwUser } from "../../ceph/gateway/users.ts";
+import { element, textElement } from "../../ceph/gateway/xml.ts";
 import { newKey, newUser } from "../state/sim-realm-data.ts";
 import { bucketsOf, type GatewayCall, type GatewayHandlers, isAtLeast, parameter, quotaIn, refusal, userIn } from "./gateway-call.ts";
 
@@ -55,6 +56,13 @@ export const userHandlers: Readonly<GatewayHandlers> = {
     const [account, name = ""] = [accountIn(call), parameter(call, "name")];
     if (name !== account.name && hasAccountNamed(call, name)) throw refusal(call, 409, "BucketAlreadyExists");
     return call.data.accounts.set(account.id, { ...account, name }).get(account.id);
+  },
+  "iam user ls": ({ data, caller }) => {
+    const members = [...data.users.values()].filter((user) => user.account_id === caller.account_id && user.type !== "root");
+    return element(
+      "Users",
+      members.map(({ user_id }) => element("member", [textElement("UserId", user_id)])),
+    );
   },
   "rgw account rm": (call) => {
     const { id } = accountIn(call);

@@ -296,21 +296,22 @@ def own_uuids(device):
     return [str(uuid.uuid5(uuid.UUID(WANTED["fsid"]), "%s/%d" % (each, attempt))) for each in names for attempt in range(1000)]
 
 
-def erase(device, start, end):
+def erase(device, start, end, mark=""):
     """
     Writes zeros from `start` to `end`, in its own process, because a disk may hang. Without the page cache (`direct`): otherwise this process
-    would have to wait for the disk when it closes the device.
+    would have to wait for the disk when it closes the device. The same write puts `mark` at `start`.
     """
     where = ["bs=%d" % (end - start), "count=1", "seek=%d" % start, "iflag=fullblock", "oflag=direct,seek_bytes", "conv=notrunc,nocreat,fsync"]
-    done = run("dd", "if=/dev/zero", "of=" + device.path, *where, "status=none", seconds=PATIENCE)
+    source, text = ([], mark.ljust(end - start, "\0")) if mark else (["if=/dev/zero"], None)
+    done = run("dd", *source, "of=" + device.path, *where, "status=none", input=text, seconds=PATIENCE)
     if done.returncode != 0:
         raise OSError(errno.EIO, done.stderr.strip().split(": ")[-1])
 
 
-def wipe(device):
+def wipe(device, mark=""):
     """
     Erases everything that identifies a BlueStore, a file system or a partition table. The label at the very beginning goes last, so that an
-    interrupted wipe remains visible. The caller holds the device.
+    interrupted wipe remains visible; `mark` takes its place. The caller holds the device.
     """
     size = device.size()
     # a partition table keeps a copy at the end
@@ -318,4 +319,4 @@ def wipe(device):
         if MiB <= start < size:
             erase(device, start, min(start + MiB, size))
     erase(device, 4096, min(10 * MiB, size))
-    erase(device, 0, min(4096, size))
+    erase(device, 0, min(4096, size), mark)

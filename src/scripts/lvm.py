@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 from typing import Optional
 
-from .devices import PATIENCE, Device, Refused, at_once, devices, entries, hold, log, number_of, read, run, wipe
+from .devices import PATIENCE, Device, Refused, at_once, devices, entries, erase, hold, log, number_of, read, run, wipe
 from .luks import by_kernel_name, close, opened, run_tool
 
 # LVM does itself what the node's udev would do, and keeps no files in a Pod
@@ -174,6 +174,17 @@ class Lvm:
             self.change("lvremove", "--yes", volume.path)
         else:
             self.retag(volume, {})
+
+    def retire_group(self, group: Group, mark: str) -> None:
+        """Replaces a group and its erased volumes with a mark on each device, in one write: an empty group would get new OSDs."""
+        for volume in self.volumes_in(group):
+            self.run("lvchange", "--activate", "n", volume.path)
+        for device in group.members:
+            erase(device, 0, 4096, mark)
+        self.members = [device for device in self.members if device not in group.members]
+        self.read()
+        for device in group.members:
+            wipe(device, mark)
 
     def remove_group(self, group: Group) -> list[Device]:
         """Removes a group for OSDs that has no volumes left, and returns the devices that are empty now."""

@@ -10,7 +10,7 @@ from functools import partial
 from typing import Callable
 
 from .claim_devices import claim_devices, view_names
-from .devices import PATIENCE, RETIRED, WANTED, Device, Refused, coded, devices, hold, label, labels, log, run, wipe
+from .devices import RETIRED, WANTED, Device, Refused, coded, devices, hold, label, labels, log, wipe
 from .luks import below, close, lock_node, mappings, opened
 from .lvm import Lvm, Volume
 from .lvm_osds import is_block, own_volumes
@@ -18,6 +18,7 @@ from .new_osd import Cluster, GivesUp, answering
 from .passphrases import Vault
 
 NUMBER, UUID = WANTED["osd"], WANTED["uuid"]
+MARK = f"{RETIRED}{NUMBER}\n" if WANTED["retires"] else ""
 
 
 def unless_broken(name: str, work: Callable[[], None]) -> None:
@@ -29,20 +30,13 @@ def unless_broken(name: str, work: Callable[[], None]) -> None:
         log(name, "could not be wiped:", why)
 
 
-def mark(device: Device) -> None:
-    if WANTED["retires"]:
-        run("dd", f"of={device.path}", "conv=notrunc,nocreat,fsync", "status=none", input=f"{RETIRED}{NUMBER}\n", seconds=PATIENCE)
-
-
 def wipe_device(device: Device, is_marked: bool = False) -> None:
     view = opened(device)
     if view is not None:
         close(view)
     handle = hold(device)
     try:
-        wipe(device)
-        if is_marked:
-            mark(device)
+        wipe(device, MARK if is_marked else "")
     finally:
         os.close(handle)
     log("wiped", device.shown)
@@ -61,11 +55,8 @@ def wipe_volume(lvm: Lvm, volume: Volume) -> None:
         return
     lvm.erase(volume)
     lvm.retag(volume, {"cluster_fsid": WANTED["fsid"], "retired": str(NUMBER)})
-    if volume.is_cephs() and all("retired" in each.tags for each in lvm.volumes_in(group)):
-        for each in lvm.volumes_in(group):
-            lvm.remove(each)
-        for device in lvm.remove_group(group):
-            mark(device)
+    if all(each.is_cephs() and "retired" in each.tags for each in lvm.volumes_in(group)):
+        lvm.retire_group(group, MARK)
 
 
 def wipe_volumes() -> None:

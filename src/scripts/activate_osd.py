@@ -103,7 +103,7 @@ def on_claims() -> dict[str, Device]:
         disk_missing()
     if not WANTED["isEncrypted"]:
         return claim_devices()
-    passphrase = passphrase_of_claim(may_create=False)
+    passphrase = passphrase_of_claim(claim_devices()["block"])
     return {name: decrypted(device, view_names()[name], passphrase) for name, device in claim_devices().items()}
 
 

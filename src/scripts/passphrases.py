@@ -12,8 +12,8 @@ import ssl
 from typing import Optional
 from urllib.parse import quote, urlsplit
 
-from .devices import PATIENCE, WANTED, coded, read
-from .luks import new_passphrase
+from .devices import PATIENCE, WANTED, Device, coded, read
+from .luks import new_passphrase, opens
 from .new_osd import GivesUp, Json
 
 # what the Pod mounts: passphrase, or token, jwt, ca.crt, client.crt and client.key
@@ -104,12 +104,20 @@ def mounted_passphrase() -> Optional[str]:
         return file.read()
 
 
-def passphrase_of_claim(may_create: bool) -> Optional[str]:
-    """A Secret comes first: an OSD keeps it when the cluster begins to use Vault."""
+def is_secret_first(in_secret: Optional[str], locked: Optional[Device]) -> bool:
+    """
+    An OSD keeps its Secret when the cluster begins to use Vault. One that does not open the volume must not hide Vault's entry: the
+    operator creates it for a restored claim while `security.kms` is missing.
+    """
+    return "vault" not in WANTED or (in_secret is not None and (locked is None or opens(locked, in_secret)))
+
+
+def passphrase_of_claim(locked: Optional[Device]) -> Optional[str]:
+    """With a volume that is `locked` already, Vault gets no new passphrase: that would only hide that the right one is lost."""
     found = mounted_passphrase()
-    if found is not None or "vault" not in WANTED:
+    if is_secret_first(found, locked):
         return found
     vault = Vault()
-    if vault.read() is None and may_create:
+    if vault.read() is None and locked is None:
         vault.write(new_passphrase())
-    return vault.read()
+    return vault.read() or found

@@ -28,7 +28,7 @@ from .new_osd import (
     secrets_of,
 )
 from .partitions import MINIMUM
-from .passphrases import passphrase_of_claim
+from .passphrases import entry_name, passphrase_of_claim
 
 
 def claim_uuids() -> list[str]:
@@ -42,7 +42,7 @@ def content_of(name: str, device: Device, views: dict[str, Device], passphrase: 
     header = header_of(device)
     if header is not None:
         if passphrase is None or not opens(device, passphrase):
-            raise Refused("locked")
+            raise Refused("locked", entry_name())
         device = views[name] = unlock(device, view_names()[name], passphrase)
     own = label(device.path)
     if own is None:
@@ -79,7 +79,7 @@ def create(parts: dict[str, Device], views: dict[str, Device], passphrase: Optio
         if osd["uuid"] in uuids and has_run(osd):
             raise Refused("halfWiped", str(osd["osd"]))
     if WANTED["isEncrypted"] and passphrase is None:
-        raise Refused("locked")
+        raise Refused("locked", entry_name())
     value, ids = begin(uuids, cluster, ())
     for name in list(views):
         close(views.pop(name))
@@ -100,9 +100,8 @@ def create(parts: dict[str, Device], views: dict[str, Device], passphrase: Optio
 def prepare(parts: dict[str, Device], views: dict[str, Device]) -> tuple[list[Json], list[list[str]]]:
     if absent_roles():
         return [], [[role, "absent"] for role in absent_roles()]
-    is_locked = any(header_of(device) for device in parts.values())
-    # a new passphrase would only hide that the right one is lost
-    passphrase = passphrase_of_claim(may_create=not is_locked) if WANTED["isEncrypted"] or is_locked else None
+    locked = next((device for device in parts.values() if header_of(device)), None)
+    passphrase = passphrase_of_claim(locked) if WANTED["isEncrypted"] or locked else None
     for name, device in parts.items():
         own, why = attempt("unreadable", partial(content_of, name, device, views, passphrase))
         if why:

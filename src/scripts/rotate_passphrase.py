@@ -14,7 +14,7 @@ from .claim_devices import view_names
 from .devices import WANTED, Device, coded, log, read
 from .luks import below, derivation_of, lock_node, mappings, new_passphrase, opens, run_tool
 from .new_osd import GivesUp, Json, answering
-from .passphrases import Vault, entry_name, request
+from .passphrases import Vault, entry_name, is_secret_first, request
 
 ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount"
 SLOTS = ("0", "1")
@@ -98,8 +98,8 @@ def rotate(store: Union[Secret, Vault], devices: list[Device]) -> None:
 
 def main() -> None:
     lock_node(WANTED["claims"]["data"])
-    secret = Secret()
-    rotate(Vault() if "vault" in WANTED and secret.read() is None else secret, volumes())
+    secret, devices = Secret(), volumes()
+    rotate(secret if is_secret_first(secret.read(), devices[0]) else Vault(), devices)
 
 
 if __name__ == "__main__":

@@ -26,15 +26,18 @@ export function volumesOf(pod: Pod, { disks, view }: ClaimSurroundings): Map<str
 }
 
 /** The passphrase that a Pod gets. The simulated Vault always answers, and never changes one. */
-export function passphraseOf(pod: Pod, request: string, { view }: ClaimSurroundings): string | undefined {
+export function passphraseOf(pod: Pod, request: string, surroundings: ClaimSurroundings): string | undefined {
   const { claims, vault } = JSON.parse(request) as { readonly claims: { readonly data: string }; readonly vault?: object };
   const name = pod.spec?.volumes?.find((volume) => volume.name === "encryption")?.projected?.sources?.[0]?.secret?.name ?? "";
-  return view.secret(pod.metadata.namespace ?? "", name)?.data?.["dmcrypt-key"] ?? (vault && `in Vault for ${claims.data}`);
+  const inSecret = surroundings.view.secret(pod.metadata.namespace ?? "", name)?.data?.["dmcrypt-key"];
+  const needed = volumesOf(pod, surroundings).get("data")?.passphrase ?? inSecret;
+  return vault && (inSecret === undefined || inSecret !== needed) ? `in Vault for ${claims.data}` : inSecret;
 }
 
 /** The input of a claim's Job in its variable WANTED. */
 interface Wanted {
   readonly fsid: string;
+  readonly claims: { readonly data: string };
   readonly isEncrypted: boolean;
   readonly deviceClass: string;
   readonly reuse?: readonly number[];
@@ -47,7 +50,7 @@ export function prepareClaim(pod: Pod, request: string, surroundings: ClaimSurro
   const volumes = volumesOf(pod, surroundings);
   const passphrase = wanted.isEncrypted ? passphraseOf(pod, request, surroundings) : undefined;
   const data = volumes.get("data");
-  const why = data ? refusalOf(data, fsid, passphrase) : ["absent"];
+  const why = data ? refusalOf(data, wanted, passphrase) : ["absent"];
   if (data === undefined || why !== undefined) return answerOf([], [["data", ...(why ?? [])]]);
   const isNew = data.content.type === "empty";
   if (isNew) {
@@ -68,8 +71,9 @@ export function prepareClaim(pod: Pod, request: string, surroundings: ClaimSurro
   return answerOf([[id, uuid, form, isNew ? deviceClass : ""]], []);
 }
 
-function refusalOf({ content, sizeGiB, passphrase: needed }: SimDisk, fsid: string, passphrase: string | undefined): string[] | undefined {
-  if (needed !== undefined && needed !== passphrase) return ["locked"];
+function refusalOf(disk: SimDisk, { fsid, claims }: Wanted, passphrase: string | undefined): string[] | undefined {
+  const { content, sizeGiB, passphrase: needed } = disk;
+  if (needed !== undefined && needed !== passphrase) return ["locked", `rook-ceph-osd-encryption-key-${claims.data}`];
   if (content.type === "osd") return content.fsid === fsid ? undefined : ["foreign", content.fsid];
   if (content.type === "filesystem") return ["fileSystem", content.name];
   return sizeGiB < 5 ? ["tooSmall", sizeGiB.toFixed(1)] : undefined;

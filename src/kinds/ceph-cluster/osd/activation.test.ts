@@ -11,7 +11,7 @@ os.makedirs = shutil.chown = place_device = lambda *_, **__: None
 answer = print
 absent_roles = lambda: []
 claim_devices = lambda: {"block": types.SimpleNamespace(path="/mnt/data")}
-passphrase_of_claim = lambda may_create: "passphrase"
+passphrase_of_claim = lambda locked: "passphrase"
 unlock = lambda device, *_: device
 label = lambda path: {"osd_uuid": "uuid", **SCENE.get("label", {})}
 Cluster = lambda: types.SimpleNamespace(command=lambda prefix: {"osds": []})

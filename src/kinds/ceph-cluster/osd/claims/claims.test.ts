@@ -205,6 +205,23 @@ describe("an encrypted device set", () => {
     expect([(await placedOsds(world)).length, (await passphrases(world)).length]).toEqual([4, 3]);
   });
 
+  test("a claim that is restored without security.kms opens as soon as that is set", async () => {
+    const world = await osdWorld(nodes, {});
+    await giveToken(world);
+    await patchSpec(world, { security: { kms: vault }, storage: withSet({ encrypted: true, count: 1 }) });
+    const before = await placedOsds(world);
+    await world.kube.delete(Deployment, { namespace, name: "rook-ceph-osd-0" });
+    await patchSpec(world, { security: { kms: null } });
+    const [secret = "none"] = await passphrases(world);
+    expect(await readiness(world)).toMatch(
+      new RegExp(`no passphrase opens it.*Secret ${secret}.*set security.kms.*delete the claim only if`),
+    );
+
+    await patchSpec(world, { security: { kms: vault } });
+    expect(await placedOsds(world)).toEqual(before);
+    expect(await readiness(world)).toMatch(isReady);
+  });
+
   test("another provider is refused by name, and changes no OSD", async () => {
     const world = await start({ encrypted: true });
     const before = await podSpecs(world);

@@ -41,7 +41,7 @@ export const refusalCodes = {
   unmade: ["words"],
   unreached: [],
   ofClaim: ["id"],
-  locked: [],
+  locked: ["secret"],
   retired: ["id"],
   retiredVolume: ["id", "volume"],
   isMetadata: [],
@@ -229,7 +229,10 @@ function explainLayout(refusal: OfLayout): Omit<ExplainedRefusal, "isOwn"> {
     case "ofClaim":
       return say(`contains OSD ${refusal.id}, which runs on a volume claim`, "do not select it as a node's device");
     case "locked":
-      return say("is encrypted, and no passphrase opens it", "restore its passphrase and set encrypted in its set, or delete the claim");
+      return say(
+        `is encrypted, and no passphrase opens it; without security.kms, the operator replaces a missing Secret ${refusal.secret} with a new passphrase`,
+        "set security.kms if the passphrase is in Vault, or restore that Secret, and set encrypted in the set; delete the claim only if its data is not needed",
+      );
     case "retired":
       return say(`is the wiped disk of OSD ${refusal.id}`, "swap it, or erase its first 4 KiB (dd) to use it again");
     case "retiredVolume":

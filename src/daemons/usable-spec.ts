@@ -12,7 +12,11 @@ import { appOf } from "./labels.ts";
  * it has their value, so that a typing error restarts none of them. A valid spec is returned as it is.
  */
 export function usableSpec(spec: CephClusterSpec, deployments: readonly Deployment[]): CephClusterSpec {
-  return validateCluster(spec).reduce((usable, problem) => without(problem, usable, deployments), spec);
+  // each of thousands of devices may have a problem, and all have the same effect
+  const isOfDevices = ({ field, scope }: ClusterProblem) => scope.type === "newOsds" && field !== "storage.config.crushRoot";
+  const problems = validateCluster(spec);
+  const first = problems.find(isOfDevices);
+  return problems.filter((each) => each === first || !isOfDevices(each)).reduce((usable, each) => without(each, usable, deployments), spec);
 }
 
 function without({ field, scope }: ClusterProblem, spec: CephClusterSpec, deployments: readonly Deployment[]): CephClusterSpec {

@@ -7,6 +7,7 @@ import { type Dependents, sayAllDependents } from "./dependents.ts";
 import { guarded } from "./guarded.ts";
 import { isNamespaceGoing } from "./is-namespace-going.ts";
 import type { Holding, KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
+import { problemsOf, refusalByCount } from "./limits.ts";
 import { blocked, recheckDelay, type StepOutcome, waiting } from "./outcome.ts";
 import { type Act, actOf, type ChildWorld } from "./pass.ts";
 import type { DeletionState, PassResult } from "./pass-result.ts";
@@ -73,8 +74,10 @@ export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, 
     return stop(waiting("Deleting", "Foreground deletion: Kubernetes first deletes what the operator created for this object"));
   if (isExternal(cluster) && (kind.hasDaemons?.(object) ?? kind.daemonTypes !== undefined))
     return isDeleting ? letGo(holding) : stop(blocked("ClusterIsExternal", withoutDaemons(cluster)));
-  const problems = isDeleting ? [] : kind.problems(object);
+  const problems = isDeleting ? [] : problemsOf(kind, object);
   if (problems.length > 0) return stop(blocked("InvalidSpec", sayProblems(problems)));
+  const tooMany = await refusalByCount(deps.kube, kind.kind, object);
+  if (tooMany !== undefined) return stop(tooMany);
 
   const reached = await reachCeph(deps, cluster, signal);
   if (reached.state === "unreachable") return stop(waiting("CephUnreachable", reached.message, reached.recheckAfterMs));
@@ -126,7 +129,7 @@ async function runSteps<T extends ManagedObject>(
     }
     deletion = heldUp(object, dependents);
     // its users still rely on it; only what is unfinished is reported
-    const { outcomes, status } = kind.problems(object).length > 0 ? { outcomes: [], status: undefined } : await reconcile();
+    const { outcomes, status } = problemsOf(kind, object).length > 0 ? { outcomes: [], status: undefined } : await reconcile();
     const rechecks = [Math.max(dependentsAgainMs, recheckDelay(Date.parse(deletionTimestamp), now))];
     return { outcomes: outcomes.filter(({ state }) => state !== "done"), status, deletion, rechecks };
   } catch (error) {

@@ -8,6 +8,10 @@ export const commonReasons = {
     helps:
       "correct the field; until then the operator changes nothing, or, in a CephCluster that runs, only leaves alone what the message names",
   },
+  TooManyObjects: {
+    meaning: "the object is new, and its namespace has reached the [limit](../limits.md#sizes) for its kind; the others are not affected",
+    helps: "delete objects of this kind that are no longer needed; the operator continues within a minute",
+  },
   ClusterMissing: {
     meaning: "there is no CephCluster in the namespace",
     helps: "create a CephCluster, or create the object in the namespace of one",

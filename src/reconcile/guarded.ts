@@ -1,5 +1,6 @@
 import type { Ceph } from "../ceph/ceph.ts";
 import { isMutation } from "../ceph/is-mutation.ts";
+import { refuseOversized } from "../daemons/pod/oversized.ts";
 import { type Clock, type Kind, type Kube, type KubeObject, type KubeReader, monotonicMs } from "../kube/index.ts";
 
 /** The object was deleted, replaced by another one with its name, or has a newer spec, so the pass must stop. A watch event triggers the next. */
@@ -14,7 +15,7 @@ const trustedMs = 2000;
  * Clients of Kubernetes and Ceph for a pass over `object`, which refuse changes after the object was deleted or replaced, or got a newer
  * spec. They ask the API server before the first change, and again if the last answer is older than 2 s. With a cache that is behind, the
  * pass could otherwise re-create what was removed, or restore settings that a user has already corrected. Worse, it could remove what
- * belongs to a new object with the same name.
+ * belongs to a new object with the same name. They also refuse Pods that Linux would not start; see `refuseOversized`.
  *
  * @throws ObjectGoneError from every call that would change something
  */
@@ -43,10 +44,12 @@ export function guarded<T extends KubeObject>(
     kube: {
       ...kube,
       create: async (of, made) => {
+        refuseOversized(made);
         await assure();
         return kube.create(of, made);
       },
       apply: async (of, made, options) => {
+        refuseOversized(made);
         await assure();
         return kube.apply(of, made, options);
       },

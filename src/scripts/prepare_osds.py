@@ -286,6 +286,12 @@ class Findings:
     def add_unread(self, device: Device, why: list) -> None:
         self.unread[device.name] = "no answer within %s s" % why[-1] if why[0] == "silent" else why[-1]
 
+    def check_room(self, count: int, on_volumes: bool) -> None:
+        """Raises Refused if the answer could not name this many more OSDs: the operator would then learn of none on this node."""
+        most = 128 if on_volumes or self.volumes else 220
+        if len(self.osds) + count > most:
+            raise Refused("nodeFull", str(len(self.osds) + count), str(most))
+
     def check_disk_of(self, device):
         """Raises Refused for a partition whose disk has already hung: its partitions would use up the time of the other disks."""
         for other, (_, *why) in self.refused if device.is_partition() else ():
@@ -385,6 +391,7 @@ def use(device, entry, by_name, cluster, findings, volumes):
     def work():
         findings.check_disk_of(device)
         count = osds_for(device, entry)
+        findings.check_room(count, bool(layout_of(entry)))
         remains = has_remains(device, cluster, findings.disks)
         handle = hold(device)
         try:

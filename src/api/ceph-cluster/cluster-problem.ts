@@ -12,7 +12,7 @@ export interface ClusterProblem extends SpecProblem {
 export type ProblemScope =
   /** The operator cannot tell which daemons the spec means, and changes nothing. */
   | { readonly type: "cluster" }
-  /** The value works and cannot change, so only a new cluster has this problem. */
+  /** The value works, and cannot change or is beyond a stated limit, so only a new cluster has this problem. */
   | { readonly type: "creation" }
   /** A time or a pattern of the operator's own checks: the default applies. */
   | { readonly type: "default" }

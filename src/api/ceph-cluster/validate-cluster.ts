@@ -4,9 +4,11 @@ import { type IpFamily, isLabelValue, type ResourceRequirements } from "../../ku
 import { parseDuration } from "../shared/duration.ts";
 import { goRegex } from "../shared/go-regex.ts";
 import { memoryProblems } from "../shared/memory-problems.ts";
+import type { SpecProblem } from "../shared/spec-problem.ts";
 import { selectorProblems } from "./attachments.ts";
 import { type CephClusterSpec, isExternal } from "./ceph-cluster.ts";
 import { type ClusterProblem, type ProblemScope, type ResourcesKey } from "./cluster-problem.ts";
+import { countProblems, filterSizeProblems, regexSizeProblems } from "./cluster-sizes.ts";
 import type { Device } from "./defaults.ts";
 import { type NormalizedClusterSpec, withDefaults } from "./defaults.ts";
 import { deviceSetProblems } from "./device-sets.ts";
@@ -14,7 +16,7 @@ import { layoutOf, sizeProblems, weightingProblems } from "./osd-settings.ts";
 import { stretchProblems } from "./stretch.ts";
 
 /** Adds a problem; the value is any JSON. */
-type Add = (field: string, value: unknown, message: string) => void;
+type Add = (field: string, value: unknown, message: string, size?: string) => void;
 
 /** Returns the function that adds problems of a scope. */
 type Within = (scope: ProblemScope) => Add;
@@ -29,13 +31,15 @@ const takenFolders: readonly string[] = ["/etc/ceph", "/rook", "/var/log/ceph"];
 export function validateCluster(spec: CephClusterSpec): ClusterProblem[] {
   const normal = withDefaults(spec);
   const problems: ClusterProblem[] = [];
-  const within: Within = (scope) => (field, value, message) => problems.push({ field, value, message, scope });
+  const within: Within = (scope) => (field, value, message, size) => problems.push({ field, value, message, scope, ...(size && { size }) });
   if (isExternal({ spec })) {
     checkTimes(spec, within);
     checkExternalMgrs(spec, within({ type: "default" }));
     return problems;
   }
   checkCluster(spec, normal, within);
+  // a release had no limits
+  addAll(countProblems(spec), within({ type: "creation" }));
   checkAddressRanges(normal.network, within);
   checkTimes(spec, within);
   checkDaemons(spec, normal, within);
@@ -152,6 +156,7 @@ function checkStorage(storage: NormalizedClusterSpec["storage"], add: Add): void
   checkSelection("storage", storage, add);
   checkCrushName("storage.config.crushRoot", storage.config["crushRoot"], add);
   checkCrushName("storage.config.deviceClass", storage.config["deviceClass"], add);
+  if (addAll(filterSizeProblems(storage.nodes), add)) return;
   const seen = new Set<string>();
   storage.nodes.forEach((node, index) => {
     const path = `storage.nodes[${index}]`;
@@ -247,9 +252,16 @@ function checkDuration(field: string, value: string | null | undefined, add: Add
 }
 
 function checkRegex(field: string, pattern: string, compile: (pattern: string) => unknown, add: Add): void {
+  if (addAll(regexSizeProblems(field, pattern), add)) return;
   try {
     compile(pattern);
   } catch (error) {
     add(field, pattern, `it must be a regular expression: ${error instanceof Error ? error.message : String(error)}`);
   }
+}
+
+/** Returns whether there are any. */
+function addAll(problems: readonly SpecProblem[], add: Add): boolean {
+  for (const { field, value, message, size } of problems) add(field, value, message, size);
+  return problems.length > 0;
 }

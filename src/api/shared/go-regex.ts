@@ -13,3 +13,29 @@ export function goRegex(pattern: string): (text: string) => boolean {
   const compiled = RE2JS.compile(pattern);
   return (text) => compiled.test(text);
 }
+
+/** A repetition; or a quotation, an escape, a class or a character, each of which matches something or belongs to a group. */
+const parts = /\{(\d+)(?:,(\d*))?\}|\\Q.*?(?:\\E|$)|\\[pPx]\{[^{}\\]*\}|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]])*\]?|./gs;
+
+/**
+ * The length of a pattern with its counted repetitions written out. Time and memory for compiling grow with it. A repeated class counts as
+ * one character.
+ *
+ * @example regexSize("(ab){100}") // 400
+ */
+export function regexSize(pattern: string): number {
+  const starts: number[] = [];
+  let [size, last] = [0, 0];
+  for (const [part, least, most] of pattern.matchAll(parts)) {
+    // Go allows 1,000 repetitions, and reports more itself
+    const times = Math.max(1, Math.min(1000, Number(most || least)));
+    if (least !== undefined) [size, last] = [size + last * (times - 1), last * times];
+    else {
+      if (part === "(") starts.push(size);
+      size += part.length;
+      last = part === ")" ? size - (starts.pop() ?? size) : 1;
+    }
+    if (size > Number.MAX_SAFE_INTEGER) return Number.MAX_SAFE_INTEGER;
+  }
+  return size;
+}

@@ -8,6 +8,7 @@ describe("rejectionOf", () => {
   test.each([
     ["an invalid object", new KubeError("invalid", "spec.replicas: Invalid value: -1")],
     ["a quota", new KubeError("forbidden", 'jobs.batch "a" is forbidden: exceeded quota: small')],
+    ["an object that does not fit in etcd", new KubeError("serverError", "etcdserver: request is too large")],
     ["a webhook that does not answer", new KubeError("serverError", 'Internal error occurred: failed calling webhook "a"')],
   ])("returns the message of %s", async (_what, error) => {
     expect(await rejectionOf(() => Promise.reject(error))).toBe(error.message);

@@ -27,8 +27,8 @@ function isRejection(error: KubeError): boolean {
     case "forbidden":
       return missingRight(error) === undefined;
     case "serverError":
-      // the webhook does not answer, and its failurePolicy is Fail
-      return error.message.includes("failed calling webhook");
+      // the webhook does not answer, and its failurePolicy is Fail; or the object does not fit in etcd
+      return /failed calling webhook|request is too large|message larger than max/.test(error.message);
     case "unauthorized":
     case "notFound":
     case "alreadyExists":

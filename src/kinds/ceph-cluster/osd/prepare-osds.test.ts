@@ -317,6 +317,15 @@ def label(path):
     });
   });
 
+  withPython("a node with 220 OSDs gets no more, and the answer has room to say so", () => {
+    const disks = Array.from({ length: 221 }, (_, index) => ({ name: `sd${index}` }));
+    const on = Object.fromEntries(disks.slice(1).map(({ name }, index) => [name, ours(index + 10_000)]));
+
+    const { answer, findings } = look(disks, { useAllDevices: true }, on);
+    expect([answer.length < 4096, findings?.osds.length]).toEqual([true, 220]);
+    expect(findings?.refused).toEqual([{ device: "/dev/sd0", refusal: { code: "nodeFull", count: "221", most: "220" } }]);
+  });
+
   withPython("the answer of 200 devices, half of them refused at length, has every OSD and fits", () => {
     const disks = Array.from({ length: 200 }, (_, index) => ({ name: `sd${index}` }));
     const fails = "a long reason ".repeat(30);

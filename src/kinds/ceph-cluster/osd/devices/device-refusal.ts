@@ -31,6 +31,7 @@ export const refusalCodes = {
   tooSmall: ["gib"],
   tooSmallToDivide: ["gib", "count"],
   indivisible: ["count"],
+  nodeFull: ["count", "most"],
   inUse: [],
   unopenable: ["words"],
   unreadable: ["words"],
@@ -308,11 +309,10 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
     case "readOnly":
       return say("is read-only", "make it writable (blockdev --setrw), or replace it");
     case "tooSmall":
-      return say(`is too small: ${refusal.gib} GiB, the minimum is 5 GiB`, "use a larger one");
     case "tooSmallToDivide":
-      return say(`is too small for ${refusal.count} OSDs: ${refusal.gib} GiB, each needs more than 5 GiB`, "reduce osdsPerDevice");
+    case "nodeFull":
     case "indivisible":
-      return say(`is not a whole disk, so it cannot have ${refusal.count} OSDs`, 'set osdsPerDevice: "1" for this device');
+      return explainSize(refusal);
     case "inUse":
       return say("is in use by another process of the node", "stop what uses it");
     case "unopenable":
@@ -323,4 +323,22 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
 /** Reports that a search for new devices on a node failed; `now` in milliseconds since 1970. */
 export function sayLookFailed(hostname: string, { object, trouble }: Troubled, now: number): string {
   return `cannot look for new devices on ${hostname}: ${object} ${sayTrouble(trouble, now)}; the operator retries`;
+}
+
+function explainSize(
+  refusal: Extract<DeviceRefusal, { code: "tooSmall" | "tooSmallToDivide" | "nodeFull" | "indivisible" }>,
+): ExplainedRefusal {
+  switch (refusal.code) {
+    case "tooSmall":
+      return say(`is too small: ${refusal.gib} GiB, the minimum is 5 GiB`, "use a larger one");
+    case "tooSmallToDivide":
+      return say(`is too small for ${refusal.count} OSDs: ${refusal.gib} GiB, each needs more than 5 GiB`, "reduce osdsPerDevice");
+    case "nodeFull":
+      return say(
+        `is not used: its node would have ${refusal.count} OSDs, and the limit is ${refusal.most}`,
+        "select fewer devices, or reduce osdsPerDevice",
+      );
+    case "indivisible":
+      return say(`is not a whole disk, so it cannot have ${refusal.count} OSDs`, 'set osdsPerDevice: "1" for this device');
+  }
 }

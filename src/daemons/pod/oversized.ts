@@ -1,0 +1,33 @@
+import { type Container, expandReferences, KubeError, type KubeObject, type PodSpec } from "../../kube/index.ts";
+
+/** Linux starts no program with an argument or a variable of more than 128 KiB, including its last byte. */
+const mostBytes = 128 * 1024 - 1;
+
+interface WithPods {
+  readonly template?: { readonly spec?: PodSpec };
+  readonly jobTemplate?: { readonly spec?: WithPods };
+}
+
+/** Whether the message is that of `refuseOversized`. */
+export const isOversized = (message: string): boolean => / and Linux allows [\d,]+$/.test(message);
+
+/**
+ * Refuses a Deployment, Job or CronJob whose container could not start. The API server would accept it, and a daemon would stop for it.
+ *
+ * @throws KubeError `invalid`, as for an object that the API server rejects
+ */
+export function refuseOversized(object: KubeObject): void {
+  const { spec } = object as { readonly spec?: WithPods };
+  const pod = (spec?.jobTemplate?.spec ?? spec)?.template?.spec;
+  for (const word of [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])].flatMap(wordsOf)) {
+    // a character has at most three bytes
+    const bytes = word.length * 3 <= mostBytes ? 0 : Buffer.byteLength(expandReferences(word));
+    if (bytes <= mostBytes) continue;
+    const [has, limit] = [bytes, mostBytes].map((count) => count.toLocaleString("en-US"));
+    throw new KubeError("invalid", `${/^[\w.-]{1,60}(?==)/.exec(word)?.[0] ?? "an argument"} has ${has} bytes, and Linux allows ${limit}`);
+  }
+}
+
+function wordsOf({ command = [], args = [], env = [] }: Container): string[] {
+  return [...command, ...args, ...env.map(({ name, value = "" }) => `${name}=${value}`)];
+}

@@ -109,6 +109,7 @@ describe("a CephCluster", () => {
 test.each([
   ["^sd[a-z]{1,2}$", 10],
   ["(ab){100}", 400],
+  [String.raw`[\pL\p{Greek}]`, 214],
   ["((a){10}b){10,}", 330],
   [String.raw`[({]\({3}\x{41}`, 14],
   [String.raw`(\Q)\E){10}`, 70],

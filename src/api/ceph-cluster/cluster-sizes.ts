@@ -12,7 +12,7 @@ const mostRegexSize = { each: 50_000, together: 500_000 } as const;
 const unit = "characters with all repetitions written out";
 
 /** The problems of the numbers of nodes and options. */
-export function countProblems({ storage, cephConfig, cephConfigFromSecret }: CephClusterSpec): SpecProblem[] {
+export function clusterSizeProblems({ storage, cephConfig, cephConfigFromSecret }: CephClusterSpec): SpecProblem[] {
   const options = (field: string, sections: Readonly<Record<string, object | null | undefined>> | null | undefined) => {
     const amount = Object.values(sections ?? {}).reduce((sum, section) => sum + Object.keys(section ?? {}).length, 0);
     return beyondLimit(field, { amount, most: mostOptions, unit: "options" }, "set them for many daemons at once, as in osd/class:ssd");

@@ -8,7 +8,7 @@ import type { SpecProblem } from "../shared/spec-problem.ts";
 import { selectorProblems } from "./attachments.ts";
 import { type CephClusterSpec, isExternal } from "./ceph-cluster.ts";
 import { type ClusterProblem, type ProblemScope, type ResourcesKey } from "./cluster-problem.ts";
-import { countProblems, filterSizeProblems, regexSizeProblems } from "./cluster-sizes.ts";
+import { clusterSizeProblems, filterSizeProblems, regexSizeProblems } from "./cluster-sizes.ts";
 import type { Device } from "./defaults.ts";
 import { type NormalizedClusterSpec, withDefaults } from "./defaults.ts";
 import { deviceSetProblems } from "./device-sets.ts";
@@ -39,7 +39,7 @@ export function validateCluster(spec: CephClusterSpec): ClusterProblem[] {
   }
   checkCluster(spec, normal, within);
   // a release had no limits
-  addAll(countProblems(spec), within({ type: "creation" }));
+  addAll(clusterSizeProblems(spec), within({ type: "creation" }));
   checkAddressRanges(normal.network, within);
   checkTimes(spec, within);
   checkDaemons(spec, normal, within);

@@ -19,7 +19,7 @@ const parts = /\{(\d+)(?:,(\d*))?\}|\\Q.*?(?:\\E|$)|\\[pPx]\{[^{}\\]*\}|\\.|\[\^
 
 /**
  * The length of a pattern with its counted repetitions written out. Time and memory for compiling grow with it. A repeated class counts as
- * one character.
+ * one character, and a class of Unicode, such as `\pL`, as a hundred more.
  *
  * @example regexSize("(ab){100}") // 400
  */
@@ -32,7 +32,7 @@ export function regexSize(pattern: string): number {
     if (least !== undefined) [size, last] = [size + last * (times - 1), last * times];
     else {
       if (part === "(") starts.push(size);
-      size += part.length;
+      size += part.length + 100 * (part.match(/\\[pP]/g)?.length ?? 0);
       last = part === ")" ? size - (starts.pop() ?? size) : 1;
     }
     if (size > Number.MAX_SAFE_INTEGER) return Number.MAX_SAFE_INTEGER;

@@ -14,7 +14,7 @@ export function goRegex(pattern: string): (text: string) => boolean {
   return (text) => compiled.test(text);
 }
 
-/** A repetition; or a quotation, an escape, a class or a character, each of which matches something or belongs to a group. */
+/** A repetition, a quotation, an escape, a class or a character. */
 const parts = /\{(\d+)(?:,(\d*))?\}|\\Q.*?(?:\\E|$)|\\[pPx]\{[^{}\\]*\}|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]])*\]?|./gs;
 
 /**

@@ -150,12 +150,18 @@ function suitsRelease(version: string, required: string): boolean {
   return ahead >= 0 && ahead <= 2;
 }
 
+/** In stretch mode, a mon drops the session of an OSD whose bucket is not its own location. */
+function hasMonInZone({ stretch, mons }: SimState, { location }: SimOsd): boolean {
+  const zone = stretch && location.find(([type]) => type === stretch.domain);
+  return zone === undefined || mons.some((mon) => mon.location === zone.join("="));
+}
+
 function observeOsds(state: SimState, pods: readonly DaemonPod[], now: number): void {
   const running = new Map(pods.filter(({ ready }) => ready).map((pod) => [Number(pod.id), pod]));
   for (const osd of state.osds.values()) {
     const pod = running.get(osd.id);
     const mayJoin = pod !== undefined && suitsRelease(pod.version, state.requireOsdRelease) && !state.osdFlags.has("noup");
-    const up = mayJoin && state.entities.has(`osd.${osd.id}`);
+    const up = mayJoin && state.entities.has(`osd.${osd.id}`) && hasMonInZone(state, osd);
     // a new Pod: the OSD was down in between, even if unobserved
     if (osd.up && (!up || pod?.uid !== osd.pod)) goDown(state, osd, now);
     if (pod !== undefined && up) {

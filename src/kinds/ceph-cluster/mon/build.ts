@@ -15,6 +15,7 @@ import type { PlacedMon } from "../pass/placed-mon.ts";
 import { settingsOf } from "../pods/component-settings.ts";
 import { monType } from "../pods/daemon-types.ts";
 import { monPlacementIn } from "../pods/placement.ts";
+import { crushName } from "../storage/crush-name.ts";
 import bindScript from "./bind-msgr2.sh";
 import { clusterExistsKey, initialModulesKey, joiningKey } from "./build-endpoints.ts";
 import { dataVolume } from "./claim.ts";
@@ -107,8 +108,8 @@ export function monDeployment(
         ...daemonFlags({ ...context, isMsgr2Only }, mon.id),
         "--foreground",
         `--public-addr=${mon.address}`,
-        // in stretch mode, a mon cannot join without its location
-        ...(spec.mon.stretch && mon.zone ? [`--set-crush-location=${spec.mon.stretch.domain}=${mon.zone}`] : []),
+        // in stretch mode, a mon cannot join without its location, and serves only OSDs whose bucket has the same name
+        ...(spec.mon.stretch && mon.zone ? [`--set-crush-location=${spec.mon.stretch.domain}=${crushName(mon.zone)}`] : []),
         `--setuser-match-path=/var/lib/ceph/mon/ceph-${mon.id}/store.db`,
       ],
       env: [...monVariables(context, mon), ...(mon.isOnClaim === true ? [{ name: "MON_CLAIM", value: names.mon(mon.id) }] : [])],

@@ -8,6 +8,7 @@ import type { Act } from "../pass/act.ts";
 import { blocked, done, notYet, type Outcome, type StepResult, waiting } from "../pass/outcome.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { World } from "../pass/world.ts";
+import { crushName } from "../storage/crush-name.ts";
 import { explainStretch } from "./explain.ts";
 
 /** What the mons say of stretch mode. */
@@ -63,9 +64,8 @@ export async function ensureStretchMode(
   return waiting("EnablingStretchMode", explainStretch({ type: "enabled" }, mon.stretch), 1000);
 }
 
-/** CRUSH has hyphens where a label has dots. */
 function areDataZones(buckets: readonly string[], { dataZones }: Stretch): boolean {
-  return buckets.length === 2 && dataZones.every((zone) => buckets.includes(zone.replaceAll(".", "-")));
+  return buckets.length === 2 && dataZones.every((zone) => buckets.includes(crushName(zone)));
 }
 
 /** Whether Ceph is in stretch mode, although the spec describes no stretch cluster. New mons could then not join. */

@@ -15,9 +15,13 @@ const state = () => world.ceph.state();
 const zonesOfMons = () => (state()?.mons ?? []).map(({ location }) => location?.slice("zone=".length) ?? "").sort();
 const tiebreaker = () => state()?.mons.find(({ name }) => name === state()?.stretch?.tiebreaker);
 
-async function start(spec: CephClusterSpec, storage: Readonly<Record<string, readonly string[]>> = devices): Promise<void> {
+async function start(
+  spec: CephClusterSpec,
+  storage: Readonly<Record<string, readonly string[]>> = devices,
+  zones: readonly string[] = stretchZones,
+): Promise<void> {
   world = await createTestWorld({ devices: storage, nodes: 6, spec });
-  for (const [index, zone] of stretchZones.entries()) {
+  for (const [index, zone] of zones.entries()) {
     const taints = zone === "middle" && spec.placement ? [taint] : [];
     await world.kube.mergePatch(Node, { name: `node${index + 1}` }, { metadata: { labels: { [zoneLabel]: zone } }, spec: { taints } });
   }
@@ -88,6 +92,19 @@ test("a running cluster becomes a stretch cluster", async () => {
 
   expect(await world.condition("Ready")).toMatchObject({ status: "True" });
   expect([zonesOfMons(), tiebreaker()?.location]).toEqual([["east", "east", "middle", "west", "west"], "zone=middle"]);
+});
+
+test("zones with dots have the same names for mons as for OSDs, which therefore stay up", async () => {
+  const zones = stretchMons.stretchCluster.zones.map((zone) => ({ ...zone, name: `dc.${zone.name}` }));
+  await start(
+    { mon: { ...stretchMons, stretchCluster: { zones } } },
+    devices,
+    stretchZones.map((zone) => `dc.${zone}`),
+  );
+
+  expect([...(state()?.osds.values() ?? [])].map(({ up }) => up)).toEqual([true, true, true, true]);
+  expect([zonesOfMons(), tiebreaker()?.location]).toEqual([["dc-east", "dc-east", "dc-middle", "dc-west", "dc-west"], "zone=dc-middle"]);
+  expect(await world.condition("Ready")).toMatchObject({ status: "True" });
 });
 
 test.each([

@@ -2,9 +2,9 @@ import { type OsdMap, osdTree } from "../../../../ceph/commands/osd.ts";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
 import type { Act } from "../../pass/act.ts";
 import type { World } from "../../pass/world.ts";
+import { crushName } from "../../storage/crush-name.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { crushLocations, hasOwnRoot, inOwnRoot } from "./crush-location.ts";
-import { crushName } from "./crush-name.ts";
 import type { Bucket } from "./nested-names.ts";
 import { weightingFor } from "./weighting.ts";
 

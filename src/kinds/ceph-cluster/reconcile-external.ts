@@ -27,7 +27,7 @@ export async function reconcileExternal(deps: OperatorDependencies, observed: Ob
   const { run, seen, results } = stepsOf<World, EventReason>(begun, act, { patienceMs: deps.cephPatienceMs });
 
   const mons = await run("mons", (world) => followMons(world, act, imported));
-  await run("csi", (world) => ensureExternalCsi(world, act, { mons: mons.found, isAdmin: imported.identity.user === "client.admin" }));
+  await run("csi", (world) => ensureExternalCsi(world, act, mons.found));
   await run("monitoring", (world) => ensureExternalMetrics(world, act, status));
 
   return { seen: seen(), steps: results(), identity };

@@ -6,6 +6,8 @@ import { formatOldKernels, type NodeKernel } from "../pass/old-kernels.ts";
 export type CsiFact =
   /** A user created the Secret. */
   | { readonly type: "foreignSecret"; readonly key: ObjectKey }
+  /** The namespace of an external cluster has no Secret for the drivers. */
+  | { readonly type: "notImported"; readonly namespace: string }
   /** ceph-csi-operator is installed, and runs no driver in the operator's namespace. */
   | { readonly type: "noDriver"; readonly namespace: string }
   /** The drivers of an earlier Rook know the addresses `gone`; the mons have those in `present`. */
@@ -20,6 +22,8 @@ export function explainCsi(fact: CsiFact): string {
   switch (fact.type) {
     case "foreignSecret":
       return `a user created Secret ${fact.key.namespace ?? ""}/${fact.key.name}, and the operator does not change it; delete it, and the operator creates its own`;
+    case "notImported":
+      return `namespace ${fact.namespace} has no Secret rook-csi-… with a Ceph user for the CSI drivers; for volumes, import them with jackdaw export-external`;
     case "noDriver":
       return `ceph-csi-operator is installed, but namespace ${fact.namespace} contains no Driver (drivers.csi.ceph.io), so it provides no volumes; create one for RBD or CephFS, as docs/charts.md describes`;
     case "staleConfig":

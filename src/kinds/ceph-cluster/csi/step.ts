@@ -9,7 +9,7 @@ import { chosenSecret } from "../../../csi/chosen-secret.ts";
 import { ensureClientProfile } from "../../../csi/ensure-client-profile.ts";
 import { driverMountOptions } from "../../../csi/mount-options.ts";
 import { appOf } from "../../../daemons/labels.ts";
-import { isOwnedBy, Secret } from "../../../kube/index.ts";
+import { Secret } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import type { KeyStatus } from "../pass/key-status.ts";
 import { apps } from "../pass/names.ts";
@@ -21,6 +21,7 @@ import type { World } from "../pass/world.ts";
 import { connectionSpec, defaultProfile, hasSame, type ListedMon } from "./build.ts";
 import { driverRemarks } from "./driver-remarks.ts";
 import { ensureCsiUsers } from "./ensure-users.ts";
+import { explainCsi } from "./explain.ts";
 
 /** What the objects for the CSI drivers depend on. */
 interface CsiInputs {
@@ -53,14 +54,10 @@ export async function ensureCsi(world: World, act: Act, { mons, versions }: CsiI
 }
 
 /**
- * The same for an external cluster, whose CSI users come with the import, under any name. Only with the admin's key and without imported
- * users does the operator create them.
+ * The same for an external cluster, whose CSI users come with the import, under any name. The operator touches none, even with the
+ * admin's key: the provider's own volumes, or those of another consumer, may depend on a user of the same name.
  */
-export async function ensureExternalCsi(
-  world: World,
-  act: Act,
-  { mons, isAdmin }: { readonly mons: readonly ListedMon[] | undefined; readonly isAdmin: boolean },
-): Promise<StepResult<never>> {
+export async function ensureExternalCsi(world: World, act: Act, mons: readonly ListedMon[] | undefined): Promise<StepResult<never>> {
   if (mons === undefined || mons.length === 0) return { outcome: notYet };
   const { context, ceph } = world;
   const { namespace, clusterName: name, operatorNamespace } = context;
@@ -71,8 +68,8 @@ export async function ensureExternalCsi(
     await chosenSecret(act.kube, namespace, "cephfsProvisioner"),
   ];
   const secrets = await act.kube.list(Secret, { namespace });
-  const hasImported = secrets.some((each) => each.metadata.name?.startsWith("rook-csi-") && !isOwnedBy(each, context.owner.uid));
-  const notes = isAdmin && !hasImported ? (await ensureCsiUsers(world, act, undefined)).remarks : [];
+  const hasImported = secrets.some((each) => each.metadata.name?.startsWith("rook-csi-"));
+  const notes = hasImported ? [] : [explainCsi({ type: "notImported", namespace })];
   const usual = defaultProfile(context, await driverMountOptions(act, context.spec, operatorNamespace));
   const spec = { cephFs: { ...usual.cephFs, cephCsiSecrets: cephFs }, rbd: { cephCsiSecrets: rbd } };
   const owner = { kind: CephCluster, namespace, name };

@@ -96,8 +96,9 @@ async function readCredentials(
   namespace: string,
   imported: Secret,
 ): Promise<{ user: string; key: string } | ImportProblem> {
-  if (textIn(imported, "ceph-username") !== "") return credentialsIn(imported, "ceph-username", "ceph-secret");
-  if (textIn(imported, "admin-secret") !== absentAdminKey) return credentialsIn(imported, undefined, "admin-secret");
+  const [userEntry, keyEntry] = textIn(imported, "ceph-username") === "" ? [undefined, "admin-secret"] : ["ceph-username", "ceph-secret"];
+  // Rook copies admin-secret to ceph-secret, even if it is only the placeholder
+  if (textIn(imported, keyEntry) !== absentAdminKey) return credentialsIn(imported, userEntry, keyEntry);
   const secret = await kube.get(Secret, { namespace, name: credentialsSecret });
   return secret === undefined ? { type: "missing", object: `Secret ${credentialsSecret}` } : credentialsIn(secret, "userID", "userKey");
 }

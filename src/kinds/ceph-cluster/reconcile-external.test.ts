@@ -20,6 +20,7 @@ import {
   Secret,
   Service,
 } from "../../kube/index.ts";
+import { csiUsers } from "./csi/csi-users.ts";
 
 const namespace = "consumer";
 const key = { namespace, name: namespace };
@@ -88,10 +89,13 @@ describe("an external cluster", () => {
     expect(connection?.spec.monitors).toHaveLength(4);
   });
 
-  test("accepts a mon with a host's name and no port, a key with a line break, and the user of Rook's JSON output", async () => {
+  test.each([
+    ["as it is printed", { "ceph-username": null, "ceph-secret": null }],
+    ["after Rook has loaded it", { "ceph-username": "client.admin", "ceph-secret": "admin-secret" }],
+  ])("accepts a mon with a host's name and no port, a key with a line break, and Rook's JSON output %s", async (_when, entries) => {
     const address = /=([^:]+)/.exec(await listedMons())?.[1] ?? "";
     await listMons(`ceph-01.example.org=${address}`);
-    await setSecret({ "ceph-username": null, "ceph-secret": null });
+    await setSecret(entries);
     const data = { userID: btoa("healthchecker-east"), userKey: btoa(`${keyOf("client.healthchecker-east")}\n`) };
     await world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: { namespace, name: "rook-ceph-operator-creds" }, data });
     await pass();
@@ -180,6 +184,18 @@ describe("in an external cluster", () => {
 
     expect(await ready(CephBlockPool, "a")).toMatchObject({ status: "True" });
     expect(world.ceph.state()?.pools.map(({ pool_name }) => pool_name)).toContain("a");
+  });
+
+  test("the admin's key changes no CSI user of the provider, and the status asks for imported ones", async () => {
+    await world.settle();
+    await setSecret({ "ceph-username": "client.admin", "ceph-secret": keyOf("client.admin") });
+    for (const { secret } of csiUsers) await world.kube.delete(Secret, { namespace, name: secret });
+    await change({ security: { cephx: { csi: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } } });
+    world.ceph.clearCommands();
+    await pass();
+
+    expect([keyOf("client.csi-rbd-node") !== "", world.ceph.mutations()]).toEqual([true, []]);
+    expect(await ready()).toMatchObject({ status: "True", message: expect.stringContaining("import them with jackdaw export-external") });
   });
 
   test("a file system is refused before it gets a pool", async () => {

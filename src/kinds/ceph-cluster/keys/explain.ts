@@ -82,14 +82,27 @@ export function explainOldKeys({ old, clients, oldNodes, next, isRotated }: OldK
     ...remark(of("daemon"), "daemons", `if they stay, ${rotate}`),
     ...remark(of("childDaemon"), "daemons of other resources", "these restart next; remove users without a daemon with ceph auth rm"),
     ...remark(of("csi"), "the CSI drivers", csi),
-    ...remark(of("peer"), "mirroring peers", `set security.cephx.rbdMirrorPeer to {${request}}`),
+    ...remark(
+      of("peer"),
+      "mirroring peers",
+      `set security.cephx.rbdMirrorPeer to {${request}}, which locks them out until they have the new tokens`,
+    ),
     ...remark(
       of("client"),
       "CephClients",
       `set their security.cephx to {${request}}`,
       of("client").map((user) => clients.get(user) ?? user),
     ),
-    ...remark(of("other"), "other users", "run ceph auth rotate --key-type=aes256k for each"),
+    ...remark(
+      of("consumer"),
+      "external consumers",
+      "do not rotate them, which locks out their mounted volumes; move each consumer to new users, as docs/external-clusters.md describes",
+    ),
+    ...remark(
+      of("other"),
+      "other users",
+      "ceph auth rotate --key-type=aes256k replaces a key, but locks out every client that has the old one, such as an NFS export or a mirroring peer; see docs/keys.md",
+    ),
   ];
 }
 

@@ -1,8 +1,11 @@
 import { type CephxKeyType, cephxKeyType } from "../../../ceph/cephx-key.ts";
 import type { KeyringEntry } from "../../../ceph/keyring.ts";
 
-/** Who replaces a key: the CephCluster (`daemon`, `csi`, `peer`), the resource of another daemon such as an MDS, a CephClient, or a user. */
-export type KeyOwner = "daemon" | "childDaemon" | "bootstrap" | "csi" | "peer" | "client" | "other";
+/**
+ * Who replaces a key: the CephCluster (`daemon`, `csi`, `peer`), the resource of another daemon such as an MDS, a CephClient, or a user
+ * (`consumer` for the keys of an external cluster's import, `other` for the rest).
+ */
+export type KeyOwner = "daemon" | "childDaemon" | "bootstrap" | "csi" | "peer" | "client" | "consumer" | "other";
 
 /** The user of the RBD mirrors of other clusters. */
 export const peerUser = "client.rbd-mirror-peer";
@@ -12,6 +15,7 @@ const owners: readonly (readonly [KeyOwner, RegExp])[] = [
   ["childDaemon", /^(mds\.|client\.(rgw\.|nfs-ganesha\.|rbd-mirror\.|nvmeof\.|fs-mirror$))/],
   ["bootstrap", /^client\.bootstrap-(mds|mgr|osd|rbd|rbd-mirror|rgw)$/],
   ["csi", /^client\.csi-(rbd|cephfs)-(node|provisioner)(\.\d+)?$/],
+  ["consumer", /^client\.(healthchecker($|[-.])|csi-(rbd|cephfs)-(node|provisioner)-)/],
   ["peer", /^client\.rbd-mirror-peer$/],
 ];
 

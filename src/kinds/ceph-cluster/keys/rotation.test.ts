@@ -136,7 +136,8 @@ test("after an update, the status names each owner of old keys until none is lef
   const world = await start("18.2.7");
   await installCsi(world);
   await createClient(world);
-  for (const user of ["client.bootstrap-osd", "client.backup"]) await authGetOrCreate(world.ceph.admin(), user, { mon: "allow r" });
+  const foreign = ["client.backup", "client.csi-rbd-node-east", "client.healthchecker-east"];
+  for (const user of ["client.bootstrap-osd", ...foreign]) await authGetOrCreate(world.ceph.admin(), user, { mon: "allow r" });
   await change(world, image("20.2.4"));
   expect(await message(world)).toContain(
     "4 keys of daemons (client.admin, mgr.a, mon. and 1 more) have the insecure type aes: set security.cephx.daemon to {keyRotationPolicy: KeyGeneration, keyGeneration: 2}",
@@ -155,11 +156,12 @@ test("after an update, the status names each owner of old keys until none is lef
     /4 keys of the CSI drivers \(.*\) have the insecure type aes: aes256k requires Linux 7.0, but node1 runs 6.1.0-18-amd64/,
   );
   expect(said).toContain("1 key of CephClients (app) has the insecure type aes");
-  expect(said).toContain("1 key of other users (client.backup)");
+  expect(said).toMatch(/1 key of other users \(client.backup\) [^;]* locks out every client that has the old one/);
+  expect(said).toMatch(/2 keys of external consumers \(client.csi-rbd-node-east, client.healthchecker-east\) [^;]* do not rotate them/);
   expect(said).toContain("allowedCiphers omits aes, but the mons still accept it");
   expect([typeOf(world, "client.bootstrap-osd"), allowed(world)]).toEqual(["aes256k", "aes,aes256k"]);
 
-  await world.ceph.admin().command({ prefix: "auth rm", entity: "client.backup" });
+  for (const entity of foreign) await world.ceph.admin().command({ prefix: "auth rm", entity });
   await world.kube.mergePatch(CephClient, { namespace, name: "app" }, { spec: { security: { cephx: generation(2) } } });
   await change(world, { security: { cephx: { csi: { ...generation(1), keyType: "aes256k" } } } });
   expect(allowed(world)).toBe("aes,aes256k");

@@ -13,7 +13,7 @@ export function makeCephxKey(input: {
   readonly type: CephxKeyType;
   /** Returns `n` cryptographically strong random bytes. */
   readonly random: (n: number) => Uint8Array;
-  /** Creation time in seconds since 1970. Ceph only displays it. */
+  /** Creation time in seconds since 1970. Ceph only displays it; see `isNewerKey`. */
   readonly nowSeconds: number;
 }): string {
   const { code, length } = types[input.type];
@@ -32,4 +32,14 @@ export function cephxKeyType(key: string): CephxKeyType | undefined {
   const length = bytes.readUInt16LE(10);
   if (bytes.length !== headerLength + length) return undefined;
   return (["aes", "aes256k"] as const).find((type) => types[type].code === code && types[type].length === length);
+}
+
+/** Whether `key` was created after `other`, by the times in their headers. A text that is no key is older than every key. */
+export function isNewerKey(key: string, other: string): boolean {
+  return createdAt(key) > createdAt(other);
+}
+
+function createdAt(key: string): number {
+  const bytes = Buffer.from(key, "base64");
+  return cephxKeyType(key) === undefined ? -1 : bytes.readUInt32LE(2) + bytes.readUInt32LE(6) / 1e9;
 }

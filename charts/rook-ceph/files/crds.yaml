@@ -4966,7 +4966,7 @@ spec:
                             description: Start of the schedule, such as `11:55` or `2030-01-31T11:55:00`; in UTC unless it names a zone.
                     snapshotRetention:
                       type: array
-                      description: Retention of scheduled snapshots. A directory that is not named here keeps its own.
+                      description: Retention of scheduled snapshots. Directories and periods that are not named here keep theirs.
                       items:
                         type: object
                         properties:

@@ -68,7 +68,7 @@ const mirroring = z
           duration: text("Number of snapshots to keep per period, such as `24h4w` or `h 24`."),
         }),
       )
-      .describe("Retention of scheduled snapshots. A directory that is not named here keeps its own.")
+      .describe("Retention of scheduled snapshots. Directories and periods that are not named here keep theirs.")
       .optional()
       .meta({ onRemoval: "kept" }),
   })

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import { peerFsid, peerSecret } from "../../../test/kinds/ceph-rbd-mirror/peers.ts";
+import { peerFsid, peerKeyAt, peerSecret } from "../../../test/kinds/ceph-rbd-mirror/peers.ts";
 import { createScene } from "../../../test/support/kind-scene.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
@@ -51,11 +51,27 @@ describe("the mirroring of a pool", () => {
       snapshotScheduleStatus: { snapshotSchedules: [{ items: [{ interval: "1d" }] }] },
     });
 
-    await setSecret({ key: "rotated" });
+    await setSecret({ key: peerKeyAt(2000) });
     expect((await commandsOfPass()).changing).toEqual(["rbd mirror peer set"]);
-    expect((await info()).peers).toMatchObject([{ access: { key: "rotated" } }]);
+    expect((await info()).peers).toMatchObject([{ access: { key: peerKeyAt(2000) } }]);
     world.kube.clearWrites();
     expect([(await commandsOfPass()).changing, world.kube.writes()]).toEqual([[], []]);
+  });
+
+  test("replaces a peer's key only with a newer one", async () => {
+    const { setPool, setSecret, info } = await poolScene();
+    const access = { key: peerKeyAt(2000), mon_host: "192.0.2.1:6789" };
+    await setSecret(access);
+    await setPool(withPeer);
+
+    for (const key of [peerKeyAt(1000), "damaged"]) {
+      await setSecret({ key, mon_host: "192.0.2.9:6789" });
+      expect(await setPool(withPeer)).toMatchObject({ reason: "PeerSecretUnusable", message: expect.stringContaining("not a newer one") });
+      expect((await info()).peers).toMatchObject([{ access }]);
+    }
+    await setSecret({ key: peerKeyAt(3000) });
+    expect(await setPool(withPeer)).toMatchObject({ status: "True" });
+    expect((await info()).peers).toMatchObject([{ access: { key: peerKeyAt(3000) } }]);
   });
 
   test("says what is wrong with a peer's Secret", async () => {

@@ -1,9 +1,10 @@
 import { describe, expect, test } from "@jest/globals";
-import { peerSecret } from "../../../test/kinds/ceph-rbd-mirror/peers.ts";
+import { peerKeyAt, peerSecret } from "../../../test/kinds/ceph-rbd-mirror/peers.ts";
 import { createScene } from "../../../test/support/kind-scene.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { mirroringProblems, wantedSnapshots } from "../../api/ceph-filesystem/snapshot-schedules.ts";
 import { authGetOrCreate } from "../../ceph/commands/auth.ts";
+import { changeSnapSchedules } from "../../ceph/commands/fs-mirror.ts";
 import { Secret } from "../../kube/index.ts";
 import { planSnapshots } from "./plan-snapshots.ts";
 
@@ -58,25 +59,46 @@ describe("the mirroring of a file system", () => {
 
   test("costs no command while it is off, follows its peer's token, and leaves no key when the file system is deleted", async () => {
     const { world, put, remove, commandsOfPass } = await createScene();
+    const rotated = peerKeyAt(2000);
     const keys = () =>
       [...(world.ceph.state()?.configKeys ?? []), ...(world.ceph.state()?.entities.keys() ?? [])]
         .flat()
-        .filter((text) => /mirror|rotated/.test(text));
+        .filter((text) => text.includes("mirror") || text.includes(rotated));
     await put(CephFilesystem, "myfs", plain);
     expect((await commandsOfPass()).all.filter((prefix) => /mirror|snap-schedule/.test(prefix))).toEqual([]);
 
     await world.kube.create(Secret, peerSecret());
     expect(await put(CephFilesystem, "myfs", { ...plain, mirroring })).toMatchObject({ status: "True" });
-    await world.kube.apply(Secret, peerSecret({ key: "rotated" }), { fieldManager: "user" });
+    await world.kube.apply(Secret, peerSecret({ key: rotated }), { fieldManager: "user" });
     expect((await commandsOfPass()).changing).toEqual(["config-key set"]);
+    await world.kube.apply(Secret, peerSecret({ key: peerKeyAt(1000) }), { fieldManager: "user" });
+    expect(await put(CephFilesystem, "myfs", { ...plain, mirroring })).toMatchObject({ reason: "PeerSecretUnusable" });
     expect(keys()).toEqual([
       expect.stringContaining("cephfs/mirror/peer/myfs/"),
-      expect.stringContaining("rotated"),
+      expect.stringContaining(rotated),
       "client.fs-mirror-peer-myfs",
     ]);
 
     await remove(CephFilesystem, "myfs");
     expect(keys()).toEqual([]);
+  });
+
+  test("keeps a period of retention that the spec does not name, and says how to remove it", async () => {
+    const { world, put } = await createScene();
+    const retention = () => world.ceph.state()?.fsMap.filesystems.get("myfs")?.scheduled?.["/"]?.retention;
+    const retain = (duration: string) =>
+      put(CephFilesystem, "myfs", { ...plain, mirroring: { ...mirroring, peers: {}, snapshotRetention: [{ duration }] } });
+    const message = expect.stringContaining("ceph fs snap-schedule retention remove / 8w --fs myfs");
+    await retain("24h8w");
+
+    expect(await retain("24h7d")).toMatchObject({ status: "True", message });
+    expect(retention()).toEqual({ h: 24, d: 7, w: 8 });
+    expect(await retain("12h7d")).toMatchObject({ reason: "MirroringRefused", message });
+    expect(retention()).toEqual({ h: 24, d: 7, w: 8 });
+
+    await changeSnapSchedules(world.ceph.admin(), "myfs", "/", { type: "release", counts: "8w" });
+    expect(await retain("12h7d")).toMatchObject({ status: "True", message: expect.not.stringContaining("retention") });
+    expect(retention()).toEqual({ h: 12, d: 7 });
   });
 
   test("keeps Rook's user in its token, and says when the mgr lacks a module", async () => {

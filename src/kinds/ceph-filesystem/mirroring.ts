@@ -21,15 +21,24 @@ import type { KeyringEntry } from "../../ceph/keyring.ts";
 import { applier } from "../../daemons/names.ts";
 import { hasPredecessor, Secret } from "../../kube/index.ts";
 import { tokenSecret } from "../../pools/mirroring/build.ts";
+import { explainMirroring } from "../../pools/mirroring/explain.ts";
 import { mirroringRefused, mirroringWaits, withRefusals } from "../../pools/mirroring/place.ts";
-import { deleteTokenSecret, ownAddress, ownTokenSecret, readPeerSecret, tryImport, unusableSecret } from "../../pools/mirroring/tokens.ts";
+import {
+  deleteTokenSecret,
+  outdatedToken,
+  ownAddress,
+  ownTokenSecret,
+  readPeerSecret,
+  tryImport,
+  unusableSecret,
+} from "../../pools/mirroring/tokens.ts";
 import { ensureMgrModule } from "../../reconcile/ensure-mgr-module.ts";
 import { blocked, done, doneFor, notYet, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import { sayProblems } from "../../reconcile/say-problems.ts";
 import type { StepResult } from "../../reconcile/steps.ts";
 import type { World } from "./observe.ts";
-import { planSnapshots } from "./plan-snapshots.ts";
+import { otherRetention, planSnapshots } from "./plan-snapshots.ts";
 
 /** The user with which a peer writes to the file system. Ceph cannot remove a peer whose user has a further dot. */
 const peerUserOf = (object: CephFilesystem) => `client.fs-mirror-peer-${nameOf(object).replaceAll(".", "_")}`;
@@ -59,7 +68,7 @@ export function ensureMirroring(world: World, act: Act, filesystem: Filesystem):
     const isAsked = isOn && parts.every(({ state }) => state !== "waiting");
     const outcome = everyMs === undefined ? done : doneFor<string>(everyMs);
     const found = isAsked ? { mirroringStatus: await daemonsStatus(world, act), ...snapshots.found } : undefined;
-    return { outcome, parts: [...parts, outcome], found };
+    return { outcome, parts: [...parts, outcome], found, remarks: snapshots.remarks ?? [] };
   });
 }
 
@@ -105,21 +114,26 @@ async function ensurePeer(world: World, act: Act, secretName: string): Promise<S
   if (!("token" in secret)) return secret;
   const { fsid, filesystem, user, site_name, mon_host, key } = secret.fields;
   if (fsid === world.ceph.status.fsid && filesystem === name) return unusableSecret(secretName, { type: "ownToken" });
+  let outdated: StepOutcome<string> | undefined;
   const add = async () => {
     // this also waits for an earlier import, so that imports do not pile up in the mgr
     const peers = Object.entries(await fsPeers(ceph, name));
     const [uuid, peer] = peers.find(([, each]) => each.site_name === site_name && each.fs_name === filesystem) ?? [];
     if (uuid === undefined) return importFsPeer(ceph, name, secret.token);
     const access = await fsPeerAccess(ceph, name, uuid);
-    if (peer?.client_name === user && (access?.key !== key || access.mon_host !== mon_host))
+    if (peer?.client_name !== user) return;
+    outdated = outdatedToken(secret, access?.key);
+    if (outdated === undefined && (access?.key !== key || access.mon_host !== mon_host))
       await setFsPeerAccess(ceph, name, uuid, { ...access, mon_host, key });
   };
-  return (await tryImport(secret, add)) ?? done;
+  return (await tryImport(secret, add)) ?? outdated ?? done;
 }
 
-/** Makes the schedules and the retention of each directory in the spec equal to it. Other directories keep theirs. */
+/** Gives each directory in the spec its schedules, and its periods of retention. Other directories and other periods stay. */
 async function ensureSnapshots({ object, name }: World, { ceph }: Act): Promise<StepResult<MirrorStatus>> {
   const snapshotSchedules: object[] = [];
+  const remarks: string[] = [];
+  let outcome: StepOutcome<string> = done;
   for (const wanted of wantedSnapshots(object)) {
     const found = await snapSchedules(ceph, name, wanted.path);
     const changes = planSnapshots(wanted, found);
@@ -129,11 +143,15 @@ async function ensureSnapshots({ object, name }: World, { ceph }: Act): Promise<
       if (!isCephError(error, "ENOENT")) throw error;
       return { outcome: mirroringRefused({ type: "refused", words: `${wanted.path}: ${error.message}` }) };
     }
+    const other = otherRetention(wanted, found);
+    const fact = other && ({ type: "otherRetention", filesystem: name, path: wanted.path, ...other } as const);
+    if (fact?.holdsChange === true) outcome = mirroringRefused(fact);
+    else if (fact !== undefined) remarks.push(explainMirroring(fact));
     // without the counters and times of snapshots, which change while all is well
     for (const { path, schedule, active } of changes.length === 0 ? found : await snapSchedules(ceph, name, wanted.path))
       snapshotSchedules.push({ fs: name, path, schedule, retention: { active } });
   }
-  return { outcome: done, found: { snapshotScheduleStatus: { snapshotSchedules } } };
+  return { outcome, remarks, found: { snapshotScheduleStatus: { snapshotSchedules } } };
 }
 
 async function daemonsStatus({ name }: World, { ceph }: Act): Promise<object> {

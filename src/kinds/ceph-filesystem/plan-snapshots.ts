@@ -8,11 +8,31 @@ const hoursOf = (interval: string) => Number.parseInt(interval, 10) * (hoursIn[i
 
 const format = (counts: readonly (readonly [string, number])[]) => counts.map(([period, count]) => `${count}${period}`).join("");
 
+/** Periods of retention that Ceph has for a directory, and that the spec's retention for it does not name. */
+export interface OtherRetention {
+  /** Such as `8w`. */
+  readonly counts: string;
+  /** The spec changes the count of another period, which has to wait. */
+  readonly holdsChange: boolean;
+}
+
+/**
+ * Undefined without such periods. They are never released, because Ceph would prune their snapshots; not even for a moment, since after an
+ * interruption nothing would tell what to restore.
+ */
+export function otherRetention({ retention }: WantedSnapshots, found: readonly SnapSchedule[]): OtherRetention | undefined {
+  const current = Object.entries(found[0]?.retention ?? {});
+  const others = current.filter(([period]) => retention !== undefined && retention[period] === undefined);
+  const holdsChange = current.some(([period, count]) => (retention?.[period] ?? count) !== count);
+  return others.length === 0 ? undefined : { counts: format(others), holdsChange };
+}
+
 /**
  * The changes that give a directory the wanted schedules and retention. New schedules come first: with its last schedule a directory loses
  * its retention. A schedule without a start matches any start.
  */
-export function planSnapshots({ schedules, retention }: WantedSnapshots, found: readonly SnapSchedule[]): SnapScheduleChange[] {
+export function planSnapshots(directory: WantedSnapshots, found: readonly SnapSchedule[]): SnapScheduleChange[] {
+  const { schedules, retention } = directory;
   const distinct = new Map(schedules?.map((each) => [`${hoursOf(each.interval)} ${each.start ?? ""}`, each]));
   const matches = [...distinct.values()].map((wanted) => ({
     wanted,
@@ -26,10 +46,10 @@ export function planSnapshots({ schedules, retention }: WantedSnapshots, found: 
   // without a schedule there is nothing to retain
   if (retention === undefined || found.length + distinct.size === 0) return changes;
   const current = found[0]?.retention ?? {};
-  const released = Object.entries(current).filter(([period, count]) => retention[period] !== count);
-  const retained = Object.entries(retention).filter(([period, count]) => current[period] !== count);
+  const differs = Object.entries(current).some(([period, count]) => retention[period] !== count);
+  const retained = Object.entries(retention).filter(([period]) => current[period] === undefined);
   // a moment with fewer periods than both the old and the new retention have could prune snapshots that both keep; with none, Ceph keeps all it can
-  if (released.length > 0)
+  if (differs && otherRetention(directory, found) === undefined)
     return [
       ...changes,
       { type: "release", counts: format(Object.entries(current)) },

@@ -2,7 +2,7 @@ import type { MirrorSchedule } from "../../ceph/commands/rbd-mirror.ts";
 
 /** What is wrong with a peer's Secret. */
 export type SecretFlaw =
-  | { readonly type: "missing" | "noToken" | "ownToken" | "noPool" }
+  | { readonly type: "missing" | "noToken" | "ownToken" | "noPool" | "oldKey" }
   /** `fields` are missing in the token. */
   | { readonly type: "otherToken"; readonly fields: readonly string[] }
   | { readonly type: "direction"; readonly value: string };
@@ -19,6 +19,14 @@ export type MirroringFact =
   | { readonly type: "namespaces"; readonly pool: string; readonly names: readonly string[] }
   | { readonly type: "poolNotMirrored" | "poolMirrorsItself" | "notForImages"; readonly pool: string }
   | { readonly type: "needsCeph20"; readonly field: string }
+  /** A directory has the periods `counts` beyond its spec; with `holdsChange`, a new count of another period waits for that. */
+  | {
+      readonly type: "otherRetention";
+      readonly filesystem: string;
+      readonly path: string;
+      readonly counts: string;
+      readonly holdsChange: boolean;
+    }
   | { readonly type: "otherSchedules"; readonly schedules: readonly MirrorSchedule[] };
 
 /** The sentence for a fact. */
@@ -54,6 +62,8 @@ export function explainMirroring(fact: MirroringFact): string {
       return `mirroring has no effect, because pool ${fact.pool} cannot list RBD images; for an erasure coded data pool, mirror the replicated pool of its images`;
     case "needsCeph20":
       return `${fact.field} needs Ceph 20 or later`;
+    case "otherRetention":
+      return `Directory ${fact.path} has the retention ${fact.counts}, which is not in the spec${fact.holdsChange ? ", so the operator changes none of its counts" : ""}; add it to mirroring.snapshotRetention, or let Ceph prune these snapshots with: ceph fs snap-schedule retention remove ${fact.path} ${fact.counts} --fs ${fact.filesystem}`;
     case "otherSchedules":
       return `Ceph has snapshot schedules that are not in the spec: ${fact.schedules.map(({ interval }) => interval).join(", ")} (mirroring.snapshotSchedules: [] clears them)`;
   }
@@ -77,6 +87,8 @@ function explainFlaw(flaw: SecretFlaw): string {
       return `has a token without ${flaw.fields.join(", ")}; pools and file systems have different tokens`;
     case "ownToken":
       return "has the token of this cluster; it needs that of the other cluster";
+    case "oldKey":
+      return "has another key than Ceph has for this peer, and not a newer one, so the operator leaves the peer as it is; copy the current token of the other cluster";
     case "noPool":
       return "has no key pool; add it, or name the Secret in the CephBlockPool instead";
     case "direction":

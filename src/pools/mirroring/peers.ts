@@ -2,7 +2,7 @@ import { importMirrorPeer, type MirrorPeer, setPeerAccess } from "../../ceph/com
 import { done, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import type { MirroringReason } from "./reasons.ts";
-import { type PeerSecret, type TokenField, tryImport, unusableSecret } from "./tokens.ts";
+import { outdatedToken, type PeerSecret, type TokenField, tryImport, unusableSecret } from "./tokens.ts";
 
 /** The addresses in a mon_host, whatever its form. */
 const addressesIn = (monHost = "") => monHost.match(/\d+(?:\.\d+){3}|\[[\da-f:]+\]/gi) ?? ([] as string[]);
@@ -36,6 +36,8 @@ export async function ensurePeer(
   if (direction !== "rx-tx" && direction !== "rx-only") return unusableSecret(secret.name, { type: "direction", value: direction });
   const peer = peerOfToken(peers, secret.fields);
   if (peer === undefined) return (await tryImport(secret, () => importMirrorPeer(ceph, pool, secret.token, direction))) ?? done;
+  const outdated = outdatedToken(secret, peer.access.key);
+  if (outdated !== undefined) return outdated;
   if (peer.access.key !== key || peer.access.mon_host !== mon_host) await setPeerAccess(ceph, pool, peer.uuid, { mon_host, key });
   return done;
 }

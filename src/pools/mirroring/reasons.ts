@@ -11,7 +11,7 @@ export const mirroringReasons = {
     helps: "follow the message",
   },
   PeerSecretUnusable: {
-    meaning: "a Secret of `peers.secretNames` is missing, or has no token of another cluster",
+    meaning: "a Secret of `peers.secretNames` is missing, has no token of another cluster, or an outdated one",
     helps: "copy the token Secret of the other cluster ([mirroring](../mirroring.md))",
   },
   PeerRefused: {

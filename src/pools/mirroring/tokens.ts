@@ -1,4 +1,5 @@
 import { CephError, isCephError } from "../../ceph/ceph-error.ts";
+import { isNewerKey } from "../../ceph/cephx-key.ts";
 import { isOwnedBy, Secret } from "../../kube/index.ts";
 import { cephIdentity } from "../../reconcile/ceph-identity.ts";
 import { blocked, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
@@ -53,6 +54,17 @@ function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
   } catch {
     return undefined;
   }
+}
+
+/**
+ * The outcome for a token that must not replace what Ceph has for its peer, whose key is `present`. After a rotation, Ceph may have got the
+ * new key in another way, and nothing here logs in to the peer to try a key.
+ */
+export function outdatedToken(
+  { name, fields: { key } }: PeerSecret<never>,
+  present: string | undefined,
+): StepOutcome<MirroringReason> | undefined {
+  return present === undefined || present === key || isNewerKey(key, present) ? undefined : unusableSecret(name, { type: "oldKey" });
 }
 
 /** Runs the command that adds the peer of a Secret; returns the outcome if the peer is silent or refuses. */

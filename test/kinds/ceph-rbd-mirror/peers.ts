@@ -1,9 +1,14 @@
+import { makeCephxKey } from "../../../src/ceph/cephx-key.ts";
 import type { Secret } from "../../../src/kube/index.ts";
 
 const encode = (text: string) => Buffer.from(text).toString("base64");
 
 /** The fsid of the other cluster. */
 export const peerFsid = "11111111-2222-3333-4444-555555555555";
+
+/** A key that the other cluster has created at this time. */
+export const peerKeyAt = (nowSeconds: number): string =>
+  makeCephxKey({ type: "aes", random: (length) => new Uint8Array(length), nowSeconds });
 
 /** The Secret `peer`, whose token suits a pool and a file system. `fields` replace those of the token, and `data` are further keys. */
 export function peerSecret(fields: object = {}, data: Readonly<Record<string, string>> = {}): Secret {

@@ -1,3 +1,4 @@
+import type { CephStatus } from "../../../../ceph/commands/cluster.ts";
 import type { RemovalGoal } from "./request.ts";
 
 /** The facts about an OSD whose removal is requested or has begun. */
@@ -41,4 +42,28 @@ export function decideRemoval({ requested, job, inCeph, isScaledDown, hasPod, is
   if (isNodeGone || job.state === "complete") return "finish";
   if (hasPod) return "awaitStop";
   return job.state === "suspended" ? "wipe" : "awaitWipe";
+}
+
+/** Why an OSD may hold the only copy of some data. */
+export type LossRisk = "noMgr" | "inactive" | "unfound" | "degraded" | "oneCopy";
+
+/** What Ceph reports about the data. */
+export interface CopyFacts {
+  readonly hasMgr: boolean;
+  readonly pgs: CephStatus["pgmap"]["pgs_by_state"];
+  readonly healthChecks: readonly string[];
+  readonly poolSizes: readonly number[];
+  /** Whether the OSD in question is up. */
+  readonly isUp: boolean;
+}
+
+/** Undefined if the other OSDs have all data, although maybe with too few copies. */
+export function lossRiskOf({ hasMgr, pgs, healthChecks, poolSizes, isUp }: CopyFacts): LossRisk | undefined {
+  const states = pgs.map(({ state_name }) => state_name.split("+"));
+  if (!hasMgr) return "noMgr";
+  if (poolSizes.includes(1)) return "oneCopy";
+  if (states.some((words) => !words.includes("active") || words.includes("stale"))) return "inactive";
+  if (healthChecks.includes("OBJECT_UNFOUND")) return "unfound";
+  // such a PG may be active only because of this OSD
+  return isUp && states.some((words) => words.includes("degraded")) ? "degraded" : undefined;
 }

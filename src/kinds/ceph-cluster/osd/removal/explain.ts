@@ -4,6 +4,7 @@ import { apps, names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { explainOsdExit } from "../explain-exit.ts";
+import type { LossRisk } from "./decide.ts";
 import { annotationOf, confirmationsOf, type RemovalGoal, type UnconfirmedRequest } from "./request.ts";
 import type { Removal, Removals } from "./step.ts";
 
@@ -19,16 +20,28 @@ export function sayRemovals(world: World, { underWay, queued }: Removals): strin
     ...first.map((each) => `${verbs[each.goal]} osd.${each.osd.id}: ${sayStage(world, each)}`),
     ...(others.length === 0 ? [] : [`and ${others.length} more OSDs`]),
     ...(queued.length === 0 ? [] : [`${queued.length} more to migrate`]),
-    ...underWay.flatMap(({ osd, stage }) => (stage.type === "draining" && !isMoving(world) ? [sayStalled(osd)] : [])).slice(0, 1),
+    ...underWay
+      .flatMap(({ osd, stage }) => (stage.type === "draining" && !isMoving(world) ? [sayStalled(osd, stage.risk)] : []))
+      .slice(0, 1),
   ].join("; ");
 }
 
 const isMoving = ({ ceph }: World) =>
   ceph?.status.pgmap.pgs_by_state?.some(({ state_name }) => /backfilling|recovering|peering|activating/.test(state_name));
 
-function sayStalled({ id }: PlacedOsd): string {
+const risks: Readonly<Record<LossRisk, string>> = {
+  noMgr: "no mgr reports the state of the PGs",
+  oneCopy: "a pool has size 1",
+  inactive: "not all PGs are active",
+  unfound: "objects are unfound",
+  degraded: "PGs are degraded",
+};
+
+function sayStalled({ id }: PlacedOsd, risk: LossRisk | undefined): string {
+  const stalled = "no data is moving now; if the other OSDs cannot take all copies, add a disk first";
+  if (risk !== undefined) return `${stalled}; keep the disk of osd.${id}: it may hold the only copy of some data, because ${risks[risk]}`;
   const force = `scale Deployment ${names.osd(id)} to 0 and run ceph osd destroy ${id} --force`;
-  return `no data is moving now; if the other OSDs cannot take all copies, add a disk first, or accept fewer copies for a while: ${force}`;
+  return `${stalled}, or accept fewer copies for a while: ${force}`;
 }
 
 function sayStage({ now }: World, { osd, stage }: Removal): string {
@@ -41,7 +54,7 @@ function sayStage({ now }: World, { osd, stage }: Removal): string {
       if (stage.left !== undefined) return `${stage.left.pgs} PGs with ${(stage.left.kib / 2 ** 20).toFixed(1)} GiB are left to move`;
       return stage.isUp ? "waiting for a mgr" : "it is down, and Ceph has not restored all copies of its data yet";
     case "stopping":
-      return "stopping it";
+      return stage.trouble ? `it ${sayTrouble(stage.trouble, now)}` : "stopping it";
     case "wiping":
       return stage.trouble ? `Job ${apps.osdWipe}-${osd.id} ${sayTrouble(explainOsdExit(stage.trouble), now)}` : "wiping its devices";
     case "deletingClaims":

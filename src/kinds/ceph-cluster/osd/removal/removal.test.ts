@@ -10,7 +10,8 @@ import {
   withSet,
 } from "../../../../../test/support/osd-world.ts";
 import type { TestWorld } from "../../../../../test/support/test-world.ts";
-import { Deployment, Job, Node, PersistentVolumeClaim, Secret } from "../../../../kube/kinds.ts";
+import { Deployment, Job, Node, PersistentVolumeClaim, Pod, Secret } from "../../../../kube/kinds.ts";
+import { powerAnnotation } from "../../../../simkube/controllers/nodes.ts";
 
 const all = { useAllNodes: true, useAllDevices: true };
 /** Pools have three copies, so the data of one node can move. */
@@ -98,8 +99,51 @@ describe("the replacement of an OSD", () => {
 
     expect(inCeph(world, 1)).toMatchObject({ up: true, in: false });
     expect(await readiness(world)).toMatch(
-      /^RemovingOSDs: Replacing osd.1: 1 PGs with 0.0 GiB are left to move; no data is moving now.*add a disk/,
+      /^RemovingOSDs: Replacing osd.1: 1 PGs with 0.0 GiB are left to move; no data is moving now.*add a disk.*ceph osd destroy 1 --force/,
     );
+  });
+
+  test("advises no force while the OSD may hold the only copy", async () => {
+    const world = await osdWorld(three, all);
+    await world.ceph.admin().command({ prefix: "osd pool set", pool: ".mgr", var: "min_size", val: "3" });
+    await request(world, "replace", 1);
+    await world.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-osd-1" }, { spec: { replicas: 0 } });
+    await rest(world);
+
+    expect(await readiness(world)).toContain("osd.1: it may hold the only copy of some data, because not all PGs are active");
+    expect(await readiness(world)).not.toContain("--force");
+  });
+
+  test("does not wait for a Pod that was evicted", async () => {
+    const world = await osdWorld(four, all);
+    const [pod] = await world.kube.list(Pod, { namespace, labels: { "ceph-osd-id": "1" } });
+    const metadata = { namespace, name: "evicted", labels: { app: "rook-ceph-osd", rook_cluster: namespace, "ceph-osd-id": "1" } };
+    await world.kube.create(Pod, {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata,
+      spec: { containers: [{ name: "osd", image: "ceph" }], nodeName: pod?.spec?.nodeName ?? "" },
+    });
+    await world.kube.mergePatch(Pod, metadata, { status: { phase: "Failed", reason: "Evicted" } }, { subresource: "status" });
+    await request(world, "replace", 1);
+
+    expect(await world.names(Pod)).toContain("evicted");
+    expect(inCeph(world, 1)).toMatchObject({ isDestroyed: true });
+  });
+
+  test("names a dead node that keeps the Pod, and goes on when its Node is deleted", async () => {
+    const world = await osdWorld(four, all);
+    const [id = -1] = await idsOn(world, "node4");
+    await world.kube.mergePatch(Node, { name: "node4" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.clock.advance(120_000);
+    await request(world, "remove", id);
+    expect(await readiness(world)).toMatch(/cannot terminate on node4, which is not ready.*delete its Node object/);
+    expect((await world.reconcile({ namespace, name: "rook-ceph" })).requeueAfterMs).toBeGreaterThan(1000);
+
+    await world.kube.delete(Node, { name: "node4" });
+    await world.clock.advance(120_000);
+    await rest(world);
+    expect(inCeph(world, id)).toBeUndefined();
   });
 
   test("can be cancelled until the OSD is destroyed", async () => {

@@ -1,15 +1,17 @@
 import { destroyOsd, markOsdsIn, markOsdsOut, type OsdMap, osdUse, purgeOsd } from "../../../../ceph/commands/osd.ts";
 import { jobTrouble } from "../../../../daemons/diagnosis/job-trouble.ts";
+import { podTroubleOf } from "../../../../daemons/diagnosis/pod-trouble.ts";
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Trouble } from "../../../../daemons/diagnosis/trouble.ts";
 import { appOf, nodeLabel } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
+import { hasEnded } from "../../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
 import { createOnce, Deployment, Job, jobEnd, type Pod, rejectionOf } from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps, names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
-import { prepareFields } from "../../pods/daemon-types.ts";
+import { osdType, prepareFields } from "../../pods/daemon-types.ts";
 import { hasClaims, removeClaims } from "../../storage/osd-claims.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import type { StorageNode } from "../../storage/storage-nodes.ts";
@@ -17,16 +19,22 @@ import { isPrepareJob, removeJob } from "../devices/prepare.ts";
 import { isNodeGone } from "../is-node-gone.ts";
 import { isSafeToDestroy, removeEmptyHost } from "../remove-dead.ts";
 import { uncleanPgs } from "../rollout/roll-out.ts";
-import { decideRemoval, type RemovalAction } from "./decide.ts";
+import { decideRemoval, type LossRisk, lossRiskOf, type RemovalAction } from "./decide.ts";
 import { sayEnded } from "./explain.ts";
 import { isToMigrate, type RemovalGoal, requestOn, type UnconfirmedRequest } from "./request.ts";
 import { type BegunRemoval, begunRemovals, wipeJob } from "./wipe-job.ts";
 
 /** How far the removal of one OSD is. */
 export type RemovalStage =
-  | { readonly type: "beginning" | "cancelling" | "stopping" | "deletingClaims" | "ending" }
+  | { readonly type: "beginning" | "cancelling" | "deletingClaims" | "ending" }
   /** `left`: undefined while the OSD is down, or without a mgr. */
-  | { readonly type: "draining"; readonly isUp: boolean; readonly left: { readonly pgs: number; readonly kib: number } | undefined }
+  | {
+      readonly type: "draining";
+      readonly isUp: boolean;
+      readonly left: { readonly pgs: number; readonly kib: number } | undefined;
+      readonly risk: LossRisk | undefined;
+    }
+  | { readonly type: "stopping"; readonly trouble?: Trouble | undefined }
   | { readonly type: "wiping"; readonly trouble: Trouble | undefined };
 
 /** An OSD that is being removed. No other step changes it. */
@@ -100,8 +108,9 @@ async function forget(world: World, act: Act, { job, id, uuid }: BegunRemoval, d
   await removeJob(world, act, job);
 }
 
+/** An evicted Pod stays until someone deletes it, but holds no device. */
 const podsOf = ({ pods }: World, id: number): Pod[] =>
-  pods.filter((pod) => appOf(pod) === apps.osd && pod.metadata.labels?.["ceph-osd-id"] === String(id));
+  pods.filter((pod) => appOf(pod) === apps.osd && !hasEnded(pod) && pod.metadata.labels?.["ceph-osd-id"] === String(id));
 
 async function advance(world: World, act: Act, subject: Subject): Promise<RemovalStage> {
   const { osd, deployment, requested, begun, dump } = subject;
@@ -118,7 +127,7 @@ async function advance(world: World, act: Act, subject: Subject): Promise<Remova
   });
   if (action === "begin" || begun === undefined) return begin(world, act, subject);
   if ((action === "stopIfSafe" || action === "destroyIfSafe") && !(await mayDestroy(world, act, osd.id)))
-    return draining(world, act, osd.id, known?.up === 1);
+    return draining(world, act, subject, known?.up === 1);
   return perform(world, act, action, { ...subject, begun });
 }
 
@@ -143,9 +152,23 @@ const hasMgr = ({ ceph }: World) => ceph?.status.mgrmap.available === true;
 
 const mayDestroy = async (world: World, act: Act, id: number) => hasMgr(world) && (await isSafeToDestroy(act, id));
 
-async function draining(world: World, act: Act, id: number, isUp: boolean): Promise<RemovalStage> {
+async function draining(world: World, act: Act, { osd: { id }, dump }: Subject, isUp: boolean): Promise<RemovalStage> {
   const use = isUp && hasMgr(world) ? (await osdUse(act.ceph)).find((each) => each.id === id) : undefined;
-  return { type: "draining", isUp, left: use && { pgs: use.pgs, kib: use.kb_used_data } };
+  const { pgmap, health } = world.ceph?.status ?? {};
+  const risk = lossRiskOf({
+    hasMgr: hasMgr(world),
+    pgs: pgmap?.pgs_by_state ?? [],
+    healthChecks: Object.keys(health?.checks ?? {}),
+    poolSizes: dump.pools.map(({ size }) => size),
+    isUp,
+  });
+  return { type: "draining", isUp, left: use && { pgs: use.pgs, kib: use.kb_used_data }, risk };
+}
+
+/** Why a Pod of an OSD does not terminate; undefined while it has time left. */
+function stopTrouble(world: World, id: number): Trouble | undefined {
+  const ending = podsOf(world, id).filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
+  return ending.flatMap((pod) => podTroubleOf(pod, { now: world.now, nodes: world.nodes, fields: osdType.fields }) ?? [])[0];
 }
 
 type Begun = Subject & { readonly begun: BegunRemoval };
@@ -180,7 +203,7 @@ async function perform(world: World, act: Act, action: Exclude<RemovalAction, "b
       return { type: "stopping" };
     }
     case "awaitStop":
-      return { type: "stopping" };
+      return { type: "stopping", trouble: stopTrouble(world, osd.id) };
     case "destroyIfSafe":
       if (!(await isAsSeen(act, subject))) return { type: "stopping" };
       await destroyOsd(act.ceph, osd.id);

@@ -29,6 +29,8 @@ export function createPodDesk(options: {
 
   const mark = (pod: Pod): void =>
     agenda.markObject(Pod, pod, (now) => {
+      // a kubelet never starts an evicted Pod again
+      if (isStaying(now) && now.status?.reason === "Evicted") return;
       if (now.spec?.nodeName) kubelet.see(now);
       else if (isStaying(now)) placePod(store, clock, now, podsOn);
     });

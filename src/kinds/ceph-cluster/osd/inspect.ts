@@ -23,6 +23,8 @@ export interface Inspection {
   readonly dump: OsdMap;
   /** Whether no OSD is being created, and no id waits for one. */
   readonly isWhole: boolean;
+  /** The ids of destroyed OSDs that wait for a disk of their node. */
+  readonly waiting: readonly Pick<PlacedOsd, "id" | "hostname">[];
 }
 
 interface InspectionInput extends Omit<PrepareSettings, "kept" | "reuse"> {
@@ -58,10 +60,9 @@ export async function inspectStorage(
   const preparations = [...looks, ...claims.looks].map(({ preparation }) => preparation);
   // an answer that came from the API server may be newer than the map
   const isNewer = preparations.some((each) => each.state === "prepared" && each.findings?.osds.some((osd) => !uuidOf(before, osd)));
-  const isWhole =
-    claims.looks.length === 0 &&
-    looks.every(({ node, preparation }) => preparation.state === "prepared" && free?.onNode(node.hostname).length === 0);
-  return { looks, claims, kept, rejected, isWhole, dump: isNewer ? await osdDump(act.ceph) : before };
+  const waiting = nodes.flatMap(({ hostname }) => (free?.onNode(hostname) ?? []).map((id) => ({ id, hostname })));
+  const isWhole = claims.isWhole && waiting.length === 0 && looks.every(({ preparation }) => preparation.state === "prepared");
+  return { looks, claims, kept, rejected, isWhole, waiting, dump: isNewer ? await osdDump(act.ceph) : before };
 }
 
 /** What the inspection of devices gave. */

@@ -22,8 +22,8 @@ import { mayHaveMoved } from "./is-node-gone.ts";
 import { ensureOsdKeys } from "./keys/keys.ts";
 import { maintainOsds } from "./maintain.ts";
 import type { RefusedDevice } from "./osd-findings.ts";
-import { sayDiffering, sayUnconfirmed } from "./removal/explain.ts";
-import { differsInEncryption } from "./removal/request.ts";
+import { sayDiffering, sayPassedOver, sayUnconfirmed } from "./removal/explain.ts";
+import { differsInEncryption, isPassedOver } from "./removal/request.ts";
 import { removeOsds } from "./removal/step.ts";
 import { withOwnResources } from "./resources.ts";
 import { rollOutOsds } from "./rollout/roll-out.ts";
@@ -63,8 +63,8 @@ export async function ensureOsds(world: World, act: Act, input: OsdInputs): Prom
   const inspected = await inspectStorage(world, act, { daemons, image, isConfigured, nodes, deployed });
   if (inspected === undefined) return { outcome: notYet };
 
-  const { looks, claims, kept, isWhole } = inspected;
-  const removals = await removeOsds(world, act, { context, image: image.image, deployed, nodes, dump: inspected.dump, isWhole });
+  const { looks, claims, kept } = inspected;
+  const removals = await removeOsds(world, act, { ...inspected, context, image: image.image, deployed });
   const isStaying = ({ id }: { readonly id: number }) => !removals.underWay.some(({ osd }) => osd.id === id);
   const { dump, existing } = await maintainOsds(world, act, { deployed: deployed.filter(isStaying), nodes, dump: inspected.dump });
   const { found, refused } = await foundOsds(act, inspected, { dump, existing, isStaying });
@@ -82,14 +82,15 @@ export async function ensureOsds(world: World, act: Act, input: OsdInputs): Prom
     keys: await ensureOsdKeys(world, act, { context, image: image.image, wanted, dump }),
     isDue: mgrsAreDone,
   });
-  const differing = context.spec.storage.migrates.encryption ? [] : existing.filter((osd) => differsInEncryption(world, nodes, osd));
+  const differing = context.spec.storage.migrates.encryption ? [] : existing.filter((osd) => differsInEncryption(world, looks, osd));
+  const passedOver = context.spec.storage.migrates.encryption ? existing.filter((osd) => isPassedOver(world, looks, osd)) : [];
   const isUpdated = rollout.held === undefined && rollout.progress === undefined;
   return {
     outcome,
     found: { wanted: wanted.length, up: running.length, dump, isUpdated },
     notes: refused.filter((device) => isNews(world, device, wanted.length)).map(tellRefused),
     remarks: [
-      ...[...sayUnconfirmed(removals.unconfirmed), ...sayDiffering(differing)],
+      ...[...sayUnconfirmed(removals.unconfirmed), ...sayDiffering(differing), ...sayPassedOver(passedOver)],
       ...[...looks.flatMap(({ preparation }) => remarksOf(preparation)), ...sayLooksRejected(inspected.rejected)],
       ...[...sayNotUsed(refused), ...sayKept(kept), ...sayRatios(world, dump)],
     ],

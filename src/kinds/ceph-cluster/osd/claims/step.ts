@@ -47,6 +47,8 @@ export interface ClaimFindings {
   readonly sizes: ReadonlyMap<string, string>;
   /** Objects that the API server does not let the operator create or enlarge. */
   readonly rejected: readonly Troubled[];
+  /** Whether every slot has its OSD. One that cannot get its claims or its passphrase has no look. */
+  readonly isWhole: boolean;
 }
 
 /** What the Jobs of claims depend on. */
@@ -79,7 +81,7 @@ export async function ensureClaims(world: World, act: Act, settings: ClaimSettin
   const sizes = all.flatMap(({ metadata, status }) =>
     status?.capacity?.["storage"] ? [[metadata.name ?? "", status.capacity["storage"]] as const] : [],
   );
-  return { looks, sizes: new Map(sizes), rejected };
+  return { looks, sizes: new Map(sizes), rejected, isWhole: slots.every(({ osd }) => osd !== undefined) };
 }
 
 /** Sends a request, and notes if the API server rejects it. Returns whether it was accepted. */

@@ -9,12 +9,15 @@ function isPartitionOf(disk: string, device: string): boolean {
   return device.startsWith(disk) && suffix.test(device.slice(disk.length));
 }
 
+/** Whether an entry of `storage.devices` names exactly this device. */
+export const namesDevice = (entry: Device, device: string) => pathsOf(entry).includes(device);
+
 /** Whether an entry of `storage.devices` names this device, or the disk of this partition. */
 export const isDevice = (entry: Device, device: string) => pathsOf(entry).some((path) => path === device || isPartitionOf(path, device));
 
 /** The class that the spec requests for a device; empty if Ceph chooses it, or if it is unknown. */
 export function classOf({ selection: { devices, deviceClass } }: StorageNode, device: string): string {
   if (devices.length === 0) return deviceClass;
-  const entry = devices.find((each) => pathsOf(each).includes(device)) ?? devices.find((each) => isDevice(each, device));
+  const entry = devices.find((each) => namesDevice(each, device)) ?? devices.find((each) => isDevice(each, device));
   return entry === undefined ? "" : (entry.deviceClass ?? deviceClass);
 }

@@ -13,8 +13,8 @@ const verbs: Readonly<Record<RemovalGoal, string>> = { replace: "Replacing", rem
 const daemonsOf = (osds: readonly PlacedOsd[]) => sayObjects(osds.map(({ id }) => `osd.${id}`));
 
 /** The progress of the first few removals, or what the next migration waits for. */
-export function sayRemovals(world: World, { underWay, queued }: Removals): string {
-  if (underWay.length === 0) return `Migrating OSDs: ${queued.length} left; the next one waits until all OSDs are up and all PGs are clean`;
+export function sayRemovals(world: World, { underWay, queued, waiting }: Removals): string {
+  if (underWay.length === 0) return `Migrating OSDs: ${queued.length} left; the next one waits until ${sayAwaited(waiting)}`;
   const [first, others] = [underWay.slice(0, 3), underWay.slice(3)];
   return [
     ...first.map((each) => `${verbs[each.goal]} osd.${each.osd.id}: ${sayStage(world, each)}`),
@@ -24,6 +24,11 @@ export function sayRemovals(world: World, { underWay, queued }: Removals): strin
       .flatMap(({ osd, stage }) => (stage.type === "draining" && !isMoving(world) ? [sayStalled(osd, stage.risk)] : []))
       .slice(0, 1),
   ].join("; ");
+}
+
+function sayAwaited([first]: Removals["waiting"]): string {
+  if (first === undefined) return "all OSDs are up and all PGs are clean";
+  return `the destroyed osd.${first.id} has a new disk on ${first.hostname}; add one that the spec selects, or run ceph osd purge ${first.id} --yes-i-really-mean-it`;
 }
 
 const isMoving = ({ ceph }: World) =>
@@ -95,4 +100,12 @@ export function sayDiffering(osds: readonly PlacedOsd[]): string[] {
     const state = `${some.length === 1 ? "is" : "are"} ${isEncrypted ? "" : "not "}encrypted, unlike new OSDs`;
     return `${daemonsOf(some)} ${state}: set storage.migration.confirmation to yes-really-migrate-osds to create them again`;
   });
+}
+
+/** The remark about OSDs that a confirmed migration leaves as they are. */
+export function sayPassedOver(osds: readonly PlacedOsd[]): string[] {
+  if (osds.length === 0) return [];
+  return [
+    `the operator does not migrate ${daemonsOf(osds)}, because the spec may not select the disks again: to migrate them, name them in devices`,
+  ];
 }

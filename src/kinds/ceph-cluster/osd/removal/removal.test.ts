@@ -1,5 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import {
+  claimTemplate,
   isReady,
   namespace,
   osdWorld,
@@ -11,6 +12,7 @@ import {
 } from "../../../../../test/support/osd-world.ts";
 import type { TestWorld } from "../../../../../test/support/test-world.ts";
 import { Deployment, Job, Node, PersistentVolumeClaim, Pod, Secret } from "../../../../kube/kinds.ts";
+import { KubeError } from "../../../../kube/kube-error.ts";
 import { powerAnnotation } from "../../../../simkube/controllers/nodes.ts";
 
 const all = { useAllNodes: true, useAllDevices: true };
@@ -127,7 +129,7 @@ describe("the replacement of an OSD", () => {
     await world.kube.mergePatch(Pod, metadata, { status: { phase: "Failed", reason: "Evicted" } }, { subresource: "status" });
     await request(world, "replace", 1);
 
-    expect(await world.names(Pod)).toContain("evicted");
+    expect((await world.kube.get(Pod, metadata))?.status?.phase).toBe("Failed");
     expect(inCeph(world, 1)).toMatchObject({ isDestroyed: true });
   });
 
@@ -253,6 +255,48 @@ describe("a migration", () => {
     expect(mostAway).toBe(1);
     expect(await world.kube.list(PersistentVolumeClaim, { namespace })).toEqual(claims);
     expect(await readiness(world)).toMatch(isReady);
+  });
+
+  test("takes no further OSD while the API server rejects the passphrase of the first", async () => {
+    const world = await osdWorld(["", "", ""], withSet({ count: 5, portable: true }));
+    world.kube.intercept(({ verb, kind }) =>
+      kind === "Secret" && verb === "create" ? new KubeError("forbidden", "exceeded quota") : undefined,
+    );
+    await patchSpec(world, { storage: { ...withSet({ count: 5, portable: true, encrypted: true }), migration } });
+    await rest(world, 6);
+
+    expect((await placedOsds(world)).map(({ id }) => id)).toEqual([1, 2, 3, 4]);
+    expect(await readiness(world)).toContain("exceeded quota");
+  });
+
+  test("leaves an OSD alone whose disk would get no new one, and says so", async () => {
+    const world = await osdWorld([...three, "nvme0n1"], all);
+    await patchSpec(world, { storage: { deviceFilter: "^nvme", config: { encryptedDevice: "true" }, migration } });
+    await rest(world, 6);
+
+    expect((await placedOsds(world)).map(({ device, isEncrypted }) => `${device} ${isEncrypted === true}`).sort()).toEqual([
+      "/dev/nvme0n1 true",
+      ...three.map(() => "/dev/sdb false"),
+    ]);
+    expect(await readiness(world)).toMatch(/^ClusterCreated: .*does not migrate osd.\d, osd.\d and osd.\d.* in devices/);
+  });
+
+  test("leaves the OSDs of a set alone that is invalid", async () => {
+    const world = await osdWorld(["", "", ""], withSet({ count: 4, portable: true }));
+    const volumeClaimTemplates = [claimTemplate("data"), claimTemplate("db")];
+    await patchSpec(world, { storage: { ...withSet({ count: 4, portable: true, encrypted: true, volumeClaimTemplates }), migration } });
+    await rest(world);
+
+    expect(await placedOsds(world)).toHaveLength(4);
+  });
+
+  test("names the id that it waits for", async () => {
+    const world = await osdWorld(four, all);
+    const [id = -1] = await idsOn(world, "node4");
+    await request(world, "replace", id);
+    await patchSpec(world, { storage: { config: { encryptedDevice: "true" }, migration } });
+
+    expect(await readiness(world)).toContain(`3 left; the next one waits until the destroyed osd.${id} has a new disk on node4`);
   });
 
   test("is cancelled with its confirmation", async () => {

@@ -1,9 +1,13 @@
+import type { OsdLayout } from "../../../../api/ceph-cluster/osd-settings.ts";
+import { goRegex } from "../../../../api/shared/go-regex.ts";
 import type { Deployment } from "../../../../kube/index.ts";
 import type { World } from "../../pass/world.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
-import type { StorageNode } from "../../storage/storage-nodes.ts";
+import { type DeviceSelection, selectsAnything } from "../../storage/storage-nodes.ts";
 import { setOf } from "../claims/build.ts";
-import { isDevice } from "../crush/requested-class.ts";
+import { isDevice, namesDevice } from "../crush/requested-class.ts";
+import type { Findings } from "../devices/findings.ts";
+import type { Inspection } from "../inspect.ts";
 
 /** `replace`: a new disk takes the id. `remove`: the id is purged. `migrate`: the same disk gets a new OSD with the id. */
 export type RemovalGoal = "replace" | "remove" | "migrate";
@@ -34,36 +38,79 @@ export function requestOn({ metadata }: Deployment, osd: PlacedOsd): { goal: Rem
   return { goal: given.find(({ isValid }) => isValid)?.goal, unconfirmed: given.filter(({ isValid }) => !isValid) };
 }
 
+type Looks = Inspection["looks"];
+
+const differs = (osd: PlacedOsd, wanted: { readonly isEncrypted?: boolean | undefined } | undefined) =>
+  (wanted?.isEncrypted === true) !== (osd.isEncrypted === true);
+
 /**
  * Whether the spec would create the OSD with encryption that it lacks, or the other way round. An OSD whose device, node or set the spec does
  * not select never differs.
  */
-export function differsInEncryption({ context }: World, nodes: readonly StorageNode[], osd: PlacedOsd): boolean {
-  const differs = (isEncrypted: boolean | undefined) => (isEncrypted === true) !== (osd.isEncrypted === true);
-  if (osd.claims !== undefined) {
-    const set = setOf(context, osd.claims);
-    return set !== undefined && differs(set.isEncrypted);
-  }
-  const layouts = selectedLayouts(nodes, osd);
-  return layouts.length > 0 && layouts.every((layout) => differs(layout?.isEncrypted));
+export function differsInEncryption(world: World, looks: Looks, osd: PlacedOsd): boolean {
+  // matching a filter costs more than this
+  if (osd.claims === undefined && !offeredLayouts(looks, osd).some((layout) => differs(osd, layout))) return false;
+  const layouts = selectedLayouts(world, looks, osd);
+  return layouts.length > 0 && layouts.every((layout) => differs(osd, layout));
 }
 
-/** The layouts that the OSD's device may have in the spec. Rook does not record the device below a logical volume. */
-function selectedLayouts(nodes: readonly StorageNode[], { hostname, device, volume }: PlacedOsd) {
-  const selection = nodes.find((node) => node.hostname === hostname)?.selection;
-  if (selection === undefined) return [];
-  if (selection.devices.length === 0)
-    return selection.useAllDevices || selection.deviceFilter || selection.devicePathFilter ? [selection.layout] : [];
-  return selection.devices.filter((entry) => device === volume || isDevice(entry, device)).map(({ layout }) => layout);
+/** Whether an OSD differs in encryption from all new ones of its node, but its disk might get no new OSD after a migration. */
+export function isPassedOver(world: World, looks: Looks, osd: PlacedOsd): boolean {
+  const layouts = osd.claims === undefined ? offeredLayouts(looks, osd) : [];
+  return layouts.length > 0 && layouts.every((layout) => differs(osd, layout)) && selectedLayouts(world, looks, osd).length === 0;
+}
+
+/** The layouts of all new OSDs on an OSD's node. */
+function offeredLayouts(looks: Looks, { hostname }: PlacedOsd) {
+  const selection = looks.find(({ node }) => node.hostname === hostname)?.node.selection;
+  if (selection === undefined || !selectsAnything(selection)) return [];
+  return selection.devices.length === 0 ? [selection.layout] : selection.devices.map(({ layout }) => layout);
+}
+
+/** The layouts that the spec has for an OSD's claims or device; none unless they are known to get a new OSD once they are wiped. */
+function selectedLayouts({ context }: World, looks: Looks, osd: PlacedOsd) {
+  if (osd.claims !== undefined) {
+    const set = setOf(context, osd.claims);
+    // an invalid set has the count 0
+    return set !== undefined && set.count > 0 ? [set] : [];
+  }
+  const look = looks.find(({ node }) => node.hostname === osd.hostname);
+  if (look === undefined) return [];
+  return layoutsOfDisk(look.node.selection, look.preparation.state === "prepared" ? look.preparation.findings : undefined, osd);
+}
+
+/** The disk of a partition: /dev/sdb of /dev/sdb1, /dev/nvme0n1 of /dev/nvme0n1p1. */
+const diskOf = (device: string) => device.replace(/(?<=\d)p\d+$|(?<=^\/dev\/[a-z]+d[a-z]+)\d+$/, "");
+
+/**
+ * The layouts with which a selection certainly takes the device of an OSD. The findings have its present name, and the disk below one of Rook's
+ * logical volumes. They lack udev's links, so a path filter has to match the device's own path.
+ */
+export function layoutsOfDisk(
+  selection: DeviceSelection,
+  findings: Pick<Findings, "osds" | "refused"> | undefined,
+  osd: Pick<PlacedOsd, "id" | "device" | "volume">,
+): (OsdLayout | undefined)[] {
+  const { devices, deviceFilter, devicePathFilter, useAllDevices, layout } = selection;
+  const device = findings?.osds.find(({ id }) => id === osd.id)?.device ?? osd.device;
+  // the Job refuses a disk whose partitions the operator has not created
+  const isRefused = (isIt: (path: string) => boolean) => findings?.refused.some((each) => isIt(each.device)) === true;
+  if (devices.length > 0)
+    return devices.filter((entry) => isDevice(entry, device) && !isRefused((path) => namesDevice(entry, path))).map((each) => each.layout);
+  // loop devices and a user's logical volumes are taken only by name
+  if (!/^\/dev\/(?!loop|dm-)[^/]+$/.test(device) || osd.volume?.startsWith("/dev/ceph-") === false) return [];
+  const paths = [device, diskOf(device)].filter((each) => !isRefused((path) => path === each));
+  const texts = deviceFilter === "" ? paths : paths.map((path) => path.slice("/dev/".length));
+  const filter = deviceFilter || devicePathFilter;
+  return (filter === "" ? useAllDevices : texts.some(goRegex(filter))) ? [layout] : [];
 }
 
 /** Whether the spec confirms that the OSD is to be created again. */
-export function isToMigrate(world: World, nodes: readonly StorageNode[], osd: PlacedOsd): boolean {
+export function isToMigrate(world: World, looks: Looks, osd: PlacedOsd): boolean {
   const { storage, security } = world.context.spec;
   if (osd.claims !== undefined && security.keyStore.type === "unusable") return false;
-  const isSelected = osd.claims === undefined ? selectedLayouts(nodes, osd).length > 0 : setOf(world.context, osd.claims) !== undefined;
   return (
-    (storage.migrates.store && isSelected && osd.store !== undefined) ||
-    (storage.migrates.encryption && differsInEncryption(world, nodes, osd))
+    (storage.migrates.store && osd.store !== undefined && selectedLayouts(world, looks, osd).length > 0) ||
+    (storage.migrates.encryption && differsInEncryption(world, looks, osd))
   );
 }

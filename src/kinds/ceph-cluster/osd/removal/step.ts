@@ -14,8 +14,8 @@ import type { World } from "../../pass/world.ts";
 import { osdType, prepareFields } from "../../pods/daemon-types.ts";
 import { hasClaims, removeClaims } from "../../storage/osd-claims.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
-import type { StorageNode } from "../../storage/storage-nodes.ts";
 import { isPrepareJob, removeJob } from "../devices/prepare.ts";
+import type { Inspection } from "../inspect.ts";
 import { isNodeGone } from "../is-node-gone.ts";
 import { isSafeToDestroy, removeEmptyHost } from "../remove-dead.ts";
 import { uncleanPgs } from "../rollout/roll-out.ts";
@@ -49,18 +49,16 @@ export interface Removals {
   readonly underWay: readonly Removal[];
   /** The OSDs whose migration is confirmed and has not begun. */
   readonly queued: readonly PlacedOsd[];
+  /** The ids without a disk, for which they wait. */
+  readonly waiting: Inspection["waiting"];
   readonly unconfirmed: readonly UnconfirmedRequest[];
 }
 
 /** What earlier steps found. */
-interface RemovalInput {
+interface RemovalInput extends Pick<Inspection, "looks" | "dump" | "isWhole" | "waiting"> {
   readonly context: DaemonContext;
   readonly image: string;
   readonly deployed: readonly PlacedOsd[];
-  readonly nodes: readonly StorageNode[];
-  readonly dump: OsdMap;
-  /** Whether no new OSD is missing or being created, so that a migration may take the next one. */
-  readonly isWhole: boolean;
 }
 
 /** One OSD with all that its removal needs. */
@@ -74,7 +72,7 @@ interface Subject extends Pick<RemovalInput, "context" | "image" | "dump"> {
 
 /** Takes each requested replacement, removal or migration one step further: out, safe to destroy, stop, destroy, wipe. */
 export async function removeOsds(world: World, act: Act, input: RemovalInput): Promise<Removals> {
-  const { deployed, nodes, dump } = input;
+  const { deployed, looks, dump, waiting } = input;
   const jobs = begunRemovals(world.jobs);
   for (const begun of jobs) if (!deployed.some(({ uuid }) => uuid === begun.uuid)) await forget(world, act, begun, dump);
   const deployments = new Map(world.deployments.map((each) => [each.metadata.name, each]));
@@ -82,7 +80,7 @@ export async function removeOsds(world: World, act: Act, input: RemovalInput): P
     const deployment = world.unmanaged.has(`osd.${osd.id}`) ? undefined : deployments.get(names.osd(osd.id));
     return deployment ? [{ osd, deployment, ...requestOn(deployment, osd), begun: jobs.find(({ uuid }) => uuid === osd.uuid) }] : [];
   });
-  const due = all.filter(({ osd, goal }) => goal === undefined && isToMigrate(world, nodes, osd));
+  const due = all.filter(({ osd, goal }) => goal === undefined && isToMigrate(world, looks, osd));
   const isQuiet = jobs.length === 0 && all.every(({ goal }) => goal === undefined) && input.isWhole && isSound(world, input);
   const migrating = due.filter(({ begun }, index) => begun !== undefined || (index === 0 && isQuiet));
   const underWay: Removal[] = [];
@@ -93,7 +91,7 @@ export async function removeOsds(world: World, act: Act, input: RemovalInput): P
       underWay.push({ osd: each.osd, goal, stage: await advance(world, act, { ...input, ...each, requested, goal }) });
   }
   const queued = due.filter((each) => !migrating.includes(each)).map(({ osd }) => osd);
-  return { underWay, queued, unconfirmed: all.flatMap(({ unconfirmed }) => unconfirmed) };
+  return { underWay, queued, waiting, unconfirmed: all.flatMap(({ unconfirmed }) => unconfirmed) };
 }
 
 /** Whether all OSDs serve, and all data has its copies. */

@@ -52,10 +52,10 @@ export interface Kube extends KubeReader {
   delete<T extends KubeObject>(kind: Kind<T>, key: ObjectKey, options?: DeleteOptions): Promise<boolean>;
   /** Watches a collection. See `WatchEvent`. Ends, with or without a `KubeError`, when the stream ends or `signal` aborts. */
   watch<T extends KubeObject>(kind: Kind<T>, options: WatchOptions): AsyncIterable<WatchEvent<T>>;
-  /** Lists a collection with its version, from which to start `watch`. */
+  /** Lists a collection with its version, from which to start `watch`. A client that reads pages passes each item through `compact`. */
   listForWatch<T extends KubeObject>(
     kind: Kind<T>,
-    options?: Pick<WatchOptions, "namespace" | keyof Selector | "signal">,
+    options?: Pick<WatchOptions, "namespace" | keyof Selector | "signal"> & { compact?: (object: T) => T },
   ): Promise<{ items: T[]; resourceVersion: string }>;
 }
 

@@ -382,3 +382,18 @@ describe("faults of the server", () => {
     expect(kube.health().synced).toBe(true);
   });
 });
+
+test("the cache keeps the equal parts of an application's objects once, whether they were listed or watched", async () => {
+  const spec = { containers: [{ name: "web", image: "web:1" }] };
+  const ofApp = (name: string, version: number) => ({ ...pod(name, version, { labels: { app: "web" } }), spec });
+  serve(2, ofApp("a", 1), pod("other", 1), ofApp("b", 2));
+  const kube = startCache({ freeze: false });
+  await until(() => stream !== undefined, "the watch");
+  stream?.write(`${JSON.stringify({ type: "ADDED", object: ofApp("c", 3) })}\n`);
+  await until(() => told.length === 4, "the event");
+
+  const pods = await kube.list(Pod, { namespace: "default", labels: { app: "web" } });
+
+  expect(pods.map((each) => each.spec)).toEqual([spec, spec, spec]);
+  expect(new Set(pods.map((each) => each.spec)).size).toBe(1);
+});

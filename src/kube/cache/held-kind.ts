@@ -4,6 +4,7 @@ import { isKubeError } from "../kube-error.ts";
 import type { Logger } from "../logger.ts";
 import type { Kind, KubeObject } from "../object.ts";
 import { isSelected, isWithin, selectorOf } from "../objects/selection.ts";
+import { type Compact, createCompactor } from "./compactor.ts";
 import { deepFreeze } from "./deep-freeze.ts";
 import { createKindCache, type KindCache } from "./kind-cache.ts";
 import { createReflector, type ReflectorTrouble } from "./reflector.ts";
@@ -78,6 +79,7 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
   const selector = selectorOf(spec);
   const { kube, clock, log, random, freeze, onChange, onProgress } = options;
   const store = createObjectStore<KubeObject>(spec.labelKeys);
+  const compact = createCompactor();
   let synced = false;
   let looked = false;
   /** Why the last list of an optional kind was refused. */
@@ -87,7 +89,8 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
     onChange: (change) => onChange(kind, change),
     prepare: (object) => {
       trim?.(object);
-      return freeze ? deepFreeze(object) : object;
+      const small = compact(object, store.get({ name: "", ...object.metadata }));
+      return freeze ? deepFreeze(small) : small;
     },
   });
   const replace: KindCache<KubeObject>["replace"] = (items, version) => {
@@ -104,9 +107,9 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
   };
   // the caller keeps the object that it wrote; it cannot change a frozen one
   const copyOf = (object: KubeObject) => (trim === undefined && Object.isFrozen(object) ? object : structuredClone(object));
-  const source = tellingOfFailures(kube, failed);
   const reflector = createReflector({
-    kube: source,
+    // `trim` changes objects, so it must come before they share parts
+    kube: sourceOf(kube, failed, trim === undefined ? compact : undefined),
     kind,
     namespace,
     ...selector,
@@ -137,13 +140,13 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
   };
 }
 
-/** Wraps `kube` to call `failed` before the error of a list is thrown. */
-function tellingOfFailures(kube: HeldKindOptions["kube"], failed: (error: unknown) => void): HeldKindOptions["kube"] {
+/** Wraps `kube` to call `failed` before the error of a list is thrown, and to compact a list while it is read. */
+function sourceOf(kube: HeldKindOptions["kube"], failed: (error: unknown) => void, compact: Compact | undefined): HeldKindOptions["kube"] {
   return {
     watch: (kind, options) => kube.watch(kind, options),
     listForWatch: async (kind, options) => {
       try {
-        return await kube.listForWatch(kind, options);
+        return await kube.listForWatch(kind, { ...options, ...(compact && { compact }) });
       } catch (error) {
         failed(error);
         throw error;

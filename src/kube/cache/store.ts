@@ -40,6 +40,9 @@ export function createObjectStore<T extends KubeObject>(labelKeys: readonly stri
     for (const names of byNamespace.values()) yield* names.values();
   }
 
+  const allIn = (namespace: string | undefined): T[] =>
+    namespace === undefined ? [...byNamespace.keys()].flatMap(allIn) : [...(byNamespace.get(namespace)?.values() ?? [])];
+
   /** The smallest indexed set that contains all matching objects. */
   const candidates = (selection: ListSelection): Iterable<T> => {
     if (selection.ownerUid !== undefined) return indexes.ownedBy(selection.ownerUid);
@@ -58,9 +61,9 @@ export function createObjectStore<T extends KubeObject>(labelKeys: readonly stri
     get,
     values,
     list: (selection = {}) => {
-      const found: T[] = [];
-      for (const object of candidates(selection)) if (isSelected(object, selection)) found.push(object);
-      return found;
+      const { namespace, ...more } = selection;
+      if (Object.keys(more).length === 0) return allIn(namespace);
+      return [...candidates(selection)].filter((object) => isSelected(object, selection));
     },
     put: (object) => {
       const { namespace = "", name = "" } = object.metadata;

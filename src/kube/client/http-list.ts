@@ -30,9 +30,9 @@ const pageSize = "500";
 export async function listPages<T extends KubeObject>(
   send: Send,
   kind: Kind<T>,
-  query: ListQuery,
+  query: ListQuery & { compact?: (object: T) => T },
 ): Promise<{ items: T[]; resourceVersion: string }> {
-  const { namespace, signal } = query;
+  const { namespace, signal, compact = (object) => object } = query;
   const selectors = selectorQuery(query);
   const what = `list ${kind.plural}${namespace === undefined ? "" : ` in ${namespace}`}`;
   const page = async (limit: string | undefined, token: string | undefined) => {
@@ -52,7 +52,7 @@ export async function listPages<T extends KubeObject>(
       items.length = 0;
       body = await page(undefined, undefined);
     }
-    for (const item of body.items ?? []) items.push(cleanObject(kind, item));
+    for (const item of body.items ?? []) items.push(compact(cleanObject(kind, item)));
     token = body.metadata?.continue;
     if (token === undefined || token === "") return { items, resourceVersion: body.metadata?.resourceVersion ?? "" };
   }

@@ -16,7 +16,8 @@ export function isSelected(object: KubeObject, selection: ListSelection): boolea
   if (about !== undefined && fieldOf(object, "involvedObject.uid") !== about) return false;
   if (expressions?.every((expression) => meets(labels ?? {}, expression)) === false) return false;
   if (fields !== undefined && !Object.entries(fields).every(([path, value]) => hasField(object, path, value))) return false;
-  return Object.entries(selection.labels ?? {}).every(([key, value]) => labels?.[key] === value);
+  for (const key in selection.labels) if (labels?.[key] !== selection.labels[key]) return false;
+  return true;
 }
 
 /**

@@ -15,6 +15,7 @@ export function escapeReferences(text: string): string {
  *
  * @example expandReferences("$(A) $$(A) $(B)", new Map([["A", "1"]])) // "1 $(A) $(B)"
  */
-export function expandReferences(text: string, variables: ReadonlyMap<string, string> = new Map()): string {
-  return text.replaceAll(/\$(?:\$|\(([^)]*)\))/g, (whole, name?: string) => (name === undefined ? "$" : (variables.get(name) ?? whole)));
+export function expandReferences(text: string, variables?: ReadonlyMap<string, string>): string {
+  if (!text.includes("$")) return text;
+  return text.replaceAll(/\$(?:\$|\(([^)]*)\))/g, (whole, name?: string) => (name === undefined ? "$" : (variables?.get(name) ?? whole)));
 }

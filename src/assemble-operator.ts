@@ -27,6 +27,9 @@ const name = "rook-ceph-operator";
  */
 const gatherMs = 30;
 
+/** Of the 100 passes that a kind may run at a time. The others stay free for other clusters. */
+const maxConcurrentPerNamespace = 90;
+
 /** The parts of the operator: clients of Kubernetes and Ceph, clock and random numbers. */
 export interface OperatorParts {
   /** The API server, not a cache. */
@@ -116,7 +119,11 @@ function addController(manager: ControllerManager, definition: KindDefinition, d
     triggerNamespace: (namespace) => handle.enqueueAll(namespace),
   });
   const handle: ControllerHandle = manager
-    .controller(definition.kind, { gatherMs, intervalMs: looksAgain ? (object) => definition.intervalFor(object) : undefined })
+    .controller(definition.kind, {
+      gatherMs,
+      maxConcurrentPerNamespace,
+      intervalMs: looksAgain ? (object) => definition.intervalFor(object) : undefined,
+    })
     .triggeredBy(...triggers)
     .reconcileRequests(createReconciler(definition, dependencies));
   return handle;

@@ -22,7 +22,10 @@ export interface WatchSettings<T extends KubeObject> {
 /** Options of one controller. */
 export interface ControllerSettings<T extends KubeObject>
   extends WatchSettings<T>,
-    Pick<ControllerOptions, "gatherMs" | "maxConcurrentReconciles" | "reconcileTimeoutMs" | "backoff" | "rate"> {
+    Pick<
+      ControllerOptions,
+      "gatherMs" | "maxConcurrentReconciles" | "maxConcurrentPerNamespace" | "reconcileTimeoutMs" | "backoff" | "rate"
+    > {
   /** In logs and metrics; the kind in lower case if absent. */
   readonly name?: string;
   /** Milliseconds between passes, for changes that no watch reports. Undefined: only triggers cause passes. */

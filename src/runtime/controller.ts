@@ -35,6 +35,8 @@ export interface ControllerOptions {
    * others.
    */
   maxConcurrentReconciles?: number;
+  /** Maximum number of them in one namespace, so that thousands of objects there do not make other namespaces wait. No limit if absent. */
+  maxConcurrentPerNamespace?: number;
   /** Milliseconds after which the signal of a pass aborts; 60 s if absent. */
   reconcileTimeoutMs?: number;
   backoff?: Backoff;
@@ -108,6 +110,7 @@ export function createController(options: ControllerOptions): Controller {
     random,
     ...(backoff === undefined ? {} : { backoff }),
     ...(rate === undefined ? {} : { rate }),
+    perGroup: { groupOf: (key) => requestOf(key).namespace, most: options.maxConcurrentPerNamespace ?? maxConcurrentReconciles },
     observer: options.metrics.queue(name, () => queue.state()),
   });
 

@@ -22,6 +22,23 @@ describe("a work queue", () => {
     expect(handedOut).toEqual(["a", "b", "c"]);
   });
 
+  test("keeps workers free for other groups, and still returns each key of a large group, in order", async () => {
+    const { clock, queue, handedOut, take } = setUp({ perGroup: { groupOf: (key) => key.slice(0, 1), most: 2 } });
+    for (const key of ["a1", "a2", "a3", "a4", "a5"]) queue.add(key);
+    for (let worker = 0; worker < 3; worker++) take();
+    await clock.advance(0);
+    queue.add("b1");
+    await clock.advance(0);
+    expect(handedOut).toEqual(["a1", "a2", "b1"]);
+
+    for (const key of ["b1", "a1", "a2", "a3"]) {
+      queue.done(key);
+      take();
+    }
+    await clock.advance(0);
+    expect(handedOut.slice(3)).toEqual(["a3", "a4", "a5"]);
+  });
+
   test("contains a key once, however often it is added", async () => {
     const { clock, queue, handedOut, take } = setUp();
     for (let time = 0; time < 5; time++) queue.add("a");

@@ -12,6 +12,14 @@ export interface WorkQueueOptions {
   /** Rate limit for the retries of all keys together; 10 a second with a burst of 100 if absent. */
   rate?: { perSecond: number; burst: number };
   observer?: WorkQueueObserver;
+  /** No limit if absent. */
+  perGroup?: GroupLimit;
+}
+
+/** Workers have at most `most` keys of one group at a time, so that a group with thousands of keys leaves workers for the others. */
+export interface GroupLimit {
+  readonly groupOf: (key: string) => string;
+  readonly most: number;
 }
 
 /** Receives the events of a queue, for metrics. */
@@ -40,7 +48,8 @@ export interface WorkQueueState {
  * A queue of keys that need work.
  *
  * Guarantees: a key is in the queue at most once, with the earliest requested time. No two workers have the same key. A key that is added
- * while a worker has it is returned once more afterwards. Keys are returned in the order in which they became ready.
+ * while a worker has it is returned once more afterwards. Keys are returned in the order in which they became ready, except those
+ * that wait because of `perGroup`.
  * Assumptions: a worker always calls `done` for its key, also after an error.
  */
 export interface WorkQueue {
@@ -80,7 +89,7 @@ export function createWorkQueue(options: WorkQueueOptions): WorkQueue {
   const { clock, random, observer, rate = { perSecond: 10, burst: 100 } } = options;
   const { backoff = { firstMs: 200, longestMs: 60_000, jitter: 0.2 } } = options;
   const bucket = createTokenBucket({ clock, ...rate });
-  const ready = createReadyKeys(clock, observer);
+  const ready = createReadyKeys(clock, observer, options.perGroup);
   const delayed = new Map<string, { dueAt: number; cancel: () => void }>();
   const failures = new Map<string, number>();
   let closed = false;
@@ -152,8 +161,9 @@ export interface ReadyKeys {
  * const key = await keys.take(); // "default/web"
  * if (key !== undefined) keys.done(key);
  */
-export function createReadyKeys(clock: Clock, observer?: Omit<WorkQueueObserver, "retried">): ReadyKeys {
-  /** Ready keys in order, with the time at which they became ready. */
+export function createReadyKeys(clock: Clock, observer?: Omit<WorkQueueObserver, "retried">, limit?: GroupLimit): ReadyKeys {
+  const line = createLine(limit);
+  /** Ready keys, with the time at which they became ready. */
   const ready = new Map<string, number>();
   /** Keys in progress, with the time at which a worker took them. */
   const running = new Map<string, number>();
@@ -161,13 +171,9 @@ export function createReadyKeys(clock: Clock, observer?: Omit<WorkQueueObserver,
   let closed = false;
   let handingOut = false;
 
-  const nextReady = (): string | undefined => {
-    for (const key of ready.keys()) if (!running.has(key)) return key;
-    return undefined;
-  };
   const handOut = (): void => {
-    while (idleWorkers.length > 0) {
-      const key = nextReady();
+    while (!closed && idleWorkers.length > 0) {
+      const key = line.take((each) => !running.has(each));
       if (key === undefined) return;
       const now = monotonicMs(clock);
       observer?.taken(now - (ready.get(key) ?? now));
@@ -191,6 +197,7 @@ export function createReadyKeys(clock: Clock, observer?: Omit<WorkQueueObserver,
     add: (key) => {
       if (closed || ready.has(key)) return;
       ready.set(key, monotonicMs(clock));
+      line.add(key);
       observer?.added();
       handOutSoon();
     },
@@ -204,6 +211,7 @@ export function createReadyKeys(clock: Clock, observer?: Omit<WorkQueueObserver,
       const since = running.get(key);
       if (since === undefined) return;
       running.delete(key);
+      line.done(key);
       observer?.finished(monotonicMs(clock) - since);
       handOut();
     },
@@ -213,5 +221,36 @@ export function createReadyKeys(clock: Clock, observer?: Omit<WorkQueueObserver,
       for (const resolve of idleWorkers.splice(0)) resolve(undefined);
     },
     state: () => ({ ready: ready.size, runningMs: [...running.values()].map((since) => monotonicMs(clock) - since) }),
+  };
+}
+
+/** The order of ready keys. Those of a group that is at its limit step aside, and return one by one. */
+function createLine({ groupOf, most }: GroupLimit = { groupOf: () => "", most: Number.POSITIVE_INFINITY }) {
+  const line = new Set<string>();
+  const groups = new Map<string, { running: number; readonly aside: Set<string> }>();
+  return {
+    add: (key: string): void => void line.add(key),
+    take: (mayRun: (key: string) => boolean): string | undefined => {
+      for (const key of line) {
+        if (!mayRun(key)) continue;
+        line.delete(key);
+        const group = groups.get(groupOf(key)) ?? { running: 0, aside: new Set() };
+        groups.set(groupOf(key), group);
+        if (group.running < most) {
+          group.running += 1;
+          return key;
+        }
+        group.aside.add(key);
+      }
+      return undefined;
+    },
+    done: (key: string): void => {
+      const group = groups.get(groupOf(key));
+      if (group === undefined) return;
+      group.running -= 1;
+      const [next] = group.aside;
+      if (next !== undefined && group.aside.delete(next)) line.add(next);
+      else if (group.running === 0) groups.delete(groupOf(key));
+    },
   };
 }

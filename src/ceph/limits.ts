@@ -38,6 +38,7 @@ export function withinLimits<T>(
   });
 }
 
-function abortedError(prefix: string, signal: AbortSignal): CephError {
+/** The error of a command whose caller no longer waits. */
+export function abortedError(prefix: string, signal: AbortSignal): CephError {
   return new CephError("aborted", prefix, "canceled", { cause: signal.reason });
 }

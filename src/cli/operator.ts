@@ -7,6 +7,7 @@ import type { CephIdentity } from "../ceph/ceph.ts";
 import { clientFiles, writeClientFiles } from "../ceph/client-config.ts";
 import { createSessionConnector } from "../ceph/exec/session-connector.ts";
 import { createRadosConnector } from "../ceph/librados/rados-connector.ts";
+import { shareAnswers } from "../ceph/share-answers.ts";
 import {
   ConfigurationError,
   createHttpKube,
@@ -78,9 +79,12 @@ export async function runOperator(
   const parts: Omit<OperatorParts, "deviceIntervalMs"> = {
     ...{ kube: http, electionKube },
     connect: (reader, triggerNamespace) =>
-      usesLibrados
-        ? createRadosConnector({ clock, log, onConnected: (identity) => afterConnecting(identity, { triggerNamespace, log }) })
-        : createSessionConnector({ open: createPodSessions(credentials), kube: reader, clock }),
+      shareAnswers(
+        usesLibrados
+          ? createRadosConnector({ clock, log, onConnected: (identity) => afterConnecting(identity, { triggerNamespace, log }) })
+          : createSessionConnector({ open: createPodSessions(credentials), kube: reader, clock }),
+        clock,
+      ),
     clock,
     random: Math.random,
     randomBytes: (bytes) => randomBytes(bytes),

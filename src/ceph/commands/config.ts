@@ -13,7 +13,7 @@ export interface ConfigSetting {
   readonly can_update_at_runtime: boolean;
 }
 
-export function configDump(ceph: Ceph, options?: CephCommandOptions): Promise<ConfigSetting[]> {
+export function configDump(ceph: Ceph, options?: CephCommandOptions): Promise<readonly ConfigSetting[]> {
   return ceph.command({ prefix: "config dump" }, options);
 }
 

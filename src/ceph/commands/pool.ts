@@ -62,7 +62,7 @@ export interface PoolUsage {
   readonly stats: { readonly stored: number; readonly objects: number; readonly bytes_used: number; readonly max_avail: number };
 }
 
-export function poolDetails(ceph: Ceph, options?: CephCommandOptions): Promise<PoolDetail[]> {
+export function poolDetails(ceph: Ceph, options?: CephCommandOptions): Promise<readonly PoolDetail[]> {
   return ceph.command({ prefix: "osd pool ls", detail: "detail" }, options);
 }
 

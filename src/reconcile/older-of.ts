@@ -6,6 +6,7 @@ import type { KubeObject } from "../kube/index.ts";
  */
 export function olderOf<T extends KubeObject>(object: T, all: readonly T[], thingOf: (each: T) => string): T | undefined {
   const age = ({ metadata }: T) => `${metadata.creationTimestamp ?? ""} ${metadata.uid ?? ""}`;
-  const others = all.filter((other) => other.metadata.uid !== object.metadata.uid && thingOf(other) === thingOf(object));
+  const thing = thingOf(object);
+  const others = all.filter((other) => thingOf(other) === thing && other.metadata.uid !== object.metadata.uid);
   return others.filter((other) => age(other) < age(object)).sort((a, b) => (age(a) < age(b) ? -1 : 1))[0];
 }

@@ -1,4 +1,5 @@
 import type { Deployment, Node, Pod } from "../../kube/index.ts";
+import { labelled, named } from "../lookups.ts";
 import { hasEnded } from "../pod/pods.ts";
 import { type ScaledDown, scaledDown } from "../pod/scale.ts";
 import { creationTrouble } from "./creation-trouble.ts";
@@ -19,7 +20,7 @@ export interface Seen {
 
 /** What keeps the daemon of a Deployment from running; undefined if nothing is wrong (yet). */
 export function daemonTrouble(seen: Seen, deploymentName: string, fields: SettingFields): Trouble | undefined {
-  const deployment = seen.deployments.find((d) => d.metadata.name === deploymentName);
+  const [deployment] = named(seen.deployments, deploymentName);
   return deployment === undefined ? undefined : deploymentTrouble(deployment, podsOf(seen, deployment), { ...seen, fields });
 }
 
@@ -58,5 +59,6 @@ function scaleTrouble({ metadata: { namespace = "", name = "" } }: Deployment, s
 
 function podsOf({ pods }: Seen, deployment: Deployment): Pod[] {
   const wanted = Object.entries(deployment.spec?.selector.matchLabels ?? {});
-  return wanted.length === 0 ? [] : pods.filter(({ metadata }) => wanted.every(([name, value]) => metadata.labels?.[name] === value));
+  const [fewest = []] = wanted.map(([name, value]) => labelled(pods, name, value)).sort((a, b) => a.length - b.length);
+  return fewest.filter(({ metadata }) => wanted.every(([name, value]) => metadata.labels?.[name] === value));
 }

@@ -1,4 +1,5 @@
-import { isOwnedBy, type Job, jobEnd } from "../../kube/index.ts";
+import { type Job, jobEnd } from "../../kube/index.ts";
+import { belongingTo } from "../lookups.ts";
 import { creationTrouble } from "./creation-trouble.ts";
 import type { Seen } from "./daemon-trouble.ts";
 import { podTroubleOf } from "./pod-trouble.ts";
@@ -7,7 +8,7 @@ import type { Trouble } from "./trouble.ts";
 
 /** What keeps a Job from completing, or why it failed; undefined if nothing is wrong (yet). */
 export function jobTrouble(seen: Omit<Seen, "deployments">, job: Job, fields: SettingFields): Trouble | undefined {
-  const pod = seen.pods.find((each) => isOwnedBy(each, job.metadata.uid));
+  const [pod] = belongingTo(seen.pods, job);
   const failure = jobEnd(job, "Failed");
   const failedAt = failure?.lastTransitionTime ? Date.parse(failure.lastTransitionTime) : undefined;
   if (pod !== undefined) {

@@ -1,4 +1,5 @@
-import { Event, isKubeError, isOwnedBy, type Job, type KubeObject, type KubeReader, type Pod } from "../../kube/index.ts";
+import { Event, isKubeError, type Job, type KubeObject, type KubeReader, type Pod } from "../../kube/index.ts";
+import { belongingTo } from "../lookups.ts";
 import { isReady } from "../pod/pods.ts";
 
 /** The last warning event about an object that makes no progress and whose status does not say why. */
@@ -65,7 +66,7 @@ function isSilent(pod: Pod, now: number): boolean {
 
 function hasNoPod(job: Job, pods: readonly Pod[]): boolean {
   if (job.status?.conditions?.some((c) => c.status === "True") === true || job.metadata.deletionTimestamp !== undefined) return false;
-  return !pods.some((pod) => isOwnedBy(pod, job.metadata.uid));
+  return belongingTo(pods, job).length === 0;
 }
 
 function told({ lastTimestamp, eventTime, series, metadata }: Event): number {

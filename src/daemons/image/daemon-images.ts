@@ -3,6 +3,7 @@ import type { Deployment, Pod } from "../../kube/index.ts";
 import type { DaemonType } from "../daemon-type.ts";
 import { isCanary } from "../known-mons.ts";
 import { cephVersionLabel } from "../labels.ts";
+import { onceFor } from "../lookups.ts";
 import { requestedImageOf } from "./requested-image.ts";
 
 /** An image and its Ceph version. */
@@ -59,7 +60,9 @@ function idLabels({ selector }: DaemonType): string[] {
 }
 
 /** The image in the Deployment of any Ceph daemon; undefined without a version label. */
-export function imageOfDeployment(deployment: Deployment): CephImage | undefined {
+export const imageOfDeployment = onceFor(readImage);
+
+function readImage(deployment: Deployment): CephImage | undefined {
   const image = requestedImageOf(deployment);
   const label = deployment.metadata.labels?.[cephVersionLabel];
   const version = label === undefined ? undefined : parseCephVersion(label);

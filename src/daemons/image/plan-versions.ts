@@ -35,6 +35,13 @@ export function imageFor(plan: VersionPlan, type: string, own: CephImage | undef
   return byVersion.findLast((each) => each.type === type) ?? byVersion.find((each) => before.includes(each.type)) ?? byVersion[0];
 }
 
+/** The same for many daemons of a type, each with its `own`: the plan is searched only once. */
+export function imagesFor(plan: VersionPlan, type: string, isOpen: boolean): (own: CephImage | undefined) => CephImage | undefined {
+  const usual = imageFor(plan, type, undefined, isOpen);
+  const keepsOwn = plan.target === undefined || (!isOpen && isUpdate(plan));
+  return (own) => (keepsOwn ? (own ?? usual) : usual);
+}
+
 /**
  * The image of the newest daemon of the first type, with which a cluster continues if its wanted image is not usable. Undefined without
  * daemons.

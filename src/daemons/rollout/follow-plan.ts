@@ -1,6 +1,6 @@
 import type { CephVersions } from "../../ceph/commands/cluster.ts";
 import type { BuiltImage } from "../image/daemon-images.ts";
-import { behindOf, imageFor, isUpdate, type VersionPlan } from "../image/plan-versions.ts";
+import { behindOf, imagesFor, isUpdate, type VersionPlan } from "../image/plan-versions.ts";
 import type { RolloutOptions } from "./roll-out.ts";
 
 /**
@@ -18,8 +18,9 @@ export function followPlan(
   },
 ): Pick<RolloutOptions<never>, "imageFor" | "goal" | "behind" | "mayChange"> {
   const own = new Map(plan.daemons.map((each) => [`${each.type}.${each.id}`, each]));
+  const imageOf = imagesFor(plan, type, seen.mayChange);
   return {
-    imageFor: (daemon) => imageFor(plan, type, own.get(daemon), seen.mayChange) ?? seen.image,
+    imageFor: (daemon) => imageOf(own.get(daemon)) ?? seen.image,
     goal: isUpdate(plan) ? plan.target : undefined,
     behind: () => behindOf(plan, type, seen.versions, seen.unmanaged),
     mayChange: seen.mayChange,

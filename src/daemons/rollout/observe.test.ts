@@ -90,7 +90,10 @@ describe("what keeps a daemon from running that Ceph does not report up", () => 
       "is scaled to 0",
     ],
   ])("%s", (_what, found, pods, expected) => {
-    const [state] = statesOf({ pods, now }, [{ daemon: "mon.a", wanted: found, found }], { type: monType, serves: () => false });
+    const [state] = statesOf({ pods, now }, [{ daemon: "mon.a", wanted: found, found, lacks: "nothing" }], {
+      type: monType,
+      serves: () => false,
+    });
 
     expect(state?.trouble?.what).toBe(expected);
   });

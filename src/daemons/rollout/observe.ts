@@ -2,16 +2,32 @@ import type { Deployment, Pod } from "../../kube/index.ts";
 import type { DaemonType } from "../daemon-type.ts";
 import { deploymentTrouble } from "../diagnosis/daemon-trouble.ts";
 import { appOf } from "../labels.ts";
+import { named } from "../lookups.ts";
 import { isReady, isRolling, isSettled } from "../pod/pods.ts";
 import type { DaemonState } from "./decide.ts";
-import { lackOf } from "./lack.ts";
+import { type Lack, lackOf } from "./lack.ts";
 
 /** A daemon, the Deployment it should have now, and the one it has. */
 export interface BuiltDaemon {
   /** `mon.a`, `osd.3` */
   readonly daemon: string;
+  /** The same as `found` if that lacks nothing: a pass then holds no second Deployment for each of thousands of OSDs. */
   readonly wanted: Deployment;
   readonly found: Deployment | undefined;
+  readonly lacks: Lack;
+}
+
+/** Compares a daemon's wanted Deployment with the one of its name. */
+export function compared(daemon: string, wanted: Deployment, deployments: readonly Deployment[]): BuiltDaemon {
+  const [found] = named(deployments, wanted.metadata.name);
+  const lacks = lackOf(wanted, found);
+  return { daemon, wanted: lacks === "nothing" && found !== undefined ? found : wanted, found, lacks };
+}
+
+/** Those of the daemons that have these names. */
+export function among(daemons: readonly BuiltDaemon[], names: readonly string[]): BuiltDaemon[] {
+  const asked = new Set(names);
+  return daemons.filter(({ daemon }) => asked.has(daemon));
 }
 
 /** What Ceph and the kind know about the daemons. */
@@ -44,7 +60,7 @@ export function statesOf(
     pods.filter((each) => appOf(each) === type.app),
     ({ metadata }) => `${type.type}.${metadata.labels?.["ceph_daemon_id"] ?? ""}`,
   );
-  return daemons.map(({ daemon, wanted, found }) => {
+  return daemons.map(({ daemon, lacks, found }) => {
     const known = {
       daemon,
       serves: serves(daemon),
@@ -69,7 +85,7 @@ export function statesOf(
     return {
       ...known,
       isStopped: isScaledDown,
-      lacks: asGiven?.has(daemon) === true ? "nothing" : lackOf(wanted, found),
+      lacks: asGiven?.has(daemon) === true ? "nothing" : lacks,
       isBack,
       ...(trouble ? { trouble } : {}),
     };

@@ -14,12 +14,13 @@ import type { SettingFields } from "../diagnosis/setting-fields.ts";
 import type { Troubled } from "../diagnosis/trouble.ts";
 import { type BuiltImage, imageOfDeployment } from "../image/daemon-images.ts";
 import type { Behind } from "../image/plan-versions.ts";
+import { mapInPortions, mapSomeAtOnce } from "../in-portions.ts";
 import { cephVersionLabel, doNotReconcileLabel } from "../labels.ts";
 import { selects } from "../pod/label-selector.ts";
 import { isSettled } from "../pod/pods.ts";
 import { type DaemonState, decideRollout, isProven, type RolloutDecision } from "./decide.ts";
 import type { Held, HoldReason } from "./hold.ts";
-import { type BuiltDaemon, type DaemonFacts, statesOf } from "./observe.ts";
+import { among, type BuiltDaemon, compared, type DaemonFacts, statesOf } from "./observe.ts";
 import { podRefusal, refusedPodTrouble } from "./pod-refusal.ts";
 import { type RestartBlocker, restartBlockers } from "./restart-blockers.ts";
 
@@ -150,21 +151,17 @@ async function takeTurn<Own>(
   options: RolloutOptions<Own>,
   unmoved: Unmoved,
 ): Promise<Rollout<Own>> {
-  const current = new Map(world.deployments.map((d) => [d.metadata.name, d]));
-  const managed = wanted
-    .filter(({ daemon }) => !world.unmanaged.has(daemon))
-    .map(({ daemon, build }): BuiltDaemon => {
-      const deployment = build(options.imageFor(daemon));
-      return { daemon, wanted: deployment, found: current.get(deployment.metadata.name) };
-    });
+  const managed = await mapInPortions(
+    wanted.filter(({ daemon }) => !world.unmanaged.has(daemon)),
+    ({ daemon, build }) => compared(daemon, build(options.imageFor(daemon)), world.deployments),
+  );
   const { asGiven, rejected } = unmoved;
   const seen = statesOf(world, managed, { ...options, asGiven, isRejected: isRejectedBy(managed, rejected, options) });
   const blockers = await restartBlockers(act, { namespace: world.context.namespace, pods: world.pods, daemons: managed, states: seen });
   const states = seen.map((state) => (blockers.get(state.daemon)?.type === "spec" ? { ...state, isRejected: true } : state));
   const unfit = options.mayChange ? unfitOf(managed, blockers, options) : [];
   const decision = decideRollout(states, options);
-  const apply = (daemons: readonly string[]) =>
-    Promise.all(managed.filter(({ daemon }) => daemons.includes(daemon)).map((each) => applyOne(act, each, options, unmoved)));
+  const apply = (daemons: readonly string[]) => mapSomeAtOnce(among(managed, daemons), (each) => applyOne(act, each, options, unmoved));
   const pending = pendingOf(managed, states, options);
   const progress = progressOf(managed, states, options.goal);
   const result = (held?: Held<Own>, changed: readonly string[] = []): Rollout<Own> => ({
@@ -297,16 +294,12 @@ function pendingOf(managed: readonly BuiltDaemon[], states: readonly DaemonState
  * the labels by which the operator finds it gets them back; the next pass sees it.
  */
 async function goneIndeed(act: RolloutAct, managed: readonly BuiltDaemon[], missing: readonly string[]): Promise<string[]> {
-  const gone = await Promise.all(
-    managed
-      .filter(({ daemon }) => missing.includes(daemon))
-      .map(async ({ daemon, wanted }) => {
-        const { namespace = "", name = "" } = wanted.metadata;
-        const found = await act.live.get(Deployment, { namespace, name });
-        if (found !== undefined) await makeFindable(act, found, wanted);
-        return found === undefined ? [daemon] : [];
-      }),
-  );
+  const gone = await mapSomeAtOnce(among(managed, missing), async ({ daemon, wanted }) => {
+    const { namespace = "", name = "" } = wanted.metadata;
+    const found = await act.live.get(Deployment, { namespace, name });
+    if (found !== undefined) await makeFindable(act, found, wanted);
+    return found === undefined ? [daemon] : [];
+  });
   return gone.flat();
 }
 

@@ -30,7 +30,7 @@ export async function rbdStats(world: ChildWorld<CephBlockPool>, act: Act): Prom
 
 /** Pools with per-image metrics: those whose CephBlockPool asks for it, and those without a CephBlockPool. */
 export function wantedNames(said: readonly string[], pools: readonly CephBlockPool[]): string[] {
-  const known = new Set(pools.map(poolNameOf));
+  const known = new Set(said.length === 0 ? [] : pools.map(poolNameOf));
   const asked = pools
     .filter(({ spec, metadata }) => spec.enableRBDStats === true && metadata.deletionTimestamp === undefined)
     .map(poolNameOf);

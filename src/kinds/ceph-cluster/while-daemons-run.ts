@@ -1,6 +1,7 @@
 import type { Ceph, CephCommand, CephCommandOptions } from "../../ceph/ceph.ts";
 import { CephError, isCephError } from "../../ceph/ceph-error.ts";
 import { appOf } from "../../daemons/labels.ts";
+import { named } from "../../daemons/lookups.ts";
 import { runningSince } from "../../daemons/pod/pods.ts";
 import { isNodeReady } from "../../daemons/pod/schedulable-nodes.ts";
 import { Node, Pod } from "../../kube/index.ts";
@@ -20,7 +21,7 @@ export function hasMajority(seen: Daemons): boolean {
 }
 
 function running({ pods, nodes }: Daemons, app: string): Pod[] {
-  const isLost = (pod: Pod) => nodes.some((node) => node.metadata.name === pod.spec?.nodeName && !isNodeReady(node));
+  const isLost = (pod: Pod) => named(nodes, pod.spec?.nodeName).some((node) => !isNodeReady(node));
   return pods.filter((pod) => appOf(pod) === app && runningSince(pod) !== undefined && !isLost(pod));
 }
 

@@ -65,8 +65,9 @@ async function isClaimed({ kube, live }: Act, source: Source, bucket: RgwBucket 
   // without a bucket, RGW decides a race
   const all = await (bucket === undefined ? kube : live).list(ObjectBucket);
   return all.some((other) => {
+    if (other.spec.endpoint?.bucketName !== source.bucket) return false;
     const binding = other.spec.additionalState?.["shared"] === "true" ? undefined : bindingOf(other);
-    if (binding?.bucket !== source.bucket) return false;
+    if (binding === undefined) return false;
     // several stores may serve one zone
     return (
       binding.user === bucket?.owner || (binding.store.name === source.store.name && binding.store.namespace === source.store.namespace)

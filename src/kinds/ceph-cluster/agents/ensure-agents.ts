@@ -2,8 +2,10 @@ import { daemonTrouble } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import type { SettingFields } from "../../../daemons/diagnosis/setting-fields.ts";
 import { sayTroubles, type Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { type CephImage, imageOfDeployment } from "../../../daemons/image/daemon-images.ts";
-import { imageFor, isDone } from "../../../daemons/image/plan-versions.ts";
+import { imagesFor, isDone } from "../../../daemons/image/plan-versions.ts";
+import { mapSomeAtOnce } from "../../../daemons/in-portions.ts";
 import { appOf } from "../../../daemons/labels.ts";
+import { labelled, named, onceFor } from "../../../daemons/lookups.ts";
 import { applier } from "../../../daemons/names.ts";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
@@ -66,9 +68,10 @@ export async function ensureAgents(
   const nameOn = (hostname: string) => nodeObjectName(agent.app, hostname);
   const tolerations = tolerationsOfDaemons(world);
   const nodeNames = nodeNamesIn(world);
+  const imageToRun = imagesToRun(world, daemons);
   const places = wanted.map((hostname): Place => {
-    const found = current.find((d) => d.metadata.name === nameOn(hostname));
-    const place = { hostname, nodeName: nodeNames.get(hostname) ?? hostname, image: imageToRun(world, daemons, found), tolerations };
+    const [found] = named(current, nameOn(hostname));
+    const place = { hostname, nodeName: nodeNames.get(hostname) ?? hostname, image: imageToRun(found), tolerations };
     return { hostname, found, deployment: agent.build(context, place) };
   });
   const keep = new Set(wanted.map(nameOn));
@@ -135,7 +138,10 @@ async function applyAgents(world: World, act: Act, places: readonly Place[], { f
     if (why !== undefined) refusals.set(hostname, why);
     else if (running.includes(place) && version !== found?.metadata.resourceVersion) restarted.add(hostname);
   };
-  await Promise.all(places.filter((place) => first === undefined || !running.includes(place)).map(apply));
+  await mapSomeAtOnce(
+    places.filter((place) => first === undefined || !running.includes(place)),
+    apply,
+  );
   return { first, refusals, kept, restarted };
 }
 
@@ -163,8 +169,9 @@ function isRestart({ found, deployment }: Place): boolean {
 }
 
 /** The image for the agent: it updates last, after all mons, mgrs and OSDs. */
-function imageToRun({ ceph, unmanaged }: World, { plan, image }: DaemonInputs, found: Deployment | undefined): CephImage {
-  return imageFor(plan, "rest", found && imageOfDeployment(found), isDone(plan, ceph?.versions, unmanaged)) ?? image;
+function imagesToRun({ ceph, unmanaged }: World, { plan, image }: DaemonInputs): (found: Deployment | undefined) => CephImage {
+  const imageOf = imagesFor(plan, "rest", isDone(plan, ceph?.versions, unmanaged));
+  return (found) => imageOf(found && imageOfDeployment(found)) ?? image;
 }
 
 /** The names of nodes for a label, by hostname. A name that is too long is left out. */
@@ -208,9 +215,15 @@ export function isAwaited({ pods, now }: Pick<World, "pods" | "now">, found: Dep
 
 /** Whether a mon, mgr or OSD has just started. */
 export function isSettling({ pods, now }: Pick<World, "pods" | "now">): boolean {
-  const ofDaemons = new Set<string | undefined>(updatedTypes.map(({ app }) => app));
-  return pods.some((pod) => ofDaemons.has(pod.metadata.labels?.["app"]) && isReady(pod) && now - readySince(pod) < settlingMs);
+  return now - lastStartIn(pods) < settlingMs;
 }
+
+const lastStartIn = onceFor((pods: World["pods"]) =>
+  updatedTypes
+    .flatMap(({ app }) => labelled(pods, "app", app))
+    .filter(isReady)
+    .reduce((last, pod) => (readySince(pod) > last ? readySince(pod) : last), Number.NEGATIVE_INFINITY),
+);
 
 /** Whether a Deployment has been available: then its condition has changed since its creation. */
 function hasRun({ metadata, status }: Deployment): boolean {

@@ -1,7 +1,8 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
+import { withOsdId } from "../../../daemons/lookups.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
 import type { Deployment, Node, Pod } from "../../../kube/index.ts";
-import { osdOfDeployment } from "../storage/placed-osd.ts";
+import { osdOfDeployment, osdsOn } from "../storage/placed-osd.ts";
 import { topologyLabel } from "../storage/topology.ts";
 import { closedNodes } from "./closure.ts";
 
@@ -41,7 +42,7 @@ export function osdOutages(
     const { labels } = deployment.metadata;
     const { id, hostname } = osdOfDeployment(deployment) ?? {};
     if (id === undefined || hostname === undefined) return [];
-    const known = map.osds.find((osd) => osd.osd === id);
+    const [known] = withOsdId(map.osds, id);
     const data = known === undefined || known.up_from === 0 ? "none" : known.in === 1 ? "here" : "elsewhere";
     return [
       {
@@ -76,7 +77,7 @@ export function decisiveEpochs(osds: readonly OsdOutage[]): number[] {
 
 /** Adds when the last OSD of each one's node went down; `times` are those of `decisiveEpochs`. */
 export function withDownTimes(osds: readonly OsdOutage[], times: ReadonlyMap<number, number>): OsdOutage[] {
-  const lastOf = (hostname: string) => Math.max(...osds.flatMap((osd) => (osd.hostname === hostname ? (osd.downAt ?? 0) : [])));
+  const lastOf = (hostname: string) => Math.max(...osdsOn(osds, hostname).map(({ downAt }) => downAt ?? 0));
   const latest = times.get(Math.max(0, ...times.keys()));
   return osds.map((osd) => (osd.downAt === undefined ? osd : { ...osd, downSince: times.get(lastOf(osd.hostname)) ?? latest }));
 }

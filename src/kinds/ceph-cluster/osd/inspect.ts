@@ -1,5 +1,7 @@
 import { type OsdMap, osdDump, osdTree } from "../../../ceph/commands/osd.ts";
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
+import { mapSomeAtOnce } from "../../../daemons/in-portions.ts";
+import { withOsdId } from "../../../daemons/lookups.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
@@ -42,12 +44,10 @@ export async function inspectStorage(
   const before = world.ceph && (await osdDump(act.ceph));
   const storage = nodes.filter(({ selection }) => selectsAnything(selection));
   const free = before && (await freeIds(world, act, { dump: before, deployed, storage }));
-  const looks = await Promise.all(
-    nodes.map(async (node) => {
-      const reuse = free?.onNode(node.hostname);
-      return { node, preparation: await prepareNode(world, act, { ...settings, kept, reuse }, node, deployed) };
-    }),
-  );
+  const looks = await mapSomeAtOnce(nodes, async (node) => {
+    const reuse = free?.onNode(node.hostname);
+    return { node, preparation: await prepareNode(world, act, { ...settings, kept, reuse }, node, deployed) };
+  });
   const claims = await ensureClaims(world, act, { ...settings, reuse: free?.onClaim }, deployed);
   const rejected = settings.isConfigured
     ? await lookAgain(
@@ -97,7 +97,7 @@ export async function foundOsds(act: Act, { looks, claims }: Inspection, { dump,
 
 /** The whole uuid of an OSD in a Job's answer; undefined if Ceph does not have that OSD. */
 function uuidOf({ osds }: OsdMap, { id, uuid }: { readonly id: number; readonly uuid: string }): string | undefined {
-  return osds.find((each) => each.osd === id && each.uuid.startsWith(uuid) && !each.state.includes("destroyed"))?.uuid;
+  return withOsdId(osds, id).find((each) => each.uuid.startsWith(uuid) && !each.state.includes("destroyed"))?.uuid;
 }
 
 function onClaim({ name, preparation, osd }: ClaimLook, dump: OsdMap): Inspected {

@@ -26,9 +26,10 @@ export async function maintainOsds(
   await ensureDeviceClasses(world, act, changed);
   await ensurePrimaryAffinities(world, act, remaining, dump);
   if (world.context.spec.storage.allowsCrushWeightUpdate) await ensureCrushWeights(world, act);
+  const withClass = new Map(changed.map((osd) => [osd.id, osd]));
   return {
     dump: removed.size === 0 ? dump : await osdDump(act.ceph),
-    existing: remaining.map((osd) => changed.find(({ id }) => id === osd.id) ?? osd),
+    existing: remaining.map((osd) => withClass.get(osd.id) ?? osd),
   };
 }
 

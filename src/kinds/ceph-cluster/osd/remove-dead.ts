@@ -1,6 +1,7 @@
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import { removeBucket } from "../../../ceph/commands/crush.ts";
 import { type OsdMap, osdSafeToDestroy, osdTree, purgeOsd } from "../../../ceph/commands/osd.ts";
+import { withOsdId } from "../../../daemons/lookups.ts";
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
 import { Deployment } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
@@ -40,7 +41,7 @@ export async function removeDeadOsds(
 
 /** The epoch in which an OSD went down that is out and may not come back; undefined for any other. */
 function lostAt(world: World, { id, uuid, hostname }: PlacedOsd, dump: OsdMap): number | undefined {
-  const found = dump.osds.find((each) => each.osd === id && each.uuid === uuid);
+  const found = withOsdId(dump.osds, id).find((each) => each.uuid === uuid);
   if (found === undefined || found.up === 1 || found.in === 1 || found.down_at === 0 || mayComeBack(world, hostname)) return undefined;
   return found.down_at;
 }
@@ -53,7 +54,7 @@ async function isGone(
   { dump, newest }: { readonly dump: OsdMap; readonly newest: number },
 ): Promise<boolean> {
   // an earlier pass was interrupted after it had removed the OSD from Ceph
-  if (!dump.osds.some((each) => each.osd === osd.id)) return true;
+  if (withOsdId(dump.osds, osd.id).length === 0) return true;
   const epoch = lostAt(world, osd, dump);
   if (epoch === undefined || epoch > newest || !(await isSafeToDestroy(act, osd.id))) return false;
   await purgeOsd(act.ceph, osd.id);

@@ -117,8 +117,9 @@ export async function ensureDeviceClasses(
 ): Promise<void> {
   if (requested.length === 0) return;
   const { nodes, stray } = await osdTree(ceph);
+  const byId = Map.groupBy([...nodes, ...stray], ({ id }) => id);
   for (const { id, deviceClass } of requested) {
-    const found = [...nodes, ...stray].find((node) => node.id === id);
+    const found = byId.get(id)?.[0];
     if (found === undefined || found.device_class === deviceClass || unmanaged.has(`osd.${id}`)) continue;
     // Ceph does not replace a class
     if (found.device_class) await removeDeviceClass(ceph, id);

@@ -1,6 +1,7 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { imageFor } from "../../../daemons/image/plan-versions.ts";
 import { appOf } from "../../../daemons/labels.ts";
+import { withOsdId } from "../../../daemons/lookups.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
@@ -134,7 +135,7 @@ function merge(
   for (const osd of existing) {
     const here = all.get(osd.id);
     // one that is up still runs on a node that Kubernetes has forgotten, and two nodes can reach its disk
-    const isUp = dump.osds.some(({ osd: id, up }) => id === osd.id && up === 1);
+    const isUp = withOsdId(dump.osds, osd.id).some(({ up }) => up === 1);
     const hasMoved = here?.uuid === osd.uuid && !isUp && mayHaveMoved(world, osd);
     all.set(osd.id, hasMoved ? { ...osd, hostname: here.hostname, device: here.device } : osd);
   }

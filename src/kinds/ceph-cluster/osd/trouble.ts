@@ -1,6 +1,7 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { daemonTrouble, type Seen } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
+import { labelled, withOsdId } from "../../../daemons/lookups.ts";
 import { isReady, readySince } from "../../../daemons/pod/pods.ts";
 import { apps, names } from "../pass/names.ts";
 import { osdType } from "../pods/daemon-types.ts";
@@ -14,16 +15,15 @@ const patienceMs = 15_000;
 export function osdTrouble(seen: Seen, { id }: PlacedOsd, { osds, flags_set: flags }: OsdMap): Trouble | undefined {
   const trouble = daemonTrouble(seen, names.osd(id), osdType.fields);
   if (trouble !== undefined) return explainOsdExit(trouble);
-  const state = osds.find((each) => each.osd === id);
+  const state = withOsdId(osds, id)[0];
   if (state?.up === 1 && state.in === 0)
     return {
       what: "is up but out",
       since: undefined,
       help: flags.includes("noin") ? "the flag noin keeps it out: ceph osd unset noin" : `to use it, run ceph osd in ${id}`,
     };
-  const pod = seen.pods.find(
-    ({ metadata }) =>
-      metadata.labels?.["app"] === apps.osd && metadata.labels["ceph-osd-id"] === String(id) && metadata.deletionTimestamp === undefined,
+  const pod = labelled(seen.pods, "ceph-osd-id", String(id)).find(
+    ({ metadata }) => metadata.labels?.["app"] === apps.osd && metadata.deletionTimestamp === undefined,
   );
   if (pod === undefined || !isReady(pod) || seen.now - readySince(pod) < patienceMs) return undefined;
   return {

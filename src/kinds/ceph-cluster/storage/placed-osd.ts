@@ -1,5 +1,6 @@
 import { keyIdAnnotation, keyRecordAnnotation, keyRecordOf } from "../../../daemons/key-record.ts";
 import { isDue, type Rotation } from "../../../daemons/key-rotation.ts";
+import { lookupBy, onceFor } from "../../../daemons/lookups.ts";
 import { type Deployment, expandReferences, type ResourceRequirements } from "../../../kube/index.ts";
 import { claimLabels, claimNamesOf, type OsdClaims } from "./osd-claims.ts";
 
@@ -49,7 +50,12 @@ export function isKeyRotated({ keyRecord = "" }: PlacedOsd, requested: number): 
 }
 
 /** Reads an OSD from its Deployment, created by this operator or by Rook; undefined if the Deployment is incomplete. */
-export function osdOfDeployment(deployment: Deployment): PlacedOsd | undefined {
+export const osdOfDeployment = onceFor(readOsd);
+
+/** The OSDs with a hostname. */
+export const osdsOn = lookupBy(({ hostname }: Pick<PlacedOsd, "hostname">) => hostname);
+
+function readOsd(deployment: Deployment): PlacedOsd | undefined {
   const container = deployment.spec?.template.spec?.containers.find((c) => c.name === "osd");
   const env = (name: string) => expandReferences(container?.env?.find((e) => e.name === name)?.value ?? "");
   const id = Number(deployment.metadata.labels?.["ceph-osd-id"] ?? Number.NaN);

@@ -31,7 +31,7 @@ export interface CrushView {
  * data. A hash distinguishes hosts whose names differ only in dots, and the zone distinguishes racks with the same name.
  */
 export function crushLocations({ nodes, root, existing: all, buckets = [] }: CrushView): CrushLocationOf {
-  const existing = all.filter(({ crushLocation }) => !hasOwnRoot(crushLocation));
+  const existing = withoutRepeats(all).filter(({ crushLocation }) => !hasOwnRoot(crushLocation));
   const hosts = hostBuckets(nodes, existing);
   const owners = new Map([root, firstRoot].map((name) => [name, "root"]));
   const take = (type: string, name: string) => owners.has(name) || owners.set(name, type);
@@ -54,6 +54,13 @@ export function crushLocations({ nodes, root, existing: all, buckets = [] }: Cru
   };
 }
 
+/** The OSDs of a node mostly follow each other, and have the same location. */
+function withoutRepeats(osds: CrushView["existing"]): CrushView["existing"] {
+  return osds.filter(
+    ({ hostname, crushLocation }, at) => hostname !== osds[at - 1]?.hostname || crushLocation !== osds[at - 1]?.crushLocation,
+  );
+}
+
 /** Ends the names of the buckets below a root that only some OSDs have: a bucket has one parent, but a node may have OSDs in several roots. */
 const rootSuffix = (root: string) => `--${root}`;
 
@@ -69,6 +76,7 @@ export function inOwnRoot(crushLocation: string, root: string): string {
 
 /** Whether a location is a result of `inOwnRoot`. */
 export function hasOwnRoot(crushLocation: string): boolean {
+  if (!crushLocation.includes(rootSuffix(""))) return false;
   const root = bucketsOf(crushLocation).find(([type]) => type === "root")?.[1];
   return root !== undefined && hostOfLocation(crushLocation)?.endsWith(rootSuffix(root)) === true;
 }

@@ -1,5 +1,5 @@
 import { type OsdMap, osdTree } from "../../../../ceph/commands/osd.ts";
-import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
+import { onceFor, withHostname } from "../../../../daemons/lookups.ts";
 import type { Act } from "../../pass/act.ts";
 import type { World } from "../../pass/world.ts";
 import { crushName } from "../../storage/crush-name.ts";
@@ -21,9 +21,9 @@ export async function locateOsds(
   const root = context.spec.storage.config["crushRoot"] ?? "default";
   const deployed = new Map(existing.map(({ id, crushLocation }) => [id, crushLocation]));
   const locate = (buckets: readonly Bucket[]): PlacedOsd[] => {
-    const locationOf = crushLocations({ nodes, root, existing, buckets });
+    const locationOf = onceFor(crushLocations({ nodes, root, existing, buckets }));
     return osds.map((osd) => {
-      const node = nodes.find((each) => hostnameOf(each) === (osd.claims?.foundOn ?? osd.hostname));
+      const [node] = withHostname(nodes, osd.claims?.foundOn ?? osd.hostname);
       if (node === undefined || hasOwnRoot(osd.crushLocation)) return osd;
       const usual = osd.claims?.isPortable ? locationOf(node).replace(/ host=\S+/, ` host=${crushName(osd.hostname)}`) : locationOf(node);
       if (deployed.has(osd.id)) return { ...osd, crushLocation: usual };

@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
 import type { Job, Node } from "../../../../kube/index.ts";
-import type { PlacedOsd } from "../../storage/placed-osd.ts";
+import { osdsOn, type PlacedOsd } from "../../storage/placed-osd.ts";
 import { type DeviceSelection } from "../../storage/storage-nodes.ts";
 import { isDevice } from "../crush/requested-class.ts";
-import { mayHaveMoved } from "../is-node-gone.ts";
+import { mayAnyHaveMoved } from "../is-node-gone.ts";
 import type { DeviceRefusal } from "./device-refusal.ts";
 import { type Findings, reuseOf } from "./findings.ts";
 import { bootIdAnnotation } from "./prepare-job.ts";
@@ -47,7 +47,7 @@ export function isLookDue(input: {
   const isSoon = age > refusedAgainMs;
   if (isSoon && reuseOf(job).length > 0) return true;
   if (selection.devices.length > 0)
-    return isSoon && (findings.refused.length + findings.more > 0 || isOsdGone(input) || osds.some((osd) => mayHaveMoved(input, osd)));
+    return isSoon && (findings.refused.length + findings.more > 0 || isOsdGone(input) || mayAnyHaveMoved(input, osds));
   if (isSoon && findings.refused.some(({ refusal }) => failures.has(refusal.code))) return true;
   const [before, bootId] = [job.metadata.annotations?.[bootIdAnnotation], node.status?.nodeInfo?.bootID];
   if (before !== undefined && bootId && before !== bootId) return true;
@@ -56,7 +56,7 @@ export function isLookDue(input: {
 
 /** Whether an OSD that the Job found on a named device has no Deployment on this node. */
 function isOsdGone({ node, selection, findings, osds }: Parameters<typeof isLookDue>[0]): boolean {
-  const here = osds.filter(({ hostname }) => hostname === hostnameOf(node));
+  const here = osdsOn(osds, hostnameOf(node));
   return findings.osds.some(
     ({ id, uuid, device }) =>
       (device === undefined || selection.devices.some((each) => isDevice(each, device))) &&

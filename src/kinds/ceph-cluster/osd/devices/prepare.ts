@@ -5,6 +5,7 @@ import type { Trouble, Troubled } from "../../../../daemons/diagnosis/trouble.ts
 import type { CephImage } from "../../../../daemons/image/daemon-images.ts";
 import { keyTypeOf } from "../../../../daemons/key-type.ts";
 import { appOf } from "../../../../daemons/labels.ts";
+import { named } from "../../../../daemons/lookups.ts";
 import { applier, fieldManager } from "../../../../daemons/names.ts";
 import {
   createOnce,
@@ -22,10 +23,10 @@ import { apps } from "../../pass/names.ts";
 import type { DaemonInputs } from "../../pass/versions.ts";
 import type { World } from "../../pass/world.ts";
 import { prepareFields } from "../../pods/daemon-types.ts";
-import type { PlacedOsd } from "../../storage/placed-osd.ts";
+import { osdsOn, type PlacedOsd } from "../../storage/placed-osd.ts";
 import { type StorageNode, selectsAnything } from "../../storage/storage-nodes.ts";
 import { explainOsdExit } from "../explain-exit.ts";
-import { mayHaveMoved } from "../is-node-gone.ts";
+import { mayAnyHaveMoved } from "../is-node-gone.ts";
 import { sayLookFailed } from "./device-refusal.ts";
 import { askedOf, type Findings, findingsOf, reuseOf } from "./findings.ts";
 import { isLookDue, looksAtATime, refusedAgainMs } from "./next-look.ts";
@@ -78,7 +79,7 @@ export async function prepareNode(
   if (!selectsAnything(selection)) return { state: "prepared", findings: undefined };
 
   const jobNames = prepareJobNames(hostname);
-  const jobs = world.jobs.filter((j) => jobNames.includes(j.metadata.name ?? "")).sort(byAge);
+  const jobs = jobNames.flatMap((name) => named(world.jobs, name)).sort(byAge);
   const bootId = node.status?.nodeInfo?.bootID || undefined;
   const asked = {
     hostname,
@@ -216,9 +217,9 @@ function lateTrouble(job: Job, now: number): Trouble | undefined {
  * the spec names the devices.
  */
 function hasNothingToFind(world: World, { selection, hostname }: StorageNode, osds: readonly PlacedOsd[]): boolean {
-  if (osds.some((osd) => mayHaveMoved(world, osd))) return false;
-  const taken = new Set(osds.filter((osd) => osd.hostname === hostname).map((osd) => osd.device));
-  return selection.devices.length > 0 && selection.devices.every((d) => taken.has(pathOf(d.fullpath ?? d.name ?? "")));
+  if (selection.devices.length === 0 || mayAnyHaveMoved(world, osds)) return false;
+  const taken = new Set(osdsOn(osds, hostname).map((osd) => osd.device));
+  return selection.devices.every((d) => taken.has(pathOf(d.fullpath ?? d.name ?? "")));
 }
 
 const pathOf = (name: string) => (name.startsWith("/") ? name : `/dev/${name}`);

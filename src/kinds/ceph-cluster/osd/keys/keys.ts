@@ -2,6 +2,7 @@ import type { OsdMap } from "../../../../ceph/commands/osd.ts";
 import { jobTrouble } from "../../../../daemons/diagnosis/job-trouble.ts";
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Trouble } from "../../../../daemons/diagnosis/trouble.ts";
+import { labelled } from "../../../../daemons/lookups.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { createOnce, Job, type Pod, podsOfJob, rejectionOf, retryAfter } from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
@@ -80,9 +81,8 @@ const notLetIn = /^\s*$|failed to fetch mon config/;
 
 /** When the OSD's container last terminated, in milliseconds since 1970, if it has terminated more than once and its key may be the cause. */
 function refusedAt(pods: readonly Pod[], osd: number): number | undefined {
-  const pod = pods.find(
-    ({ metadata }) =>
-      metadata.labels?.["app"] === apps.osd && metadata.labels["ceph-osd-id"] === String(osd) && metadata.deletionTimestamp === undefined,
+  const pod = labelled(pods, "ceph-osd-id", String(osd)).find(
+    ({ metadata }) => metadata.labels?.["app"] === apps.osd && metadata.deletionTimestamp === undefined,
   );
   const status = pod?.status?.containerStatuses?.find(({ name }) => name === "osd");
   const ended = status?.state?.terminated ?? status?.lastState?.terminated;

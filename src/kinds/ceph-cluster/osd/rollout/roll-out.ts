@@ -5,6 +5,7 @@ import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-troubl
 import type { BuiltImage } from "../../../../daemons/image/daemon-images.ts";
 import { nextKey, type Rotation } from "../../../../daemons/key-rotation.ts";
 import { appOf } from "../../../../daemons/labels.ts";
+import { labelled, named } from "../../../../daemons/lookups.ts";
 import { isReady, readySince } from "../../../../daemons/pod/pods.ts";
 import { type DaemonState, isChanged, isProven } from "../../../../daemons/rollout/decide.ts";
 import { followPlan } from "../../../../daemons/rollout/follow-plan.ts";
@@ -184,9 +185,9 @@ async function downWithChange(world: World, act: Act, dump: OsdMap, away: readon
 
 /** The OSD's Pods that are not terminating. */
 function podsOf({ pods }: World, daemon: string): Pod[] {
-  return pods.filter(({ metadata: { labels, deletionTimestamp } }) => {
-    return labels?.["app"] === apps.osd && `osd.${labels["ceph_daemon_id"] ?? ""}` === daemon && deletionTimestamp === undefined;
-  });
+  return labelled(pods, "ceph_daemon_id", daemon.slice("osd.".length)).filter(
+    ({ metadata: { labels, deletionTimestamp } }) => labels?.["app"] === apps.osd && deletionTimestamp === undefined,
+  );
 }
 
 /** When the OSD's current Pod was created: the previous one terminated first. */
@@ -199,7 +200,7 @@ function madeAt(world: World, daemon: string): number | undefined {
 
 /** Whether an OSD's Pod template differs from the wanted one. */
 function isOutdated({ deployments }: World, wanted: Deployment): boolean {
-  const found = deployments.find(({ metadata }) => metadata.name === wanted.metadata.name);
+  const [found] = named(deployments, wanted.metadata.name);
   return lackOf(wanted, found) === "template";
 }
 

@@ -1,12 +1,15 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, test } from "@jest/globals";
-import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
+import { createSettledWorld, createTestWorld, type TestWorld } from "../../../test/support/test-world.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import type { CephConnector, CephIdentity } from "../../ceph/ceph.ts";
+import { scriptProgram, scriptRequest } from "../../ceph/exec/script-call.ts";
 import { createSessionConnector } from "../../ceph/exec/session-connector.ts";
 import { getUser } from "../../ceph/gateway/users.ts";
+import { formatMonHost, monAddressAt } from "../../ceph/mon-host.ts";
 import { type ClusterCredentials, createPodExec, createPodSessions, loadCredentials, Pod, systemClock } from "../../kube/index.ts";
 import { type ApiServer, startApiServer } from "../../simkube/index.ts";
 import { cephPrograms } from "./ceph-programs.ts";
@@ -97,6 +100,20 @@ describe("an operator outside the cluster", () => {
     expect(await ceph.command({ prefix: "version" }, { target: "osd.1" })).toMatchObject({ version: "20.2.4" });
     await expect(ceph.command({ prefix: "auth get", entity: "client.none" })).rejects.toMatchObject({ code: "ENOENT" });
     await expect(connector.connect({ ...identity, key: "wrong" }).command({ prefix: "status" })).rejects.toMatchObject({ code: "EACCES" });
+  });
+
+  test("can be the first to ask the mons of a new cluster", async () => {
+    const { ceph: _formed, ...sim } = world.save().sim;
+    const fresh = await createTestWorld({ devices: {}, from: { ...world.save(), sim: { ...sim, ceph: new Map() } } });
+    await fresh.clock.advance(100);
+    const [mon] = await fresh.kube.list(Pod, { labels: { mon: "a" } });
+    const monHost = formatMonHost(world.ceph.state()?.mons.map(({ host, port }) => monAddressAt(host, port)) ?? []);
+    const stdin = Readable.from([JSON.stringify(scriptRequest({ ...identity, monHost }, { prefix: "fsid" }, {}))]);
+    const call = { pod: mon as Pod, container: "mon", command: scriptProgram, stdin, stdout: () => {}, stderr: () => {} };
+
+    await cephPrograms(fresh.ceph, fresh.clock)(call);
+
+    expect(fresh.ceph.state()?.fsid).toBe(identity.fsid);
   });
 
   test("gets those of radosgw-admin and of a gateway", async () => {

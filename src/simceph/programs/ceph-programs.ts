@@ -55,9 +55,11 @@ interface ScriptRequest extends Pick<CephIdentity, "user" | "key" | "monHost"> {
 
 async function runScript(ceph: FakeCeph, { pod, stdin, stdout }: SimCommand): Promise<number> {
   const { namespace = "" } = pod.metadata;
+  // the first command makes the mons form their cluster
+  const ownFsid = pod.spec?.containers[0]?.args?.find((word) => word.startsWith("--fsid="))?.slice("--fsid=".length);
   for await (const line of createInterface({ input: stdin })) {
     const { id, ...request } = JSON.parse(line) as ScriptRequest;
-    const answer = await answerTo(ceph, namespace, request);
+    const answer = await answerTo(ceph, { namespace, fsid: ownFsid ?? ceph.state(namespace)?.fsid ?? "" }, request);
     stdout(`${JSON.stringify({ id, connected: true, ...answer })}\n`);
     if (id === undefined) break;
   }
@@ -71,12 +73,16 @@ function targetOf({ type, name = "", id = 0 }: ScriptRequest["target"]): NonNull
   return type === "mon" ? "mon" : "client";
 }
 
-async function answerTo(ceph: FakeCeph, namespace: string, request: ScriptRequest): Promise<CephAnswer> {
+async function answerTo(
+  ceph: FakeCeph,
+  { namespace, fsid }: Pick<CephIdentity, "namespace" | "fsid">,
+  request: ScriptRequest,
+): Promise<CephAnswer> {
   const command = JSON.parse(request.command) as CephCommand;
   if (request.http !== undefined)
     return { ret: 0, out: JSON.stringify(await gatewayAnswer(ceph, namespace, command, request.http)), outs: "" };
   const { user, key, monHost, input, target } = request;
-  const connection = ceph.connect({ namespace, fsid: ceph.state(namespace)?.fsid ?? "", user, key, monHost });
+  const connection = ceph.connect({ namespace, fsid, user, key, monHost });
   try {
     const answer = await connection.command<unknown>(command, { input, target: targetOf(target) });
     return { ret: 0, out: typeof answer === "string" ? answer : JSON.stringify(answer), outs: "" };

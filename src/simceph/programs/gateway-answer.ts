@@ -6,8 +6,7 @@ import type { FakeCeph } from "../fake-ceph.ts";
 /** What a gateway answers to the signed request for a command. It checks the request's access key, but not the signature. */
 export async function gatewayAnswer(ceph: FakeCeph, namespace: string, command: CephCommand, http: HttpRequest): Promise<HttpAnswer> {
   const accessKey = /Credential=([^/]+)/.exec(http.headers["Authorization"] ?? "")?.[1] ?? "";
-  const users = [...(ceph.state(namespace)?.realmData?.values() ?? [])].flatMap((realm) => [...realm.users.values()]);
-  const secretKey = users.flatMap(({ keys }) => keys).find((key) => key.access_key === accessKey)?.secret_key ?? "";
+  const secretKey = secretKeyOf(ceph, namespace, accessKey);
   const gateway = { url: http.url, keys: { accessKey, secretKey } };
   try {
     const answer = await ceph.admin(namespace).command<unknown>(command, { gateway, input: http.body });
@@ -18,4 +17,10 @@ export async function gatewayAnswer(ceph: FakeCeph, namespace: string, command: 
     if (status === undefined) return { failure: error.words.replace(`no answer from ${http.url}: `, "") };
     return { status: Number(status), body: JSON.stringify({ Code: code, Message: message }) };
   }
+}
+
+function secretKeyOf(ceph: FakeCeph, namespace: string, accessKey: string): string {
+  for (const { users } of ceph.state(namespace)?.realmData?.values() ?? [])
+    for (const { keys } of users.values()) for (const key of keys) if (key.access_key === accessKey) return key.secret_key;
+  return "";
 }

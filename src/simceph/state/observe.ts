@@ -199,9 +199,10 @@ const minInRatio = 0.75;
 function markOut(state: SimState, now: number): void {
   const osds = [...state.osds.values()];
   for (const osd of osds) {
+    if (!osd.in || osd.up || osd.upFrom === 0 || now - osd.downStamp < downOutMs) continue;
     const names = [`osd.${osd.id}`, ...osd.location.map(([, name]) => name)];
     const stays = state.osdFlags.has("noout") || names.some((name) => state.crushNodeFlags.get(name)?.has("noout") === true);
-    if (!osd.in || osd.up || osd.upFrom === 0 || now - osd.downStamp < downOutMs || stays) continue;
+    if (stays) continue;
     if (osds.filter((each) => each.in).length / osds.length < minInRatio) return;
     osd.in = false;
     osd.autoOut = true;

@@ -10,8 +10,13 @@ const creatingMs = 800;
  */
 export function pgStates(state: SimState): { state_name: string; count: number }[] {
   const counts = new Map<string, number>();
+  // each pool has a rule of its own, but most of them say the same
+  const steps = new Map(state.crushRules.map((rule) => [rule.rule_id, JSON.stringify(rule.steps)]));
+  const known = new Map<string, string>();
   for (const pool of state.pools) {
-    const name = pgState(state, pool);
+    const form = `${pool.size} ${pool.min_size} ${steps.get(pool.crush_rule) ?? ""}`;
+    const name = known.get(form) ?? pgState(state, pool);
+    known.set(form, name);
     counts.set(name, (counts.get(name) ?? 0) + pool.pg_num);
   }
   return [...counts].map(([state_name, count]) => ({ state_name, count }));

@@ -150,6 +150,15 @@ bench: image ## measures bring-up, a restart and an idle operator on 3 nodes; pr
 bench-memory: dist/main.mjs ## measures the operator's memory with 5,000 Pods, Secrets and ConfigMaps of other applications and without them, on a simulated API server
 	@node test/support/bundle.mjs test/bench/memory.ts build/memory.mjs && node --enable-source-maps build/memory.mjs
 
+.PHONY: scale
+scale: dist/main.mjs ## measures the operator with up to 5,000 OSDs, and 3,000 pools, clients and bucket claims, on the simulated cluster; ARGS="pools osds=100,400"
+	@node test/support/bundle.mjs test/bench/scale.ts build/scale.mjs && node --enable-source-maps build/scale.mjs $(ARGS)
+
+.PHONY: soak
+soak: install ## checks that the operator does not grow in 24 simulated hours of namespaces, flaps, drains and updates; HOURS=3
+	@for each in soak soak-operator; do node test/support/bundle.mjs test/bench/$$each.ts build/$$each.mjs || exit; done
+	@node --enable-source-maps build/soak.mjs $(HOURS)
+
 .PHONY: bench-curry
 bench-curry: install ## measures start and memory of programs that cook the example's curry, with the current context or KUBECONFIG=…; ARGS="'node main.ts' ./other"
 	@node test/support/bundle.mjs test/bench/curry.ts build/bench-curry.mjs && node --enable-source-maps build/bench-curry.mjs $(ARGS)

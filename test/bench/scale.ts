@@ -1,0 +1,170 @@
+// `make scale`: what the operator's process needs for many OSDs, pools, clients and bucket claims. The operator is the real one; Kubernetes and
+// Ceph are simulated, behind HTTPS. It prints and judges nothing. Arguments select cases and sizes: `pools osds=100,400`. With the variable
+// PROFILES, the operator writes CPU profiles into that folder.
+
+import { type EmbeddedCluster, startEmbeddedCluster } from "../../src/cli/demo/embedded-cluster.ts";
+import { type Kind, systemClock } from "../../src/kube/index.ts";
+import type { FakeCeph } from "../../src/simceph/fake-ceph.ts";
+import { type TypedStore, typedStore } from "../../src/simkube/index.ts";
+import { type ScaleCase, scaleCases } from "./scale-cases.ts";
+import { type MeasuredOperator, notReady, startOperator } from "./scale-operator.ts";
+
+const main = process.env["OPERATOR"] ?? "dist/main.mjs";
+const idleRounds = 5;
+const patienceMs = 30 * 60_000;
+
+/** What a phase has cost. */
+interface Cost {
+  readonly cpuSeconds: number;
+  readonly passes: number;
+  /** To Kubernetes. */
+  readonly requests: number;
+  /** To Ceph and its gateways. */
+  readonly commands: number;
+  readonly longestTurnMs: number;
+}
+
+interface Figures {
+  readonly size: number;
+  readonly untilReady: Cost;
+  /** One pass over each object: the round with the median CPU time. */
+  readonly idle: Cost;
+  readonly peakMb: number;
+}
+
+interface Bench {
+  readonly cluster: EmbeddedCluster;
+  readonly operator: MeasuredOperator;
+  readonly kind: Kind;
+  /** The number of commands so far. */
+  readonly commands: () => number;
+}
+
+function countCommands(ceph: FakeCeph): () => number {
+  let count = 0;
+  ceph.surround((_command, run) => {
+    count += 1;
+    ceph.clearCommands();
+    return run();
+  });
+  // the simulated mon's Pod passes each request for a gateway on as the admin
+  const admin = ceph.admin.bind(ceph);
+  ceph.admin = (namespace) => {
+    count += 1;
+    return admin(namespace);
+  };
+  return () => count;
+}
+
+async function until(what: string, isSo: () => boolean | Promise<boolean>): Promise<void> {
+  const deadline = systemClock.now() + patienceMs;
+  while (!(await isSo())) {
+    if (systemClock.now() > deadline) throw new Error(`waited in vain until ${what}`);
+    await systemClock.sleep(250);
+  }
+}
+
+const areReady = (store: TypedStore, kind: Kind) => notReady(store, kind).length === 0;
+
+/** Waits until no pass runs or is queued. */
+async function rest({ operator }: Bench): Promise<void> {
+  await until("the operator rests", async () => {
+    await systemClock.sleep(250);
+    return (await operator.metrics())(/^(workqueue_depth|controller_runtime_active_workers)\{/) === 0;
+  });
+}
+
+async function costOf(bench: Bench, phase: () => Promise<void>): Promise<Cost> {
+  const { operator, kind, commands } = bench;
+  const before = await operator.metrics();
+  const begun = await operator.usage();
+  const commandsBefore = commands();
+  await phase();
+  await rest(bench);
+  const { cpuSeconds, longestTurnMs } = await operator.usage();
+  const after = await operator.metrics();
+  const more = (series: RegExp) => after(series) - before(series);
+  return {
+    cpuSeconds: cpuSeconds - begun.cpuSeconds,
+    passes: more(new RegExp(`^controller_runtime_reconcile_total\\{.*controller="${kind.kind}"`, "i")),
+    requests: more(/^jackdaw_kube_requests_total\{/),
+    commands: commands() - commandsBefore,
+    longestTurnMs,
+  };
+}
+
+async function idleRound(bench: Bench, trigger: Kind, round: number): Promise<Cost> {
+  const store = typedStore(bench.cluster.sim.store);
+  const cost = await costOf(bench, async () => {
+    for (const found of store.list(trigger))
+      store.change(trigger, found, (now) => ({ ...now, metadata: { ...now.metadata, annotations: { round: String(round) } } }));
+    await systemClock.sleep(100);
+  });
+  // periodic passes may come on top
+  const share = store.list(bench.kind).length / cost.passes;
+  const { cpuSeconds, passes, requests, commands } = cost;
+  return { ...cost, cpuSeconds: cpuSeconds * share, passes: passes * share, requests: requests * share, commands: commands * share };
+}
+
+async function measure(name: string, scaleCase: ScaleCase, size: number): Promise<Figures> {
+  const { nodes, disks } = scaleCase.hardware(size);
+  const names = Array.from({ length: disks }, (_, n) => `nvme${n}n1`).join(" ");
+  const cluster = await startEmbeddedCluster({ clock: systemClock, nodes, disks: () => names });
+  const store = typedStore(cluster.sim.store);
+  const operator = await startOperator(main, cluster.kubeconfig);
+  const bench = { cluster, operator, kind: scaleCase.kind, commands: countCommands(cluster.sim.ceph) };
+  for (const kind of scaleCase.prepare(store)) await until(`each ${kind.kind} is Ready`, () => areReady(store, kind));
+  await rest(bench);
+  await operator.profile("start");
+  const untilReady = await costOf(bench, async () => {
+    scaleCase.create(store, size);
+    await until(`all ${name} are Ready`, () => areReady(store, bench.kind));
+  });
+  const osds = cluster.sim.ceph.state()?.osds.size;
+  if (osds !== nodes * disks) throw new Error(`the cluster is Ready with ${osds} of ${nodes * disks} OSDs`);
+  await operator.profile(`${name}-${size}-ready`);
+  const rounds: Cost[] = [];
+  while (rounds.length < idleRounds) rounds.push(await idleRound(bench, scaleCase.trigger, rounds.length));
+  const { peakMb } = await operator.usage();
+  await operator.profile(`${name}-${size}-idle`);
+  await operator.stop();
+  await cluster.close();
+  const idle = rounds.sort((a, b) => a.cpuSeconds - b.cpuSeconds)[Math.floor(idleRounds / 2)] ?? untilReady;
+  return { size, untilReady, idle, peakMb };
+}
+
+const print = (title: string, cells: readonly string[]) =>
+  process.stdout.write(`${title.padEnd(14)}${cells.map((cell) => cell.padStart(10)).join("")}\n`);
+
+function cellsOf({ cpuSeconds, passes, requests, commands, longestTurnMs }: Cost): string[] {
+  return [cpuSeconds.toFixed(2), ...[passes, requests, commands, longestTurnMs].map((each) => each.toFixed(0))];
+}
+
+/** The exponents of growth between two sizes: 1 is linear, 2 quadratic. */
+function printGrowth(small: Figures, large: Figures): void {
+  const exponent = (phase: "untilReady" | "idle") =>
+    (Math.log(large[phase].cpuSeconds / small[phase].cpuSeconds) / Math.log(large.size / small.size)).toFixed(2);
+  print("  exponent", [exponent("untilReady"), "", "", "", "", exponent("idle")]);
+}
+
+const asked = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(scaleCases);
+const plan = asked.map((argument) => {
+  const [name = "", list] = argument.split("=");
+  const scaleCase = scaleCases[name];
+  const sizes = list?.split(",").map(Number) ?? scaleCase?.sizes ?? [];
+  if (scaleCase !== undefined && sizes.every((size) => Number.isInteger(size) && size > 0)) return { name, scaleCase, sizes };
+  process.stderr.write(`make scale: ${argument} is no case; use ${Object.keys(scaleCases).join(", ")}, or with sizes osds=100,400\n`);
+  return process.exit(2);
+});
+const columns = ["CPU s", "passes", "requests", "commands", "turn ms"];
+print("", ["until Ready".padStart(50), "an idle pass over each object".padStart(50)]);
+print("", [...columns, ...columns, "peak MB"]);
+for (const { name, scaleCase, sizes } of plan) {
+  let last: Figures | undefined;
+  for (const size of sizes) {
+    const figures = await measure(name, scaleCase, size);
+    print(`${size} ${name}`, [...cellsOf(figures.untilReady), ...cellsOf(figures.idle), figures.peakMb.toFixed(0)]);
+    if (last !== undefined) printGrowth(last, figures);
+    last = figures;
+  }
+}

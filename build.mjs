@@ -6,6 +6,18 @@ import manifest from "./package.json" with { type: "json" };
 
 const ownRequire = 'import { createRequire as jackdawRequire } from "node:module"; const require = jackdawRequire(import.meta.url);';
 
+/** An import of node:http reads each of its getters, and that of WebSocket loads all of undici: megabytes that nothing here uses. */
+const httpWithoutUndici = {
+  name: "http-without-undici",
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^node:http$/ }, ({ path }) => ({ path, namespace: "builtin" }));
+    onLoad({ filter: /./, namespace: "builtin" }, ({ path }) => ({ contents: `module.exports = process.getBuiltinModule("${path}");` }));
+  },
+};
+
+/** V8 keeps the text of each module: with two bytes for each character if one is not ASCII. esbuild escapes none in comments and patterns. */
+const inAscii = (code) => code.replaceAll(/[^\0-\x7f]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+
 /** Bundles into a folder, next to the licenses of the packages that the bundle contains. */
 async function bundle(outdir, options) {
   // chunks are named after their content: those of earlier builds would stay
@@ -21,9 +33,12 @@ async function bundle(outdir, options) {
     target: "node22",
     legalComments: "none",
     metafile: true,
+    plugins: [httpWithoutUndici],
     logLevel: "warning",
     ...options,
   });
+  for (const file of Object.keys(metafile.outputs).filter((path) => path.endsWith(".mjs")))
+    await writeFile(file, inAscii(await readFile(file, "utf8")));
   const folders = new Set(Object.keys(metafile.inputs).flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []));
   await writeFile(`${outdir}/licenses.txt`, (await Promise.all([...folders].sort().map(licenseOf))).join("\n\n"));
 }

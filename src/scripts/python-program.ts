@@ -69,7 +69,15 @@ export function pythonProgram<More extends string = never>(
     for (const [imported] of source.matchAll(/(?<=^ *from \.)\w+(?= import )/gm)) needed.add(imported);
     entries.push(`"${name}": ${pythonString(source)},\n`);
   }
-  return `${loader}\n\nrun_module("${main}", {\n${entries.join("")}})\n`;
+  const program = `${loader}\n\nrun_module("${main}", {\n${entries.join("")}})\n`;
+  // V8 keeps two bytes for each character of a text that was made from one with other characters than ASCII
+  return Buffer.from(program).toString();
+}
+
+/** Returns `pythonProgram(main)`, which is put together at the first call: most clusters need few programs. */
+export function lazyProgram(main: PythonModule): () => string {
+  let program: string | undefined;
+  return () => (program ??= pythonProgram(main));
 }
 
 /** A literal that keeps its lines, so that the program is readable in a Pod's YAML. */

@@ -4,11 +4,11 @@ import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import { hostFolder, imageEnv, imageOf, lastMessage } from "../../../daemons/pod/pod-parts.ts";
 import { escapeReferences, type Job } from "../../../kube/index.ts";
-import { pythonProgram } from "../../../scripts/python-program.ts";
+import { lazyProgram } from "../../../scripts/python-program.ts";
 import { apps, names, serviceAccounts } from "../pass/names.ts";
 import { podTemplate, settingsOf } from "../pods/component-settings.ts";
 
-const program = pythonProgram("clean_host");
+const program = lazyProgram("clean_host");
 
 /**
  * The Job that removes a deleted cluster's data from a node. The operator creates it suspended, before it stops the first daemon. The Job
@@ -48,7 +48,7 @@ export function cleanupJob(context: BuildContext, input: { hostname: string; fsi
             {
               name: "host-cleanup",
               ...imageOf(context, input.image),
-              command: ["python3", "-c", program],
+              command: ["python3", "-c", program()],
               env: [imageEnv(input.image), { name: "WANTED", value: escapeReferences(JSON.stringify(wanted)) }],
               ...lastMessage,
               securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false },

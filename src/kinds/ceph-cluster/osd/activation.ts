@@ -1,12 +1,12 @@
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import type { Container, PodTemplateSpec, ResourceRequirements, Volume } from "../../../kube/index.ts";
-import { pythonProgram } from "../../../scripts/python-program.ts";
+import { lazyProgram } from "../../../scripts/python-program.ts";
 import { isKeyRotated, type PlacedOsd } from "../storage/placed-osd.ts";
 import { claimAccess } from "./claims/build.ts";
 import { devicePodTemplate, lvmLocks } from "./device-pod.ts";
 import { keyJob } from "./keys/key-job.ts";
 
-const program = pythonProgram("activate_osd");
+const program = lazyProgram("activate_osd");
 
 /** The OSD's folder, which the container of the OSD and that of the activation share. */
 export const osdFolder = { name: "ceph-daemon-data", mountPath: "/var/lib/ceph/osd" } as const;
@@ -49,7 +49,7 @@ function opening(context: DaemonContext, osd: PlacedOsd, image: string): PodTemp
         volumeMounts: [lvmLocks.mount],
       };
   return devicePodTemplate(context, {
-    ...{ image, labels: {}, containerName: "activate", program, spec: {}, ...parts },
+    ...{ image, labels: {}, containerName: "activate", program: program(), spec: {}, ...parts },
     wanted: { fsid: context.fsid, osd: id, uuid, device: claims?.names.data ?? osd.device, takesPendingKey, ...wanted },
     volumeMounts: [...(parts.volumeMounts ?? []), osdFolder],
     env: [{ name: "NODE_NAME", valueFrom: { fieldRef: { apiVersion: "v1", fieldPath: "spec.nodeName" } } }],

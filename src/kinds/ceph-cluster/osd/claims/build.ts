@@ -7,14 +7,14 @@ import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../../daemons/pod/node-object-name.ts";
 import { schedulingOf } from "../../../../daemons/pod/placement.ts";
 import type { Job, PersistentVolumeClaim, PodSpec } from "../../../../kube/index.ts";
-import { pythonProgram } from "../../../../scripts/python-program.ts";
+import { lazyProgram } from "../../../../scripts/python-program.ts";
 import { apps } from "../../pass/names.ts";
 import { type ClaimNames, claimLabels, inOrderOfRoles, type OsdClaims } from "../../storage/osd-claims.ts";
 import { type DevicePodParts, devicePodTemplate, prepareDeadlineSeconds } from "../device-pod.ts";
 import { passphraseAccess } from "./passphrase.ts";
 import { claimNameOf } from "./slots.ts";
 
-const program = pythonProgram("prepare_claim");
+const program = lazyProgram("prepare_claim");
 
 /** A claim of a set. Like a mon's, it has no owner: Kubernetes would delete it with the CephCluster. */
 export function osdClaim(
@@ -150,7 +150,7 @@ export function claimJob(context: DaemonContext, { set, index, names, image, reu
     spec: {
       backoffLimit: 0,
       template: devicePodTemplate(context, {
-        ...{ image, labels, containerName: "provision", program, ...parts },
+        ...{ image, labels, containerName: "provision", program: program(), ...parts },
         wanted: { fsid: context.fsid, ...wanted, ...asked, deviceClass: set.deviceClass, mkfsDefaults, ...(reuse.length > 0 && { reuse }) },
         spec: { ...scheduling, tolerations: leaveLostNode(scheduling.tolerations), activeDeadlineSeconds: prepareDeadlineSeconds },
       }),

@@ -4,7 +4,7 @@ import { appLabels } from "../../../../daemons/labels.ts";
 import { applier } from "../../../../daemons/names.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { CronJob, type Deployment, isApplied, rejectionOf } from "../../../../kube/index.ts";
-import { pythonProgram } from "../../../../scripts/python-program.ts";
+import { lazyProgram } from "../../../../scripts/python-program.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps, names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
@@ -13,7 +13,7 @@ import { devicePodTemplate, lvmLocks } from "../device-pod.ts";
 import { claimPlacement } from "./build.ts";
 import { passphraseAccess } from "./passphrase.ts";
 
-const program = pythonProgram("rotate_passphrase");
+const program = lazyProgram("rotate_passphrase");
 
 /** What a CronJob depends on nextToOsds its OSD. */
 interface RotationInput {
@@ -37,7 +37,13 @@ export function rotationCronJob(
   const { tolerations } = claimPlacement(context, osd.claims, osd.hostname);
   const nextToOsd = { labelSelector: { matchLabels: { ...labels, app: apps.osd } }, topologyKey: "kubernetes.io/hostname" };
   const template = devicePodTemplate(context, {
-    ...{ image, containerName: "key-rotation", program, volumes: [volume, lvmLocks.volume], volumeMounts: [mount, lvmLocks.mount] },
+    ...{
+      image,
+      containerName: "key-rotation",
+      program: program(),
+      volumes: [volume, lvmLocks.volume],
+      volumeMounts: [mount, lvmLocks.mount],
+    },
     // without the OSD's id, by which users select the OSD's own Pod
     labels: appLabels(apps.osdKeyRotation, namespace),
     wanted: { fsid: context.fsid, osd: osd.id, claims: osd.claims.names, ...wanted },

@@ -5,7 +5,7 @@ import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../../daemons/pod/node-object-name.ts";
 import { expandReferences, type Job } from "../../../../kube/index.ts";
-import { pythonProgram } from "../../../../scripts/python-program.ts";
+import { lazyProgram } from "../../../../scripts/python-program.ts";
 import { apps } from "../../pass/names.ts";
 import { placementOf } from "../../pods/placement.ts";
 import type { DeviceSelection } from "../../storage/storage-nodes.ts";
@@ -15,7 +15,7 @@ import { askedOf } from "./findings.ts";
 /** Annotation of a device Job with the boot ID of the node that it inspected. */
 export const bootIdAnnotation = "ceph.rook.io/boot-id";
 
-const program = pythonProgram("prepare_osds");
+const program = lazyProgram("prepare_osds");
 
 /** The request to a Job. */
 export interface PrepareInput {
@@ -57,7 +57,7 @@ export function prepareJob(context: DaemonContext, input: PrepareInput): Job {
         image: input.image,
         labels,
         containerName: "provision",
-        program,
+        program: program(),
         wanted: wantedOf(context, input),
         ...(usesLvm && { volumes: [lvmLocks.volume], volumeMounts: [lvmLocks.mount] }),
         spec: {

@@ -2,13 +2,13 @@ import { appLabels } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import type { Job } from "../../../../kube/index.ts";
-import { pythonProgram } from "../../../../scripts/python-program.ts";
+import { lazyProgram } from "../../../../scripts/python-program.ts";
 import { apps } from "../../pass/names.ts";
 import { placementOf } from "../../pods/placement.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { devicePodTemplate } from "../device-pod.ts";
 
-const program = pythonProgram("compare_key");
+const program = lazyProgram("compare_key");
 
 /** The name of the Job that compares an OSD's keys. */
 export function keyJobName(osd: number): string {
@@ -34,7 +34,7 @@ export function keyJob(context: DaemonContext, { id, uuid, hostname }: PlacedOsd
         image,
         labels,
         containerName: "compare",
-        program,
+        program: program(),
         wanted: { fsid: context.fsid, node: hostname, osd: id, uuid, device },
         spec: tolerations ? { tolerations } : {},
       }),

@@ -2,7 +2,7 @@ import { appLabels, appOf } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import type { Job } from "../../../../kube/index.ts";
-import { pythonProgram } from "../../../../scripts/python-program.ts";
+import { lazyProgram } from "../../../../scripts/python-program.ts";
 import { apps } from "../../pass/names.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { claimDevices } from "../claims/build.ts";
@@ -10,7 +10,7 @@ import { passphraseAccess } from "../claims/passphrase.ts";
 import { devicePodTemplate, lvmLocks } from "../device-pod.ts";
 import type { RemovalGoal } from "./request.ts";
 
-const program = pythonProgram("wipe_osd");
+const program = lazyProgram("wipe_osd");
 
 /** Labels of the Job with its input. */
 const [goalLabel, uuidLabel] = ["osd.rook.io/goal", "osd.rook.io/uuid"] as const;
@@ -38,7 +38,7 @@ export function wipeJob(
   const usesVault = claims && isEncrypted && context.spec.security.keyStore.type === "vault";
   const vault = usesVault ? passphraseAccess(context, claims.names.data) : undefined;
   const template = devicePodTemplate(context, {
-    ...{ hostname, image, labels, containerName: "wipe", program },
+    ...{ hostname, image, labels, containerName: "wipe", program: program() },
     wanted: {
       fsid: context.fsid,
       osd: id,

@@ -21,7 +21,10 @@ export function rightsContract({ configMap, key, subject }: ContractObjects): vo
     const metadata = key("reader");
     const account = { namespace, name: "reader" };
     const group = "rbac.authorization.k8s.io";
-    const rules = [{ apiGroups: [""], resources: ["configmaps"], verbs: ["get", "list", "watch"] }];
+    const rules = [
+      { apiGroups: [""], resources: ["configmaps"], verbs: ["get", "list", "watch"] },
+      { apiGroups: [""], resources: ["services"], resourceNames: ["named"], verbs: ["list"] },
+    ];
     await kube.create(Role, { apiVersion: Role.apiVersion, kind: Role.kind, metadata, rules });
     await kube.create(RoleBinding, {
       apiVersion: RoleBinding.apiVersion,
@@ -42,6 +45,8 @@ export function rightsContract({ configMap, key, subject }: ContractObjects): vo
       namespace,
     });
     expect(await missing(theirs.list(ConfigMap))).toEqual({ verb: "list", resource: "configmaps" });
+    const named = (name: string) => missing(theirs.listForWatch(Service, { namespace, fields: { "metadata.name": name } }));
+    expect([await named("named"), await named("other")]).toEqual(["nothing", { verb: "list", resource: "services", namespace }]);
     expect(await missing(theirs.get(Namespace, { name: namespace }))).toEqual({ verb: "get", resource: "namespaces", namespace });
     expect(await missing(theirs.listForWatch(Deployment, { namespace }))).toEqual({
       verb: "list",

@@ -1,4 +1,4 @@
-import type { Kube } from "../../kube/kube.ts";
+import type { Kube, ListSelection } from "../../kube/kube.ts";
 import type { Kind, KubeObject } from "../../kube/object.ts";
 import { type AccessRequest, authorize } from "./authorize.ts";
 import type { FakeKube } from "./fake-kube.ts";
@@ -10,7 +10,7 @@ export function authorizedKube(kube: FakeKube, user: string): FakeKube {
     authorize(store, user, { ...where, verb, kind });
   const placeOf = ({ metadata: { namespace, name } }: KubeObject) => ({ namespace, name });
   const watch: Kube["watch"] = async function* (kind, options) {
-    check("watch", kind, { namespace: options.namespace });
+    check("watch", kind, selected(options));
     yield* kube.watch(kind, options);
   };
   return {
@@ -21,11 +21,11 @@ export function authorizedKube(kube: FakeKube, user: string): FakeKube {
       return kube.get(kind, key);
     },
     list: async (kind, selection) => {
-      check("list", kind, { namespace: selection?.namespace });
+      check("list", kind, selected(selection));
       return kube.list(kind, selection);
     },
     listForWatch: async (kind, options) => {
-      check("list", kind, { namespace: options?.namespace });
+      check("list", kind, selected(options));
       return kube.listForWatch(kind, options);
     },
     create: async (kind, object) => {
@@ -57,4 +57,10 @@ export function authorizedKube(kube: FakeKube, user: string): FakeKube {
       return kube.deleteAndTell(kind, key, options);
     },
   };
+}
+
+/** A selector for one name makes a request one for that object, which a rule with `resourceNames` allows. */
+function selected({ namespace, fields }: ListSelection = {}): Pick<AccessRequest, "namespace" | "name"> {
+  const name = fields?.["metadata.name"];
+  return typeof name === "string" ? { namespace, name } : { namespace };
 }

@@ -113,7 +113,7 @@ async function handle(
   const route = knownRoute(store, pathname);
   const accept = request.headers.accept ?? "";
   const isWatch = method === "GET" && ["true", "1"].includes(query.get("watch") ?? "");
-  if (user !== undefined) authorize(store, user, accessOf(method, route, isWatch));
+  if (user !== undefined) authorize(store, user, withSelectedName(accessOf(method, route, isWatch), query));
   if (isWatch) return keep(openWatch(options, route, query, accept, response), response);
   const { type: bodyType, value: body } = await readBody(request);
   const userAgent = request.headers["user-agent"] ?? "";
@@ -263,6 +263,12 @@ export function accessOf(method: string, { resource, namespace, name, subresourc
   const reads = name !== undefined ? "get" : isWatch ? "watch" : "list";
   const verb = method === "DELETE" && name === undefined ? "deletecollection" : (verbs[method] ?? reads);
   return { verb, kind: resource, subresource, namespace, name };
+}
+
+/** A selector for one name makes a request one for that object, which a rule with `resourceNames` allows. */
+function withSelectedName(access: AccessRequest, query: URLSearchParams): AccessRequest {
+  if (access.verb !== "list" && access.verb !== "watch") return access;
+  return { ...access, name: /(?:^|,)metadata\.name==?([^,]+)/.exec(query.get("fieldSelector") ?? "")?.[1] };
 }
 
 /** A request's body: its media type and its parsed JSON, YAML or protobuf; undefined without a body. @throws KubeError `invalid` */

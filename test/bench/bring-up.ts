@@ -116,15 +116,25 @@ async function atRest() {
   const pod = await operator.pod();
   const before = await usageOf(pod);
   const from = Date.now();
-  await rest(120_000);
+  // the operator gives back memory now and then, so one reading could be lucky
+  let highestMb = 0;
+  while (Date.now() < from + 120_000) {
+    await rest(5000);
+    highestMb = Math.max(highestMb, (await usageOf(pod)).residentMb);
+  }
   const after = await usageOf(pod);
   const requests = await extraRequests(from);
-  process.stdout.write(`Memory: ${after.residentMb.toFixed(1)} MB now, ${after.peakMb.toFixed(1)} MB at the most\n`);
+  const memory = { now: after.residentMb, anonymous: after.anonymousMb, "working set": after.workingSetMb, "at the most": after.peakMb };
+  process.stdout.write(
+    `Memory in MB: ${Object.entries(memory)
+      .map(([name, mb]) => `${name} ${mb.toFixed(1)}`)
+      .join(", ")}\n`,
+  );
   return {
     restRequestsPerMinute: requests.length / 2,
     restWritesPerMinute: requests.filter(isWrite).length / 2,
     restCpuSecondsPerMinute: (after.cpuSeconds - before.cpuSeconds) / 2,
-    residentMb: after.residentMb,
+    residentMb: highestMb,
   };
 }
 

@@ -82,7 +82,8 @@ function inBackground<T>(call: KoffiFunction, parameters: readonly unknown[]): P
   });
 }
 
-function loadKoffi(): Koffi {
+/** Loads koffi. Throws an `Error` that says what to install if it is missing. */
+export function loadKoffi(): Koffi {
   try {
     return createRequire(import.meta.url)("koffi") as Koffi;
   } catch (cause) {

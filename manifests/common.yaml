@@ -126,6 +126,11 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]
     verbs: [get, list, watch]
+  # to notice when ceph-csi-operator is installed
+  - apiGroups: [apiextensions.k8s.io]
+    resources: [customresourcedefinitions]
+    resourceNames: [cephconnections.csi.ceph.io]
+    verbs: [list, watch]
   # The finalizer of a cluster's identity. Who deletes a whole namespace deletes the operator's Role there, too; without this, the namespace would
   # never go.
   - apiGroups: [""]
@@ -296,8 +301,12 @@ rules:
     verbs: [create, get, update]
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [rook-ceph-csi-config, rook-ceph-operator-config]
+    resourceNames: [rook-ceph-csi-config]
     verbs: [get]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [rook-ceph-operator-config]
+    verbs: [get, list, watch]
   - apiGroups: [csi.ceph.io]
     resources: [cephconnections]
     verbs: [create, delete, get, patch]

@@ -9,6 +9,7 @@ export { type Applier, hasPredecessor, isApplied, isFilledIn, isOfPredecessor, i
 export { mergePatchTo } from "./apply/merge-patch-to.ts";
 export { ownerOfField } from "./apply/owner-of-field.ts";
 export { type CachedKube, type CachedKubeOptions, type CacheHealth, createCachedKube } from "./cache/cached-kube.ts";
+export { type FollowOptions, followObject } from "./cache/follow-object.ts";
 export type { CachedKind, KindHealth } from "./cache/held-kind.ts";
 export { createScopedKube, type ScopedKubeOptions } from "./cache/scoped-kube.ts";
 export type { StoreChange } from "./cache/store.ts";

@@ -62,7 +62,7 @@ ${markdownTable(["flag", "environment", "default", "meaning"], flags)}
 ## Settings in a ConfigMap
 
 The ConfigMap \`rook-ceph-operator-config\` in the operator's namespace sets the same variables, as in Rook. The operator uses the first
-value that it finds: in a flag, in the ConfigMap, in the environment. It reads the ConfigMap every 10 s. \`ROOK_LOG_LEVEL\`, \`ROOK_DISCOVER_DEVICES_INTERVAL\`,
+value that it finds: in a flag, in the ConfigMap, in the environment. It watches the ConfigMap. \`ROOK_LOG_LEVEL\`, \`ROOK_DISCOVER_DEVICES_INTERVAL\`,
 \`ROOK_HOSTPATH_REQUIRES_PRIVILEGED\`, \`ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS\` and \`JACKDAW_SELINUX_OPTIONS\` take effect at once, the others when the operator restarts:
 
 \`\`\`sh

@@ -32,7 +32,7 @@ function setUp(args: readonly string[] = [], env: Record<string, string> = {}) {
   });
   const set = (data: Record<string, string>) => kube.mergePatch(ConfigMap, key, { data });
   const create = (data: Record<string, string>) => kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: key, data });
-  return { clock, config, logged, set, create, failWith };
+  return { kube, clock, config, logged, set, create, failWith };
 }
 
 test("the log names variables of Rook that have no effect, unless they have their usual values", () => {
@@ -52,21 +52,37 @@ describe("the operator's ConfigMap", () => {
     expect(config.current()).toMatchObject({ logLevel: "warn", deviceIntervalMs: 300_000 });
   });
 
-  test("takes effect while the operator runs, within 10 s", async () => {
-    const { clock, config, create, set } = setUp();
+  test("takes effect while the operator runs, at once", async () => {
+    const { kube, clock, config, create, set } = setUp();
     const stop = new AbortController();
     let changes = 0;
-    const followed = config.follow(() => (changes += 1), stop.signal);
+    const followed = config.follow(kube, () => (changes += 1), stop.signal);
+    await clock.advance(1);
     await create({ ROOK_LOG_LEVEL: "INFO" });
-    await clock.advance(10_000);
+    await clock.advance(1);
     expect([config.current().logLevel, changes]).toEqual(["info", 2]);
 
     await set({ ROOK_LOG_LEVEL: "DEBUG" });
-    await clock.advance(20_000);
+    await clock.advance(1);
 
     expect([config.current().logLevel, changes]).toEqual(["debug", 3]);
     stop.abort();
     await followed;
+  });
+
+  test("is read again if that failed after a change", async () => {
+    const { kube, clock, config, create, failWith } = setUp();
+    const stop = new AbortController();
+    void config.follow(kube, () => {}, stop.signal);
+    await clock.advance(1);
+    failWith(new KubeError("unreachable", "connect ECONNREFUSED 10.0.0.1:443"));
+    await create({ ROOK_LOG_LEVEL: "INFO" });
+    await clock.advance(1);
+    failWith(undefined);
+    await clock.advance(10_000);
+    stop.abort();
+
+    expect(config.current().logLevel).toBe("info");
   });
 
   test("with an invalid key sets the other keys, and the log says why", async () => {

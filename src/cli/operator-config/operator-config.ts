@@ -1,4 +1,13 @@
-import { type Clock, ConfigMap, ConfigurationError, isKubeError, type KubeReader, type Logger } from "../../kube/index.ts";
+import {
+  type Clock,
+  ConfigMap,
+  ConfigurationError,
+  type FollowOptions,
+  followObject,
+  isKubeError,
+  type KubeReader,
+  type Logger,
+} from "../../kube/index.ts";
 import { SettingsError } from "../read-flags.ts";
 import type { Settings } from "../settings.ts";
 import { actingKeys, idleKeys, problemsOf } from "./keys.ts";
@@ -6,7 +15,7 @@ import { actingKeys, idleKeys, problemsOf } from "./keys.ts";
 /** The ConfigMap with settings in the operator's namespace; Rook's name, which its charts and its kubectl plugin use. */
 export const configName = "rook-ceph-operator-config";
 
-/** Milliseconds between two looks at the ConfigMap. */
+/** Milliseconds between two looks at the ConfigMap, if the operator cannot watch it. */
 const againMs = 10_000;
 /** The same, while the operator cannot start without it. */
 const awaitedMs = 3_000;
@@ -21,8 +30,8 @@ export interface OperatorConfig {
   waitUntilRead(signal: AbortSignal): Promise<boolean>;
   /** Why the ConfigMap could not be read the last time. */
   readonly trouble: () => string | undefined;
-  /** Reads it every 10 s until the signal aborts, and calls `onChange` after each change. */
-  follow(onChange: () => void, signal: AbortSignal): Promise<void>;
+  /** Watches it until the signal aborts, and calls `onChange` after each change. */
+  follow(watcher: FollowOptions["kube"], onChange: () => void, signal: AbortSignal): Promise<void>;
 }
 
 export interface OperatorConfigOptions {
@@ -42,9 +51,7 @@ export interface OperatorConfigOptions {
  */
 export function createOperatorConfig({ read, env = {}, kube, clock, log }: OperatorConfigOptions): OperatorConfig {
   let settings = read({});
-  const ofRook = Object.keys(idleKeys).flatMap((key) => (env[key] ? [[key, env[key]] as const] : []));
-  for (const { key, value, instead } of problemsOf(Object.fromEntries(ofRook)))
-    log.warn("Setting without effect", { variable: key, value, instead });
+  warnOfVariables(env, log);
   let seen: string | undefined;
   let trouble: string | undefined;
   let valid: Readonly<Record<string, string>> = {};
@@ -63,7 +70,7 @@ export function createOperatorConfig({ read, env = {}, kube, clock, log }: Opera
     refresh: async () => {
       let data: Readonly<Record<string, string>>;
       try {
-        data = (await kube.get(ConfigMap, { namespace: settings.namespace, name: configName }))?.data ?? {};
+        data = (await kube.get(ConfigMap, keyIn(settings)))?.data ?? {};
         trouble = undefined;
       } catch (error) {
         // credentials can fail for a moment, for example those of an external program
@@ -87,15 +94,24 @@ export function createOperatorConfig({ read, env = {}, kube, clock, log }: Opera
       }
       return false;
     },
-    follow: async (onChange, signal) => {
-      while (!signal.aborted) {
+    follow: (watcher, onChange, signal) => {
+      const look = async () => {
         if (await config.refresh()) onChange();
-        await clock.sleep(againMs, signal).catch(() => {});
-      }
+        return trouble === undefined ? "done" : "again";
+      };
+      return followObject({ kube: watcher, kind: ConfigMap, key: keyIn(settings), clock, againMs, look }, signal);
     },
   };
   return config;
 }
+
+function warnOfVariables(env: Readonly<Record<string, string | undefined>>, log: Logger): void {
+  const ofRook = Object.keys(idleKeys).flatMap((key) => (env[key] ? [[key, env[key]] as const] : []));
+  for (const { key, value, instead } of problemsOf(Object.fromEntries(ofRook)))
+    log.warn("Setting without effect", { variable: key, value, instead });
+}
+
+const keyIn = ({ namespace }: Settings) => ({ namespace, name: configName });
 
 /** The valid settings of the ConfigMap. One that has become invalid keeps its value of `before`, because another one could restart daemons. */
 function validOf(

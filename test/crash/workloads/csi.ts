@@ -88,7 +88,7 @@ export const csiWorkloads: readonly Workload[] = [
   },
   {
     name: "install-csi-later",
-    onlyCephTells: "a kind is installed that the operator does not watch",
+    onlyCephTells: "the operator watches for this CRD only together with its periodic passes",
     nodes: 1,
     from: smallCluster(),
     act: installCsiOperator,

@@ -73,7 +73,8 @@ async function followDrains(world: World, act: Act): Promise<StepResult<never>> 
     });
     await carryOut(
       world,
-      act,
+      // with clean PGs the budget can only be relaxed, and that may wait until the cache is current
+      pgs === "clean" ? { ...act, live: act.kube } : act,
       planBudgets(regime, { budgets: cached, domains: [], domainType: "host", noout: new Set(), leftOpen: [] }),
       "host",
     );

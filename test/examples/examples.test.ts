@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "@jest/globals";
-import { measureShow } from "./measure.ts";
+import { measureCeph, measureShow } from "./measure.ts";
 import { filesOfPage } from "./page-files.ts";
 import { shows } from "./shows.ts";
 
@@ -9,6 +9,10 @@ test.each(shows)("$name plays to its end, has at most 250 lines, and sends no re
   expect(lines).toBeLessThanOrEqual(250);
   expect(writes).toBeGreaterThan(0);
   expect(atRest).toBe(0);
+});
+
+test("a CephCluster sends no request at rest either", async () => {
+  expect((await measureCeph()).atRest).toBe(0);
 });
 
 test.each(["curry.ts", "main.ts"])("the tutorial has the example's %s", (name) => {

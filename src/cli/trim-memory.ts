@@ -50,8 +50,8 @@ function usedCpuMs(): number {
 }
 
 /**
- * Compacts a small heap, returns the free pages of malloc to Linux, and unmaps the pages of Node and its libraries, most of which only the
- * start needed. Those stay in the page cache, and Linux maps a page again when it is used.
+ * Compacts a small heap, returns the free pages of malloc to Linux, and unmaps the pages of Node and its libraries. Only the start needed
+ * most of them. They stay in the page cache, and Linux maps a page again when it is used.
  *
  * @throws Error without Linux, glibc or koffi
  */

@@ -13,6 +13,7 @@ import { systemClock } from "../../src/kube/clock.ts";
 import { makeNamespace } from "../../src/simceph/sim-cluster.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { makeOthersObjects } from "./others-objects.ts";
+import { imageFlags } from "./scale-operator.ts";
 
 /** The bundle to measure, and how many objects of each kind others have. */
 const [main = "dist/main.mjs", count = "5000"] = process.argv.slice(2);
@@ -34,12 +35,11 @@ const teller = `process.on("SIGUSR2", () => {
 
 async function startOperator(kubeconfig: string): Promise<ChildProcess> {
   const port = await freePort();
-  // as its image starts it
-  const flags = ["--max-semi-space-size=1", "--expose-gc", "--import", `data:text/javascript,${encodeURIComponent(teller)}`];
+  const flags = [...imageFlags(), "--import", `data:text/javascript,${encodeURIComponent(teller)}`];
   const settings = ["--kubeconfig", kubeconfig, "--leader-election=false", `--health-port=${port}`, "--log-level=error"];
   const child = spawn(process.execPath, [...flags, main, "operator", ...settings], {
     stdio: ["ignore", "ignore", "pipe"],
-    env: { ...process.env, MALLOC_ARENA_MAX: "2" },
+    env: { ...process.env, MALLOC_ARENA_MAX: "1" },
   });
   for (;;) {
     if (child.exitCode !== null) throw new Error("the operator has ended");

@@ -77,7 +77,7 @@ export async function startOperator(main: string, kubeconfig: string): Promise<M
   const settings = ["--kubeconfig", kubeconfig, "--leader-election=false", `--health-port=${port}`, "--log-level=error"];
   const child = spawn(process.execPath, [...flags, main, "operator", ...settings], {
     stdio: ["ignore", "inherit", "inherit", "ipc"],
-    env: { ...process.env, NODE_ENV: "production", MALLOC_ARENA_MAX: "2" },
+    env: { ...process.env, NODE_ENV: "production", MALLOC_ARENA_MAX: "1" },
   });
   const kill = () => void child.kill("SIGKILL");
   process.on("exit", kill);

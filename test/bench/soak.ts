@@ -32,9 +32,9 @@ const clock = createVirtualClock(Date.now());
 const cluster = await startEmbeddedCluster({ clock, nodes, disks: () => "sdb sdc" });
 const store = typedStore(cluster.sim.store);
 const operator = fork("build/soak-operator.mjs", [cluster.kubeconfig, String(clock.now())], {
-  execArgv: [...imageFlags(), "--expose-gc"],
+  execArgv: imageFlags(),
   stdio: ["ignore", "ignore", "ignore", "ipc"],
-  env: { ...process.env, NODE_ENV: "production", MALLOC_ARENA_MAX: "2" },
+  env: { ...process.env, NODE_ENV: "production", MALLOC_ARENA_MAX: "1" },
 });
 const failOnExit = (code: number | null) => {
   throw new Error(`the operator has ended with code ${code}`);

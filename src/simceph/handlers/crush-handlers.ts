@@ -137,8 +137,9 @@ export function addRule(
     if (each !== "osd" && bucketTypes[each] === undefined) throw refuse(call, "EINVAL", `unknown type ${each}`);
   for (const each of [deviceClass, firstClass])
     if (each && !devices.some((device) => device.class === each)) throw refuse(call, "EINVAL", `device class ${each} does not exist`);
+  const taken = new Set(state.crushRules.map(({ rule_id }) => rule_id));
   let id = 0;
-  while (state.crushRules.some(({ rule_id }) => rule_id === id)) id++;
+  while (taken.has(id)) id++;
   const how = `${leaves === "osd" ? "choose" : "chooseleaf"}_${type === 1 ? "firstn" : "indep"}`;
   const rule: CrushRule = {
     rule_id: id,

@@ -6,6 +6,12 @@ const portion = 200;
 /** Twice the connections to the API server. More would only hold their requests in memory, and make other passes queue behind them. */
 const mostAtOnce = 32;
 
+/** Whether work on each of these takes so long that a pass should let others run in between. */
+export const areMany = ({ length }: readonly unknown[]): boolean => length > portion;
+
+/** Resolves after all passes that could go on have done so. */
+export const letOthersRun = (): Promise<void> => nextTurn();
+
 /** Like `items.map`, but lets other passes run after each portion: they share one thread. */
 export async function mapInPortions<T, R>(items: readonly T[], work: (item: T) => R): Promise<R[]> {
   const results: R[] = [];

@@ -1,4 +1,5 @@
 import { type Deployment, isOfPredecessor } from "../kube/index.ts";
+import { onceFor } from "./lookups.ts";
 import { applier } from "./names.ts";
 
 /** What a daemon of Rook has that this operator cannot give it. */
@@ -38,13 +39,12 @@ export function unsupportedDaemons(deployments: readonly Deployment[]): Unsuppor
 }
 
 /** Judges by the content too: field managers are lost in a restore from a backup. The labels of the spec may say anything on other Deployments. */
-function isByRook(deployment: Deployment): boolean {
-  return (
+const isByRook = onceFor(
+  (deployment: Deployment): boolean =>
     rookVersionOf(deployment) !== undefined ||
     deployment.spec?.template.spec?.initContainers?.some(({ name }) => name === "chown-container-data-dir") === true ||
-    deployment.metadata.managedFields?.some((entry) => isOfPredecessor(entry, applier)) === true
-  );
-}
+    deployment.metadata.managedFields?.some((entry) => isOfPredecessor(entry, applier)) === true,
+);
 
 function storageOf({ metadata: { labels }, spec }: Deployment): UnsupportedStorage | undefined {
   const pod = spec?.template.spec;

@@ -2,6 +2,7 @@ import { isExternal } from "../api/ceph-cluster/ceph-cluster.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import { clusterStatus } from "../ceph/commands/cluster.ts";
 import { orUndefined } from "../ceph/or-undefined.ts";
+import { areMany, letOthersRun } from "../daemons/in-portions.ts";
 import { missingRight, requestedDelayMs } from "../kube/index.ts";
 import { ObjectGoneError } from "./guarded.ts";
 import { blocked, notYet, type StepOutcome, waiting } from "./outcome.ts";
@@ -66,6 +67,7 @@ export function stepsOf<W extends World, Own extends string = never>(
   let hasFailed = false;
   const resultOf = <T>(answer: Answer<T, Own>): StepResult<T, string, Own> => ("outcome" in answer ? answer : { outcome: answer });
   const attempt = async <T>(name: string, step: (world: W) => Promise<Answer<T, Own>>): Promise<Answer<T, Own>> => {
+    if (areMany(world.deployments)) await letOthersRun();
     act.signal.throwIfAborted();
     if (needsCeph && seen.ceph === undefined) return notYet;
     try {

@@ -1,5 +1,6 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { imageFor } from "../../../daemons/image/plan-versions.ts";
+import { areMany, letOthersRun } from "../../../daemons/in-portions.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { withOsdId } from "../../../daemons/lookups.ts";
 import type { Act } from "../pass/act.ts";
@@ -68,10 +69,13 @@ export async function ensureOsds(world: World, act: Act, input: OsdInputs): Prom
   const removals = await removeOsds(world, act, { ...inspected, context, image: image.image, deployed });
   const isStaying = ({ id }: { readonly id: number }) => !removals.underWay.some(({ osd }) => osd.id === id);
   const { dump, existing } = await maintainOsds(world, act, { deployed: deployed.filter(isStaying), nodes, dump: inspected.dump });
+  if (areMany(existing)) await letOthersRun();
   const { found, refused } = await foundOsds(act, inspected, { dump, existing, isStaying });
   const osds = merge(world, { dump, existing, found }).map((osd) => withSizeOfClaim(osd, claims.sizes));
   const wanted = await withOwnResources(world, act, await locateOsds(world, act, { osds, existing, dump }));
+  if (areMany(wanted)) await letOthersRun();
   const rollout = await rollOutOsds(withoutLockedOut(world, wanted), act, { daemons, wanted, dump, mayChange: mgrsAreDone });
+  if (areMany(wanted)) await letOthersRun();
   const rejected = [...claims.rejected, ...(await ensureRotations(world, act, { context, image: image.image, osds: wanted }))];
 
   const serving = new Set(dump.osds.filter((o) => o.up === 1 && o.in === 1).map((o) => o.osd));

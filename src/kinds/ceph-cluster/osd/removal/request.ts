@@ -1,5 +1,6 @@
 import type { OsdLayout } from "../../../../api/ceph-cluster/osd-settings.ts";
 import { goRegex } from "../../../../api/shared/go-regex.ts";
+import { lookupBy } from "../../../../daemons/lookups.ts";
 import type { Deployment } from "../../../../kube/index.ts";
 import type { World } from "../../pass/world.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
@@ -40,6 +41,8 @@ export function requestOn({ metadata }: Deployment, osd: PlacedOsd): { goal: Rem
 
 type Looks = Inspection["looks"];
 
+const looksAt = lookupBy(({ node }: Looks[number]) => node.hostname);
+
 const differs = (osd: PlacedOsd, wanted: { readonly isEncrypted?: boolean | undefined } | undefined) =>
   (wanted?.isEncrypted === true) !== (osd.isEncrypted === true);
 
@@ -62,7 +65,7 @@ export function isPassedOver(world: World, looks: Looks, osd: PlacedOsd): boolea
 
 /** The layouts of all new OSDs on an OSD's node. */
 function offeredLayouts(looks: Looks, { hostname }: PlacedOsd) {
-  const selection = looks.find(({ node }) => node.hostname === hostname)?.node.selection;
+  const selection = looksAt(looks, hostname)[0]?.node.selection;
   if (selection === undefined || !selectsAnything(selection)) return [];
   return selection.devices.length === 0 ? [selection.layout] : selection.devices.map(({ layout }) => layout);
 }
@@ -74,7 +77,7 @@ function selectedLayouts({ context }: World, looks: Looks, osd: PlacedOsd) {
     // an invalid set has the count 0
     return set !== undefined && set.count > 0 ? [set] : [];
   }
-  const look = looks.find(({ node }) => node.hostname === osd.hostname);
+  const [look] = looksAt(looks, osd.hostname);
   if (look === undefined) return [];
   return layoutsOfDisk(look.node.selection, look.preparation.state === "prepared" ? look.preparation.findings : undefined, osd);
 }

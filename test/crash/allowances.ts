@@ -91,7 +91,13 @@ export const allowances: Readonly<Record<FaultKind, Allowance>> = {
   "watch:late": late,
   "watch:freeze": { ...late, moreDelayMs: 15_000 },
   "watch:gone": again,
-  wipeStatus: { ...again, events: 20, mayMoveTimes: true, why: "the status of each object is written anew, and its event is repeated" },
+  wipeStatus: {
+    ...again,
+    events: 20,
+    refusals: 10,
+    mayMoveTimes: true,
+    why: "the status of each object is written anew, and its event is repeated, which the API server refuses once as existing",
+  },
   twoOperators: {
     requests: 400,
     "commands without effect": 100,

@@ -60,7 +60,11 @@ export const workloads: readonly Workload[] = [
     before: createPair,
     act: (world) => createSite(world, east),
     wants: (world) => notAllReady(world, 7) ?? hasZones(world, "east", `west ${westUrl}`),
-    mayDiffer: { what: /radosgw-admin realm pull /, times: 2, why: "a pass that has not committed pulls again, which changes nothing" },
+    mayDiffer: {
+      what: /radosgw-admin (realm pull|zonegroup add) /,
+      times: 2,
+      why: "a pass that has not committed pulls again; that replaces this cluster's copy of the zonegroup, so it adds its zone again",
+    },
   },
   {
     name: "leave-multisite-realm",

@@ -23,4 +23,4 @@ RUN echo 'rook:x:2016:2016:Ceph operator:/var/lib/rook:/sbin/nologin' >>/etc/pas
 ENV HOME=/var/lib/rook NODE_ENV=production UV_THREADPOOL_SIZE=128 MALLOC_ARENA_MAX=1
 USER 2016:2016
 # V8 keeps its heap small and compiles only functions that large clusters call often; the operator compacts the heap when it comes to rest
-ENTRYPOINT ["/usr/local/bin/node", "--max-semi-space-size=8", "--heap-growing-percent=50", "--v8-pool-size=1", "--no-sparkplug", "--invocation-count-for-maglev=10000", "--invocation-count-for-turbofan=30000", "--expose-gc", "/app/main.mjs"]
+ENTRYPOINT ["/usr/local/bin/node", "--max-semi-space-size=8", "--heap-growing-percent=50", "--v8-pool-size=1", "--no-sparkplug", "--no-turbofan", "--invocation-count-for-maglev=5000", "--expose-gc", "/app/main.mjs"]

@@ -26,12 +26,12 @@ describe("trimAfterWork", () => {
     return trimmed;
   }
 
-  test("trims once after each stretch of work, and not during it", async () => {
-    expect(await trimsAfter([700, 300, 10, 10, 10, 1500, 10, 10])).toEqual([3, 7]);
+  test("trims once after each stretch of work, and not in a short pause", async () => {
+    expect(await trimsAfter([700, 10, 10, 400, 10, 10, 10, 10, 1500, 10, 10, 10, 10])).toEqual([7, 12]);
   });
 
   test("trims at rest when the little work has added up", async () => {
-    expect(await trimsAfter(Array.from({ length: 120 }, () => 20))).toEqual([1, 51, 101]);
+    expect(await trimsAfter(Array.from({ length: 120 }, () => 20))).toEqual([3, 53, 103]);
   });
 
   test("gives up after a failure", async () => {
@@ -39,7 +39,7 @@ describe("trimAfterWork", () => {
       throw new Error("cannot load libc.so.6");
     };
 
-    expect(await trimsAfter([700, 10, 1500, 10], fail)).toEqual([2]);
+    expect(await trimsAfter([700, 10, 10, 10, 1500, 10, 10, 10], fail)).toEqual([4]);
   });
 });
 

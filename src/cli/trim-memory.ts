@@ -4,8 +4,8 @@ import type { Clock, Logger } from "../kube/index.ts";
 
 /** Milliseconds between two looks at the CPU time. */
 const lookMs = 10_000;
-/** Milliseconds of CPU time between two looks below which the process rests. */
-const restingMs = 100;
+/** The process rests if it has used at most so many milliseconds of CPU time over so many looks: a bring-up has shorter pauses. */
+const resting = { ms: 300, looks: 3 } as const;
 /** Milliseconds of CPU time after which trimming is worth its own 70 ms again: a bring-up takes more, and so do 10 minutes at rest. */
 const workMs = 1000;
 
@@ -30,12 +30,13 @@ export interface TrimOptions {
 export async function trimAfterWork(options: TrimOptions, signal: AbortSignal): Promise<void> {
   const { clock, log, cpuMs = usedCpuMs, trim = trimMemory } = options;
   let trimmedAt = Number.NEGATIVE_INFINITY;
+  const earlier = [cpuMs()];
   try {
     for (;;) {
-      const before = cpuMs();
       await clock.sleep(lookMs, signal);
       const now = cpuMs();
-      if (now - before > restingMs || now - trimmedAt < workMs) continue;
+      const before = earlier.push(now) > resting.looks ? earlier.shift() : undefined;
+      if (before === undefined || now - before > resting.ms || now - trimmedAt < workMs) continue;
       trim();
       trimmedAt = now;
     }

@@ -128,11 +128,6 @@ export const osdFormWorkloads: readonly Workload[] = [
       request("replace")(world);
     },
     ...ceph,
-    mayDiffer: {
-      what: /^(added|deleted) (Job|Pod) rook-ceph\/rook-ceph-osd-prepare-node1$/,
-      times: 1,
-      why: "the node's old Job and the OSD's Deployment go in two requests, and a pass between them inspects the node once more",
-    },
     wants: running([0, 1], ({ id, device }) => id === 0 || device === "/dev/sdd"),
   },
   { name: "remove-an-osd", ...twoDisks, from: oneCopy(all), act: request("remove"), ...ceph, wants: running([0]) },

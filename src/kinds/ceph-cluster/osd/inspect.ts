@@ -12,7 +12,7 @@ import type { Findings } from "./devices/findings.ts";
 import { type OthersKept, othersKept } from "./devices/others-kept.ts";
 import { lookAgain, type Preparation, type PrepareSettings, prepareNode } from "./devices/prepare.ts";
 import type { RefusedDevice } from "./osd-findings.ts";
-import { freeIds } from "./reuse.ts";
+import { freeIds, nodesBeingWiped } from "./reuse.ts";
 
 /** The state of the Jobs that find and create OSDs. */
 export interface Inspection {
@@ -44,16 +44,17 @@ export async function inspectStorage(
   const before = world.ceph && (await osdDump(act.ceph));
   const storage = nodes.filter(({ selection }) => selectsAnything(selection));
   const free = before && (await freeIds(world, act, { dump: before, deployed, storage }));
+  const wiped = before && (await nodesBeingWiped(world, act, { dump: before, deployed }));
   const looks = await mapSomeAtOnce(nodes, async (node) => {
-    const reuse = free?.onNode(node.hostname);
-    return { node, preparation: await prepareNode(world, act, { ...settings, kept, reuse }, node, deployed) };
+    const own = wiped?.has(node.hostname) ? { isConfigured: false, reuse: undefined } : { reuse: free?.onNode(node.hostname) };
+    return { node, preparation: await prepareNode(world, act, { ...settings, kept, ...own }, node, deployed) };
   });
   const claims = await ensureClaims(world, act, { ...settings, reuse: free?.onClaim }, deployed);
   const rejected = settings.isConfigured
     ? await lookAgain(
         world,
         act,
-        looks.map(({ preparation }) => preparation),
+        looks.flatMap(({ node, preparation }) => (wiped?.has(node.hostname) ? [] : [preparation])),
       )
     : [];
   if (before === undefined) return undefined;

@@ -1,9 +1,13 @@
 import { type OsdMap, type OsdMapEntry, osdTree } from "../../../ceph/commands/osd.ts";
+import { withOsdId } from "../../../daemons/lookups.ts";
+import { Deployment, Job } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
+import { apps, names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
 import type { StorageNode } from "../storage/storage-nodes.ts";
 import { crushLocations, hostOfLocation, nodeBucketOf } from "./crush/crush-location.ts";
+import { begunRemovals } from "./removal/wipe-job.ts";
 
 /** The ids of destroyed OSDs, which wait for new disks. */
 export interface FreeIds {
@@ -36,4 +40,28 @@ export async function freeIds(
     onNode: (hostname) => free.filter((each) => each.hostname === hostname).map(({ id }) => id),
     onClaim: (wanted) => free.filter((each) => each.hostname === undefined && [each.deviceClass, ""].includes(wanted)).map(({ id }) => id),
   };
+}
+
+/**
+ * The nodes on which a destroyed OSD is being wiped, so that its id is not free yet. No inspection may start there: it would give the empty
+ * disk another id. An OSD that a user has destroyed without a request does not count.
+ */
+export async function nodesBeingWiped(
+  { jobs, context: { namespace } }: World,
+  { live }: Act,
+  { dump, deployed }: { readonly dump: OsdMap; readonly deployed: readonly PlacedOsd[] },
+): Promise<ReadonlySet<string>> {
+  const hostnames = new Set<string>();
+  for (const { id, uuid, hostname, claims } of deployed) {
+    const isDestroyed = withOsdId(dump.osds, id).some((each) => isFree(each) && (each.state.includes("destroyed") || each.uuid !== uuid));
+    if (claims !== undefined || !isDestroyed) continue;
+    const isBegunIn = (all: readonly Job[]) => begunRemovals(all).some((each) => each.uuid === uuid);
+    // the cache may lack the Job, or still have the Deployment, which goes before the Job
+    const isWiped =
+      isBegunIn(jobs) ||
+      isBegunIn(await live.list(Job, { namespace, labels: { app: apps.osdWipe } })) ||
+      (await live.get(Deployment, { namespace, name: names.osd(id) })) === undefined;
+    if (isWiped) hostnames.add(hostname);
+  }
+  return hostnames;
 }

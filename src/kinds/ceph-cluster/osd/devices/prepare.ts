@@ -53,7 +53,7 @@ export interface PrepareSettings {
   readonly kept: OthersKept;
   /** Whether a Job may start. */
   readonly isConfigured: boolean;
-  /** The ids that wait for a new disk on this node; undefined while Ceph does not answer. */
+  /** The ids that wait for a new disk on this node; undefined while that is unknown: an existing Job keeps its own. */
   readonly reuse: readonly number[] | undefined;
 }
 

@@ -171,6 +171,16 @@ describe("the replacement of an OSD", () => {
     expect(world.disks.writes().at(-1)?.after).toEqual({ type: "obstacle", why: ["retired", "1"] });
   });
 
+  test("is not assumed for an OSD that a user destroys without a request: its node still takes new disks", async () => {
+    const world = await osdWorld(four, all);
+    const [id = -1] = await idsOn(world, "node4");
+    await setDisks(world, "node4", "");
+    await world.ceph.admin().command({ prefix: "osd destroy-actual", id, yes_i_really_mean_it: true });
+    await setDisks(world, "node4", "sdc#new");
+
+    expect((await placedOsds(world)).filter(({ hostname }) => hostname === "node4").map(({ device }) => device)).toContain("/dev/sdc");
+  });
+
   test("leaves an OSD out that a user has marked out", async () => {
     const world = await osdWorld(four, all);
     await world.ceph.admin().command({ prefix: "osd out", ids: ["1"] });

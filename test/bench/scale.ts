@@ -66,11 +66,15 @@ async function until(what: string, isSo: () => boolean | Promise<boolean>): Prom
 
 const areReady = (store: TypedStore, kind: Kind) => notReady(store, kind).length === 0;
 
-/** Waits until no pass runs or is queued. */
-async function rest({ operator }: Bench): Promise<void> {
+const passesOf = ({ kind }: Kind) => new RegExp(`^controller_runtime_reconcile_total\\{.*controller="${kind}"`, "i");
+
+/** Waits until no pass runs or is queued, or each object has had one: on a slow machine, the periodic passes of thousands never pause. */
+async function rest({ cluster, operator, kind }: Bench): Promise<void> {
+  const enough = (await operator.metrics())(passesOf(kind)) + typedStore(cluster.sim.store).list(kind).length + 10;
   await until("the operator rests", async () => {
     await systemClock.sleep(250);
-    return (await operator.metrics())(/^(workqueue_depth|controller_runtime_active_workers)\{/) === 0;
+    const sum = await operator.metrics();
+    return sum(/^(workqueue_depth|controller_runtime_active_workers)\{/) === 0 || sum(passesOf(kind)) >= enough;
   });
 }
 
@@ -86,7 +90,7 @@ async function costOf(bench: Bench, phase: () => Promise<void>): Promise<Cost> {
   const more = (series: RegExp) => after(series) - before(series);
   return {
     cpuSeconds: cpuSeconds - begun.cpuSeconds,
-    passes: more(new RegExp(`^controller_runtime_reconcile_total\\{.*controller="${kind.kind}"`, "i")),
+    passes: more(passesOf(kind)),
     requests: more(/^jackdaw_kube_requests_total\{/),
     commands: commands() - commandsBefore,
     longestTurnMs,

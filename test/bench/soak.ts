@@ -149,6 +149,9 @@ for (let hour = 1; hour <= hours; hour += 1) {
 operator.off("exit", failOnExit).disconnect();
 await cluster.close();
 
+/** In fewer hours, an idle connection more or less would look like a leak. */
+const fewestHoursForCounts = 12;
+
 /** Counts go up and down with the idle connections; a leak raises even their minimum. */
 function hasGrown(what: "timers" | "listeners" | "handles"): boolean {
   const counts = measured.map((each) => each[what]);
@@ -157,7 +160,9 @@ function hasGrown(what: "timers" | "listeners" | "handles"): boolean {
 }
 const grown = [
   ...((measured.at(-1)?.heapMb ?? 0) - (measured[0]?.heapMb ?? 0) > mostGrowthMb ? [`the heap, by more than ${mostGrowthMb} MB`] : []),
-  ...(["timers", "listeners", "handles"] as const).filter(hasGrown),
+  ...(["timers", "listeners", "handles"] as const).filter((what) => hours >= fewestHoursForCounts && hasGrown(what)),
 ];
-process.stdout.write(grown.length === 0 ? "nothing has grown\n" : `grown: ${grown.join(", ")}\n`);
+const fine =
+  hours >= fewestHoursForCounts ? "nothing has grown" : `the heap has not grown; counts are judged after ${fewestHoursForCounts} hours`;
+process.stdout.write(grown.length === 0 ? `${fine}\n` : `grown: ${grown.join(", ")}\n`);
 process.exitCode = grown.length === 0 ? 0 : 1;

@@ -39,7 +39,8 @@ export class CephObserver {
   static async start(mons: number): Promise<CephObserver> {
     const { addresses, key } = await eventually("the mons' addresses and the admin's key are there", () => identity(mons), {
       seconds: 120,
-      everyMs: 100,
+      // each kubectl takes CPU time from the mons that are starting
+      everyMs: 1500,
     });
     const monHost = addresses.map((address) => `[v2:${address}:3300,v1:${address}:6789]`).join(",");
     const script = await readFile(fileURLToPath(new URL("observe.py", import.meta.url)), "utf8");

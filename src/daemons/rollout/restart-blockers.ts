@@ -16,7 +16,7 @@ interface Asked {
   readonly namespace: string;
   /** Those of the Ceph cluster. */
   readonly pods: readonly Pod[];
-  readonly daemons: readonly BuiltDaemon[];
+  readonly daemons: readonly Omit<BuiltDaemon, "lacks">[];
   readonly states: readonly DaemonState[];
 }
 

@@ -143,7 +143,7 @@ plan: dist/main.mjs ## prints what the operator would do in a cluster, and chang
 	@node dist/main.mjs plan $(ARGS) || [ $$? = 2 ]
 
 .PHONY: bench
-bench: image ## measures bring-up, a restart and an idle operator on 3 nodes; prints the numbers next to Rook's
+bench: image ## measures bring-up, a restart, an idle operator, a roll-out and a store on 3 nodes, next to Rook; ONLY=bring-up, ONLY=roll-out
 	@trap 'test/cluster/cluster down --purge' EXIT; node --disable-warning=ExperimentalWarning test/bench/bring-up.ts
 
 .PHONY: bench-memory

@@ -149,7 +149,9 @@ async function rollOut() {
     await kubectl(["wait", ...cluster, `--for=jsonpath={.status.observedGeneration}=${generation}`]);
     await waitForReady(600);
     const rolloutSeconds = (Date.now() - began) / 1000;
-    const changes = (await extraRequests(began)).filter((request) => isWrite(request) && request.resource === "apps/deployments");
+    const changes = (await extraRequests(began)).filter(
+      (request) => isWrite(request) && request.resource === "apps/deployments" && !request.uri.includes("dryRun"),
+    );
     const meanGap = (app: string, of: (moment: CephMoment) => number) => {
       const [, ...later] = changes.filter(({ name }) => name.startsWith(`${app}-`));
       return later.reduce((sum, { time }) => sum + time - (observer.lastChange(time, of) ?? Number.NaN), 0) / later.length / 1000;

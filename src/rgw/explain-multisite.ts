@@ -6,6 +6,7 @@ export type MultisiteFact =
   | { readonly type: "notInCeph"; readonly kind: string; readonly name: string }
   | { readonly type: "secretMissing"; readonly secret: string }
   | { readonly type: "keyUnusable"; readonly secret: string; readonly key: string; readonly isEmpty: boolean }
+  | { readonly type: "masterWithoutEndpoints"; readonly realm: string; readonly master: string }
   | { readonly type: "pullFailed"; readonly realm: string; readonly url: string; readonly error: CephError };
 
 /** The sentence for a fact. */
@@ -21,6 +22,8 @@ export function explainMultisite(fact: MultisiteFact): string {
       return fact.isEmpty
         ? `Secret ${fact.secret} has no ${fact.key}; it needs the keys of the realm's system user in access-key and secret-key`
         : `The ${fact.key} in Secret ${fact.secret} contains a space or a line break; remove it, as with echo -n`;
+    case "masterWithoutEndpoints":
+      return `Master zone ${fact.master} has no endpoints; it needs a CephObjectStore, and CephObjectRealm ${fact.realm} needs its URL in spec.pull.endpoint`;
     case "pullFailed":
       return `Ceph cannot pull realm ${fact.realm} from ${fact.url}: ${explainPullError(fact.error)}`;
   }

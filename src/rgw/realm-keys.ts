@@ -1,5 +1,6 @@
 import { keysSecretOf } from "../api/ceph-object-realm/ceph-object-realm.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
+import type { RgwPeriod } from "../ceph/commands/rgw.ts";
 import { pullRealm, type SystemKeys } from "../ceph/commands/rgw-multisite.ts";
 import { type KubeReader, Secret } from "../kube/index.ts";
 import { blocked, done, type StepOutcome, waiting } from "../reconcile/outcome.ts";
@@ -40,4 +41,21 @@ export async function pull({ ceph, kube }: Act, { namespace, realm, url, keys }:
     if (!isCephError(error, "EACCES", "ENOENT", "EIO", "EUNKNOWN", "EINVAL", "timedOut")) throw error;
     return waiting("MasterUnreachable", explainMultisite({ type: "pullFailed", realm, url, error }), 10_000);
   }
+}
+
+/**
+ * Pulls the newest period of a realm that this cluster has. `given` is the URL in `pull.endpoint`. Once the master zone has changed, it may
+ * be that of the former master, whose older period would undo the failover; then only the endpoints of the present master count.
+ */
+export function pullAgain(
+  act: Act,
+  { given, ...source }: Omit<PullSource, "url"> & { readonly given: string | undefined },
+  period: RgwPeriod,
+  master: { readonly name: string; readonly endpoints: readonly string[] },
+): Promise<StepOutcome<PullReason>> {
+  const hasFirstMaster = period.realm_epoch <= 2;
+  const url = given !== undefined && (hasFirstMaster || master.endpoints.includes(given)) ? given : master.endpoints[0];
+  if (url !== undefined) return pull(act, { ...source, url });
+  const fact = { type: "masterWithoutEndpoints", realm: source.realm, master: master.name } as const;
+  return Promise.resolve(waiting("MasterUnreachable", explainMultisite(fact)));
 }

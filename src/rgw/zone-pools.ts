@@ -7,6 +7,7 @@ import type { Ceph } from "../ceph/ceph.ts";
 import { purgeNamespaces } from "../ceph/commands/object.ts";
 import { type PoolDetail, poolDetails } from "../ceph/commands/pool.ts";
 import { listRealms, type RgwZone, radosgwAdmin, rootPool } from "../ceph/commands/rgw.ts";
+import { zonesExcept } from "../ceph/commands/rgw-multisite.ts";
 import { isKubeError, type Kind, type KubeObject, type KubeReader } from "../kube/index.ts";
 import { ensurePool, isServing, type PoolPass, specOfCopies } from "../pools/ensure-pool.ts";
 import { lookAtMaps } from "../pools/look-at-pool.ts";
@@ -15,6 +16,7 @@ import { poolPassOf } from "../pools/pool-pass.ts";
 import { removePool } from "../pools/remove-pool.ts";
 import { isCountedEmpty } from "../pools/why-uncounted.ts";
 import { type Dependents, objectDependents } from "../reconcile/dependents.ts";
+import { isForced } from "../reconcile/is-forced.ts";
 import { olderOf } from "../reconcile/older-of.ts";
 import { blocked, done, type StepOutcome, waiting } from "../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../reconcile/pass.ts";
@@ -142,16 +144,16 @@ export async function rootStateOf(pass: PoolPass): Promise<"serving" | "empty" |
 }
 
 /**
- * Removes a zone's objects from its RADOS namespaces in shared pools. Call it while the zone exists, and after its RGWs have stopped. A
- * forced deletion leaves the objects in pools with inactive PGs.
+ * Removes a zone's objects from its RADOS namespaces in shared pools. Call it while the zone exists, and after its RGWs have stopped.
+ * `mayLeave`: a forced deletion leaves the objects in pools with inactive PGs.
  */
-export async function purgeSharedPools(pass: PoolPass, zone: RgwZone, isForced: boolean): Promise<StepOutcome<"Deleting">> {
+export async function purgeSharedPools(pass: PoolPass, zone: RgwZone, mayLeave: boolean): Promise<StepOutcome<"Deleting">> {
   const { ceph } = pass;
   const pools = await poolDetails(ceph);
   const places = placesOf(zone).filter((place) => place.startsWith(`${poolOf(place)}:${zone.name}.`));
   for (const [pool, own] of Map.groupBy(places, poolOf)) {
     const found = pools.find(({ pool_name }) => pool_name === pool);
-    if (found === undefined || (!(await isServing(pass, found)) && (isForced || (await isCountedEmpty(pass, found))))) continue;
+    if (found === undefined || (!(await isServing(pass, found)) && (mayLeave || (await isCountedEmpty(pass, found))))) continue;
     const namespaces = own.map((place) => place.slice(pool.length + 1));
     if (!(await purgeNamespaces(ceph, pool, namespaces)))
       return waiting("Deleting", explainZonePools(zone.name, { type: "purging", place: pool }), 500);
@@ -166,15 +168,41 @@ function ownPoolsOf({ metadata: { name = "" }, spec }: ZoneOwner): string[] {
   return [...metadata, ...(givenPool(spec.dataPool) ? [dataPoolOf(name)] : [])];
 }
 
-/** The other stores and zones whose `sharedPools` name a pool that `removeZonePools` would remove. */
-export async function guestsOfPools(live: KubeReader, object: ZoneOwner): Promise<Dependents[]> {
-  const { namespace, uid } = object.metadata;
+/**
+ * The others that use a pool that `removeZonePools` would remove: stores and zones by their `sharedPools`, and zones by their places in Ceph,
+ * which outlast a change of the spec and a preserved zone's object. While Ceph cannot tell, each object with `sharedPools` may be one.
+ */
+export async function guestsOfPools(world: ChildWorld<ZoneOwner>, act: Act): Promise<Dependents[]> {
+  const { object, namespace, name } = world;
   const own = ownPoolsOf(object);
-  const isGuest = ({ metadata, spec }: ZoneOwner) =>
-    metadata.uid !== uid && namedPools(spec.sharedPools ?? {}).all.some((pool) => own.includes(pool));
   if (own.length === 0) return [];
-  return objectDependents(
-    [...(await listed(live, CephObjectStore, namespace)), ...(await listed(live, CephObjectZone, namespace))].filter(isGuest),
+  const owners: ZoneOwner[] = [
+    ...(await listed(act.live, CephObjectStore, namespace)),
+    ...(await listed(act.live, CephObjectZone, namespace)),
+  ];
+  const poolsOf = ({ spec }: ZoneOwner) => namedPools(spec.sharedPools ?? {}).all;
+  const nameOf = ({ metadata }: ZoneOwner) => metadata.name ?? "";
+  const sharing = owners.filter((each) => each.metadata.uid !== object.metadata.uid && poolsOf(each).length > 0);
+  const guests = sharing.filter((each) => poolsOf(each).some((pool) => own.includes(pool)));
+  const known = [name, ...guests.map(nameOf)];
+  const withZones = (what: string, names: readonly string[]) => [
+    ...objectDependents(guests),
+    ...(names.length === 0 ? [] : [{ what, count: names.length, names: names.toSorted() }]),
+  ];
+
+  const root = await rootStateOf(poolPassOf(world, act));
+  if (root === "unreadable") {
+    // two forced deletions must not wait for each other
+    const staying = sharing.filter((each) => each.metadata.deletionTimestamp === undefined || !isForced(each));
+    const unknown = staying.map(nameOf).filter((each) => !known.includes(each));
+    return withZones(`zones that may use its pools (placement groups of ${rootPool} are inactive)`, unknown);
+  }
+  const zones = root === "empty" ? [] : await zonesExcept(act.ceph, known);
+  // a storage class that was made by hand may have no pool
+  const isOwn = (place: string | undefined) => own.includes(poolOf(place ?? ""));
+  return withZones(
+    "zones that use its pools",
+    zones.filter((zone) => placesOf(zone).some(isOwn)).map((zone) => zone.name),
   );
 }
 

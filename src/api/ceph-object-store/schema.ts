@@ -16,14 +16,14 @@ const rgwPool = z.object({
 });
 
 const keystone = z.object({
-  url: z.string().describe("URL of Keystone.").meta(acts("reset")),
+  url: z.string().describe("URL of Keystone.").meta(acts("reported")),
   serviceUserSecretName: z
     .string()
     .describe("Secret with the OpenStack variables of the user as which the RGWs call Keystone: OS_USERNAME, OS_PASSWORD …")
-    .meta(acts("reset")),
-  acceptedRoles: z.array(z.string()).describe("Roles whose users may send requests.").meta(acts("reset")),
-  implicitTenants: text("Give each new user a tenant of its own: true, false, swift or s3.").meta(acts("reset")),
-  tokenCacheSize: whole("Number of tokens that each RGW caches.").nullable().meta(acts("reset")),
+    .meta(acts("reported")),
+  acceptedRoles: z.array(z.string()).describe("Roles whose users may send requests.").meta(acts("reported")),
+  implicitTenants: text("Give each new user a tenant of its own: true, false, swift or s3.").meta(acts("reported")),
+  tokenCacheSize: whole("Number of tokens that each RGW caches.").nullable().meta(acts("reported")),
   revocationInterval: whole("No effect; Ceph has no such option anymore.").nullable().meta(obsolete),
 });
 
@@ -32,11 +32,12 @@ const protocols = z.object({
     .array(z.enum(["s3", "s3website", "swift", "swift_auth", "admin", "sts", "iam", "notifications"]))
     .describe("The APIs that the RGWs serve. Defaults to all. Users and claims require admin.")
     .nullable()
-    .optional(),
+    .optional()
+    .meta(acts("reset")),
   s3: z
     .object({
-      enabled: flag("Deprecated; use enableAPIs instead.").nullable(),
-      authUseKeystone: flag("Keystone checks the keys of S3 requests.").nullable(),
+      enabled: flag("Deprecated; use enableAPIs instead.").nullable().meta(acts("reset")),
+      authUseKeystone: flag("Keystone checks the keys of S3 requests.").nullable().meta(acts("reported")),
     })
     .describe("Settings of S3.")
     .nullable()
@@ -49,7 +50,8 @@ const protocols = z.object({
     })
     .describe("Settings of Swift.")
     .nullable()
-    .optional(),
+    .optional()
+    .meta(acts("reported")),
 });
 
 const vault = (description: string) =>
@@ -114,7 +116,7 @@ export const objectStoreSpec = z
     sharedPools,
     preservePoolsOnDelete: flag("Deleting the CephObjectStore keeps its pools.").meta(acts("reset")),
     gateway,
-    protocols: protocols.describe("The APIs of the RGWs.").optional().meta(acts("reset")),
+    protocols: protocols.describe("The APIs of the RGWs.").optional(),
     auth: z
       .object({ keystone: keystone.describe("Authentication by OpenStack Keystone.").nullable().optional() })
       .describe("Authentication in addition to RGW's own users.")

@@ -29,12 +29,21 @@ export function localZonesOf(ceph: Ceph, realmId: string): Promise<RgwZone[]> {
   return ofRealm(ceph, "zone", realmId);
 }
 
+/** The zones of this cluster in any realm, except those with these names. */
+export function zonesExcept(ceph: Ceph, names: readonly string[]): Promise<RgwZone[]> {
+  return allOf(ceph, "zone", names);
+}
+
 async function ofRealm<T extends { readonly realm_id: string }>(ceph: Ceph, what: "zone" | "zonegroup", realmId: string): Promise<T[]> {
+  return (await allOf<T>(ceph, what, [])).filter(({ realm_id }) => realm_id === realmId);
+}
+
+async function allOf<T>(ceph: Ceph, what: "zone" | "zonegroup", except: readonly string[]): Promise<T[]> {
   const listed = await radosgwAdmin<Readonly<Record<`${typeof what}s`, readonly string[]>>>(ceph, `${what} list`, {});
   const found: T[] = [];
-  for (const name of listed[`${what}s`]) {
+  for (const name of listed[`${what}s`].filter((each) => !except.includes(each))) {
     const each = await unlessAbsent(radosgwAdmin<T>(ceph, `${what} get`, { [what]: name }));
-    if (each?.realm_id === realmId) found.push(each);
+    if (each !== undefined) found.push(each);
   }
   return found;
 }

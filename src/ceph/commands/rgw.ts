@@ -66,6 +66,8 @@ export interface RgwPeriod {
   readonly id: string;
   readonly epoch: number;
   readonly realm_id: string;
+  /** 1 before the first commit; it grows with each new master zone, including the first. */
+  readonly realm_epoch: number;
   /** Ids; empty before the first commit. */
   readonly master_zonegroup: string;
   readonly master_zone: string;

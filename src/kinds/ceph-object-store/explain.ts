@@ -4,6 +4,7 @@ import type { SecretProblem } from "./inputs.ts";
 /** Facts to report about a store. `words` is the error of Ceph or of RGW. */
 export type StoreFact =
   | { readonly type: "zoneTaken"; readonly what: "zone" | "zonegroup" | "realm" }
+  | { readonly type: "onlyOtherZones" }
   | { readonly type: "secrets"; readonly problems: readonly SecretProblem[] }
   | { readonly type: "optionRefused"; readonly option: string; readonly words: string }
   /** Options in Ceph's configuration that the spec does not ask for. */
@@ -19,6 +20,8 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
   switch (fact.type) {
     case "zoneTaken":
       return `The ${fact.what} ${name} already exists and ${fact.what === "realm" ? "has other zonegroups" : "belongs to another realm"}; choose another name for the store, or set spec.zone.name`;
+    case "onlyOtherZones":
+      return `The zonegroup ${name} has only other zones; if zone ${name} has left it in a failover, add it again with radosgw-admin zonegroup add, else choose another name for the store`;
     case "secrets":
       return fact.problems.map(explainSecret).join("; ");
     case "optionRefused":

@@ -118,6 +118,21 @@ describe("a CephObjectStore", () => {
 
     expect([structuredClone(world.ceph.state()?.rgw), pools()]).toEqual(before);
   });
+
+  test("does not undo a failover that has taken its zone out of the zonegroup", async () => {
+    const { world, ready } = await scene();
+    const [ceph, site] = [world.ceph.admin(), { realm: "it", zonegroup: "it", zone: "successor" }];
+    await configSet(ceph, "global", "osd_pool_default_size", "1");
+    await radosgwAdmin(ceph, "zone create", site, { master: true, endpoints: "http://successor.example.com" });
+    await radosgwAdmin(ceph, "zonegroup remove", { ...site, zone: "it" });
+    await radosgwAdmin(ceph, "period update", site, { commit: true, "yes-i-really-mean-it": true });
+    const before = structuredClone(world.ceph.state()?.rgw);
+
+    await world.settle();
+
+    expect(structuredClone(world.ceph.state()?.rgw)).toEqual(before);
+    expect(await ready()).toMatchObject({ reason: "ZoneTaken", message: expect.stringContaining("zonegroup it has only other zones") });
+  });
 });
 
 describe("the pools of a CephObjectStore", () => {
@@ -162,6 +177,31 @@ describe("the pools of a CephObjectStore", () => {
     expect([await world.names(CephObjectStore), pools()]).toEqual([[], []]);
   });
 
+  test("stay while another zone has a place in them that its spec no longer names, also if Ceph cannot tell", async () => {
+    const { world, create, remove, pools } = await scene();
+    const obstacle = async () => (await world.conditionOf(CephObjectStore, "it", "DeletionIsBlocked"))?.message;
+    const placement = (dataPoolName: string) => ({ poolPlacements: [{ name: "cold", metadataPoolName: "guest.rgw.meta", dataPoolName }] });
+    await create("guest", {});
+    for (const place of ["it.rgw.buckets.data", "guest.rgw.buckets.data"]) {
+      await world.kube.mergePatch(CephObjectStore, { namespace, name: "guest" }, { spec: { sharedPools: placement(place) } });
+      await world.settle();
+    }
+    await remove();
+    expect(await obstacle()).toContain("zones that use its pools: [guest]");
+
+    // three copies on one node make .rgw.root inactive
+    const annotations = { "rook.io/force-deletion": "true" };
+    await world.kube.mergePatch(CephObjectStore, key, { metadata: { annotations }, spec: { metadataPool: { replicated: { size: 3 } } } });
+    await world.settle();
+    expect(await obstacle()).toContain("(placement groups of .rgw.root are inactive): [guest]");
+    expect(pools()).toContain("it.rgw.buckets.data");
+
+    await world.kube.mergePatch(CephObjectStore, { namespace, name: "guest" }, { metadata: { annotations } });
+    await remove("guest");
+    await world.settle();
+    expect(await world.names(CephObjectStore)).toEqual([]);
+  });
+
   test("that were preserved serve the same users for the next store of its name", async () => {
     const { world, create, ready, remove } = await scene({ preservePoolsOnDelete: true });
     const users = () => [...(world.ceph.state()?.realmData?.get("it")?.users.values() ?? [])];
@@ -190,19 +230,30 @@ describe("the settings of a CephObjectStore", () => {
     expect(await template()).not.toEqual(first);
   });
 
-  test("in Ceph are reset with their field, reported after rgwConfig loses them, and refused without showing a secret", async () => {
+  test("in Ceph are reported after the spec loses them, and refused without showing a secret", async () => {
     const { ready, change, options, setSecret } = await scene({
       gateway: { port: 80, rgwConfig: { "rgw max-chunk size": "8M" } },
       protocols: { swift: { urlPrefix: "old" } },
     });
     expect((await options()).sort()).toEqual(["rgw_max_chunk_size=8388608", "rgw_swift_url_prefix=old"]);
     await change({ gateway: { rgwConfig: null }, protocols: null });
-    expect(await options()).toEqual(["rgw_max_chunk_size=8388608"]);
-    expect((await ready())?.message).toContain("to clear one, run ceph config rm client.rgw.it.a rgw_max_chunk_size");
+    expect((await options()).sort()).toEqual(["rgw_max_chunk_size=8388608", "rgw_swift_url_prefix=old"]);
+    expect((await ready())?.message).toContain("to clear one, run ceph config rm client.rgw.it.a rgw_");
 
     await setSecret("mine", { size: "sesame" });
     await change({ gateway: { rgwConfigFromSecret: { rgw_max_chunk_size: { name: "mine", key: "size" } } } });
     expect((await ready())?.message).toBe("Ceph refuses option rgw_max_chunk_size of the RGWs: EINVAL");
+  });
+
+  test("for Keystone that were set by hand stay, but Rook's value does not override disableMultisiteSyncTraffic", async () => {
+    const { world, ready, change, options } = await scene();
+    const before = { rgw_keystone_admin_password: "sesame", rgw_keystone_url: "http://keystone", rgw_run_sync_thread: "true" };
+    for (const [name, value] of Object.entries(before)) await configSet(world.ceph.admin(), "client.rgw.it.a", name, value);
+
+    await change({ gateway: { disableMultisiteSyncTraffic: true } });
+
+    expect((await options()).sort()).toEqual(["rgw_keystone_admin_password=sesame", "rgw_keystone_url=http://keystone"]);
+    expect((await ready())?.message).toContain("stay in Ceph: rgw_keystone_admin_password, rgw_keystone_url;");
   });
 
   test("can be corrected while one of two RGWs cannot start", async () => {

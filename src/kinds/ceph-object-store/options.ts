@@ -13,9 +13,11 @@ import type { SecretInputs } from "./inputs.ts";
 import type { World } from "./observe.ts";
 import type { StoreReason } from "./reasons.ts";
 
-/** Options that follow from fields other than `rgwConfig`. The operator removes them once no field asks for them. */
-const ofFields =
-  /^rgw_(keystone_(url|accepted_roles|implicit_tenants|token_cache_size|admin_(user|password|project|domain))|s3_auth_use_keystone|swift_(account_in_url|url_prefix|versioning_enabled)|run_sync_thread)$/;
+/**
+ * Rook always sets this option from `disableMultisiteSyncTraffic`, and its value would override that field. The operator removes no other
+ * option: Ceph does not record who set one, and users may depend on those for Keystone or Swift that an administrator has set.
+ */
+const syncOption = "rgw_run_sync_thread";
 
 /** Options that Rook sets, and that change nothing here. */
 const ofRook = /^rgw_(zone|zonegroup|keystone_api_version)$/;
@@ -62,8 +64,8 @@ export async function ensureOptions(
   const others = current
     .filter(({ name, value }) => !(name in wanted) && defaults[name] !== value && !ofRook.test(name))
     .map(({ name }) => name);
-  await Promise.all(others.filter((name) => ofFields.test(name)).map((name) => configRemove(ceph, section, name)));
-  const options = others.filter((name) => !ofFields.test(name));
+  if (others.includes(syncOption)) await configRemove(ceph, section, syncOption);
+  const options = others.filter((name) => name !== syncOption);
   return {
     outcome: refused.length === 0 ? done : blocked("OptionRefused", refused.join("; "), 30_000),
     remarks: options.length === 0 ? [] : [explainStore(object, { type: "optionsLeft", options })],

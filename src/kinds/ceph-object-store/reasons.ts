@@ -13,7 +13,7 @@ export const objectStoreReasons = {
   },
   ZoneTaken: {
     meaning:
-      "a zone or zonegroup with the store's name belongs to another realm, or a realm with its name has other zonegroups; the operator does not touch it",
+      "a zone or zonegroup with the store's name belongs to another realm, or a realm or zonegroup with its name has only other zones; the operator does not touch it",
     helps: "choose another name for the store, or serve that zone with `zone.name`",
   },
   SecretUnusable: {

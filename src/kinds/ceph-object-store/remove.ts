@@ -66,7 +66,7 @@ export async function storeDependents(world: World, act: Act): Promise<readonly 
   const objects = [
     ...dependents(CephObjectStoreUser.kind, users.map(shown)),
     ...dependents(CephObjectStoreAccount.kind, accounts.map(shown)),
-    ...(isRemoved ? await guestsOfPools(live, object) : []),
+    ...(isRemoved ? await guestsOfPools(world, act) : []),
   ];
   const state = isExternal(object) || isForced(object) ? undefined : await zoneStateOf(world, act);
   if (state === undefined || state.type === "foreign") return objects;

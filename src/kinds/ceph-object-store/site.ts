@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type CephObjectStore, gatewayOf, ownSiteOf } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { advertisedEndpointOf, urlOf } from "../../api/ceph-object-store/endpoints.ts";
+import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import {
   getPeriod,
@@ -16,9 +17,11 @@ import {
   setZoneGroup,
 } from "../../ceph/commands/rgw.ts";
 import { askGateway } from "../../ceph/gateway/gateway.ts";
+import type { KubeReader } from "../../kube/index.ts";
 import { blocked, done, notYet } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import type { StepResult } from "../../reconcile/steps.ts";
+import { findSite, named } from "../../rgw/joined-site.ts";
 import { commitIfDifferent, ensurePlacements } from "../../rgw/period.ts";
 import { namedPools } from "../../rgw/placements.ts";
 import { explainStore } from "./explain.ts";
@@ -37,7 +40,7 @@ export interface ReadySite {
  */
 export async function ensureOwnSite(
   { object }: World,
-  { ceph }: Act,
+  { ceph, kube }: Act,
   admin: AdminOps | undefined,
 ): Promise<StepResult<ReadySite, StoreReason>> {
   const site = ownSiteOf(object);
@@ -51,13 +54,17 @@ export async function ensureOwnSite(
   };
   if (defaultRealm === true && period !== undefined && (await listRealms(ceph)).default_info !== period.realm_id)
     await radosgwAdmin(ceph, "realm default", { realm: site.realm });
-  const isSettled = committed !== undefined && isDeepStrictEqual(withEndpoints(committed, object, period), committed);
+  const isMember = committed?.zones.some(({ name }) => name === site.zone) === true;
+  if (isMember && (await isAdopted(kube, object))) return { outcome: done, found };
+  const isSettled = isMember && isDeepStrictEqual(withEndpoints(committed, object, period), committed);
   if (isSettled && namedPools(sharedPools ?? {}).all.length === 0) return { outcome: done, found };
 
   const [oldGroup, oldZone] = await Promise.all([getZoneGroup(ceph, site), getZone(ceph, site)]);
   const realmId = period?.realm_id ?? (await getRealm(ceph, site.realm))?.id;
   const taken = oldGroup && oldGroup.realm_id !== realmId ? "zonegroup" : oldZone && oldZone.realm_id !== realmId ? "zone" : undefined;
   if (taken !== undefined) return refusal(object, taken);
+  // an administrator may have taken the zone out, as in a failover
+  if (oldGroup?.zones.length && oldGroup.zones.every(({ name }) => name !== site.zone)) return refusal(object, "members");
   const made = await createMissing(ceph, object, { hasRealm: realmId !== undefined, group: oldGroup, zone: oldZone });
   if (made === undefined) return { outcome: notYet };
   const { group, remarks } = await ensurePlacements(ceph, site, made, sharedPools);
@@ -73,8 +80,17 @@ export function isOfOthers(period: RgwPeriod | undefined, site: RgwSite): boolea
   return groups.length > 0 && groups.every(({ name }) => name !== site.zonegroup);
 }
 
-function refusal(store: CephObjectStore, what: "zone" | "zonegroup" | "realm"): StepResult<never, StoreReason> {
-  return { outcome: blocked("ZoneTaken", explainStore(store, { type: "zoneTaken", what }), 30_000) };
+/** Whether a CephObjectZone manages the store's zone, with its endpoints and placements. */
+async function isAdopted(kube: KubeReader, store: CephObjectStore): Promise<boolean> {
+  const site = ownSiteOf(store);
+  const zone = await named(kube, CephObjectZone, store.metadata.namespace ?? "", site.zone);
+  const found = zone && (await findSite(kube, zone));
+  return found !== undefined && "site" in found && isDeepStrictEqual(found.site, site);
+}
+
+function refusal(store: CephObjectStore, what: "zone" | "zonegroup" | "realm" | "members"): StepResult<never, StoreReason> {
+  const message = explainStore(store, what === "members" ? { type: "onlyOtherZones" } : { type: "zoneTaken", what });
+  return { outcome: blocked("ZoneTaken", message, 30_000) };
 }
 
 async function periodByGateway(ceph: Ceph, { realm }: RgwSite, admin: AdminOps | undefined): Promise<RgwPeriod | undefined> {
@@ -92,7 +108,7 @@ async function createMissing(
 ): Promise<{ readonly group: RgwZoneGroup; readonly zone: RgwZone } | undefined> {
   const site = ownSiteOf(store);
   const { realm, zonegroup } = site;
-  const options = { master: true, endpoints: endpointsOf(store).join(",") || undefined };
+  const options = { master: (old.group?.zones.length ?? 0) === 0, endpoints: endpointsOf(store).join(",") || undefined };
   if (old.group !== undefined && old.zone !== undefined && old.group.zones.some(({ name }) => name === site.zone))
     return { group: old.group, zone: old.zone };
   if (!old.hasRealm) await radosgwAdmin(ceph, "realm create", { realm }, { default: store.spec.defaultRealm });

@@ -1,13 +1,13 @@
 import { CephObjectRealm, pullEndpointOf } from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
-import { getPeriod, getZoneGroup, radosgwAdmin } from "../../ceph/commands/rgw.ts";
+import { getPeriod, getZone, getZoneGroup, type RgwPeriod, type RgwZoneGroup, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import { zoneGroupsOf } from "../../ceph/commands/rgw-multisite.ts";
 import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import type { Steps } from "../../reconcile/steps.ts";
 import { explainMultisite } from "../../rgw/explain-multisite.ts";
 import { earlierMaster, named } from "../../rgw/joined-site.ts";
-import { pull } from "../../rgw/realm-keys.ts";
+import { pullAgain } from "../../rgw/realm-keys.ts";
 import { hasRootPool } from "../../rgw/zone-pools.ts";
 import { explainNoMaster, explainOtherRealm } from "./explain.ts";
 import type { zoneGroupReasons } from "./reasons.ts";
@@ -34,14 +34,21 @@ async function ensureZoneGroup(world: World, act: Act): Promise<Outcome> {
   if (period === undefined || (url !== undefined && period.master_zone === "")) return lacks("notInCeph");
 
   let group = await getZoneGroup(ceph, { realm, zonegroup: name });
-  // the other cluster may have created it since the last pull
-  if (group === undefined && url !== undefined) {
-    const pulled = await pull(act, { namespace, realm, url });
+  // the master zone's cluster may have created it since the last pull
+  const master = group === undefined && url !== undefined ? await remoteMaster(act, period) : undefined;
+  if (master !== undefined) {
+    const pulled = await pullAgain(act, { namespace, realm, given: url }, period, master);
     if (pulled.state !== "done") return pulled;
     group = await getZoneGroup(ceph, { realm, zonegroup: name });
   }
   if (group === undefined) return createZoneGroup(world, act, period.realm_id);
   return group.realm_id === period.realm_id ? done : blocked("NameTaken", explainOtherRealm(name, realm));
+}
+
+/** The period's master zone; undefined if it is in this cluster, as after a failover. */
+async function remoteMaster({ ceph }: Act, period: RgwPeriod): Promise<RgwZoneGroup["zones"][number] | undefined> {
+  const master = period.period_map.zonegroups.flatMap(({ zones }) => zones).find(({ id }) => id === period.master_zone);
+  return master === undefined || (await getZone(ceph, { zone: master.name }))?.id === master.id ? undefined : master;
 }
 
 /** Passes over two new zonegroups may run at once, and Ceph would accept two masters. So only the oldest object may become it. */

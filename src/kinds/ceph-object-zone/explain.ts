@@ -10,7 +10,6 @@ export type ZoneFact =
   | { readonly type: "ofStore" }
   | { readonly type: "olderZone"; readonly older: string }
   | { readonly type: "noMaster" }
-  | { readonly type: "masterWithoutEndpoints"; readonly master: string }
   | { readonly type: "commitFailed"; readonly master: string; readonly endpoints: readonly string[]; readonly words: string }
   | { readonly type: "emptyZoneGroup"; readonly zonegroup: string }
   | { readonly type: "otherKeys" }
@@ -31,8 +30,6 @@ export function explainZone({ realm, zonegroup, zone }: RgwSite, fact: ZoneFact)
       return `Waiting for CephObjectZone ${fact.older}, which comes first and becomes the master zone; its status says why`;
     case "noMaster":
       return `Realm ${realm} has no master zone yet; create a CephObjectZone in its first zonegroup`;
-    case "masterWithoutEndpoints":
-      return `Master zone ${fact.master} has no endpoints; it needs a CephObjectStore, and CephObjectRealm ${realm} needs its URL in spec.pull.endpoint`;
     case "commitFailed":
       return `Master zone ${fact.master} at ${fact.endpoints.join(", ") || "no endpoint"} has not accepted the new period (${fact.words}); Pods of this cluster must be able to reach it, which may need its spec.customEndpoints`;
     case "emptyZoneGroup":

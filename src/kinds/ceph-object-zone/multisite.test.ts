@@ -135,6 +135,42 @@ describe("a pulled realm", () => {
   });
 });
 
+describe("after a failover, with the former master in pull.endpoint,", () => {
+  const site = { realm: "company", zonegroup: "europe", zone: "east" };
+  const period = () => world.ceph.state(second)?.rgw?.periods.get("company");
+
+  test("the promoted cluster creates a zonegroup without a pull", async () => {
+    await create(keys, east.realm, east.group, east.zone);
+    await radosgwAdmin(world.ceph.admin(second), "zone modify", site, { master: true });
+    await radosgwAdmin(world.ceph.admin(second), "period update", site, { commit: true, "yes-i-really-mean-it": true });
+    const [promoted, asia] = [period(), renamed(east.group, "asia")];
+
+    await create(asia);
+
+    expect([await said(asia), period()]).toEqual([expect.stringMatching(/^ReconcileSucceeded/), promoted]);
+  });
+
+  test("a third cluster asks only the new master", async () => {
+    await create(keys, east.realm, east.group, east.zone);
+    // the new master has sent its period to this cluster, and not to the former master
+    const { rgw } = world.ceph.state(second) ?? {};
+    const [old, group] = [period(), rgw?.zonegroups.get("europe")];
+    if (rgw === undefined || old === undefined || group === undefined) throw new Error("the zone has not joined");
+    const north = { id: "north", name: "north", endpoints: ["http://north.example.com"] };
+    const led = { ...group, master_zone: north.id, zones: [...group.zones, north], endpoints: north.endpoints };
+    const promoted = { ...old, realm_epoch: old.realm_epoch + 1, master_zone: north.id, period_map: { zonegroups: [led] } };
+    rgw.zonegroups.set("europe", led);
+    rgw.periods.set("company", promoted);
+    const asia = renamed(east.group, "asia");
+
+    await create(asia);
+    await patch(east.zone, { spec: { customEndpoints: ["https://east.example.com"] } });
+
+    const waits = expect.stringMatching(/^MasterUnreachable: .* from http:\/\/north.example.com/);
+    expect([await said(asia), await said(east.zone), period()]).toEqual([waits, waits, promoted]);
+  });
+});
+
 describe("a master zone", () => {
   test("stays in Ceph with its preserved pools, and new objects adopt it with its keys", async () => {
     await remove(...Object.values(west));
@@ -238,5 +274,19 @@ describe("a store with a realm of its own", () => {
 
     expect([await said(zone), await said(single)]).toEqual(Array(2).fill(expect.stringMatching(/^ReconcileSucceeded/)));
     expect(commands()).toEqual(["radosgw-admin zone modify", "radosgw-admin user create"]);
+  });
+
+  test("leaves its endpoints to the CephObjectZone that has adopted its zone", async () => {
+    await create(single);
+    const customEndpoints = ["https://s3.example.com"];
+    const group = { ...renamed(west.group, "single"), spec: { realm: "single" } };
+    const zone = { ...renamed(west.zone, "single"), spec: { ...west.zone.spec, zoneGroup: "single", customEndpoints } };
+    await create(renamed(west.realm, "single"), group, zone);
+    world.ceph.clearCommands();
+
+    await world.reconcileOthers();
+
+    const [committed] = world.ceph.state()?.rgw?.periods.get("single")?.period_map.zonegroups ?? [];
+    expect([commands(), committed?.endpoints]).toEqual([[], customEndpoints]);
   });
 });

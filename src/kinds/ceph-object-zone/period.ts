@@ -1,11 +1,11 @@
 import { type CephObjectRealm, pullEndpointOf } from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
-import type { RgwSite, RgwZone } from "../../ceph/commands/rgw.ts";
+import type { RgwSite } from "../../ceph/commands/rgw.ts";
 import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
-import { pull } from "../../rgw/realm-keys.ts";
+import { pullAgain } from "../../rgw/realm-keys.ts";
 import { explainZone } from "./explain.ts";
-import type { Master } from "./observe.ts";
+import type { Master, ZoneView } from "./observe.ts";
 import type { ZoneReason } from "./reasons.ts";
 
 /** A zone's names, and the object of its realm. */
@@ -18,12 +18,10 @@ export interface Place {
  * Pulls the newest period from a master zone in another cluster, which refuses a commit that builds on an older one. A zone that exists
  * signs with its own keys: `kubectl delete -f` removes the Secret before the zone has left.
  */
-export function catchUp(act: Act, { site, realm }: Place, master: Master, zone: RgwZone | undefined): Promise<StepOutcome<ZoneReason>> {
-  const url = pullEndpointOf(realm) ?? master.endpoints[0];
-  if (url === undefined)
-    return Promise.resolve(waiting("MasterUnreachable", explainZone(site, { type: "masterWithoutEndpoints", master: master.site.zone })));
+export function catchUp(act: Act, { site, realm }: Place, master: Master, { zone, period }: ZoneView): Promise<StepOutcome<ZoneReason>> {
   const keys = zone?.system_key.access_key ? zone.system_key : undefined;
-  return pull(act, { namespace: realm.metadata.namespace ?? "", realm: site.realm, url, keys });
+  const source = { namespace: realm.metadata.namespace ?? "", realm: site.realm, given: pullEndpointOf(realm), keys };
+  return pullAgain(act, source, period, { name: master.site.zone, endpoints: master.endpoints });
 }
 
 /** Runs commands that build or commit a period, and explains the failures that are no errors of this cluster. */

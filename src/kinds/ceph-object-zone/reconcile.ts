@@ -87,7 +87,7 @@ async function currentView(
   if (older !== undefined) return { outcome: waiting("SiteMissing", explainZone(site, { type: "olderZone", older })) };
   const master = await observeMaster(act.ceph, site.realm, view);
   if (master === undefined && !view.group.is_master) return { outcome: waiting("SiteMissing", explainZone(site, { type: "noMaster" })) };
-  const pulled = master?.isLocal === false ? await catchUp(act, place, master, view.zone) : done;
+  const pulled = master?.isLocal === false ? await catchUp(act, place, master, view) : done;
   return pulled.state === "done" ? viewOf(act, site) : { outcome: pulled };
 }
 

@@ -37,7 +37,7 @@ export async function zoneDependents(world: World, act: Act): Promise<Dependents
   const serving = await storesOfZone(live, namespace, name);
   const stores = objectDependents(serving.filter((store) => joinedZoneOf(store) !== undefined));
   if (keepsData(object)) return stores;
-  const users = [...stores, ...(await guestsOfPools(live, object))];
+  const users = [...stores, ...(await guestsOfPools(world, act))];
   const pass = poolPassOf(world, act);
   if (isForced(object) || (await rootStateOf(pass)) !== "serving") return users;
   const place = await findSite(live, object);
@@ -107,7 +107,7 @@ async function leaveRealm(act: Act, place: Place, view: ZoneView & { readonly zo
   if (master === undefined || !(wasCommitted || view.group.zones.some((each) => each.id === id))) return done;
   if (!master.isLocal) {
     // the master zone may also have accepted a commit whose answer was lost
-    const pulled = await catchUp(act, place, master, view.zone);
+    const pulled = await catchUp(act, place, master, view);
     if (pulled.state !== "done") return wasCommitted ? pulled : done;
   }
   const group = committedGroupOf(await getPeriod(ceph, site.realm), id);

@@ -74,7 +74,7 @@ function createRealm(call: AdminCall): RgwRealm {
   if (rgw.realms.has(name)) throw refuse(call, "EEXIST", `ERROR: couldn't create realm ${name}: (17) File exists`);
   const realm = { id: `realm-${name}`, name, current_period: `period-${name}`, epoch: 1 };
   const empty = { master_zonegroup: "", master_zone: "", period_map: { zonegroups: [] } };
-  rgw.periods.set(name, { id: realm.current_period, epoch: 1, realm_id: realm.id, ...empty });
+  rgw.periods.set(name, { id: realm.current_period, epoch: 1, realm_id: realm.id, realm_epoch: 1, ...empty });
   // Ceph 18 makes the first realm the default
   if (command["default"] === true || (majorOf(call) < 19 && rgw.defaultRealm === "")) rgw.defaultRealm = realm.id;
   return stored(rgw.realms, realm);

@@ -51,8 +51,8 @@ function stage(call: AdminCall): RgwPeriod {
   if (empty !== undefined) throw refuse(call, "EINVAL", `ERROR: zonegroup ${empty.name} should have a master zone `);
   const master = zonegroups.find(({ is_master }) => is_master);
   const masters = { master_zonegroup: master?.id ?? "", master_zone: master?.master_zone ?? "" };
-  const epoch = rgw.periods.get(realm.name)?.epoch ?? 0;
-  const period = { id: realm.current_period, epoch, realm_id: realm.id, ...masters, period_map: { zonegroups } };
+  const { epoch = 0, realm_epoch = 1 } = rgw.periods.get(realm.name) ?? {};
+  const period = { id: realm.current_period, epoch, realm_id: realm.id, realm_epoch, ...masters, period_map: { zonegroups } };
   rgw.staged = new Map(rgw.staged).set(realm.name, period);
   return period;
 }
@@ -67,7 +67,7 @@ function commit(call: AdminCall, staged: RgwPeriod): RgwPeriod {
   const isPromotion = Boolean(current?.master_zone) && current?.master_zone !== master.id;
   if (current?.epoch !== staged.epoch || (isPromotion && call.command["yes-i-really-mean-it"] !== true))
     throw refuse(call, "EINVAL", "failed to commit period: (22) Invalid argument");
-  const period = { ...staged, epoch: staged.epoch + 1 };
+  const period = { ...staged, epoch: staged.epoch + 1, realm_epoch: staged.realm_epoch + Number(current.master_zone !== master.id) };
   for (const rgw of [leading, call.rgw]) adopt(rgw, realm, period);
   return period;
 }

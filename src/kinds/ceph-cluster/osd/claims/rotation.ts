@@ -15,7 +15,7 @@ import { passphraseAccess } from "./passphrase.ts";
 
 const program = lazyProgram("rotate_passphrase");
 
-/** What a CronJob depends on nextToOsds its OSD. */
+/** What a CronJob depends on besides its OSD. */
 interface RotationInput {
   readonly schedule: string;
   readonly image: string;

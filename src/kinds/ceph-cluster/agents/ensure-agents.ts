@@ -2,7 +2,7 @@ import { daemonTrouble } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import type { SettingFields } from "../../../daemons/diagnosis/setting-fields.ts";
 import { sayTroubles, type Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { type CephImage, imageOfDeployment } from "../../../daemons/image/daemon-images.ts";
-import { imagesFor, isDone } from "../../../daemons/image/plan-versions.ts";
+import { imagesFor, isDone, isUpdate } from "../../../daemons/image/plan-versions.ts";
 import { mapSomeAtOnce } from "../../../daemons/in-portions.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { labelled, named, onceFor } from "../../../daemons/lookups.ts";
@@ -63,7 +63,8 @@ export async function ensureAgents(
   const { context } = daemons;
   const wanted = input.isWanted ? hostsWithDaemons(world) : [];
   const current = world.deployments.filter((d) => appOf(d) === agent.app);
-  const isDue = input.osdsAreDone || world.deployments.some((d) => appOf(d) === apps.osd);
+  // during an update, they would get the former image and restart again
+  const isDue = input.osdsAreDone || (!isUpdate(daemons.plan) && world.deployments.some((d) => appOf(d) === apps.osd));
   if (current.length === 0 && wanted.length > 0 && !isDue) return { outcome: notYet };
   const nameOn = (hostname: string) => nodeObjectName(agent.app, hostname);
   const tolerations = tolerationsOfDaemons(world);

@@ -35,6 +35,9 @@ describe("a CephCluster on three nodes", () => {
   });
 
   test("is left as it is by a new operator, by a pass more, and at rest", async () => {
+    // Ceph reports capacity and versions some seconds after Ready, and the next periodic pass may be a minute away
+    await kubectl(["annotate", "-n", namespace, "cephcluster", clusterName, "test/touched-before=true"]);
+    await rest(3000);
     await operatorAtRest();
     const from = Date.now();
 

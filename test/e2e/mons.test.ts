@@ -118,10 +118,7 @@ describe("the mons of a CephCluster on four nodes", () => {
       await expectMons(...(await monmap()).mons.map(({ name }) => name));
     });
     await waitForReady();
-    // of the six removals, one may lack its event: a pass writes events only after its status, which can meet a conflict
-    const told = await eventMessages("MonRemoved");
-    expect([5, 6]).toContain(told.length);
-    expect(told).not.toContain(`mon ${(await monmap()).mons[0]?.name} has left the monmap`);
+    expect(await eventMessages("MonRemoved")).toHaveLength(6);
   });
 });
 

@@ -5,8 +5,8 @@ import type * as oxc from "oxc-parser";
 /** A function of a bundle. Its id changes with its own text, not with that of the functions inside it, nor with its place in the bundle. */
 export interface BundledFunction {
   readonly id: string;
-  readonly start: number;
-  readonly end: number;
+  /** A block, or the expression of an arrow function. */
+  readonly body: SyntaxNode;
 }
 
 /** What a bundle consists of. */
@@ -20,6 +20,10 @@ interface SyntaxNode {
   readonly type: string;
   readonly start: number;
   readonly end: number;
+}
+
+interface FunctionNode extends SyntaxNode {
+  readonly body: SyntaxNode;
 }
 
 const functionTypes: ReadonlySet<string> = new Set(["FunctionDeclaration", "FunctionExpression", "ArrowFunctionExpression"]);
@@ -38,7 +42,7 @@ export function partsOf(source: string): BundleParts {
     const pieces = [...inner, { start: node.end }].map(({ start }, index) => source.slice(inner[index - 1]?.end ?? node.start, start));
     for (const [index, each] of inner.entries()) visit(each, `${path}/${index}`);
     const id = idOf(JSON.stringify([path, pieces]));
-    if (functionTypes.has(node.type)) functions.push({ id, start: node.start, end: node.end });
+    if (functionTypes.has(node.type)) functions.push({ id, body: (node as FunctionNode).body });
     return id;
   };
   for (const statement of parseSync("bundle.mjs", source).program.body) {
@@ -57,11 +61,22 @@ function functionsIn(node: object): SyntaxNode[] {
   });
 }
 
-/** Finds the ids of functions by the ranges that V8 reports, which for a method begin at its name. */
-export function createFunctionFinder({ functions }: BundleParts): (start: number, end: number) => string | undefined {
-  const byEnd = Map.groupBy(
-    functions.toSorted((a, b) => a.start - b.start),
-    ({ end }) => end,
-  );
-  return (start, end) => byEnd.get(end)?.find((each) => each.start >= start)?.id;
+/**
+ * The bundle, in which each function sets its place in the global array `marks` to 1 when it runs. Lines keep their numbers. V8's own coverage
+ * would turn off its optimizing compiler.
+ */
+export function withMarks(source: string, { functions }: BundleParts, marks: string): string {
+  const insertions = functions
+    .flatMap(({ body: { type, start, end } }, index) =>
+      type === "BlockStatement"
+        ? [{ at: start + 1, text: `${marks}[${index}]=1;` }]
+        : [
+            { at: start, text: `(${marks}[${index}]=1,` },
+            { at: end, text: ")" },
+          ],
+    )
+    .sort((a, b) => a.at - b.at);
+  const pieces = insertions.map(({ at, text }, index) => source.slice(insertions[index - 1]?.at ?? 0, at) + text);
+  const declaration = `const ${marks} = (globalThis.${marks} = new Uint8Array(${functions.length}));`;
+  return declaration + pieces.join("") + source.slice(insertions.at(-1)?.at ?? 0);
 }

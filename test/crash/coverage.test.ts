@@ -1,6 +1,7 @@
+import { runInNewContext } from "node:vm";
 import { describe, expect, test } from "@jest/globals";
-import { createFunctionFinder, partsOf } from "./bundle-parts.ts";
-import { type Recording, selectChanged } from "./coverage.ts";
+import { partsOf, withMarks } from "./bundle-parts.ts";
+import { marksName, type Recording, selectChanged, takeExecuted } from "./coverage.ts";
 
 const source = `
 var patience = 5000;
@@ -8,19 +9,34 @@ function ensure(act) { return act().catch((error) => { throw wrap("é", error); 
 var pools = { plan(pool) { return (size) => (rule) => size; } };
 function other() { return (size) => (rule) => size; }
 `;
-const find = createFunctionFinder(partsOf(source));
-const ids = (...texts: string[]) => texts.map((text) => find(source.indexOf(text), source.indexOf(text) + text.length) ?? "unknown");
-const ensure = 'function ensure(act) { return act().catch((error) => { throw wrap("é", error); }); }';
+const parts = partsOf(source);
+
+/** Runs a program behind the marked bundle; gives its value, and the ids of the functions that ran. */
+async function run(program: string): Promise<{ value: unknown; functions: string[] }> {
+  const scope = { Uint8Array, wrap: (text: string) => new Error(text) };
+  const value: unknown = await runInNewContext(withMarks(source, parts, marksName) + program, scope);
+  return { value, functions: takeExecuted(scope).map((index) => parts.functions[index]?.id ?? "unknown") };
+}
+
+const runs = {
+  calm: await run("ensure(async () => 'done')"),
+  failing: await run("ensure(() => Promise.reject(1)).catch((error) => error.message)"),
+  pool: await run("pools.plan('a')(3)('b')"),
+};
 const recording: Recording = {
-  shared: partsOf(source).statements,
-  workloads: {
-    calm: { golden: "1", functions: ids(ensure) },
-    failing: { golden: "1", functions: ids(ensure, '(error) => { throw wrap("é", error); }') },
-    pool: { golden: "1", functions: ids("plan(pool) { return (size) => (rule) => size; }", "(size) => (rule) => size", "(rule) => size") },
-  },
+  shared: parts.statements,
+  workloads: Object.fromEntries(Object.entries(runs).map(([name, { functions }]) => [name, { golden: "1", functions }])),
 };
 const goldens = new Map(Object.keys(recording.workloads).map((name) => [name, "1"]));
 const selectedAfter = (was: string, is: string) => selectChanged([recording], partsOf(source.replace(was, is)), goldens).names;
+
+test("a bundle with marks does what it did, and notes each function that ran", () => {
+  expect(Object.values(runs).map(({ value, functions }) => [value, functions.length])).toEqual([
+    ["done", 1],
+    ["é", 2],
+    [3, 3],
+  ]);
+});
 
 describe("the workloads that a change selects", () => {
   test.each<[string, string, string, string[]]>([

@@ -1,9 +1,8 @@
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
-import { Session } from "node:inspector/promises";
 import type { BundleParts } from "./bundle-parts.ts";
 
-/** Where a function begins and ends in a bundle. */
-export type Range = readonly [start: number, end: number];
+/** The global name of the array in which functions note that they ran; see `withMarks`. */
+export const marksName = "jackdawExecuted";
 
 /** What one run of crash plans executed, under all its faults. Ids are those of `BundleParts`. */
 export interface Recording {
@@ -18,20 +17,13 @@ export interface Selection {
   readonly because: "noRecording" | "sharedChanged" | "coverage";
 }
 
-/** Starts V8's coverage in this thread. The answer gives the functions of the script at `url` that ran since its last call. */
-export async function startCoverage(url: string): Promise<() => Promise<Range[]>> {
-  const session = new Session();
-  session.connect();
-  await session.post("Profiler.enable");
-  // without counts, V8 reports each function only once in a thread's life
-  await session.post("Profiler.startPreciseCoverage", { callCount: true, detailed: false });
-  return async () => {
-    const { result } = await session.post("Profiler.takePreciseCoverage");
-    return result
-      .filter((script) => script.url === url)
-      .flatMap(({ functions }) => functions.flatMap(({ ranges }) => ranges))
-      .flatMap(({ startOffset, endOffset, count }) => (count > 0 ? [[startOffset, endOffset] as const] : []));
-  };
+/** The places in `BundleParts.functions` of those that ran in `scope` since the last call; none if its bundle has no marks. */
+export function takeExecuted(scope: object): number[] {
+  const marks: unknown = Reflect.get(scope, marksName);
+  if (!(marks instanceof Uint8Array)) return [];
+  const executed = [...marks.keys()].filter((index) => marks[index] === 1);
+  marks.fill(0);
+  return executed;
 }
 
 /**

@@ -1,9 +1,9 @@
-import { readFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
-import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
+import { isMainThread, parentPort, Worker } from "node:worker_threads";
 import { usualEvery } from "../../src/crashtest/index.ts";
-import { createFunctionFinder, idOf, partsOf } from "./bundle-parts.ts";
-import { readRecordings, type Selection, selectChanged, startCoverage, writeRecording } from "./coverage.ts";
+import { idOf, partsOf, withMarks } from "./bundle-parts.ts";
+import { marksName, readRecordings, type Selection, selectChanged, takeExecuted, writeRecording } from "./coverage.ts";
 import { createGoldenFiles } from "./golden-files.ts";
 import { plansOf, printTotals, progress, type Report } from "./report.ts";
 import { runTask, type Task } from "./run-task.ts";
@@ -18,6 +18,7 @@ const plansInShare = 1500;
 
 const files = createGoldenFiles(new URL("../test/crash/golden", import.meta.url).pathname);
 const recordings = new URL("crash-coverage", import.meta.url).pathname;
+const bundle = new URL(import.meta.url);
 const began = performance.now();
 const secondsSoFar = () => (performance.now() - began) / 1000;
 
@@ -47,8 +48,7 @@ async function runNamed(): Promise<number> {
   const chosen = workloads.slice(first).filter(({ name }) => (args.includes("--exact") ? name === wanted : name.includes(wanted)));
   const tasks = await tasksOf(chosen, { only, stopAtFirst, every, share, turn });
   const plans = only === undefined ? (await plansIn(chosen)) / share : undefined;
-  const reports = await runTasks(tasks, { stopAtFirst, isRecorded, plans });
-  if (isRecorded) await record(reports, turn);
+  const reports = await (isRecorded ? runRecorded(tasks, { stopAtFirst, plans }, turn) : runTasks(tasks, { stopAtFirst, plans }));
   const isWhole = chosen.length === workloads.length && only === undefined;
   const wrong = isWhole ? await totalsDifferences(files, reports, { every, share }) : [];
   return printTotals(reports, chosen, { wrong, seconds: secondsSoFar(), showExcess: args.includes("--excess") });
@@ -66,7 +66,7 @@ const selections: Readonly<Record<Selection["because"], string>> = {
  */
 async function runChanged(): Promise<number> {
   const [turn, minutes] = [numberOf("turn", 0, 0), numberOf("minutes", 10, 1)];
-  const { names, because } = selectChanged(await readRecordings(recordings), await bundleParts(), await goldenIds());
+  const { names, because } = selectChanged(await readRecordings(recordings), partsOf(await readFile(bundle, "utf8")), await goldenIds());
   const chosen = workloads.filter(({ name }) => names.includes(name));
   const due = (await plansIn(chosen)) - chosen.length;
   process.stdout.write(`${chosen.length} of ${workloads.length} workloads get their ${due} faults: ${selections[because]}\n`);
@@ -75,7 +75,7 @@ async function runChanged(): Promise<number> {
   const tasks = await tasksOf(workloads, { ...common, only: "none", share: Number.MAX_SAFE_INTEGER, turn: 0 });
   for (let next = 0; next < share; next += 1)
     tasks.push(...(await tasksOf(chosen, { ...common, only: undefined, onlyFaults: true, share, turn: turn + next })));
-  const reports = await runTasks(tasks, { stopAtFirst: true, isRecorded: false, plans: due + workloads.length, seconds: minutes * 60 });
+  const reports = await runTasks(tasks, { stopAtFirst: true, plans: due + workloads.length, seconds: minutes * 60 });
   const ran = reports.reduce((sum, report) => sum + plansOf(report) - (report.kinds["none"] ?? 0), 0);
   if (ran < due && !hasFailed(reports))
     process.stdout.write(
@@ -85,7 +85,6 @@ async function runChanged(): Promise<number> {
 }
 
 const hasFailed = (reports: readonly Report[]) => reports.some(({ failures }) => failures.length > 0);
-const bundleParts = async () => partsOf(await readFile(new URL(import.meta.url), "utf8"));
 
 async function goldenIds(): Promise<Map<string, string>> {
   return new Map(await Promise.all(workloads.map(async ({ name }) => [name, idOf((await files.textOf(name)) ?? "")] as const)));
@@ -106,21 +105,25 @@ async function tasksOf(chosen: readonly Workload[], common: Omit<Task, "workload
   return tasks;
 }
 
-async function record(reports: readonly Report[], turn: number): Promise<void> {
-  const [parts, goldens] = [await bundleParts(), await goldenIds()];
-  const find = createFunctionFinder(parts);
-  const idsOf = (own: readonly Report[]) => [
-    ...new Set(own.flatMap(({ executed = [] }) => executed.flatMap((range) => find(...range) ?? []))),
-  ];
+/** Runs tasks in a copy of the bundle that notes which functions run, and records them. */
+async function runRecorded(tasks: Task[], options: RunOptions, turn: number): Promise<Report[]> {
+  const source = await readFile(bundle, "utf8");
+  const [parts, goldens, program] = [partsOf(source), await goldenIds(), new URL("crash-marked.mjs", bundle)];
+  await writeFile(program, withMarks(source, parts, marksName));
+  const reports = await runTasks(tasks, { ...options, program });
+  const idsOf = (own: readonly Report[]) =>
+    [...new Set(own.flatMap(({ executed = [] }) => executed))].flatMap((index) => parts.functions[index]?.id ?? []);
   const recorded = [...Map.groupBy(reports, ({ workload }) => workload)].map(
     ([name, own]) => [name, { golden: goldens.get(name) ?? "", functions: idsOf(own) }] as const,
   );
   await writeRecording(recordings, turn, { shared: parts.statements, workloads: Object.fromEntries(recorded) });
+  return reports;
 }
 
 interface RunOptions {
   readonly stopAtFirst: boolean;
-  readonly isRecorded: boolean;
+  /** What the workers run instead of this bundle. */
+  readonly program?: URL;
   /** How many plans the tasks have, if progress is to be shown. */
   readonly plans: number | undefined;
   /** After these seconds since the start, no more task begins. */
@@ -130,7 +133,7 @@ interface RunOptions {
 /** Runs tasks on every core, and prints each difference as it is found. */
 async function runTasks(
   tasks: Task[],
-  { stopAtFirst, isRecorded, plans, seconds = Number.POSITIVE_INFINITY }: RunOptions,
+  { stopAtFirst, program = bundle, plans, seconds = Number.POSITIVE_INFINITY }: RunOptions,
 ): Promise<Report[]> {
   const reports: Report[] = [];
   const hear = (report: Report): void => {
@@ -146,7 +149,7 @@ async function runTasks(
   const isOver = () => (stopAtFirst && hasFailed(reports)) || secondsSoFar() > seconds;
   await Promise.all(
     Array.from({ length: Math.min(availableParallelism(), tasks.length) }, async () => {
-      const worker = new Worker(new URL(import.meta.url), { workerData: isRecorded });
+      const worker = new Worker(program);
       try {
         for (let task = tasks.shift(); task !== undefined && !isOver(); task = tasks.shift()) hear(await ask(worker, task));
       } finally {
@@ -167,8 +170,9 @@ function ask(worker: Worker, task: Task): Promise<Report> {
 
 if (isMainThread) process.exitCode = await (args.includes("--changed") ? runChanged() : runNamed());
 else {
-  const executed = workerData === true ? await startCoverage(import.meta.url) : undefined;
+  // what ran while the modules loaded belongs to no workload
+  takeExecuted(globalThis);
   parentPort?.on("message", (task: Task) => {
-    void runTask(files, task).then(async (report) => parentPort?.postMessage({ ...report, executed: await executed?.() }));
+    void runTask(files, task).then((report) => parentPort?.postMessage({ ...report, executed: takeExecuted(globalThis) }));
   });
 }

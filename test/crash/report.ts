@@ -1,4 +1,3 @@
-import type { Range } from "./coverage.ts";
 import type { Golden } from "./golden.ts";
 import type { Workload } from "./workload.ts";
 
@@ -13,8 +12,8 @@ export interface Report {
   /** Faults whose place did not come up again in the run. */
   readonly missed: number;
   readonly failures: readonly { readonly plan: string; readonly said: readonly string[] }[];
-  /** The functions of the bundle that ran, if the run records them. */
-  readonly executed?: readonly Range[] | undefined;
+  /** The functions of the bundle that ran, if the run records them; see `takeExecuted`. */
+  readonly executed?: readonly number[];
   /** By the kind of fault: the most that any plan did more than without a fault. */
   readonly excess: Readonly<Record<string, Readonly<Record<string, number>>>>;
   readonly seconds: number;
@@ -26,7 +25,7 @@ export const plansOf = ({ kinds }: Report): number => Object.values(kinds).reduc
 /** A line that says how far a run of `all` plans is. */
 export function progress(reports: readonly Report[], all: number, seconds: number): string {
   const plans = reports.reduce((total, report) => total + plansOf(report), 0);
-  return `${plans} plans, ${Math.floor((plans / all) * 100)} %, ${seconds.toFixed(0)} s\n`;
+  return `${plans} plans, ${Math.floor((plans / all) * 100)} %, ${seconds.toFixed(0)} s, at ${reports.at(-1)?.workload}\n`;
 }
 
 /** Prints a line for each workload and the sum; answers the exit status. `wrong` is what is not right with the run itself. */

@@ -10,7 +10,7 @@ import { parseKeyring } from "../ceph/keyring.ts";
 import { type Deployment, type KubeReader, Secret } from "../kube/index.ts";
 import type { VersionPlan } from "./image/plan-versions.ts";
 import { generationOf, type KeyRecord, keyIdOf, mounting, recordIn, recordOrRooks } from "./key-record.ts";
-import { isSettled } from "./pod/pods.ts";
+import { hasOnlyNewPods } from "./pod/pods.ts";
 
 /** Why no key is rotated now. `tooOld`: the wanted version of Ceph cannot do it. `update`: an update has to come first. */
 export type RotationObstacle = "tooOld" | "update";
@@ -140,8 +140,8 @@ export async function currentKey(
   // an interrupted rotation has not written its key yet, and goes on in its turn
   if (pending === undefined || (isWaiting && keyIn(secret, entity) !== pending)) return { key, record, isWaiting };
   if (record === undefined || record.isInherited === true) return { key, record };
-  const hasKey = (each: Deployment) => keyIdOf(each)?.generation === record.keyGeneration && isSettled(each, false);
-  // a crash collector may not use its key for months
+  const hasKey = (each: Deployment) => keyIdOf(each)?.generation === record.keyGeneration && hasOnlyNewPods(each);
+  // a crash collector may not use its key for months; and a mgr or an MDS that starts with a pending key waits for the mons' tick, or aborts
   if (keyIn(secret, entity) === pending && mounting(deployments, place.name).every(hasKey)) await authCommitPending(ceph, entity);
   return { key: pending, record, isWaiting };
 }

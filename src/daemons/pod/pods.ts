@@ -53,6 +53,11 @@ export function isSettled(deployment: Deployment, serves: boolean): boolean {
   );
 }
 
+/** Whether Kubernetes has deleted all Pods of the Deployment's earlier templates. They may still be ending, and new ones may not exist yet. */
+export function hasOnlyNewPods({ metadata, status }: Deployment): boolean {
+  return (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0) && (status?.replicas ?? 0) === (status?.updatedReplicas ?? 0);
+}
+
 /** Whether the Deployment's Pods serve side by side, and Kubernetes replaces them one at a time. */
 export function isRolling(deployment: Deployment | undefined): boolean {
   return deployment?.spec?.strategy?.type === "RollingUpdate";

@@ -11,7 +11,9 @@ import { CephRBDMirror } from "../../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { cephxKeyType } from "../../../ceph/cephx-key.ts";
 import { authGetOrCreate, authPendingKey, authRotate } from "../../../ceph/commands/auth.ts";
-import { CustomResourceDefinition, Deployment, type Kind, Node, Secret } from "../../../kube/index.ts";
+import { keyIdAnnotation } from "../../../daemons/key-record.ts";
+import { CustomResourceDefinition, Deployment, type Kind, Node, Pod, Secret } from "../../../kube/index.ts";
+import { typedStore } from "../../../simkube/controllers/sim-kinds.ts";
 
 const namespace = "rook-ceph";
 const cluster = { namespace, name: "rook-ceph" };
@@ -81,6 +83,27 @@ describe("keys of daemons", () => {
 
     expect([...keys(world)].filter(([entity, key]) => before.get(entity) !== key).map(([entity]) => entity)).toEqual(["osd.0"]);
     expect((await world.cluster()).status?.cephx).toEqual({ admin: rooks, mon: rooks, mgr: rooks, osd: rooks });
+  });
+
+  test("are no longer pending when a mgr starts with them: it could not read Ceph's keys for tickets", async () => {
+    const world = await start("20.2.4");
+    const running: number[] = [];
+    world.ceph.intercept(({ prefix, entity }, when) => {
+      if (prefix !== "auth commit-pending" || entity !== "mgr.a" || when !== "before") return;
+      const pods = typedStore(world.sim.store).list(Pod, namespace);
+      running.push(
+        pods.filter(({ metadata, status }) => metadata.annotations?.[keyIdAnnotation]?.includes("mgr") && status?.phase === "Running")
+          .length,
+      );
+    });
+    await world.kube.mergePatch(CephCluster, cluster, { spec: rotation });
+    // a pass follows each change of a Pod
+    for (let pass = 0; pass < 100 && running.length === 0; pass += 1) {
+      await world.reconcile(cluster);
+      await world.clock.advance(200);
+    }
+
+    expect(running).toEqual([0]);
   });
 
   test("restart no daemon when the policy is disabled after a rotation", async () => {

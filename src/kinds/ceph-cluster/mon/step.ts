@@ -185,7 +185,9 @@ async function bringAbout(
     },
   );
   const changed = await changeMons(world, act, plan, placed);
-  const { notes = [], ...said } = resultOfMons({
+  // at once: the status of this pass may not be written, and no later pass knows of the change
+  if (changed !== undefined) act.tell(sayMonChange(changed, monFields(context)));
+  return resultOfMons({
     world,
     plan,
     placed,
@@ -194,7 +196,6 @@ async function bringAbout(
       rejected: [...rejected, ...kept, ...(rollout.rejected ?? [])],
     },
   });
-  return { ...said, notes: [...(changed === undefined ? [] : [sayMonChange(changed, monFields(context))]), ...notes] };
 }
 
 /**

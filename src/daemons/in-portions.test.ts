@@ -8,7 +8,7 @@ describe("work on a thousand daemons", () => {
   test.each([
     ["without requests", (work: (item: number) => number) => mapInPortions(items, work)],
     ["whose requests the cache answers", (work: (item: number) => number) => mapSomeAtOnce(items, (item) => Promise.resolve(work(item)))],
-  ])("%s lets others run after 200", async (_how, map) => {
+  ])("%s lets others run after 100", async (_how, map) => {
     let done = 0;
     const doneBeforeOthers = nextTurn().then(() => done);
 
@@ -17,7 +17,7 @@ describe("work on a thousand daemons", () => {
       return item * 2;
     });
 
-    expect(await doneBeforeOthers).toBeLessThanOrEqual(200);
+    expect(await doneBeforeOthers).toBeLessThanOrEqual(100);
     expect(results).toEqual(items.map((item) => item * 2));
   });
 

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 
 /** A few milliseconds of work on daemons. */
-const portion = 200;
+const portion = 100;
 
 /** Twice the connections to the API server. More would only hold their requests in memory, and make other passes queue behind them. */
 const mostAtOnce = 32;

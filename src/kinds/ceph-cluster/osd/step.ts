@@ -1,6 +1,7 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { imageFor } from "../../../daemons/image/plan-versions.ts";
 import { areMany, letOthersRun } from "../../../daemons/in-portions.ts";
+import { keyTypeOf } from "../../../daemons/key-type.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { withOsdId } from "../../../daemons/lookups.ts";
 import type { Act } from "../pass/act.ts";
@@ -62,7 +63,8 @@ export async function ensureOsds(world: World, act: Act, input: OsdInputs): Prom
   const deployed = world.deployments.filter((d) => appOf(d) === apps.osd).flatMap((d) => osdOfDeployment(d) ?? []);
   // a new OSD gets the image that OSDs run now
   const image = imageFor(plan, "osd", undefined, mgrsAreDone) ?? daemons.image;
-  const inspected = await inspectStorage(world, act, { daemons, image, isConfigured, nodes, deployed });
+  const keyType = keyTypeOf({ context, version: daemons.image, versions: plan });
+  const inspected = await inspectStorage(world, act, { daemons, image, keyType, isConfigured, nodes, deployed });
   if (inspected === undefined) return { outcome: notYet };
 
   const { looks, claims, kept } = inspected;

@@ -2,7 +2,6 @@ import { claimRoles } from "../../../../api/ceph-cluster/device-sets.ts";
 import { mkfsDefaultsOf } from "../../../../ceph/known-faults.ts";
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../../daemons/diagnosis/trouble.ts";
-import { keyTypeOf } from "../../../../daemons/key-type.ts";
 import { applier } from "../../../../daemons/names.ts";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
 import {
@@ -134,10 +133,10 @@ async function prepareSlot(world: World, act: Act, settings: ClaimSettings, slot
   if (name === undefined || claimUid === undefined) return [];
   const names = { ...Object.fromEntries(Object.entries(claims).map(([role, { metadata }]) => [role, metadata.name])), data: name };
   const found = world.jobs.find(({ metadata }) => metadata.name === claimJobName(name));
-  const { image, daemons } = settings;
+  const { image, keyType } = settings;
   const wanted = claimJob(context, {
     ...{ set, index, names, claimUid, image: image.image, mkfsDefaults: mkfsDefaultsOf(image.version) },
-    keyType: keyTypeOf({ context, version: daemons.image, versions: daemons.plan }),
+    keyType,
     // another claim's Job may take an id meanwhile, which is no reason to interrupt this one
     reuse: found === undefined ? (settings.reuse?.(set.deviceClass) ?? []) : reuseOf(found),
   });

@@ -1,9 +1,9 @@
+import type { CephxKeyType } from "../../../../ceph/cephx-key.ts";
 import { mkfsDefaultsOf } from "../../../../ceph/known-faults.ts";
 import { jobTrouble } from "../../../../daemons/diagnosis/job-trouble.ts";
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Trouble, Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 import type { CephImage } from "../../../../daemons/image/daemon-images.ts";
-import { keyTypeOf } from "../../../../daemons/key-type.ts";
 import { appOf } from "../../../../daemons/labels.ts";
 import { named } from "../../../../daemons/lookups.ts";
 import { applier, fieldManager } from "../../../../daemons/names.ts";
@@ -50,6 +50,8 @@ const lateMs = 600_000;
 export interface PrepareSettings {
   readonly daemons: DaemonInputs;
   readonly image: CephImage;
+  /** Of the keys of new OSDs. */
+  readonly keyType: CephxKeyType;
   readonly kept: OthersKept;
   /** Whether a Job may start. */
   readonly isConfigured: boolean;
@@ -70,7 +72,7 @@ interface Look {
 export async function prepareNode(
   world: World,
   act: Act,
-  { daemons, image, kept, isConfigured, reuse }: PrepareSettings,
+  { daemons, image, keyType, kept, isConfigured, reuse }: PrepareSettings,
   storage: StorageNode,
   osds: readonly PlacedOsd[],
 ): Promise<Preparation> {
@@ -86,7 +88,7 @@ export async function prepareNode(
     image: image.image,
     mkfsDefaults: mkfsDefaultsOf(image.version),
     selection,
-    keyType: keyTypeOf({ context, version: daemons.image, versions: daemons.plan }),
+    keyType,
     wipeOthersBut: kept.type === "these" ? kept.fsids : undefined,
     reuse: reuse ?? jobs.slice(0, 1).flatMap(reuseOf),
     bootId,

@@ -17,6 +17,8 @@ export interface DaemonType {
   readonly selector: (id: string, namespace: string) => Readonly<Record<string, string>>;
   /** Its Ceph user, such as `client.rgw.store.a`; if absent, it follows the pattern `mon.a`. */
   readonly user?: (id: string) => string;
+  /** Matches the results of `user`, and no other Ceph user. */
+  readonly users?: RegExp;
   /** Capabilities of its Ceph user, by type of daemon; absent if Ceph sets them, as for OSDs. */
   readonly caps?: Readonly<Record<string, string>>;
   /** The admin socket command that its probes run. */
@@ -31,6 +33,11 @@ export interface DaemonType {
 
 /** A row with the capabilities of its Ceph user. */
 export type CappedDaemonType = DaemonType & Required<Pick<DaemonType, "caps">>;
+
+/** Whether a Ceph user is that of a daemon of this type. */
+export function isUserOf({ type, users }: DaemonType, entity: string): boolean {
+  return users?.test(entity) ?? entity.startsWith(`${type}.`);
+}
 
 /** The rows in update order. */
 export function inUpdateOrder(types: readonly DaemonType[]): readonly DaemonType[] {

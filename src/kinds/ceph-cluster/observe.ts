@@ -66,6 +66,7 @@ export async function observe(
     unmanaged: new Set(untouchable.map(daemonOf)),
     warnings: await warningsAbout(deps.live, { pods, jobs, now }),
     deviceIntervalMs: deps.deviceIntervalMs,
+    daemonTypes: deps.daemonTypes,
   };
   const connection = await connect(deps, seen, (ceph) => guard.ceph(whileDaemonsRun(ceph, deps, seen)));
   const ceph = connection && (await askCeph(deps, seen, connection, signal));

@@ -14,6 +14,7 @@ export const filesystemMirrors: Readonly<Mirrors<CephFilesystemMirror>> = mirror
     updateTurn: 9,
     selector: (id) => ({ ceph_daemon_id: id, "fs-mirror": id }),
     user: (id) => `client.${id}`,
+    users: /^client\.fs-mirror$/,
     caps: {
       mds: "allow r",
       mgr: "allow r",

@@ -12,6 +12,7 @@ export const nfsType: Readonly<DaemonType> = {
   updateTurn: 9,
   selector: (id) => ({ ceph_daemon_id: id, nfs: id }),
   user: (id) => `client.${userIdOf(id)}`,
+  users: /^client\.nfs-ganesha\./,
   // NFS-Ganesha has no admin socket; see `serverProbes`
   question: "",
   startupFailures: 0,

@@ -12,6 +12,7 @@ export const nvmeofType: Readonly<CappedDaemonType> = {
   updateTurn: 9,
   selector: (id) => ({ ceph_daemon_id: id, nvmeof: id }),
   user: (id) => `client.nvmeof.${id}`,
+  users: /^client\.nvmeof\./,
   // those that cephadm gives its gateways
   caps: { mon: "profile rbd", osd: "profile rbd" },
   // a gateway has no admin socket; see `serverProbes`

@@ -9,6 +9,7 @@ export const rgwType: Readonly<CappedDaemonType> = {
   updateTurn: 4,
   selector: (id) => ({ ceph_daemon_id: id, rgw: id, rook_object_store: id }),
   user: names.entity,
+  users: /^client\.rgw\./,
   caps: { mon: "allow rw", osd: "allow rwx" },
   question: "version",
   // an RGW waits up to 5 minutes for its pools

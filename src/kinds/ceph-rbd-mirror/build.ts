@@ -15,6 +15,7 @@ export const rbdMirrors: Readonly<Mirrors<CephRBDMirror>> = mirrorDaemons<CephRB
     updateTurn: 9,
     selector: (id) => ({ ceph_daemon_id: id, "rbd-mirror": id }),
     user: (id) => `client.rbd-mirror.${id}`,
+    users: /^client\.rbd-mirror\./,
     caps: { mon: "profile rbd-mirror", osd: "profile rbd" },
     question: "version",
     startupFailures: 12,

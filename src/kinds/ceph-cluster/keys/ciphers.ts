@@ -66,7 +66,7 @@ export async function ensureCiphers(
       each.metadata.name ?? "",
     ]),
   );
-  const old = Map.groupBy(usersWith("aes", entries), (entity) => ownerOf(entity, clients));
+  const old = Map.groupBy(usersWith("aes", entries), (entity) => ownerOf(entity, clients, world.daemonTypes));
   // the mons created these users, and no Secret keeps their keys
   const unused = type === "aes256k" ? (old.get("bootstrap") ?? []) : [];
   for (const entity of unused) await authRotate(act.ceph, entity, type);

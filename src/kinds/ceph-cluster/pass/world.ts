@@ -1,4 +1,5 @@
 import type { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import type { DaemonType } from "../../../daemons/daemon-type.ts";
 import type { Warnings } from "../../../daemons/diagnosis/warnings.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import type { Job, Node, Pod } from "../../../kube/index.ts";
@@ -17,4 +18,6 @@ export interface World extends CommonWorld<CephCluster> {
   readonly unmanaged: ReadonlySet<string>;
   /** A setting of the operator: milliseconds until it inspects a node's devices again; 0: no periodic inspection. */
   readonly deviceIntervalMs: number;
+  /** Those of all kinds. */
+  readonly daemonTypes: readonly DaemonType[];
 }

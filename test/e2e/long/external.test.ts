@@ -64,7 +64,7 @@ describe("a second namespace that uses a CephCluster as an external cluster", ()
       "--filesystem=files",
     ]);
 
-    expect(await kubectl(["diff", "--server-side", "--force-conflicts", "-f", "-"], { input: printed })).toBe("");
+    expect(await kubectl(["diff", "-f", "-"], { input: printed })).toBe("");
   });
 
   test("its CSI users write images and files, in the exported pool alone", async () => {

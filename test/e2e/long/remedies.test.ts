@@ -28,6 +28,13 @@ spec:
     .join("\n---\n"),
 };
 
+/** Objects that refer to missing ones, so they have a status and nothing in Ceph. */
+const waiting = Object.entries({
+  CephObjectZone: { zoneGroup: "missing", metadataPool: { replicated: { size: 3 } }, dataPool: { replicated: { size: 3 } } },
+  CephObjectStore: { zone: { name: "missing" }, gateway: { port: 80, instances: 1 } },
+  CephObjectStoreAccount: { store: "missing" },
+}).map(([kind, spec]) => ({ apiVersion: "ceph.rook.io/v1", kind, metadata: { namespace, name: "waiting" }, spec }));
+
 describe("the commands in sentences and tables of the pages, on three nodes", () => {
   let reader: Reader;
 
@@ -42,6 +49,8 @@ describe("the commands in sentences and tables of the pages, on three nodes", ()
     await deployToolbox();
     await reader.do("kubectl apply -f manifests/examples/pool.yaml -f manifests/examples/filesystem.yaml");
     await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=110s", "cephblockpool,cephfilesystem", "--all"]);
+    await applyText(waiting.map((object) => JSON.stringify(object)).join("\n---\n"));
+    for (const { kind } of waiting) await kubectl(["wait", "-n", namespace, "--for=condition=Ready=False", `${kind}/waiting`]);
     // it would repair what some of the commands do
     await operator.scale(0);
   });
@@ -56,8 +65,10 @@ describe("the commands in sentences and tables of the pages, on three nodes", ()
       .filter((command) => / (?:get|describe|wait|exec) /.test(command));
     expect(commands.length).toBeGreaterThan(6);
 
-    for (const command of commands)
-      expect(await reader.do(command.replace("kubectl", `kubectl -n ${namespace}`))).toMatch(/Ready|condition met|HEALTH_/);
+    for (const command of commands) {
+      const shown = command.includes("cephobject") ? /waiting.*False/s : /Ready|condition met|HEALTH_/;
+      expect(await reader.do(command.replace("kubectl", `kubectl -n ${namespace}`))).toMatch(shown);
+    }
   });
 
   test("kubectl: deletes what Helm keeps in the namespace of a cluster", async () => {

@@ -53,13 +53,18 @@ image: dist/main.mjs cluster ## builds the operator's image for the test cluster
 cluster: ## builds the test cluster: Kubernetes, etcd, CoreDNS and the Ceph images (10 minutes the first time)
 	@test/cluster/build
 
+# the files that need no cluster use the time in which the others wait for Ceph, and report after them
+in_lanes = log=$$(mktemp); E2E_LANE=beside nice npm run --silent $(1) >$$log 2>&1 & E2E_LANE=cluster npm run --silent $(1); \
+  first=$$?; wait $$!; second=$$?; cat $$log; rm $$log; exit $$((first || second))
+end_to_end = trap 'test/cluster/cluster down --purge' EXIT; $(if $(T),npm run --silent $(1) -- $(T),$(in_lanes))
+
 .PHONY: e2e
 e2e: image ## runs the end-to-end tests on real Kubernetes and real Ceph on this machine; T=one-node runs one file of test/e2e
-	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e -- $(T)
+	@$(call end_to_end,e2e)
 
 .PHONY: e2e-all
 e2e-all: image ## runs all end-to-end tests, including test/e2e/long, and prints the time of each case
-	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- $(T)
+	@$(call end_to_end,e2e-all)
 
 .PHONY: e2e-kernel
 e2e-kernel: image ## runs the tests of test/e2e/kernel, on a node with its own kernel: device-mapper, udev, reboots, kernel mounts; T=volumes runs one file

@@ -1,11 +1,11 @@
-import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import { beforeAll, describe, expect, test } from "@jest/globals";
 import type { Node, Pod, PodDisruptionBudget } from "../../src/kube/kinds.ts";
-import { ceph, createCephCluster, deployToolbox, readCephCluster, toolbox, waitForReady } from "./support/ceph-cluster.ts";
+import { ceph, readCephCluster, toolbox, waitForReady } from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { expectHealthyCeph } from "./support/expectations.ts";
 import { applyObjects, getObject, kubectl, listObjects } from "./support/kubectl.ts";
-import { namespace, operator } from "./support/operator.ts";
-import { testCluster } from "./support/test-cluster.ts";
+import { namespace } from "./support/operator.ts";
+import { shareThreeNodes } from "./support/three-nodes.ts";
 
 /** What `ceph osd dump` says, as far as it is looked at. */
 interface OsdDump {
@@ -18,19 +18,13 @@ const usual = [...always, "rook-ceph-osd 1"];
 const drainedNode2 = [...always, "rook-ceph-osd-host-node1 0", "rook-ceph-osd-host-node3 0"];
 
 describe("draining the nodes of a CephCluster", () => {
+  shareThreeNodes();
+
   beforeAll(async () => {
-    await testCluster.up(3);
-    const devices = { node1: [await testCluster.addDisk(1)], node2: [await testCluster.addDisk(2)], node3: [await testCluster.addDisk(3)] };
-    await operator.deploy();
-    await createCephCluster({ mons: 3, mgrs: 2, devices });
-    await waitForReady();
-    await deployToolbox();
     await toolbox(["bash", "-c", "ceph osd pool create things 8 && ceph osd pool application enable things rados"]);
     await put("before");
     await eventually("the budgets are as usual", async () => expect(await budgets()).toEqual(usual));
   });
-
-  afterAll(() => testCluster.down());
 
   test("a drained node takes its OSD along, its data stays where it is, and the status says so", async () => {
     await timed("kubectl drain node2", () => drain("node2", 120));

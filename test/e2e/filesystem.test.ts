@@ -1,15 +1,16 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import { describe, expect, test } from "@jest/globals";
 import type { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import type { Deployment, Pod } from "../../src/kube/kinds.ts";
-import { ceph, createCephCluster, deployToolbox, promptScrubs, toolbox, waitForReady } from "./support/ceph-cluster.ts";
+import { ceph, toolbox } from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { expectHealthyCeph } from "./support/expectations.ts";
 import { fuseClient } from "./support/fuse-client.ts";
 import { applyText, getObject, kubectl, listObjects } from "./support/kubectl.ts";
-import { namespace, operator } from "./support/operator.ts";
-import { testCluster, top } from "./support/test-cluster.ts";
+import { namespace } from "./support/operator.ts";
+import { top } from "./support/test-cluster.ts";
+import { shareThreeNodes } from "./support/three-nodes.ts";
 
 /** `ceph fs status`, as far as it is looked at. */
 interface FsStatus {
@@ -51,16 +52,7 @@ const change = (spec: object) =>
   kubectl(["patch", "-n", namespace, "cephfilesystem", "myfs", "--type=merge", "-p", JSON.stringify({ spec })]);
 
 describe("a CephFilesystem on three nodes", () => {
-  beforeAll(async () => {
-    await testCluster.up(3);
-    const devices = { node1: [await testCluster.addDisk(1)], node2: [await testCluster.addDisk(2)], node3: [await testCluster.addDisk(3)] };
-    await operator.deploy();
-    await createCephCluster({ mons: 3, mgrs: 2, devices, config: promptScrubs });
-    await waitForReady();
-    await deployToolbox();
-  });
-
-  afterAll(() => testCluster.down());
+  shareThreeNodes();
 
   test("is Ready with its pools, an MDS that serves and one that follows it on another node", async () => {
     await applyText(await readFile(join(top, "manifests/examples/filesystem.yaml"), "utf8"));

@@ -1,30 +1,21 @@
-import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import { describe, expect, test } from "@jest/globals";
 import type { Deployment } from "../../src/kube/kinds.ts";
 import { askAll } from "../contract/ask-all.ts";
 import { askCeph } from "./support/ask-ceph.ts";
 import { apiRequests, describeRequest, isWrite, operatorUser } from "./support/audit.ts";
-import { clusterName, createCephCluster, deployToolbox, readCephCluster, waitForReady } from "./support/ceph-cluster.ts";
+import { clusterName, readCephCluster, waitForReady } from "./support/ceph-cluster.ts";
 import { contentOf, type DerivedObject, derivedObjects, nameOf, successorOf } from "./support/derived-objects.ts";
 import { eventually, rest } from "./support/eventually.ts";
 import { expectHealthyCeph, expectObjectRoundTrip } from "./support/expectations.ts";
 import { getObject, kubectl } from "./support/kubectl.ts";
 import { namespace, operator } from "./support/operator.ts";
 import { stableStatus } from "./support/stable-status.ts";
-import { testCluster } from "./support/test-cluster.ts";
+import { shareThreeNodes } from "./support/three-nodes.ts";
 
 const daemons = { mons: 3, mgrs: 2, osds: 3 };
 
 describe("a CephCluster on three nodes", () => {
-  beforeAll(async () => {
-    await testCluster.up(3);
-    const devices = { node1: [await testCluster.addDisk(1)], node2: [await testCluster.addDisk(2)], node3: [await testCluster.addDisk(3)] };
-    await operator.deploy();
-    await createCephCluster({ mons: 3, mgrs: 2, devices });
-    await waitForReady();
-    await deployToolbox();
-  });
-
-  afterAll(() => testCluster.down());
+  shareThreeNodes();
 
   test("is healthy, with every mon in quorum and every OSD up and in", async () => {
     await expectHealthyCeph(daemons);

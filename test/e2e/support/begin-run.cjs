@@ -1,5 +1,10 @@
-// Before the first file of a run: what was kept of the operator's requests is of an earlier run.
+// Before the first file of a run: what was kept of the operator's requests is of an earlier run, and so is a cluster that is free to share.
 const { rm } = require("node:fs/promises");
 const path = require("node:path");
 
-module.exports = () => rm(path.join(__dirname, "../../../build/e2e-requests.jsonl"), { force: true });
+const state = process.env.CLUSTER_STATE ?? "/var/tmp/testcluster";
+const outdated = [path.join(__dirname, "../../../build/e2e-requests.jsonl"), path.join(state, "log/three-nodes-free")];
+
+module.exports = async () => {
+  if (process.env.E2E_LANE !== "beside") await Promise.all(outdated.map((file) => rm(file, { force: true })));
+};

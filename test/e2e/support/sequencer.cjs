@@ -1,11 +1,25 @@
-// Runs the end-to-end files in the order of their names, whatever they took the last time; last those that look at what all others did.
+// Orders the end-to-end files, whatever they took the last time. E2E_LANE=cluster runs only those that need the test cluster, `beside` the others.
 const { default: Sequencer } = require("@jest/test-sequencer");
+const path = require("node:path");
 
-const last = ["rights.test.ts", "unused-rights.test.ts"];
-const placeOf = ({ path }) => last.findIndex((name) => path.endsWith(`/${name}`));
+/** `package` builds dist/ again, so it runs long before any file of the other lane needs that. */
+const first = ["package"];
+/** They share a cluster. */
+const inARow = ["three-nodes", "drain", "filesystem"];
+/** They look at what all others did. */
+const last = ["rights", "unused-rights"];
+const beside = [
+  ...["chart-forms", "chart-objects", "chart-releases", "chart-values", "embedded", "package", "partitions", "release", "two-step-rule"],
+  ...["ceph-alone", "chart-surroundings", "late-answer", "radosgw-admin", "rgw-alone", "zones-and-topics-alone"],
+];
+
+const nameOf = (test) => path.basename(test.path, ".test.ts");
+const placeOf = (test) => (first.includes(nameOf(test)) ? -2 : [...inARow, ...last].indexOf(nameOf(test)));
+const laneOf = (test) => (beside.includes(nameOf(test)) ? "beside" : "cluster");
 
 module.exports = class extends Sequencer {
   sort(tests) {
-    return [...tests].sort((a, b) => placeOf(a) - placeOf(b) || a.path.localeCompare(b.path));
+    const { E2E_LANE: lane } = process.env;
+    return tests.filter((test) => !lane || laneOf(test) === lane).sort((a, b) => placeOf(a) - placeOf(b) || a.path.localeCompare(b.path));
   }
 };

@@ -66,7 +66,9 @@ describe.each(helmVersions)(`an upgrade with Helm %i from the charts of ${releas
 
       await bench.helm(["upgrade", ...present("rook-ceph")], values);
       await bench.helm(["upgrade", ...present("rook-ceph-cluster")], clusterValues);
-      expect(await volumeObjects(bench)).toEqual(before);
+      const settings: { readonly data?: object } | undefined = before["rook-ceph-operator-config"];
+      const data = { ...settings?.data, ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS: "maxObjects,maxSize" };
+      expect(await volumeObjects(bench)).toEqual({ ...before, "rook-ceph-operator-config": { ...settings, data } });
 
       for (const name of ["rook-ceph-cluster", "rook-ceph"]) await bench.helm(["rollback", name]);
       expect(await volumeObjects(bench)).toEqual(before);

@@ -95,6 +95,7 @@ patterns: install ## measures the lines and requests of the examples and of a Ce
 crash_sources = $(wildcard test/crash/*.ts test/crash/workloads/*.ts test/crash/releases/*.ts test/crash/*.mjs)
 # from the commit's code, so that a rebase or an edit of a page runs the same plans
 turn_of_commit = $(shell git rev-parse HEAD:src HEAD:test 2>/dev/null | cksum | cut -d' ' -f1)
+crash_options = $(ARGS) $(if $(EVERY),--every=$(EVERY)) $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN:commit=$(turn_of_commit))) $(if $(MINUTES),--minutes=$(MINUTES))
 
 build/crash.mjs build/properties.mjs build/write-golden.mjs: build/%.mjs: dist/main.mjs $(crash_sources)
 	@node test/support/bundle.mjs test/crash/$*.ts $@
@@ -111,7 +112,7 @@ record-release: ## records the clusters, offers and example tests of a release, 
 
 .PHONY: crash
 crash: build/crash.mjs build/properties.mjs ## runs every crash plan, then properties; ARGS="create-3-mons write:kill:17" runs one plan, SHARE=4 one in four (TURN=1, 2 and 3 the others; TURN=commit rotates), EVERY=1 every fault at each answer and each change
-	@node $(crash_heap) --enable-source-maps build/crash.mjs $(ARGS) $(if $(EVERY),--every=$(EVERY)) $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN:commit=$(turn_of_commit)))
+	@node $(crash_heap) --enable-source-maps build/crash.mjs $(crash_options)
 	@$(if $(ARGS),,node --enable-source-maps build/properties.mjs --runs 150 --seed 20261123)
 
 .PHONY: crash-changed
@@ -120,8 +121,8 @@ crash-changed: build/crash.mjs ## runs every plan without a fault, then for at m
 
 .PHONY: crash-coverage
 crash-coverage: build/crash.mjs ## records for `make crash-changed` which functions each workload executes under faults; SHARE=25 is quicker, and misses rare paths
-	@rm -rf build/crash-coverage
-	@node $(crash_heap) --enable-source-maps build/crash.mjs --coverage $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN))
+	@$(if $(ARGS),,rm -rf build/crash-coverage)
+	@node $(crash_heap) --enable-source-maps build/crash.mjs --coverage $(crash_options)
 
 .PHONY: properties
 properties: build/properties.mjs ## runs random sequences of edits, kills and losses; ARGS="--runs 1000", ARGS="--seed S --path P"

@@ -49,8 +49,8 @@ export async function readRecordings(folder: string): Promise<Recording[]> {
   return Promise.all(names.map(async (name) => JSON.parse(await readFile(`${folder}/${name}`, "utf8")) as Recording));
 }
 
-/** Each turn of a share has a file of its own, so that runs on several machines add up. */
-export async function writeRecording(folder: string, turn: number, recording: Recording): Promise<void> {
+/** Each part of the plans has a file of its own, so that runs on several machines, or one after the other, add up. */
+export async function writeRecording(folder: string, part: string, recording: Recording): Promise<void> {
   await mkdir(folder, { recursive: true });
-  await writeFile(`${folder}/turn-${turn}.json`, JSON.stringify(recording));
+  await writeFile(`${folder}/${part}.json`, JSON.stringify(recording));
 }

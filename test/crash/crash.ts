@@ -35,7 +35,8 @@ function numberOf(flag: string, usual: number, least: number): number {
 /**
  * Runs all plans of the workloads whose name has `wanted` in it; resolves with the exit status. `--exact`: whose name it is; `--from=NAME`: from
  * this workload on; `--every=1`: all faults of answers and changes at each place; `--share=N`: one plan in N, `--turn=K`: the next ones;
- * `--excess`: with what they took; `--stop-at-first`: up to a difference; `--coverage`: records what each workload executes.
+ * `--excess`: with what they took; `--stop-at-first`: up to a difference; `--coverage`: records what each workload executes; `--minutes=N`: ends
+ * then, with the status 2 and the place to go on from.
  */
 async function runNamed(): Promise<number> {
   const [wanted = "", only] = args.filter((arg) => !arg.startsWith("--"));
@@ -48,10 +49,16 @@ async function runNamed(): Promise<number> {
   const chosen = workloads.slice(first).filter(({ name }) => (args.includes("--exact") ? name === wanted : name.includes(wanted)));
   const tasks = await tasksOf(chosen, { only, stopAtFirst, every, share, turn });
   const plans = only === undefined ? (await plansIn(chosen)) / share : undefined;
-  const reports = await (isRecorded ? runRecorded(tasks, { stopAtFirst, plans }, turn) : runTasks(tasks, { stopAtFirst, plans }));
-  const isWhole = chosen.length === workloads.length && only === undefined;
+  const options = { stopAtFirst, plans, seconds: numberOf("minutes", Number.MAX_SAFE_INTEGER, 1) * 60 };
+  const reports = await (isRecorded ? runRecorded(tasks, options, `turn-${turn}-from-${first}`) : runTasks(tasks, options));
+  const [left] = tasks;
+  const isWhole = chosen.length === workloads.length && only === undefined && left === undefined;
   const wrong = isWhole ? await totalsDifferences(files, reports, { every, share }) : [];
-  return printTotals(reports, chosen, { wrong, seconds: secondsSoFar(), showExcess: args.includes("--excess") });
+  const begun = chosen.filter(({ name }) => reports.some(({ workload }) => workload === name));
+  const status = printTotals(reports, begun, { wrong, seconds: secondsSoFar(), showExcess: args.includes("--excess") });
+  if (left === undefined) return status;
+  process.stdout.write(`\nNot all plans have run. Go on with ARGS=--from=${left.workload}\n`);
+  return status || 2;
 }
 
 const selections: Readonly<Record<Selection["because"], string>> = {
@@ -106,7 +113,7 @@ async function tasksOf(chosen: readonly Workload[], common: Omit<Task, "workload
 }
 
 /** Runs tasks in a copy of the bundle that notes which functions run, and records them. */
-async function runRecorded(tasks: Task[], options: RunOptions, turn: number): Promise<Report[]> {
+async function runRecorded(tasks: Task[], options: RunOptions, name: string): Promise<Report[]> {
   const source = await readFile(bundle, "utf8");
   const [parts, goldens, program] = [partsOf(source), await goldenIds(), new URL("crash-marked.mjs", bundle)];
   await writeFile(program, withMarks(source, parts, marksName));
@@ -114,9 +121,9 @@ async function runRecorded(tasks: Task[], options: RunOptions, turn: number): Pr
   const idsOf = (own: readonly Report[]) =>
     [...new Set(own.flatMap(({ executed = [] }) => executed))].flatMap((index) => parts.functions[index]?.id ?? []);
   const recorded = [...Map.groupBy(reports, ({ workload }) => workload)].map(
-    ([name, own]) => [name, { golden: goldens.get(name) ?? "", functions: idsOf(own) }] as const,
+    ([workload, own]) => [workload, { golden: goldens.get(workload) ?? "", functions: idsOf(own) }] as const,
   );
-  await writeRecording(recordings, turn, { shared: parts.statements, workloads: Object.fromEntries(recorded) });
+  await writeRecording(recordings, name, { shared: parts.statements, workloads: Object.fromEntries(recorded) });
   return reports;
 }
 
@@ -130,7 +137,7 @@ interface RunOptions {
   readonly seconds?: number;
 }
 
-/** Runs tasks on every core, and prints each difference as it is found. */
+/** Runs tasks on every core, and prints each difference as it is found. Those that have not begun stay in `tasks`. */
 async function runTasks(
   tasks: Task[],
   { stopAtFirst, program = bundle, plans, seconds = Number.POSITIVE_INFINITY }: RunOptions,
@@ -146,12 +153,12 @@ async function runTasks(
       );
     }
   };
-  const isOver = () => (stopAtFirst && hasFailed(reports)) || secondsSoFar() > seconds;
+  const next = () => ((stopAtFirst && hasFailed(reports)) || secondsSoFar() > seconds ? undefined : tasks.shift());
   await Promise.all(
     Array.from({ length: Math.min(availableParallelism(), tasks.length) }, async () => {
       const worker = new Worker(program);
       try {
-        for (let task = tasks.shift(); task !== undefined && !isOver(); task = tasks.shift()) hear(await ask(worker, task));
+        for (let task = next(); task !== undefined; task = next()) hear(await ask(worker, task));
       } finally {
         await worker.terminate();
       }

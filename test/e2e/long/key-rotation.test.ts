@@ -76,12 +76,9 @@ async function exited(): Promise<(string | undefined)[]> {
 async function crashes(): Promise<Crash[]> {
   const reports = await ceph<Crash[]>("crash", "ls");
   for (const node of [1, 2, 3]) {
-    const found = await testCluster.exec(
-      node,
-      "sh",
-      "-c",
-      `find /var/lib/rook/${namespace}/crash -name meta -exec sh -c 'tr -d "\\n" <$0; echo' {} ';'`,
-    );
+    const read = `find /var/lib/rook/${namespace}/crash -name meta -exec sh -c 'tr -d "\\n" <$0; echo' {} ';'`;
+    // the crash collector moves a report when it has posted it
+    const found = await eventually("no report moves while they are read", () => testCluster.exec(node, "sh", "-c", read));
     reports.push(...found.split("\n").flatMap((line) => (line === "" ? [] : [JSON.parse(line) as Crash])));
   }
   return reports.filter(({ mgr_module_caller: caller }) => caller?.startsWith("PyModule::load") !== true);

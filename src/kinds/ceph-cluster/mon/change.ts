@@ -1,3 +1,4 @@
+import { isCephError } from "../../../ceph/ceph-error.ts";
 import { removeMon } from "../../../ceph/commands/mon.ts";
 import { isMonDeployment } from "../../../daemons/known-mons.ts";
 import { Deployment, type KubeObject, Service } from "../../../kube/index.ts";
@@ -7,32 +8,37 @@ import type { PlacedMon } from "../pass/placed-mon.ts";
 import { removeClaim } from "../pass/remove-own.ts";
 import type { World } from "../pass/world.ts";
 import { isOnClaim } from "./claim.ts";
-import type { MonChange } from "./explain-changes.ts";
+import { type MonChange, sayMonChange } from "./explain-changes.ts";
+import type { MonFields } from "./explain-placement.ts";
 import type { MonPlan } from "./plan.ts";
 
 /**
  * Carries out the part of the decision that goes beyond the endpoints: removes a mon from the monmap, or deletes its remaining objects.
- * Returns the change to report, if any.
+ * Records each change at once, because no later pass knows of it.
  */
-export async function changeMons(world: World, act: Act, plan: MonPlan, placed: readonly PlacedMon[]): Promise<MonChange | undefined> {
+export async function changeMons(world: World, act: Act, plan: MonPlan, placed: readonly PlacedMon[], fields: MonFields): Promise<void> {
   const { decision, views } = plan;
+  const tell = (change: MonChange) => act.tell(sayMonChange(change, fields));
   switch (decision?.type) {
     case "add": {
       const { id, instead } = decision;
-      return {
+      return tell({
         type: "added",
         id,
         hostname: placed.find((mon) => mon.id === id)?.hostname,
         instead: views.find((each) => each.id === instead),
-      };
+      });
     }
     case "leaveMap":
       if (world.ceph === undefined) return undefined;
-      await removeMon(act.ceph, decision.id);
-      return { type: "leftMap", id: decision.id };
+      await removeMon(act.ceph, decision.id).catch((error: unknown) => {
+        // the election that follows a removal may cost its answer
+        if (isCephError(error) && error.unanswered) tell({ type: "leftMap", id: decision.id });
+        throw error;
+      });
+      return tell({ type: "leftMap", id: decision.id });
     case "clearAway":
-      await clearAway(world, act, plan, decision.id);
-      return undefined;
+      return clearAway(world, act, plan, decision.id);
     case undefined:
     case "settled":
     case "awaitReturn":

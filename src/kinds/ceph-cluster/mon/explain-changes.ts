@@ -15,7 +15,7 @@ export function sayMonChange(change: MonChange, fields: MonFields): ClusterEvent
     case "added":
       return sayAdded(nameMon(change), change.instead, fields);
     case "leftMap":
-      return { type: "Normal", reason: "MonRemoved", message: `mon ${change.id} has left the monmap` };
+      return { type: "Normal", reason: "MonRemoved", message: `mon ${change.id} is removed from the monmap` };
   }
 }
 

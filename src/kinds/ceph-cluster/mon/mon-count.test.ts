@@ -1,6 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
 import { allAre, change, live, monsOf, request, sayOf, setCount, startWith } from "../../../../test/support/mon-world.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { CephError } from "../../../ceph/ceph-error.ts";
 import { Node } from "../../../kube/kinds.ts";
 
 describe("the number of mons", () => {
@@ -41,6 +42,21 @@ describe("the number of mons", () => {
     await world.settle();
     expect(await monsOf(world)).toEqual(allAre("abc", "4"));
     expect(await sayOf(world)).toMatchObject({ status: "True" });
+  });
+
+  test("falls with an event for each removed mon, also if Ceph's answer is lost", async () => {
+    const world = await startWith(3);
+    world.ceph.intercept(({ prefix }, when) => {
+      if (prefix === "mon rm" && when === "after") throw new CephError("timedOut", prefix, "no answer");
+    });
+    await setCount(world, 1);
+    await world.settle();
+
+    expect(await monsOf(world)).toEqual(allAre("a", "2"));
+    expect(world.events().flatMap(({ reason, message }) => (reason === "MonRemoved" ? [message] : []))).toEqual([
+      "mon c is removed from the monmap",
+      "mon b is removed from the monmap",
+    ]);
   });
 
   test("may be even, with a remark", async () => {

@@ -30,7 +30,6 @@ import { resultOfMons } from "./decide-outcome.ts";
 import { writeEndpoints } from "./endpoints.ts";
 import { ensureClaims } from "./ensure-claims.ts";
 import { explainMons, explainRejectedService } from "./explain.ts";
-import { sayMonChange } from "./explain-changes.ts";
 import { monFields } from "./explain-placement.ts";
 import type { MonHold } from "./hold.ts";
 import { findPlaces, newMonIds } from "./known.ts";
@@ -184,9 +183,7 @@ async function bringAbout(
       mayStop: async (daemon) => holdOf(plan, daemon.slice("mon.".length)) ?? (await askToStopMon(world, act, daemon, placed.length)),
     },
   );
-  const changed = await changeMons(world, act, plan, placed);
-  // at once: the status of this pass may not be written, and no later pass knows of the change
-  if (changed !== undefined) act.tell(sayMonChange(changed, monFields(context)));
+  await changeMons(world, act, plan, placed, monFields(context));
   return resultOfMons({
     world,
     plan,

@@ -197,7 +197,7 @@ export const clusterEvents = {
   },
   MonAdded: { type: "Normal", meaning: "the operator added a mon because `mon.count` requests more", helps: "–" },
   MonFailover: { type: "Warning", meaning: "a mon is lost; the message says since when, and which mon replaces it", helps: "–" },
-  MonRemoved: { type: "Normal", meaning: "a mon has left the monmap", helps: "–" },
+  MonRemoved: { type: "Normal", meaning: "the operator removes a mon from the monmap", helps: "–" },
   OSDDestroyed: {
     type: "Normal",
     meaning: "the operator destroyed an OSD on request, and wiped its disk or deleted its claims",

@@ -178,4 +178,16 @@ describe("users, accounts and claims of an object store", () => {
       { seconds: 120, everyMs: 3000 },
     );
   });
+
+  test("the COSI driver gets its Pod, whose images the test cluster lacks, and goes with its object", async () => {
+    await applyFile("cosi.yaml");
+    await applyFile("examples/cosi-driver.yaml");
+    const said = () => whenReason(namespace, "cephcosidriver", "ceph-cosi-driver", "DriverStarting");
+    await eventually("the status names the image", async () => expect(await said()).toMatch(/pull.*(cosi|objectstorage-sidecar)/), {
+      everyMs: 2000,
+    });
+
+    await deleteCeph(namespace, "cephcosidriver", "ceph-cosi-driver");
+    expect(await kubectl(["get", "-n", namespace, "deployment", "ceph-cosi-driver", "--ignore-not-found"])).toBe("");
+  });
 });

@@ -54,7 +54,7 @@ cluster: ## builds the test cluster: Kubernetes, etcd, CoreDNS and the Ceph imag
 	@test/cluster/build
 
 # the files that need no cluster use the time in which the others wait for Ceph, and report after them
-in_lanes = log=$$(mktemp); E2E_LANE=beside nice npm run --silent $(1) >$$log 2>&1 & E2E_LANE=cluster npm run --silent $(1); \
+in_lanes = log=$$(mktemp); E2E_LANE=alone nice npm run --silent $(1) >$$log 2>&1 & E2E_LANE=cluster npm run --silent $(1); \
   first=$$?; wait $$!; second=$$?; cat $$log; rm $$log; exit $$((first || second))
 end_to_end = trap 'test/cluster/cluster down --purge' EXIT; $(if $(T),npm run --silent $(1) -- $(T),$(in_lanes))
 

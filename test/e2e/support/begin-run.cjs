@@ -6,5 +6,5 @@ const state = process.env.CLUSTER_STATE ?? "/var/tmp/testcluster";
 const outdated = [path.join(__dirname, "../../../build/e2e-requests.jsonl"), path.join(state, "log/three-nodes-free")];
 
 module.exports = async () => {
-  if (process.env.E2E_LANE !== "beside") await Promise.all(outdated.map((file) => rm(file, { force: true })));
+  if (process.env.E2E_LANE !== "alone") await Promise.all(outdated.map((file) => rm(file, { force: true })));
 };

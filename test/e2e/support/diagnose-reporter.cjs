@@ -16,7 +16,7 @@ module.exports = class DiagnoseReporter {
   seen = new Set();
 
   onTestCaseResult(test, result) {
-    if (result.status !== "failed" || this.seen.has(test.path) || process.env.E2E_LANE === "beside") return;
+    if (result.status !== "failed" || this.seen.has(test.path) || process.env.E2E_LANE === "alone") return;
     // without a kubeconfig, kubectl would ask whatever listens on localhost:8080
     if (!existsSync(path.join(state, "admin.kubeconfig"))) return;
     this.seen.add(test.path);

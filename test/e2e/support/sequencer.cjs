@@ -1,4 +1,4 @@
-// Orders the end-to-end files, whatever they took the last time. E2E_LANE=cluster runs only those that need the test cluster, `beside` the others.
+// Orders the end-to-end files, whatever they took the last time. E2E_LANE=cluster runs only those that need the test cluster, `alone` the others.
 const { default: Sequencer } = require("@jest/test-sequencer");
 const path = require("node:path");
 
@@ -8,14 +8,14 @@ const first = ["package"];
 const inARow = ["three-nodes", "drain", "filesystem"];
 /** They look at what all others did. */
 const last = ["rights", "unused-rights"];
-const beside = [
+const alone = [
   ...["chart-forms", "chart-objects", "chart-releases", "chart-values", "embedded", "package", "partitions", "release", "two-step-rule"],
   ...["ceph-alone", "chart-surroundings", "late-answer", "radosgw-admin", "rgw-alone", "zones-and-topics-alone"],
 ];
 
 const nameOf = (test) => path.basename(test.path, ".test.ts");
 const placeOf = (test) => (first.includes(nameOf(test)) ? -2 : [...inARow, ...last].indexOf(nameOf(test)));
-const laneOf = (test) => (beside.includes(nameOf(test)) ? "beside" : "cluster");
+const laneOf = (test) => (alone.includes(nameOf(test)) ? "alone" : "cluster");
 
 module.exports = class extends Sequencer {
   sort(tests) {

@@ -33,7 +33,7 @@ export const testCluster = {
    * addresses of IPv6 too, behind those of IPv4.
    */
   async up(nodes: number, { isDualStack = false }: { readonly isDualStack?: boolean } = {}): Promise<void> {
-    if (process.env["E2E_LANE"] === "beside") throw new Error("this file needs the test cluster: take it out of `beside` in sequencer.cjs");
+    if (process.env["E2E_LANE"] === "alone") throw new Error("this file needs the test cluster: take it out of `alone` in sequencer.cjs");
     await purge();
     await run(script, ["up", String(nodes)], { seconds: 300, env: { CLUSTER_DUAL_STACK: isDualStack ? "1" : "" } });
   },

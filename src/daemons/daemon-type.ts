@@ -17,7 +17,7 @@ export interface DaemonType {
   readonly selector: (id: string, namespace: string) => Readonly<Record<string, string>>;
   /** Its Ceph user, such as `client.rgw.store.a`; if absent, it follows the pattern `mon.a`. */
   readonly user?: (id: string) => string;
-  /** Matches the results of `user`, and no other Ceph user. */
+  /** Required with `user`: matches its results, and no other Ceph user. */
   readonly users?: RegExp;
   /** Capabilities of its Ceph user, by type of daemon; absent if Ceph sets them, as for OSDs. */
   readonly caps?: Readonly<Record<string, string>>;

@@ -2,7 +2,8 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import { renderCrds } from "../api/crd/crd.ts";
-import { childKinds, dependentKinds, loadCrds } from "./index.ts";
+import { isUserOf } from "../daemons/daemon-type.ts";
+import { childKinds, daemonTypes, dependentKinds, loadCrds } from "./index.ts";
 
 const textOf = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
 
@@ -25,6 +26,13 @@ function verbsOn(resource: string): string[] {
 describe("the kinds", () => {
   test("are in manifests/crds.yaml; `make manifests` writes it", async () => {
     expect(textOf("manifests/crds.yaml")).toBe(renderCrds(await loadCrds()));
+  });
+
+  test.each(daemonTypes)("the Ceph user of a daemon of type $type belongs to no other type", ({ type, user }) => {
+    // the only daemon of a CephFilesystemMirror has its type as its id
+    const entity = user?.(type) ?? `${type}.a`;
+
+    expect(daemonTypes.filter((each) => isUserOf(each, entity)).map((each) => each.type)).toEqual([type]);
   });
 
   test.each(["cephclusters", ...childKinds.map(({ kind }) => kind.plural)])("the operator may read %s and write their status", (plural) => {

@@ -86,7 +86,7 @@ const ready = () => world.user.get(CephCluster, clusterKey)?.status?.conditions?
 const plan = () =>
   makePlan({
     ...{ kube: world.kube, connector: world.sim.ceph, now: world.clock.now(), random: (count) => new Uint8Array(count) },
-    ...{ operatorNamespace: namespace, deviceIntervalMs: 0, daemonTypes: [] },
+    ...{ operatorNamespace: namespace, deviceIntervalMs: 0 },
   });
 
 async function takeOver(): Promise<void> {

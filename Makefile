@@ -149,7 +149,7 @@ plan: dist/main.mjs ## prints what the operator would do in a cluster, and chang
 	@node dist/main.mjs plan $(ARGS) || [ $$? = 2 ]
 
 .PHONY: bench
-bench: image ## measures bring-up, a restart, an idle operator, a roll-out and a store on 3 nodes, next to Rook; ONLY=bring-up, ONLY=roll-out
+bench: image ## measures bring-up, a restart, an idle operator, a roll-out and a store on 3 nodes, next to Rook; ONLY=bring-up, ONLY=roll-out, RUNS=5
 	@trap 'test/cluster/cluster down --purge' EXIT; node --disable-warning=ExperimentalWarning test/bench/bring-up.ts
 
 .PHONY: bench-memory
@@ -157,7 +157,7 @@ bench-memory: dist/main.mjs ## measures the operator's memory with 5,000 Pods, S
 	@node test/support/bundle.mjs test/bench/memory.ts build/memory.mjs && node --enable-source-maps build/memory.mjs
 
 .PHONY: scale
-scale: dist/main.mjs ## measures the operator with up to 5,000 OSDs, and 3,000 pools, clients and bucket claims, on the simulated cluster; ARGS="pools osds=100,400"
+scale: dist/main.mjs ## measures the operator with up to 5,000 OSDs, and 3,000 pools, clients and bucket claims, on the simulated cluster; ARGS="pools osds=100,400", RUNS=5
 	@node test/support/bundle.mjs test/bench/scale.ts build/scale.mjs && node --enable-source-maps build/scale.mjs $(ARGS)
 
 .PHONY: soak

@@ -1,6 +1,7 @@
 // `make bench`: how long a CephCluster takes to come up, what the operator asks of the API server and of the machine for it, and what a
 // restart and rest cost, and how long a roll-out and an object store take; beside Rook's numbers. It prints and judges nothing.
-// `ONLY=bring-up` ends after the bring-up, and `ONLY=roll-out` skips the restart, the rest and the store.
+// `ONLY=bring-up` ends after the bring-up, and `ONLY=roll-out` skips the restart, the rest and the store. `RUNS=5` repeats it, each time
+// on a new cluster, and prints the medians with their range.
 
 import { join } from "node:path";
 import { type ApiRequest, apiRequests, isExtra, isWrite, operatorUser } from "../e2e/support/audit.ts";
@@ -12,6 +13,7 @@ import { testCluster, top } from "../e2e/support/test-cluster.ts";
 import { type CephMoment, CephObserver } from "./ceph-observer.ts";
 import { usageOf } from "./process-usage.ts";
 import { type Figure, goal, rook } from "./rook-numbers.ts";
+import { medianOf, runsAsked } from "./runs.ts";
 
 type Numbers = Record<Figure, number>;
 
@@ -185,26 +187,38 @@ async function settled(): Promise<void> {
   ).catch((error: unknown) => process.stderr.write(`${String(error)}\n`));
 }
 
-function print(numbers: Partial<Numbers>): void {
+function print(runs: readonly Partial<Numbers>[]): void {
   const text = (value: number | undefined) => (value === undefined ? "" : String(Math.round(value * 100) / 100));
   const ratio = (ours: number, theirs: number | undefined) =>
     theirs === undefined ? "" : ours === 0 ? "none" : `${(theirs / ours).toFixed(1)} x less`;
-  process.stdout.write(`${"".padEnd(52)}${"Jackdaw".padStart(10)}${"goal".padStart(8)}${"Rook".padStart(8)}\n`);
+  process.stdout.write(`${"".padEnd(52)}${"Jackdaw".padStart(10)}${"".padEnd(16)}${"goal".padStart(8)}${"Rook".padStart(8)}\n`);
   for (const [name, title] of rows) {
-    const ours = numbers[name];
-    if (ours === undefined) continue;
-    const columns = `${text(ours).padStart(10)}${text(goal[name]).padStart(8)}${text(rook[name]).padStart(8)}`;
+    const values = runs.flatMap((numbers) => numbers[name] ?? []);
+    if (values.length === 0) continue;
+    const ours = medianOf(values);
+    const range = values.length > 1 ? ` (${text(Math.min(...values))}–${text(Math.max(...values))})` : "";
+    const columns = `${text(ours).padStart(10)}${range.padEnd(16)}${text(goal[name]).padStart(8)}${text(rook[name]).padStart(8)}`;
     process.stdout.write(`${title.padEnd(52)}${columns}   ${ratio(ours, rook[name])}\n`);
   }
 }
 
-await testCluster.up(3);
-const numbers: Partial<Numbers> = await bringUp();
-print(numbers);
-const only = process.env["ONLY"];
-if (!only) Object.assign(numbers, await restart(), await atRest());
-if (!only || only === "roll-out") Object.assign(numbers, await rollOut());
-if (!only) Object.assign(numbers, await objectStore());
-process.stdout.write(`\n${(await kubectl(["get", "cephcluster", "-A"])).trim()}\n\n`);
-print(numbers);
-await testCluster.down();
+async function measure(only: string | undefined): Promise<Partial<Numbers>> {
+  await testCluster.up(3);
+  const numbers: Partial<Numbers> = await bringUp();
+  print([numbers]);
+  if (!only) Object.assign(numbers, await restart(), await atRest());
+  if (!only || only === "roll-out") Object.assign(numbers, await rollOut());
+  if (!only) Object.assign(numbers, await objectStore());
+  process.stdout.write(`\n${(await kubectl(["get", "cephcluster", "-A"])).trim()}\n\n`);
+  print([numbers]);
+  await testCluster.down();
+  return numbers;
+}
+
+const wanted = runsAsked();
+const runs: Partial<Numbers>[] = [];
+while (runs.length < wanted) runs.push(await measure(process.env["ONLY"]));
+if (wanted > 1) {
+  process.stdout.write(`\nMedians of ${wanted} runs, with their range\n`);
+  print(runs);
+}

@@ -1,11 +1,12 @@
 // `make scale`: what the operator's process needs for many OSDs, pools, clients and bucket claims. The operator is the real one; Kubernetes and
 // Ceph are simulated, behind HTTPS. It prints and judges nothing. Arguments select cases and sizes: `pools osds=100,400`. With the variable
-// PROFILES, the operator writes CPU profiles into that folder.
+// PROFILES, the operator writes CPU profiles into that folder. With RUNS, each row has the medians of so many runs, and their range below it.
 
 import { type EmbeddedCluster, startEmbeddedCluster } from "../../src/cli/demo/embedded-cluster.ts";
 import { type Kind, systemClock } from "../../src/kube/index.ts";
 import type { FakeCeph } from "../../src/simceph/fake-ceph.ts";
 import { type TypedStore, typedStore } from "../../src/simkube/index.ts";
+import { medianOf, runsAsked } from "./runs.ts";
 import { type ScaleCase, scaleCases } from "./scale-cases.ts";
 import { type MeasuredOperator, notReady, startOperator } from "./scale-operator.ts";
 
@@ -144,6 +145,32 @@ function cellsOf({ cpuSeconds, passes, requests, commands, longestTurnMs }: Cost
   return [cpuSeconds.toFixed(2), ...[passes, requests, commands, longestTurnMs].map((each) => each.toFixed(0))];
 }
 
+/** Each figure of these runs, summed up by `of`. */
+function summary(runs: readonly Figures[], of: (values: number[]) => number): Figures {
+  const cost = (phase: "untilReady" | "idle"): Cost => {
+    const figure = (name: keyof Cost) => of(runs.map((run) => run[phase][name]));
+    return {
+      cpuSeconds: figure("cpuSeconds"),
+      passes: figure("passes"),
+      requests: figure("requests"),
+      commands: figure("commands"),
+      longestTurnMs: figure("longestTurnMs"),
+    };
+  };
+  return { size: runs[0]?.size ?? 0, untilReady: cost("untilReady"), idle: cost("idle"), peakMb: of(runs.map((run) => run.peakMb)) };
+}
+
+const printFigures = (title: string, { untilReady, idle, peakMb }: Figures) =>
+  print(title, [...cellsOf(untilReady), ...cellsOf(idle), peakMb.toFixed(0)]);
+
+function printRange(runs: readonly Figures[]): void {
+  for (const [title, of] of Object.entries({ "  lowest": Math.min, "  highest": Math.max }))
+    printFigures(
+      title,
+      summary(runs, (values) => of(...values)),
+    );
+}
+
 /** The exponents of growth between two sizes: 1 is linear, 2 quadratic. */
 function printGrowth(small: Figures, large: Figures): void {
   const exponent = (phase: "untilReady" | "idle") =>
@@ -151,6 +178,7 @@ function printGrowth(small: Figures, large: Figures): void {
   print("  exponent", [exponent("untilReady"), "", "", "", "", exponent("idle")]);
 }
 
+const wanted = runsAsked();
 const asked = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(scaleCases);
 const plan = asked.map((argument) => {
   const [name = "", list] = argument.split("=");
@@ -166,8 +194,11 @@ print("", [...columns, ...columns, "peak MB"]);
 for (const { name, scaleCase, sizes } of plan) {
   let last: Figures | undefined;
   for (const size of sizes) {
-    const figures = await measure(name, scaleCase, size);
-    print(`${size} ${name}`, [...cellsOf(figures.untilReady), ...cellsOf(figures.idle), figures.peakMb.toFixed(0)]);
+    const runs: Figures[] = [];
+    while (runs.length < wanted) runs.push(await measure(name, scaleCase, size));
+    const figures = summary(runs, medianOf);
+    printFigures(`${size} ${name}`, figures);
+    if (wanted > 1) printRange(runs);
     if (last !== undefined) printGrowth(last, figures);
     last = figures;
   }

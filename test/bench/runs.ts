@@ -1,0 +1,14 @@
+/** How often a benchmark repeats its measurement: the variable RUNS, or once. Ends the process if that is no number of runs. */
+export function runsAsked(): number {
+  const text = process.env["RUNS"] || "1";
+  if (/^[1-9]\d*$/.test(text)) return Number(text);
+  process.stderr.write(`RUNS is "${text}"; give a whole number from 1 on\n`);
+  return process.exit(2);
+}
+
+/** The value in the middle, or the mean of the two there; NaN if there is none. */
+export function medianOf(values: readonly number[]): number {
+  const sorted = values.toSorted((a, b) => a - b);
+  const middle = (sorted.length - 1) / 2;
+  return ((sorted[Math.floor(middle)] ?? Number.NaN) + (sorted[Math.ceil(middle)] ?? Number.NaN)) / 2;
+}

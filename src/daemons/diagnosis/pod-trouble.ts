@@ -197,8 +197,11 @@ function schedulingDetail(message: string, pod: Pod): string {
 
 function schedulingHelp(message: string, fields: SettingFields, pod: Pod): string {
   if (/Insufficient|Too many pods/.test(message)) return `make room on a node, or lower ${fields.resources}.requests`;
-  if (/untolerated taint/.test(message)) return `remove the taint, or tolerate it in ${fields.placement}.tolerations`;
   const pinned = pod.spec?.nodeSelector?.["kubernetes.io/hostname"];
+  // the scheduler looks at other Pods only on a node that fits otherwise, so a taint or a cordon in the message is that of another node
+  if (pinned !== undefined && /anti-affinity rules|free ports/.test(message))
+    return `it can run only on ${pinned}, where another Pod is in its way: move that Pod, unless it is ending`;
+  if (/untolerated taint/.test(message)) return `remove the taint, or tolerate it in ${fields.placement}.tolerations`;
   if (/unschedulable/.test(message)) return pinned === undefined ? "uncordon a node" : `kubectl uncordon ${pinned}`;
   if (pinned !== undefined) return `it can run only on ${pinned}: bring that node back`;
   return `bring back a matching node, or change ${fields.placement}`;

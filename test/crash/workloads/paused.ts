@@ -4,12 +4,19 @@ import { all as children } from "../../kinds/generated/child.ts";
 import type { Child } from "../child.ts";
 import { clusterKey } from "../crash-world.ts";
 import { inThePause } from "../in-the-pause.ts";
+import type { Otherwise } from "../otherwise.ts";
 import { smallCluster } from "../small-cluster.ts";
 import { removeObject, setClusterSpec } from "../user-acts.ts";
 import { removeCluster, type Workload } from "../workload.ts";
 
 /** Without a pause the user does nothing of it. */
 const under = /^write:pause:/;
+
+const mgrRestartsOnce: Otherwise = {
+  under: /^write:pause:1$/,
+  deeds: { "added Pod rook-ceph/rook-ceph-mgr-a": 1, "deleted Pod rook-ceph/rook-ceph-mgr-a": 1 },
+  why: "the first write is a dry run: the user acts before the mgr has restarted, so one new Pod serves both",
+};
 
 const childWorkloads = (child: Child): Workload[] => [
   {
@@ -89,6 +96,7 @@ export const pausedWorkloads: readonly Workload[] = [
       const is = mgr?.spec?.template.metadata?.labels?.["team"];
       return is === "second" ? undefined : `the mgr's label is ${is ?? "not there"}`;
     },
+    otherwise: [mgrRestartsOnce],
   },
   {
     name: "lose-deployment-in-the-pause",
@@ -98,5 +106,6 @@ export const pausedWorkloads: readonly Workload[] = [
       inThePause(world, () => removeObject(world, Deployment, "rook-ceph-mgr-a"));
       setClusterSpec(world, { labels: { mgr: { team: "storage" } } });
     },
+    otherwise: [mgrRestartsOnce],
   },
 ];

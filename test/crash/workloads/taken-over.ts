@@ -24,7 +24,7 @@ const relabelled = <T extends KubeObject>(object: T): T =>
     annotations: { theirs: "added" },
   });
 
-/** The edits of so many crash collectors reach the operator, and those of mons and mgrs, which it would restart first, do not. */
+/** The edits of so many crash collectors reach the operator, but not yet those of all the daemons that it would restart first. */
 const onlyCollectorsSeen = (under: RegExp, nodes: number): Otherwise => ({
   under,
   why: "the operator takes these edits back at once, before Kubernetes has replaced a Pod for them",
@@ -82,7 +82,7 @@ export const takenOverWorkloads: readonly Workload[] = [
     otherwise: [
       onlyCollectorsSeen(/^watch:freeze:2$/, 1),
       onlyCollectorsSeen(/^watch:freeze:3$/, 2),
-      onlyCollectorsSeen(/^watch:freeze:[4-9]$/, 3),
+      onlyCollectorsSeen(/^watch:freeze:([4-9]|1[01])$/, 3),
     ],
   },
   editEvery(Service, (service) => relabelled({ ...service, spec: { ...service.spec, selector: { app: "another" } } })),

@@ -6,7 +6,7 @@ export function runsAsked(): number {
   return process.exit(2);
 }
 
-/** The value in the middle, or the mean of the two there; NaN if there is none. */
+/** Returns the median of the values, or NaN for an empty list. */
 export function medianOf(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   const middle = (sorted.length - 1) / 2;

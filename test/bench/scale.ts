@@ -145,7 +145,7 @@ function cellsOf({ cpuSeconds, passes, requests, commands, longestTurnMs }: Cost
   return [cpuSeconds.toFixed(2), ...[passes, requests, commands, longestTurnMs].map((each) => each.toFixed(0))];
 }
 
-/** Each figure of these runs, summed up by `of`. */
+/** Combines the runs into one row: `of` reduces the values of each figure to one. */
 function summary(runs: readonly Figures[], of: (values: number[]) => number): Figures {
   const cost = (phase: "untilReady" | "idle"): Cost => {
     const figure = (name: keyof Cost) => of(runs.map((run) => run[phase][name]));

@@ -12,6 +12,11 @@ export const areMany = ({ length }: readonly unknown[]): boolean => length > por
 /** Resolves after all passes that could go on have done so. */
 export const letOthersRun = (): Promise<void> => nextTurn();
 
+/** The items in their order, in portions. */
+export function portionsOf<T>(items: readonly T[]): T[][] {
+  return Array.from({ length: Math.ceil(items.length / portion) }, (_, n) => items.slice(n * portion, (n + 1) * portion));
+}
+
 /** Like `items.map`, but lets other passes run after each portion: they share one thread. */
 export async function mapInPortions<T, R>(items: readonly T[], work: (item: T) => R): Promise<R[]> {
   const results: R[] = [];

@@ -81,7 +81,7 @@ export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, 
 
   const reached = await reachCeph(deps, cluster, signal);
   if (reached.state === "unreachable") return stop(waiting("CephUnreachable", reached.message, reached.recheckAfterMs));
-  const guard = guarded(kind.kind, object, deps);
+  const guard = guarded(kind.kind, object, deps, signal);
   const world: ChildWorld<T> = {
     now: deps.clock.now(),
     object,

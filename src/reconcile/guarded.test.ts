@@ -20,11 +20,12 @@ async function begin(finalizers?: string[]) {
   const kube = createFakeKube();
   const object = await kube.create(CephClient, client(finalizers));
   const jumping = jumpingClock(clock);
-  const guard = guarded(CephClient, object, { kube, live: kube, clock: jumping });
+  const limit = new AbortController();
+  const guard = guarded(CephClient, object, { kube, live: kube, clock: jumping }, limit.signal);
   let made = 0;
   const change = () =>
     guard.kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { ...key, name: `made-${++made}` }, data: {} });
-  return { clock, jumping, kube, guard, change };
+  return { clock, jumping, kube, guard, change, limit };
 }
 
 describe("a pass changes something", () => {
@@ -79,6 +80,16 @@ describe("a pass changes something", () => {
     const { kube, change } = await begin(["example.com/held"]);
     await kube.delete(CephClient, key);
     await expect(change()).rejects.toThrow(ObjectGoneError);
+  });
+
+  test("nor after its time limit, also if that ends while it asks for its object", async () => {
+    const { kube, change, limit } = await begin();
+    const begun = change();
+    limit.abort(new Error("too late"));
+
+    await expect(begun).rejects.toThrow("too late");
+    await expect(change()).rejects.toThrow("too late");
+    expect(await kube.list(ConfigMap)).toEqual([]);
   });
 
   test("nor after a pause that is longer than its last check is valid, even if the time of day jumps back", async () => {

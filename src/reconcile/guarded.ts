@@ -17,12 +17,15 @@ const trustedMs = 2000;
  * pass could otherwise re-create what was removed, or restore settings that a user has already corrected. Worse, it could remove what
  * belongs to a new object with the same name. They also refuse Pods that Linux would not start; see `refuseOversized`.
  *
- * @throws ObjectGoneError from every call that would change something
+ * After `signal` has aborted they refuse every change, so that a step over thousands of daemons ends at the pass's time limit.
+ *
+ * @throws ObjectGoneError, or the signal's reason, from every call that would change something
  */
 export function guarded<T extends KubeObject>(
   kind: Kind<T>,
   object: T,
   { kube, live, clock }: { readonly kube: Kube; readonly live: KubeReader; readonly clock: Clock },
+  signal: AbortSignal,
 ): { readonly kube: Kube; readonly ceph: (connection: Ceph) => Ceph } {
   const { namespace = "", name = "", uid, generation, deletionTimestamp } = object.metadata;
   let asked: Promise<void> | undefined;
@@ -33,12 +36,13 @@ export function guarded<T extends KubeObject>(
       throw new ObjectGoneError(`${kind.kind} ${namespace}/${name} was deleted or replaced`);
     if (found?.metadata.generation !== generation) throw new ObjectGoneError(`${kind.kind} ${namespace}/${name} has a newer spec`);
   };
-  const assure = (): Promise<void> => {
+  const assure = async (): Promise<void> => {
     if (asked === undefined || monotonicMs(clock) - askedAt > trustedMs) {
       asked = ask();
       askedAt = monotonicMs(clock);
     }
-    return asked;
+    await asked;
+    signal.throwIfAborted();
   };
   return {
     kube: {

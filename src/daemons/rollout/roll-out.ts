@@ -14,7 +14,7 @@ import type { SettingFields } from "../diagnosis/setting-fields.ts";
 import type { Troubled } from "../diagnosis/trouble.ts";
 import { type BuiltImage, imageOfDeployment } from "../image/daemon-images.ts";
 import type { Behind } from "../image/plan-versions.ts";
-import { mapInPortions, mapSomeAtOnce } from "../in-portions.ts";
+import { mapInPortions, mapSomeAtOnce, portionsOf } from "../in-portions.ts";
 import { cephVersionLabel, doNotReconcileLabel } from "../labels.ts";
 import { selects } from "../pod/label-selector.ts";
 import { isSettled } from "../pod/pods.ts";
@@ -178,8 +178,12 @@ async function takeTurn<Own>(
   if (hasty !== undefined && options.asSeen !== undefined && !(await options.asSeen())) return result(justChanged(hasty));
   const isRefused = (daemons: readonly string[]) => refusesPod(world, act, { daemons, managed, states }, options, unmoved);
   if (await isRefused(decision.cure)) return result();
-  const lost = options.asSeen === undefined ? await goneIndeed(act, managed, decision.make) : decision.make;
-  await apply([...lost, ...decision.relabel, ...decision.cure]);
+  // a pass that looked for all missing Deployments first might reach its time limit before it creates one, and so might the next
+  const missing = new Set(options.asSeen === undefined ? decision.make : []);
+  for (const some of portionsOf(atOnce)) {
+    const unsure = some.filter((daemon) => missing.has(daemon));
+    await apply([...(await goneIndeed(act, managed, unsure)), ...some.filter((daemon) => !missing.has(daemon))]);
+  }
 
   const [next] = [...decision.candidates, ...decision.last];
   // the pass decides on what it read at its start; the next pass reports what this one changed

@@ -35,7 +35,7 @@ export async function observe(
   cluster: CephCluster,
   { signal, release, mayRead = true }: Pick<Act, "signal" | "release"> & { readonly mayRead?: boolean },
 ): Promise<Observed> {
-  const guard = guarded(CephCluster, cluster, deps);
+  const guard = guarded(CephCluster, cluster, deps, signal);
   const { namespace = "", name = "" } = cluster.metadata;
   const labels = { rook_cluster: namespace };
   const [pods, deployments, jobs, nodes] = await Promise.all([

@@ -21,7 +21,7 @@ export async function reconcileExternal(deps: OperatorDependencies, observed: Ob
   const identity = "imported" in reached ? reached.imported.identity : undefined;
   if (reached.type !== "reached") return { seen: observed.world, steps: [{ outcome: outcomeOf(reached) }], identity };
   const { imported, status } = reached;
-  const act = { ...observed.act, ceph: guarded(CephCluster, cluster, deps).ceph(reached.connection) };
+  const act = { ...observed.act, ceph: guarded(CephCluster, cluster, deps, observed.act.signal).ceph(reached.connection) };
   const versions = await orUndefined(daemonVersions(act.ceph));
   const begun: World = { ...observed.world, ceph: versions === undefined ? { status } : { status, versions } };
   const { run, seen, results } = stepsOf<World, EventReason>(begun, act, { patienceMs: deps.cephPatienceMs });

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld } from "../../../test/support/test-world.ts";
 import { Deployment } from "../../kube/kinds.ts";
@@ -10,26 +11,30 @@ const late = new Error("The pass took too long");
 
 const osds = (world: TestWorld) => world.kube.list(Deployment, { labels: { app: "rook-ceph-osd" } });
 
-/** One pass whose time is up after so many requests for Deployments. Returns how many Deployments it applied after that. */
+/** One pass whose time is up after so many requests for Deployments. Returns how many objects it began to apply after that. */
 async function passWithTimeFor(requests: number, { dependencies, clock }: TestWorld): Promise<number> {
   const { kube, live } = dependencies;
   const limit = new AbortController();
   let [sent, appliedLate] = [0, 0];
-  const count = ({ kind }: { kind: string }) => kind === Deployment.kind && ++sent >= requests && limit.abort(late);
+  const count = async ({ kind }: { kind: string }) => {
+    // like a timer, the limit ends between two turns of the event loop
+    await nextTurn();
+    if (kind === Deployment.kind && ++sent >= requests) limit.abort(late);
+  };
   await createReconciler(clusterKind, {
     ...dependencies,
     live: {
       ...live,
-      get: (kind, key) => {
-        count(kind);
+      get: async (kind, key) => {
+        await count(kind);
         return live.get(kind, key);
       },
     },
     kube: {
       ...kube,
-      apply: (kind, object, options) => {
+      apply: async (kind, object, options) => {
         if (limit.signal.aborted) appliedLate += 1;
-        count(kind);
+        await count(kind);
         return kube.apply(kind, object, options);
       },
     },
@@ -49,8 +54,7 @@ describe("passes that have no time to create all 150 OSDs", () => {
     const counts = new Set<number>();
 
     for (let passes = 0; passes < 20 && !counts.has(150); passes += 1) {
-      // up to 32 are under way at the limit
-      expect(await passWithTimeFor(requests, world)).toBeLessThan(32);
+      expect(await passWithTimeFor(requests, world)).toBe(0);
       counts.add((await osds(world)).length);
     }
 

@@ -5,6 +5,7 @@ import type { CrashWorld } from "./crash-world.ts";
 
 /** A daemon or crash collector that has started, and its place in the order of an update. */
 interface Started {
+  readonly namespace: string;
   readonly name: string;
   readonly turn: number;
 }
@@ -26,19 +27,20 @@ export function watchRestarts({ sim }: Pick<CrashWorld, "sim">, { monsTwice = fa
   const end = sim.store.subscribe(({ kind }, { type, object }) => {
     const now = kind === Pod.kind && type === "added" ? startedWith(object) : undefined;
     if (now === undefined) return;
-    const later = started.find(({ turn }) => turn > now.turn);
+    const ofCluster = started.filter(({ namespace }) => namespace === now.namespace);
+    const later = ofCluster.find(({ turn }) => turn > now.turn);
     if (later !== undefined) problems.push(`${now.name} was restarted after ${later.name}`);
     const most = monsTwice && now.name.startsWith("mon.") ? 2 : 1;
-    if (started.filter(({ name }) => name === now.name).length >= most)
+    if (ofCluster.filter(({ name }) => name === now.name).length >= most)
       problems.push(`${now.name} was restarted more than ${most === 1 ? "once" : "twice"}`);
     started.push(now);
   });
   return { problems: () => problems, end };
 }
 
-function startedWith({ metadata: { labels = {} } }: KubeObject): Started | undefined {
+function startedWith({ metadata: { namespace = "", labels = {} } }: KubeObject): Started | undefined {
   const { app, node_name: node = "", ceph_daemon_type: type = "", ceph_daemon_id: id = "" } = labels;
-  if (app === "rook-ceph-crashcollector") return { name: `the crash collector of ${node}`, turn: Number.POSITIVE_INFINITY };
+  if (app === "rook-ceph-crashcollector") return { namespace, name: `the crash collector of ${node}`, turn: Number.POSITIVE_INFINITY };
   const turn = daemonTypes.find((row) => row.type === type)?.updateTurn;
-  return turn === undefined ? undefined : { name: `${type}.${id}`, turn };
+  return turn === undefined ? undefined : { namespace, name: `${type}.${id}`, turn };
 }

@@ -2,7 +2,14 @@ import { existsSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 
 /** The tests that a release shows its users, by their names in `test/releases/COMMIT`. */
-const examples = { "kit.test.ts": "test/kit.test.ts", "readme.test.ts": "src/kinds/ceph-cluster/readme.test.ts" };
+const examples = {
+  "kit.test.ts": "test/kit.test.ts",
+  "readme.test.ts": "src/kinds/ceph-cluster/readme.test.ts",
+  // a controller with its tests, which import the package's four exports by name
+  "curry.ts": "src/examples/curry/curry.ts",
+  "curry.test.ts": "src/examples/curry/curry.test.ts",
+  "crash.test.ts": "src/examples/curry/crash.test.ts",
+};
 
 /** The example tests of a source tree as they are, except that their imports lead from `test/releases/COMMIT` to today's modules. */
 export function exampleTests(tree: string): Map<string, string> {
@@ -13,7 +20,9 @@ export function exampleTests(tree: string): Map<string, string> {
 }
 
 function moved(code: string, folder: string): string {
-  return code.replaceAll(/(?<=from ")\.[^"]+/g, (path) => posix.relative("test/releases/commit", posix.join(folder, path)));
+  return code.replaceAll(/(?<=from ")(?!\.\/curry\.ts)\.[^"]+/g, (path) =>
+    posix.relative("test/releases/commit", posix.join(folder, path)),
+  );
 }
 
 /** A README whose test is no file of its own leaves out the imports of jest and of the kinds. */

@@ -47,6 +47,7 @@ test("the next release would record offers of every sort", () => {
       "metric workqueue_depth",
       "export kube Kube",
       "export simkube createFakeKube",
+      "export crashtest crashTest",
     ]),
   );
 });

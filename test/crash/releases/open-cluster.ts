@@ -7,15 +7,16 @@ import { idOf, resourceId } from "../../../src/simkube/api/store-core.ts";
 import { createVirtualClock } from "../../../src/simkube/virtual-clock.ts";
 import { csiDefinitions } from "../../support/csi-definitions.ts";
 import { type CrashWorldState, createCrashWorld } from "../crash-world.ts";
-import { clusterNodes, type RecordedCluster } from "./recorded-cluster.ts";
+import type { Surroundings } from "./feature-clusters.ts";
+import { type RecordedCluster, surroundings } from "./recorded-cluster.ts";
 
 /**
  * Today's simulation with today's CRDs and rights, and with the cluster of a release in it. Its daemons have started from their recorded
  * Deployments, folders and disks, and have run for an hour without an operator.
  */
 export async function openCluster(cluster: RecordedCluster): Promise<CrashWorldState> {
-  const nodes = clusterNodes[cluster.name];
-  const { store } = emptyWorld(nodes).sim;
+  const around = surroundings[cluster.name];
+  const { store } = emptyWorld(around).sim;
   const objects = new Map([...store.objects].map(([id, collection]) => [id, new Map(collection)]));
   for (const object of cluster.objects) {
     const resource = [...store.resources.values()].find(({ apiVersion, kind }) => apiVersion === object.apiVersion && kind === object.kind);
@@ -27,7 +28,7 @@ export async function openCluster(cluster: RecordedCluster): Promise<CrashWorldS
   const ceph = new Map([...cluster.ceph].map(([fsid, state]) => [fsid, withLaterFields(state)]));
   const [clock, determined] = [createVirtualClock(cluster.now), createDetermined(cluster.serial)];
   const sim = createSimCluster({
-    ...{ clock, nodes, disks: () => "sdb", uid: determined.uid, random: determined.bytes },
+    ...{ clock, nodes: around.nodes, disks: () => "", uid: determined.uid, random: determined.bytes },
     from: { store: { ...store, objects, version }, ceph, disks: cluster.disks, folders: cluster.folders },
   });
   // the simulated Ceph notices its daemons only when it is asked
@@ -38,9 +39,10 @@ export async function openCluster(cluster: RecordedCluster): Promise<CrashWorldS
   return { now: clock.now(), serial: determined.serial(), sim: sim.save() };
 }
 
-/** Nodes, CRDs and rights. Their UIDs come from far behind those of any record. */
-function emptyWorld(nodes: number): CrashWorldState {
-  const world = createCrashWorld({ fault: { type: "none" }, nodes });
+/** Nodes, namespaces, CRDs and rights. Their UIDs come from far behind those of any record. */
+function emptyWorld({ prepare, ...machines }: Surroundings): CrashWorldState {
+  const world = createCrashWorld({ ...machines, fault: { type: "none" } });
+  prepare?.(world);
   for (const definition of csiDefinitions) world.user.create(CustomResourceDefinition, definition);
   const { sim, ...saved } = world.save();
   const { uid } = createDetermined(1_000_000);

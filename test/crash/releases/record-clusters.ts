@@ -5,8 +5,9 @@ import { fieldsOf, type SimObject } from "../../../src/simkube/api/sim-object.ts
 import { bundleTree } from "../../releases/bundle-tree.ts";
 import { csiDefinitions } from "../../support/csi-definitions.ts";
 import { type CrashWorld, clusterKey, clusterOf, createCrashWorld } from "../crash-world.ts";
+import { type FeatureCluster, featureClusters } from "./feature-clusters.ts";
 import { notReady } from "./not-ready.ts";
-import { type ClusterName, clusterNodes, type RecordedCluster } from "./recorded-cluster.ts";
+import { type ClusterName, type RecordedCluster, surroundings } from "./recorded-cluster.ts";
 
 type CreateWorld = typeof createCrashWorld;
 
@@ -51,21 +52,36 @@ export async function recordClusters(tree: string): Promise<RecordedCluster[]> {
   ];
   const clusters: RecordedCluster[] = [];
   for (const [name, spec] of specs) clusters.push(recorded(name, await bringUp(create, name, spec)));
+  const kinds = create({ fault: { type: "none" }, nodes: 0 }).sim.store.resources();
+  if (kinds.some(({ kind }) => kind === "ObjectBucketClaim"))
+    for (const [name, { spec, acts }] of Object.entries(featureClusters) as [ClusterName, FeatureCluster][])
+      clusters.push(recorded(name, await bringUp(create, name, spec, acts)));
   return clusters;
 }
 
-async function bringUp(create: CreateWorld, name: ClusterName, spec: CephClusterSpec): Promise<CrashWorld> {
-  const world = create({ fault: { type: "none" }, nodes: clusterNodes[name] });
+async function bringUp(
+  create: CreateWorld,
+  name: ClusterName,
+  spec: CephClusterSpec,
+  acts: FeatureCluster["acts"] = [],
+): Promise<CrashWorld> {
+  const { nodes, disks = () => "sdb", prepare } = surroundings[name];
+  const world = create({ fault: { type: "none" }, nodes, disks });
+  prepare?.(world);
   for (const definition of csiDefinitions) world.user.create(CustomResourceDefinition, definition);
   world.startOperator();
   world.user.create(CephCluster, clusterOf(spec));
   await world.settle();
-  for (const [kind, child, spec] of clusterNodes[name] === 3 ? children : []) {
+  for (const [kind, child, spec] of name.endsWith("-network") ? children : []) {
     const resource = world.sim.store.resources().find((each) => each.kind === kind);
     if (resource !== undefined)
       world.sim.store.create(resource, { apiVersion: resource.apiVersion, kind, metadata: { namespace, name: child }, spec });
   }
   await world.settle();
+  for (const act of acts) {
+    act(world);
+    if (!(await world.settle(20_000))) throw new Error(`cluster ${name} does not come to rest: ${notReady(world).join("; ")}`);
+  }
   world.stopOperators();
   return world;
 }
@@ -73,18 +89,22 @@ async function bringUp(create: CreateWorld, name: ClusterName, spec: CephCluster
 /** What comes with the manifests of the next release, or from Kubernetes itself. */
 const unrecorded = new Set(["ServiceAccount", "Role", "RoleBinding", "Event", "Lease"]);
 
+/** Of the kinds without a namespace, those that users or the operator create for a cluster. */
+const recordedGlobally = new Set(["StorageClass", "PersistentVolume", "ObjectBucket"]);
+
 function recorded(name: ClusterName, world: CrashWorld): RecordedCluster {
   const problems = notReady(world);
   if (problems.length > 0) throw new Error(`cluster ${name}: ${problems.join("; ")}`);
   const { now, serial, sim } = world.save();
   const objects = [...sim.store.objects.values()]
     .flatMap((collection) => [...collection.values()])
-    .filter(({ object }) => object.metadata.namespace === namespace && !unrecorded.has(object.kind))
+    .filter(({ object }) => (object.metadata.namespace ? !unrecorded.has(object.kind) : recordedGlobally.has(object.kind)))
     .filter(({ object }) => object.kind !== "Pod" || object.metadata.ownerReferences?.[0]?.kind === "Job")
     .map(withManagers);
   // the first simulation marked a mon's store with a hash of the cluster's key
   const [fsid = ""] = sim.ceph.keys();
-  const marked = (paths: ReadonlyMap<string, string>) => new Map([...paths].map(([path, mark]) => [path, mark === "" ? "" : fsid]));
+  const marked = (paths: ReadonlyMap<string, string>) =>
+    new Map([...paths].map(([path, mark]) => [path, mark === "" || sim.ceph.has(mark) ? mark : fsid]));
   const folders = new Map([...sim.folders].map(([node, paths]) => [node, marked(paths)]));
   return { name, now, serial, ceph: sim.ceph, disks: sim.disks, folders, objects };
 }

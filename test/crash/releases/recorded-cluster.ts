@@ -1,10 +1,13 @@
 import type { SimClusterState } from "../../../src/simceph/sim-cluster.ts";
 import type { SimObject } from "../../../src/simkube/api/sim-object.ts";
+import { featureClusters, type Surroundings } from "./feature-clusters.ts";
 
-/** The clusters that are recorded of each release, with their numbers of nodes. Each node has the disk sdb. */
-export const clusterNodes = { "pod-network": 3, "host-network": 3, "odd-settings": 1 } as const;
+const plainClusters = { "pod-network": { nodes: 3 }, "host-network": { nodes: 3 }, "odd-settings": { nodes: 1 } };
 
-export type ClusterName = keyof typeof clusterNodes;
+export type ClusterName = keyof typeof plainClusters | keyof typeof featureClusters;
+
+/** The clusters that a record can have, each with its nodes, disks and namespaces. */
+export const surroundings: Readonly<Record<ClusterName, Surroundings>> = { ...plainClusters, ...featureClusters };
 
 /** A Ready cluster as a release left it in its own simulation: objects, Ceph's maps and keys, disks and host folders. */
 export interface RecordedCluster extends Omit<SimClusterState, "store"> {
@@ -35,6 +38,11 @@ export function writeClusters(clusters: readonly RecordedCluster[]): string {
     [rest, ...objects].map((each) => `${rest.name} ${JSON.stringify(each, tagged)}\n`),
   );
   return [...lines, ...[...shared.keys()].map((json) => `shared ${json}\n`)].join("");
+}
+
+/** The names of the clusters in a record. */
+export function clusterNames(text: string): ClusterName[] {
+  return [...new Set(text.match(/^(?!shared )\S+/gm))] as ClusterName[];
 }
 
 /** Reads one cluster of a record. @throws Error if the record lacks it */

@@ -1,0 +1,102 @@
+import { isDeepStrictEqual } from "node:util";
+import { CephConnection } from "../../../src/csi/ceph-connection.ts";
+import type { SimClusterState } from "../../../src/simceph/sim-cluster.ts";
+import type { SimState } from "../../../src/simceph/state/sim-state.ts";
+import { fieldsOf, type SimObject } from "../../../src/simkube/api/sim-object.ts";
+import type { CrashWorld } from "../crash-world.ts";
+import type { RecordedCluster } from "./recorded-cluster.ts";
+
+/** Something that clients or data depend on, with its name. */
+type Fact = readonly [name: string, value: unknown];
+
+const named = <T>(each: Iterable<T> | undefined, fact: (it: T) => Fact): Fact[] => [...(each ?? [])].map(fact);
+
+function ofRados({ mons, stretch, osds, pools, entities, configKeys, objects, fsMap, dashboardUsers }: SimState): Fact[] {
+  return [
+    ["the set of mons", mons.map(({ name, host, location }) => `${name} ${host} ${location}`).sort()],
+    ["the stretch mode", stretch],
+    ["the set of OSDs", [...osds.values()].map(({ id, uuid, location, deviceClass }) => [id, uuid, location, deviceClass])],
+    ["the set of pools", pools.map(({ pool, pool_name, size, crush_rule }) => [pool, pool_name, size, crush_rule])],
+    ...named(fsMap.filesystems.values(), ({ name, id, dataPools, groups, peers, scheduled }) => [
+      `file system ${name}`,
+      [id, dataPools, [...groups.keys()], peers, scheduled],
+    ]),
+    ...named(entities, ([name, { key, pendingKey }]) => [`the key of ${name}`, [key, pendingKey]]),
+    ...named(dashboardUsers, ([name, password]) => [`the password of ${name}`, password]),
+    // the passphrases of disks, and the keys of peers
+    ...named(configKeys, ([name, value]) => [`config-key ${name}`, value]),
+    // the mode, peers and schedules of mirroring, RADOS namespaces, and the grace database of NFS
+    ...[...objects].flatMap(([pool, inPool]) =>
+      [...inPool].flatMap(([name, keys]) => named(["", ...keys], (key) => [`object ${name} ${key} in pool ${pool}`, "exists"])),
+    ),
+  ];
+}
+
+/** A user's display name is left out: no client depends on it. */
+function ofGateways({ rgw, realmData }: SimState): Fact[] {
+  return [
+    ...named(rgw?.realms, ([name, { id }]) => [`realm ${name}`, id]),
+    ...named(rgw?.periods, ([name, { period_map }]) => [`the period of realm ${name}`, period_map]),
+    ...named(rgw?.zonegroups, ([name, group]) => [`zonegroup ${name}`, group]),
+    ...named(rgw?.zones, ([name, zone]) => [`zone ${name}`, zone]),
+    ...[...(realmData ?? [])].flatMap(([realm, { users, buckets, accounts, topics }]): Fact[] => [
+      [`the set of users of ${realm}`, [...users.keys()].sort()],
+      [`the set of buckets of ${realm}`, [...buckets.keys()].sort()],
+      ...named(users, ([name, { display_name: _name, ...user }]) => [`user ${name} of ${realm}`, user]),
+      ...named(buckets, ([name, bucket]) => [`bucket ${name} of ${realm}`, bucket]),
+      ...named(accounts, ([id, account]) => [`account ${id} of ${realm}`, account]),
+      ...named(topics, ([name, topic]) => [`topic ${name} of ${realm}`, topic]),
+    ]),
+  ];
+}
+
+/** By kind: the fields of the spec that clients or data depend on. An object of these kinds also keeps its UID. */
+const lastingFields: Readonly<Record<string, readonly string[]>> = {
+  Secret: [],
+  Service: ["clusterIP"],
+  PersistentVolumeClaim: ["volumeName"],
+  PersistentVolume: [],
+  ObjectBucketClaim: ["bucketName", "objectBucketName"],
+  ObjectBucket: ["endpoint", "reclaimPolicy", "claimRef"],
+};
+
+/** Keyrings and the mons' addresses are written from Ceph's keys and maps, which are compared themselves. */
+const derivedEntries = new Set(["keyring", "mon_host"]);
+
+function ofObject({ apiVersion, kind, metadata: { namespace = "", name = "", uid, ownerReferences = [] }, spec, data }: SimObject): Fact[] {
+  const isOfClaim = ownerReferences.some((owner) => owner.kind === "ObjectBucketClaim");
+  const fields = apiVersion === CephConnection.apiVersion ? ["monitors"] : isOfClaim ? [] : lastingFields[kind];
+  if (fields === undefined) return [];
+  const what = `${kind} ${namespace}/${name}`;
+  const entries = Object.entries(fieldsOf(data)).filter(([key]) => !derivedEntries.has(key));
+  return [
+    [what, [uid, ...fields.map((field) => fieldsOf(spec)[field])]],
+    ...named(entries, ([key, value]) => [`${key} of ${what}`, value]),
+  ];
+}
+
+function identityOf({ ceph, disks, folders }: Omit<SimClusterState, "store">, objects: readonly SimObject[]): Map<string, unknown> {
+  const facts: Fact[] = [
+    ["the fsid", [...ceph.keys()]],
+    ...[...ceph.values()].flatMap((state) =>
+      named([...ofRados(state), ...ofGateways(state)], ([name, value]) => [`${name} in ${state.namespace}`, value]),
+    ),
+    ...named(disks, ([name, { content, passphrase }]) => [
+      `disk ${name}`,
+      [...["fsid", "uuid", "lvm", "usedMiB"].map((field) => fieldsOf(content)[field]), passphrase],
+    ]),
+    ...[...folders].flatMap(([node, paths]) => named(paths.keys(), (path) => [`folder ${path} of ${node}`, "exists"])),
+    ...objects.flatMap(ofObject),
+  ];
+  // a record is JSON, which has no undefined fields
+  return new Map(facts.map(([name, value]) => [name, JSON.parse(JSON.stringify([value]))]));
+}
+
+/** A sentence for each thing of the recorded cluster that clients or data depend on, and that the world has lost or changed. */
+export function changedIdentity({ sim }: Pick<CrashWorld, "sim">, cluster: RecordedCluster): string[] {
+  const objects = sim.store.resources().flatMap((resource) => sim.store.list(resource));
+  const now = identityOf({ ceph: sim.ceph.save(), disks: sim.disks.save(), folders: sim.folders.save() }, objects);
+  return [...identityOf(cluster, cluster.objects)].flatMap(([what, was]) =>
+    isDeepStrictEqual(now.get(what), was) ? [] : `${what} ${now.has(what) ? "has changed" : "is gone"}`,
+  );
+}

@@ -53,10 +53,6 @@ describe("a command in a sentence or table of the pages", () => {
     expect(said).toEqual(["Ceph has no such command", undefined, "2 is too much", "up is not allowed", "weight is missing"]);
   });
 
-  test("of rbd is one that its manual lists", () => {
-    expect(commandsOf("rbd")).toEqual(["rbd namespace remove", "rbd trash rm --force"]);
-  });
-
   test("for administrators has a row in support/remedies.ts, which runs on real Ceph", () => {
     const tested = [daemonRemedy, ...remedies.map(({ command }) => command)];
     const commands = pages

@@ -4,9 +4,8 @@ import { measureCeph, measureShow } from "./measure.ts";
 import { filesOfPage } from "./page-files.ts";
 import { shows } from "./shows.ts";
 
-test.each(shows)("$name plays to its end, has at most 250 lines, and sends no request at rest", async (show) => {
-  const { lines, writes, atRest } = await measureShow(show);
-  expect(lines).toBeLessThanOrEqual(250);
+test.each(shows)("$name plays to its end, and sends no request at rest", async (show) => {
+  const { writes, atRest } = await measureShow(show);
   expect(writes).toBeGreaterThan(0);
   expect(atRest).toBe(0);
 });

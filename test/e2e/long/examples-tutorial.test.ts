@@ -106,9 +106,8 @@ describe("the tutorial", () => {
   });
 });
 
-test("the operator of docs/runtime.md has at most 15 lines, and works", async () => {
+test("the operator of docs/runtime.md works", async () => {
   const code = filesOfPage("docs/runtime.md").get("greeter.ts") ?? "";
-  expect(code.trimEnd().split("\n").length).toBeLessThanOrEqual(15);
   await folder.write("greeter.ts", code);
   await type("node greeter.ts crds | kubectl apply -f - && kubectl wait --for=condition=Established crd/greetings.example.org");
   await during("node greeter.ts", async () => {

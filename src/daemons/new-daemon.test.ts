@@ -81,7 +81,7 @@ async function parrotWorld() {
       deployments: await kube.list(Deployment),
       ceph: { status: await clusterStatus(ceph) },
     };
-    const act = actOf(dependencies, cluster, { kube: dependencies.kube, ceph, signal: new AbortController().signal });
+    const act = actOf(dependencies, { object: cluster, cluster }, { kube: dependencies.kube, ceph, signal: new AbortController().signal });
     const terms = { name: "rook-ceph-parrot", selected: { app: parrotType.app }, allowed: { minAvailable: 1 } };
     const outcome = await ensureDaemons(seen, act, parrotsOf(spec), {
       budget: ({ context }) => ({ name: terms.name, wanted: budgetOf(context, terms) }),

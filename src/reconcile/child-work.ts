@@ -4,17 +4,18 @@ import { isCephError } from "../ceph/ceph-error.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
 import { Deployment, isKubeError, type KubeReader, missingRight } from "../kube/index.ts";
 import { type Dependents, sayAllDependents } from "./dependents.ts";
+import type { Refusal } from "./gate.ts";
 import { guarded } from "./guarded.ts";
 import { isNamespaceGoing } from "./is-namespace-going.ts";
 import type { Holding, KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
 import { problemsOf, refusalByCount } from "./limits.ts";
-import { blocked, recheckDelay, type StepOutcome, waiting } from "./outcome.ts";
+import { blocked, done, recheckDelay, type StepOutcome, waiting } from "./outcome.ts";
 import { type Act, actOf, type ChildWorld } from "./pass.ts";
 import type { DeletionState, PassResult } from "./pass-result.ts";
 import { reachCeph } from "./reach-ceph.ts";
 import { whoIs } from "./report.ts";
 import { sayProblems } from "./say-problems.ts";
-import { combine, failed, isDone, type Steps, stepsOf, unanswered } from "./steps.ts";
+import { combine, failed, isDone, type StepResult, type Steps, stepsOf, unanswered } from "./steps.ts";
 import { takeOverRefusal } from "./take-over-refusal.ts";
 import { tenantOf } from "./tenant.ts";
 
@@ -34,10 +35,13 @@ export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition
   problems(object: T): readonly SpecProblem[];
   /** Runs the steps that make Ceph and Kubernetes match the spec, as far as possible now. */
   reconcile(world: ChildWorld<T>, act: Act, steps: HoldingSteps<T>): Promise<OwnStatus<T>>;
-  /** What still uses the object. It is removed only once this list is empty. */
-  dependents(world: ChildWorld<T>, act: Act): Promise<readonly Dependents[]>;
-  /** Removes what was created in Ceph; done when nothing is left. Kubernetes deletes objects with an owner reference. */
-  remove(world: ChildWorld<T>, act: Act): Promise<StepOutcome<string>>;
+  /** What still uses an object whose removal destroys nothing, and so does not ask the gate. `remove` runs only once this is empty. */
+  dependents?(world: ChildWorld<T>, act: Act): Promise<readonly Dependents[]>;
+  /**
+   * Removes what was created in Ceph; done when nothing is left. Kubernetes deletes objects with an owner reference. If the gate refuses
+   * because of dependents, the object is reconciled as usual, so change nothing before asking it.
+   */
+  remove(world: ChildWorld<T>, act: Act): Promise<StepOutcome<string> | Refusal>;
   /** Replaces these steps in an external cluster, for a kind that there only refers to what the cluster's admin has made. */
   readonly external?: Pick<ChildSteps<T>, "reconcile" | "dependents" | "remove">;
   /** Whether this object of a kind with `daemonTypes` runs daemons; true by default. The operator runs none for an external cluster. */
@@ -96,7 +100,7 @@ export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, 
     hostAccess: deps.hostAccess,
   };
   const steps = isExternal(cluster) ? { ...kind, ...kind.external } : kind;
-  return runSteps(steps, holding, world, actOf(deps, cluster, { kube: guard.kube, ceph: guard.ceph(reached.connection), signal }));
+  return runSteps(steps, holding, world, actOf(deps, world, { kube: guard.kube, ceph: guard.ceph(reached.connection), signal }));
 }
 
 const going = { state: "going" } as const;
@@ -122,11 +126,9 @@ async function runSteps<T extends ManagedObject>(
       if (kind.holdsItself !== true) await holding.hold();
       return await reconcile();
     }
-    const dependents = await kind.dependents(world, act);
-    if (dependents.length === 0) {
-      const removal = await steps.run("deletion", () => kind.remove(world, act));
-      return isDone(removal) ? await letGo(holding) : { outcomes: [removal.outcome], deletion };
-    }
+    const removal = await steps.run("deletion", () => removeUnlessUsed(kind, world, act));
+    const dependents = removal.found;
+    if (dependents === undefined) return isDone(removal) ? await letGo(holding) : { outcomes: [removal.outcome], deletion };
     deletion = heldUp(object, dependents);
     // its users still rely on it; only what is unfinished is reported
     const { outcomes, status } = problemsOf(kind, object).length > 0 ? { outcomes: [], status: undefined } : await reconcile();
@@ -138,6 +140,18 @@ async function runSteps<T extends ManagedObject>(
     const outcome = failed("observation", world, act, error);
     return { outcomes: [unanswered(error) ?? outcome], deletion };
   }
+}
+
+/** Finds the dependents if there are any. */
+async function removeUnlessUsed<T extends ManagedObject>(
+  kind: ChildSteps<T>,
+  world: ChildWorld<T>,
+  act: Act,
+): Promise<StepResult<readonly Dependents[]>> {
+  const found = (await kind.dependents?.(world, act)) ?? [];
+  if (found.length > 0) return { outcome: done, found };
+  const outcome = await kind.remove(world, act);
+  return "dependents" in outcome && outcome.dependents.length > 0 ? { outcome: done, found: outcome.dependents } : { outcome };
 }
 
 async function letGo<T extends ManagedObject>({ object, release }: Holding<T>): Promise<"released"> {

@@ -48,6 +48,14 @@ export const commonReasons = {
     meaning: "a user has deleted it, but something still uses it; the message lists what",
     helps: "delete what the message lists",
   },
+  NotRequested: {
+    meaning: "the next step cannot be undone, and the operator is not sure that a user has asked for it",
+    helps: "follow the message",
+  },
+  NotOwned: {
+    meaning: "the next step cannot be undone, and the operator has no proof that what it would destroy belongs to this object",
+    helps: "follow the message; `rook.io/force-deletion` does not help",
+  },
   ObjectHasNoDependents: { meaning: "`DeletionIsBlocked=False`: nothing uses it any more", helps: "–" },
   NotReconciled: {
     meaning: "the label `ceph.rook.io/do-not-reconcile` is set; `Ready` is Unknown, because the operator does not reconcile the object",
@@ -63,6 +71,8 @@ export const commonEvents = {
   ReconcileFailed: { type: "Warning", meaning: "the operator cannot continue until a user fixes a problem", helps: "see the message" },
   NotReconciled: { type: "Normal", meaning: "the label `ceph.rook.io/do-not-reconcile` is set", helps: "remove the label" },
   ReconcileSkipped: { type: "Normal", meaning: "accompanies `NotReconciled`, under the name that Rook uses", helps: "remove the label" },
+  Destroying: { type: "Normal", meaning: "the operator does something that cannot be undone; the message says why", helps: "–" },
+  Preserved: { type: "Normal", meaning: "something in Ceph outlives its deleted object; the message says why", helps: "see the message" },
   NotYetSupported: { type: "Warning", meaning: "the spec sets fields that have no effect yet; the message lists them", helps: "–" },
   ObjectHasDependents: {
     type: "Warning",

@@ -4,6 +4,7 @@ import type { CephStatus, CephVersions } from "../ceph/commands/cluster.ts";
 import { applier } from "../daemons/names.ts";
 import { applyWhenDifferent, type Deployment, type Kind, type KubeObject, type OwnerReference } from "../kube/index.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
+import type { KindEvent } from "./pass-result.ts";
 import { restartsBefore } from "./restarts-before.ts";
 
 /** What a pass over one object has seen at its start. Steps do not change it. A kind may extend it. */
@@ -45,14 +46,16 @@ export interface Act extends Pick<OperatorDependencies, "kube" | "live" | "log" 
   readonly ceph: Ceph;
   /** Applies `object` if it differs, and logs the change. */
   readonly apply: <T extends KubeObject>(kind: Kind<T>, object: T) => Promise<T>;
+  /** Records an event about the object at once. It is for `gate`: other events follow the status, as `notes` of a step. */
+  readonly record: (event: KindEvent) => void;
   /** The first type of daemons with a lower turn that restarts or has to. */
   readonly restartsBefore: (turn: number) => Promise<string | undefined>;
 }
 
-/** The `Act` of a pass in `cluster`; `kube` and `ceph` are its guarded clients. */
+/** The `Act` of a pass over `object` in `cluster`; `kube` and `ceph` are its guarded clients. */
 export function actOf(
   deps: OperatorDependencies,
-  cluster: CephCluster,
+  { object, cluster }: Pick<World, "object" | "cluster">,
   { kube, ceph, signal }: Pick<Act, "kube" | "ceph" | "signal">,
 ): Act {
   const { live, log, random, hasCsi } = deps;
@@ -69,6 +72,7 @@ export function actOf(
       if (changed) log.info("applied", { kind: kind.kind, name: wanted.metadata.name });
       return object;
     },
+    record: (event) => deps.events.record(object, event),
     restartsBefore: (turn) => restartsBefore(turn, deps, cluster, signal),
   };
 }

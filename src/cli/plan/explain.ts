@@ -29,6 +29,7 @@ function explainChanges(plan: Plan): string {
   const { objects, commands, restarts, unknown } = plan;
   const restarted = restarts.map(({ namespace, name, isRestart }) => `${namespace}/${name}${isRestart ? "" : " (new)"}`);
   return sections([
+    ["These acts cannot be undone:", plan.irreversible],
     ["The operator would delete:", objects.filter(({ what }) => what === "delete").map(nameOf)],
     ["The operator would create:", objects.filter(({ what }) => what === "create").map(nameOf)],
     ["The operator would change:", objects.filter(({ what }) => what === "change").flatMap(changeLines)],

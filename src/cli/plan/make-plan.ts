@@ -23,7 +23,8 @@ import { createReconciler } from "../../reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { heldKinds } from "../../reconcile/held-kinds.ts";
 import { reachCeph } from "../../reconcile/reach-ceph.ts";
-import type { Condition } from "../../runtime/index.ts";
+import { whoIs } from "../../reconcile/report.ts";
+import type { Condition, EventRecorder } from "../../runtime/index.ts";
 import {
   createFakeKube,
   createKubeStore,
@@ -62,6 +63,8 @@ export interface PlannedStatus {
 
 /** What the operator would do in a Kubernetes cluster, in the order in which it would begin. */
 export interface Plan {
+  /** The acts that cannot be undone, each with its object and its evidence. */
+  readonly irreversible: readonly string[];
   readonly objects: readonly ObjectChange[];
   readonly commands: readonly CephCommand[];
   /** Deployments whose Pods would be replaced or created. */
@@ -116,7 +119,11 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
   store.subscribe((resource, { object }) => void touched.add(idOf(resource, object)));
   const ceph = createPlanningCeph(options.connector);
   const copied = new Set(before.objects.keys());
-  const dependencies = dependenciesFor(options, store, { copied, clock, connector: ceph.connector });
+  const irreversible = new Set<string>();
+  const events: EventRecorder = {
+    record: (about, { reason, message }) => void (reason === "Destroying" && irreversible.add(`${whoIs(about)}: ${message}`)),
+  };
+  const dependencies = dependenciesFor(options, store, { copied, clock, events, connector: ceph.connector });
   const running = await reachClusters(dependencies, onProgress);
   const warnings = await clusterWarnings(dependencies.kube);
   const restarts: Restart[] = [];
@@ -128,6 +135,7 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
     await clock.advance(roundMs);
   }
   return {
+    irreversible: [...irreversible],
     objects: changesOf(before.objects, store, [...touched]),
     commands: ceph.commands(),
     restarts,
@@ -208,7 +216,12 @@ async function listIfServed(kube: KubeReader, kind: Kind, homes: readonly string
 function dependenciesFor(
   { kube: live, operatorNamespace, deviceIntervalMs, hostAccess, claimFields, random }: PlanOptions,
   store: KubeStore,
-  { copied, clock, connector }: Pick<OperatorDependencies, "clock" | "connector"> & { readonly copied: ReadonlySet<string> },
+  {
+    copied,
+    clock,
+    events,
+    connector,
+  }: Pick<OperatorDependencies, "clock" | "events" | "connector"> & { readonly copied: ReadonlySet<string> },
 ): OperatorDependencies {
   const real = readOnce(live);
   const copy = createFakeKube({ store, share: true, fieldManager });
@@ -237,7 +250,7 @@ function dependenciesFor(
       claimFields,
     },
     hasCsi: () => Promise.resolve(copied.has(`${CephConnection.apiVersion}/${CephConnection.plural}`)),
-    events: { record: () => {} },
+    events,
     log: silentLogger,
     cephPatienceMs: 15_000,
   };

@@ -70,7 +70,7 @@ export async function observe(
   };
   const connection = await connect(deps, seen, (ceph) => guard.ceph(whileDaemonsRun(ceph, deps, seen)));
   const ceph = connection && (await askCeph(deps, seen, connection, signal));
-  const act = actOf(deps, cluster, { kube: guard.kube, ceph: connection ?? unconnected, signal });
+  const act = actOf(deps, seen, { kube: guard.kube, ceph: connection ?? unconnected, signal });
   let restarts: Promise<string | undefined> | undefined;
   return {
     world: ceph === undefined ? seen : { ...seen, ceph },

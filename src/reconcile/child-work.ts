@@ -131,9 +131,9 @@ async function runSteps<T extends ManagedObject>(
     if (dependents === undefined) return isDone(removal) ? await letGo(holding) : { outcomes: [removal.outcome], deletion };
     deletion = heldUp(object, dependents);
     // its users still rely on it; only what is unfinished is reported
-    const { outcomes, status } = problemsOf(kind, object).length > 0 ? { outcomes: [], status: undefined } : await reconcile();
+    const { outcomes, status, warnings }: PassResult = problemsOf(kind, object).length > 0 ? { outcomes: [] } : await reconcile();
     const rechecks = [Math.max(dependentsAgainMs, recheckDelay(Date.parse(deletionTimestamp), now))];
-    return { outcomes: outcomes.filter(({ state }) => state !== "done"), status, deletion, rechecks };
+    return { outcomes: outcomes.filter(({ state }) => state !== "done"), status, warnings, deletion, rechecks };
   } catch (error) {
     // no step can run without what precedes it; as for a CephCluster, the queue retries what Kubernetes did not answer
     if (!isCephError(error) && (!isKubeError(error, "invalid", "forbidden") || missingRight(error) !== undefined)) throw error;

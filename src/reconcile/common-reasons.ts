@@ -73,6 +73,11 @@ export const commonEvents = {
   ReconcileSkipped: { type: "Normal", meaning: "accompanies `NotReconciled`, under the name that Rook uses", helps: "remove the label" },
   Destroying: { type: "Normal", meaning: "the operator does something that cannot be undone; the message says why", helps: "–" },
   Preserved: { type: "Normal", meaning: "something in Ceph outlives its deleted object; the message says why", helps: "see the message" },
+  AtRisk: {
+    type: "Warning",
+    meaning: "data or the access to it is in danger, whether or not the object is Ready; the status repeats the message after `warning:`",
+    helps: "follow the message soon, while the cause can still be mended",
+  },
   NotYetSupported: { type: "Warning", meaning: "the spec sets fields that have no effect yet; the message lists them", helps: "–" },
   ObjectHasDependents: {
     type: "Warning",

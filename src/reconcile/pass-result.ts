@@ -28,6 +28,8 @@ export interface PassResult<Own extends string = never> {
   readonly remarks?: readonly string[] | undefined;
   /** Always appended to the message. */
   readonly additions?: readonly string[] | undefined;
+  /** Dangers to data or access. They follow the message in any case, and each is also an event `AtRisk`. */
+  readonly warnings?: readonly string[] | undefined;
   /** While the object is being deleted. */
   readonly deletion?: DeletionState<Own> | undefined;
   /** Further delays in milliseconds until the next pass, in addition to those of the outcomes. */

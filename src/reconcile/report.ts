@@ -97,10 +97,10 @@ function eventsOf<T extends ManagedObject, Own extends string>(
     readonly said: string;
   },
 ): KindEvent<Own>[] {
-  const { deletion, unsupported, verdict, said } = told;
+  const { deletion, unsupported, verdict, said, warnings = [] } = told;
   const had = (type: string, status: string) => object.status?.conditions?.some((c) => c.type === type && c.status === status) === true;
-  const { message: bare } = verdictFor({ traits, ...kind }, object, { ...told, additions: [] });
-  const notes: KindEvent<Own>[] = [];
+  const { message: bare } = verdictFor({ traits, ...kind }, object, { ...told, additions: [], warnings: [] });
+  const notes: KindEvent<Own>[] = warnings.map((message) => ({ type: "Warning", reason: "AtRisk", message }));
   if (unsupported.length > 0)
     notes.push({
       type: "Warning",

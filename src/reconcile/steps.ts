@@ -22,6 +22,8 @@ export interface StepResult<T = never, R extends string = string, Own extends st
   readonly remarks?: readonly string[];
   /** Sentences that follow the message in any case. */
   readonly additions?: readonly string[];
+  /** Dangers to data or access, with their remedies: one sentence for each kind of danger. They are reported whether or not the object is Ready. */
+  readonly warnings?: readonly string[];
 }
 
 type Answer<T, Own extends string> = StepOutcome<string> | StepResult<T, string, Own>;
@@ -107,6 +109,7 @@ export function combine<Own extends string>(results: readonly StepResult<unknown
     notes: results.flatMap(({ notes = [] }) => notes),
     remarks: results.flatMap(({ remarks = [] }) => remarks),
     additions: results.flatMap(({ additions = [] }) => additions),
+    warnings: results.flatMap(({ warnings = [] }) => warnings),
   } satisfies PassResult<Own>;
 }
 

@@ -26,8 +26,15 @@ export function cut(text: string): string {
   return text.length <= longest ? text : `${text.slice(0, longest - 1)}…`;
 }
 
-/** Combines all steps: the reason of the first unfinished step, and the messages of all unfinished ones. */
-export function verdictOf({ outcomes, remarks = [], additions = [], deletion }: PassResult<string>, { done, unsaid }: Words): Verdict {
+/** Combines all steps: the reason of the first unfinished step, the messages of all unfinished ones, and then the warnings. */
+export function verdictOf(result: PassResult<string>, words: Words): Verdict {
+  const verdict = progressOf(result, words);
+  const { warnings = [] } = result;
+  // the warnings have their own room, so that a long message cannot push them out
+  return warnings.length === 0 ? verdict : { ...verdict, message: `${verdict.message}; warning: ${cut(warnings.join("; "))}` };
+}
+
+function progressOf({ outcomes, remarks = [], additions = [], deletion }: PassResult<string>, { done, unsaid }: Words): Verdict {
   if (outcomes.length === 0 && deletion?.state === "blocked")
     return { isReady: false, isProgressing: false, isBlocked: false, reason: deletion.reason, message: cut(deletion.message) };
   const open = outcomes.filter((o) => o.state === "waiting" || o.state === "blocked");

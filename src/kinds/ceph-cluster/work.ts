@@ -58,7 +58,7 @@ export async function workOnCluster(holding: Holding<CephCluster>): Promise<Work
   if (findings === "released") return "released";
   const classes = await deviceClassesOf(findings, observed.act);
   const { steps, seen, deletion: how, invalid } = findings;
-  const { outcomes, notes, remarks, additions } = combine(steps);
+  const { outcomes, notes, remarks, additions, warnings } = combine(steps);
   return {
     latest: cluster,
     outcomes,
@@ -66,6 +66,7 @@ export async function workOnCluster(holding: Holding<CephCluster>): Promise<Work
     notes: [...notes, ...(invalid === undefined ? [] : [{ type: "Warning", reason: "InvalidSpec", message: invalid } as const])],
     remarks: [...remarks, ...sayObsolete(obsoleteFields(cluster.spec))],
     additions: [...(invalid === undefined ? [] : [invalid]), ...additions, ...sayUnmanaged(seen.unmanaged), ...sayHarmfulFields(seen)],
+    warnings,
     deletion: how?.state === "released" ? undefined : how,
     rechecks: [...unanswered(observed.world), ...classes.rechecks, ...(how?.state === "blocked" ? [blockersAgainMs] : [])],
   };

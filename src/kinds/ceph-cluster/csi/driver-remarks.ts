@@ -10,24 +10,25 @@ import { explainCsi } from "./explain.ts";
 
 /**
  * What keeps volumes from working although the cluster is Ready: ceph-csi-operator has no Driver, or the drivers of an earlier Rook know
- * mons that no longer exist. `hasKinds`: whether the kinds of ceph-csi-operator are installed.
+ * mons that no longer exist. The latter is a warning, because mons move when nodes are lost, and then the cluster is not Ready.
+ * `hasKinds`: whether the kinds of ceph-csi-operator are installed.
  */
 export async function driverRemarks(
   world: World,
   act: Act,
   { mons, hasKinds }: { readonly mons: readonly ListedMon[]; readonly hasKinds: boolean },
-): Promise<string[]> {
+): Promise<{ readonly remarks: string[]; readonly warnings: string[] }> {
   const { operatorNamespace: namespace } = world.context;
   const drivers = hasKinds ? await driversIn(act.live, namespace) : [];
-  if (drivers === undefined || drivers.length > 0) return [];
+  if (drivers === undefined || drivers.length > 0) return { remarks: [], warnings: [] };
   const present = mons.map(({ address, port }) => hostPort(address, port));
   // a mon with the older port listens on both
   const known = [...present, ...mons.flatMap(({ address, port }) => (port === msgr1Port ? [hostPort(address, msgr2Port)] : []))];
   const gone = (await listedByRook(world, act)).filter((address) => !known.includes(address));
-  return [
-    ...(gone.length > 0 ? [explainCsi({ type: "staleConfig", namespace, gone, present })] : []),
-    ...(hasKinds ? [explainCsi({ type: "noDriver", namespace })] : []),
-  ];
+  return {
+    remarks: hasKinds ? [explainCsi({ type: "noDriver", namespace })] : [],
+    warnings: gone.length > 0 ? [explainCsi({ type: "staleConfig", namespace, gone, present })] : [],
+  };
 }
 
 /** Only the cluster's own namespace is cached. Another one costs a request, which a cluster without CSI users does not need. */

@@ -53,6 +53,19 @@ test("a cluster remarks that the ConfigMap of Rook's earlier drivers lists a mon
   );
 });
 
+test("a cluster that is not Ready warns of that ConfigMap, in its status and with an event", async () => {
+  const world = await createSettledWorld({ devices });
+  const data = { "csi-cluster-config-json": JSON.stringify([{ clusterID: namespace, monitors: ["192.0.2.1:6789"] }]) };
+  await world.kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace, name: "rook-ceph-csi-config" }, data });
+  await world.kube.mergePatch(CephCluster, key, { spec: { mon: { count: 5 } } });
+
+  await world.reconcile(key);
+
+  const danger = "ConfigMap rook-ceph/rook-ceph-csi-config lists mons that no longer exist";
+  expect(await world.condition("Ready")).toMatchObject({ status: "False", message: expect.stringContaining(`; warning: ${danger}`) });
+  expect(world.events()).toContainEqual({ type: "Warning", reason: "AtRisk", message: expect.stringContaining(danger) });
+});
+
 describe("the kernel mount options of a ClientProfile, which replace those of the Driver", () => {
   const clean = { recover_session: "clean" };
 

@@ -42,14 +42,16 @@ export async function ensureCsi(world: World, act: Act, { mons, versions }: CsiI
   const owner = { kind: CephCluster, namespace, name };
   const known = versions && [versions.plan.target, ...versions.plan.daemons].flatMap((image) => image?.version ?? []);
   const hasKinds = await ensureConnection(world, act, { mons, versions: known });
-  if (!hasKinds) return { outcome: done, remarks: await driverRemarks(world, act, { mons, hasKinds }) };
+  if (!hasKinds) return { outcome: done, ...(await driverRemarks(world, act, { mons, hasKinds })) };
   const { remarks: notes, status: csi, hasRemoved = false } = await ensureCsiUsers(world, act, versions);
   const spec = defaultProfile(world.context, await driverMountOptions(act, world.context.spec, operatorNamespace));
   const { outcome, remarks } = await ensureClientProfile(act, { owner, operatorNamespace, clusterId: namespace, spec });
+  const drivers = await driverRemarks(world, act, { mons, hasKinds });
   return {
     outcome: hasRemoved && outcome.state === "done" ? doneFor(1000) : outcome,
     found: csi && { csi },
-    remarks: [...notes, ...remarks, ...(await driverRemarks(world, act, { mons, hasKinds }))],
+    remarks: [...notes, ...remarks, ...drivers.remarks],
+    warnings: drivers.warnings,
   };
 }
 
@@ -74,7 +76,8 @@ export async function ensureExternalCsi(world: World, act: Act, mons: readonly L
   const spec = { cephFs: { ...usual.cephFs, cephCsiSecrets: cephFs }, rbd: { cephCsiSecrets: rbd } };
   const owner = { kind: CephCluster, namespace, name };
   const { outcome, remarks } = await ensureClientProfile(act, { owner, operatorNamespace, clusterId: namespace, spec });
-  return { outcome, remarks: [...notes, ...remarks, ...(await driverRemarks(world, act, { mons, hasKinds: true }))] };
+  const drivers = await driverRemarks(world, act, { mons, hasKinds: true });
+  return { outcome, remarks: [...notes, ...remarks, ...drivers.remarks], warnings: drivers.warnings };
 }
 
 /** Ensures the CephConnection. Of one that a user created it updates only the addresses. False if Kubernetes does not have that kind. */

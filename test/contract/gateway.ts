@@ -5,8 +5,8 @@ import { quotaOf } from "../../src/ceph/gateway/admin-ops.ts";
 import * as buckets from "../../src/ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../src/ceph/gateway/gateway.ts";
 import * as users from "../../src/ceph/gateway/users.ts";
-import { isSameLifecycle, lifecycleXml } from "../../src/kinds/object-bucket-claim/lifecycle.ts";
 import { withAccess } from "../../src/kinds/object-bucket-claim/policy.ts";
+import { testLifecycles } from "./lifecycle.ts";
 
 /** A gateway, as a user with the operator's capabilities. */
 interface Way {
@@ -38,8 +38,9 @@ async function createUser(
 export function testGateway(way: () => Way, major: number): void {
   test("keeps the settings, keys and capabilities of a user as they are given", () => checkUsers(way(), major));
   test("lets users own buckets within their limits", () => checkBuckets(way()));
-  test("shows the policy and the lifecycle of a bucket to its owner", () => checkDocuments(way()));
+  test("shows the policy of a bucket to its owner", () => checkDocuments(way()));
   test("has accounts from version 19 on", () => checkAccounts(way(), major));
+  testLifecycles(way, major);
 }
 
 async function checkUsers(way: Way, major: number): Promise<void> {
@@ -119,23 +120,13 @@ async function checkDocuments(way: Way): Promise<void> {
   const get = (document: buckets.BucketDocument) => buckets.getDocument(ceph, owner, "documents", document);
   const set = (document: buckets.BucketDocument, body?: string) => answerTo(buckets.setDocument(ceph, owner, "documents", document, body));
   const policy = withAccess(undefined, "documents", "obc-a-b.c");
-  const rulesFor = (Days: number) => [
-    { ID: "z", Status: "Enabled", Filter: { And: { Prefix: "a&'b\"/", Tags: [{ Key: "k", Value: "v" }] } }, Expiration: { Days } },
-    { Status: "Disabled", Filter: { Prefix: "" }, NoncurrentVersionExpiration: { NoncurrentDays: 2 } },
-    { Status: "Enabled", AbortIncompleteMultipartUpload: { DaysAfterInitiation: 1 } },
-  ];
-  const lifecycle = (days: number) => lifecycleXml(JSON.stringify({ Rules: rulesFor(days) }));
 
-  expect([await set("policy", JSON.stringify(policy)), await set("lifecycle", lifecycle(3))]).toEqual(["accepted", "accepted"]);
+  expect(await set("policy", JSON.stringify(policy))).toBe("accepted");
   expect(await set("policy", '{"Statement":[{"Effect":"Maybe"}]}')).toBe("InvalidArgument");
-  expect(await set("lifecycle", lifecycleXml('{"Rules":[{}]}'))).toBe("MalformedXML");
   expect(await get("policy")).toEqual(policy);
-  const stored = String(await get("lifecycle"));
-  expect([isSameLifecycle(lifecycle(3), stored) || stored, isSameLifecycle(lifecycle(2), stored)]).toEqual([true, false]);
   expect(await answerTo(buckets.getDocument(ceph, gateway, "documents", "policy"))).toBe("AccessDenied");
   await set("policy");
-  await set("lifecycle");
-  expect([await get("policy"), await get("lifecycle")]).toEqual([undefined, undefined]);
+  expect(await get("policy")).toBeUndefined();
 }
 
 async function checkAccounts(way: Way, major: number): Promise<void> {

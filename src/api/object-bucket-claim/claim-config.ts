@@ -27,19 +27,10 @@ export function unknownFields({ spec }: ObjectBucketClaim): string[] {
   return Object.keys(spec.additionalConfig ?? {}).flatMap((key) => (known.includes(key) ? [] : [`additionalConfig.${key}`]));
 }
 
-/** The object in a JSON text; undefined for any other text. */
-export function jsonObjectIn(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Record<string, unknown>) : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
 /** Problems of a claim's `additionalConfig`, each with a remedy. */
-export function configProblems({ spec }: ObjectBucketClaim, allowed: readonly string[]): SpecProblem[] {
+export async function configProblems({ spec }: ObjectBucketClaim, allowed: readonly string[]): Promise<SpecProblem[]> {
   const config = configOf(spec.additionalConfig);
+  const documents = (config.bucketPolicy ?? config.bucketLifecycle) === undefined ? undefined : await import("./documents.ts");
   return claimFields.flatMap((name): SpecProblem[] => {
     const [field, text] = [`additionalConfig.${name}`, config[name]];
     if (text === undefined) return [];
@@ -50,9 +41,8 @@ export function configProblems({ spec }: ObjectBucketClaim, allowed: readonly st
       case "bucketOwner":
         return isReservedUid(text) ? problem("this user belongs to the operator or to another claim; name a CephObjectStoreUser") : [];
       case "bucketPolicy":
-        return typeof jsonObjectIn(text)?.["Statement"] === "object" ? [] : problem('it must be a policy in JSON, with "Statement"');
       case "bucketLifecycle":
-        return Array.isArray(jsonObjectIn(text)?.["Rules"]) ? [] : problem('it must be JSON, with the list "Rules"');
+        return documents?.documentProblems(name, text) ?? [];
       case "maxObjects":
       case "maxSize":
       case "bucketMaxObjects":

@@ -1,7 +1,7 @@
 import type { Ceph } from "../ceph.ts";
 import { askAdminOps } from "./admin-ops.ts";
 import { askGateway, type Gateway, unlessRefused } from "./gateway.ts";
-import { elementsOf, textOf } from "./xml.ts";
+import { elementsOf, parseXml, textOf } from "./xml.ts";
 
 /** An account of an object store, which owns the buckets of its users. Ceph has them from version 19 on. */
 export interface RgwAccount {
@@ -30,7 +30,7 @@ export async function renameAccount(ceph: Ceph, gateway: Gateway, { id, name }: 
 /** The ids of an account's first 100 users, without its root users. `root` has the keys of one of those: Admin Ops cannot list them. */
 export async function listAccountUsers(ceph: Ceph, root: Gateway): Promise<string[]> {
   const request = { prefix: "iam user ls", method: "POST", path: "/", parameters: { Action: "ListUsers" } } as const;
-  return elementsOf(await askGateway<string>(ceph, root, request), "member").map((member) => textOf(member, "UserId"));
+  return elementsOf(parseXml(await askGateway<string>(ceph, root, request)), "member").map((member) => textOf(member, "UserId"));
 }
 
 /** Removes an account, if it exists. Refused with `BucketNotEmpty` while it has users, and with `BucketAlreadyExists` while it has buckets. */

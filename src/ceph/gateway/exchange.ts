@@ -3,6 +3,7 @@ import { decodeAnswer } from "../answer.ts";
 import type { CephCommand, GatewayAccess } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
 import { gatewayRefusal } from "./gateway.ts";
+import { parseXml, textOf } from "./xml.ts";
 
 /** A signed request. It contains no secret key. */
 export interface HttpRequest extends Pick<GatewayAccess, "url" | "certificates" | "isInsecure"> {
@@ -61,8 +62,12 @@ async function signed(command: CephCommand, gateway: GatewayAccess, input: strin
   return { url, certificates, isInsecure, method: String(method), path: request.path ?? "/", headers, body };
 }
 
-/** A field of an error, which is JSON from Admin Ops and XML from S3 and SNS; empty if it is missing. */
+/** A field of an error, which is JSON from Admin Ops and XML from S3 and SNS; empty if it is missing, as in the page of a proxy. */
 function fieldOf(body: string, name: string): string {
-  const [, inXml, inJson] = new RegExp(`<${name}>([^<]*)<|"${name}": ?"((?:[^"\\\\]|\\\\.)*)"`).exec(body.slice(0, 4096)) ?? [];
-  return (inXml ?? inJson ?? "").replaceAll(/\s+/g, " ").trim().slice(0, 300);
+  try {
+    const value = body.startsWith("<") ? textOf(parseXml(body), name) : (JSON.parse(body) as Record<string, unknown>)[name];
+    return typeof value === "string" ? value.replaceAll(/\s+/g, " ").trim().slice(0, 300) : "";
+  } catch {
+    return "";
+  }
 }

@@ -1,6 +1,6 @@
 import type { Ceph } from "../ceph.ts";
 import { askGateway, type Gateway } from "./gateway.ts";
-import { element, elementsOf, textElement, textOf } from "./xml.ts";
+import { element, elementsOf, parseXml, textOf, writeXml, type XmlElement } from "./xml.ts";
 
 type Rules = readonly { readonly name: string; readonly value: string }[];
 
@@ -14,33 +14,40 @@ export interface RgwNotification {
   readonly tagFilters: Rules;
 }
 
-/** The XML of a notification. */
-export function notificationXml({ id, topicArn, events, keyFilters, metadataFilters, tagFilters }: RgwNotification): string {
+/** The NotificationConfiguration with these notifications. */
+export function notificationsXml(notifications: readonly RgwNotification[]): string {
+  return writeXml(element("NotificationConfiguration", notifications.map(notificationElement)));
+}
+
+function notificationElement({ id, topicArn, events, keyFilters, metadataFilters, tagFilters }: RgwNotification): XmlElement {
+  const unlessEmpty = (name: string, children: readonly XmlElement[]) => (children.length === 0 ? [] : [element(name, children)]);
   const rules = (name: string, all: Rules) =>
-    element(
+    unlessEmpty(
       name,
-      all.map((rule) => element("FilterRule", [textElement("Name", rule.name), textElement("Value", rule.value)])),
+      all.map((rule) => element("FilterRule", [element("Name", rule.name), element("Value", rule.value)])),
     );
   return element("TopicConfiguration", [
-    textElement("Id", id),
-    textElement("Topic", topicArn),
-    element("Filter", [rules("S3Key", keyFilters), rules("S3Metadata", metadataFilters), rules("S3Tags", tagFilters)]),
-    ...events.map((event) => textElement("Event", event)),
+    element("Id", id),
+    element("Topic", topicArn),
+    ...unlessEmpty("Filter", [...rules("S3Key", keyFilters), ...rules("S3Metadata", metadataFilters), ...rules("S3Tags", tagFilters)]),
+    ...events.map((event) => element("Event", event)),
   ]);
 }
 
 /** The notifications in a NotificationConfiguration. */
 export function parseNotifications(xml: string): RgwNotification[] {
-  return elementsOf(xml, "TopicConfiguration").map((each) => {
+  return elementsOf(parseXml(xml), "TopicConfiguration").map((each) => {
     const rules = (name: string) =>
-      elementsOf(elementsOf(each, name)[0] ?? "", "FilterRule").map((rule) => ({
-        name: textOf(rule, "Name"),
-        value: textOf(rule, "Value"),
-      }));
+      elementsOf(each, name)
+        .flatMap((filter) => filter.children)
+        .map((rule) => ({
+          name: textOf(rule, "Name"),
+          value: textOf(rule, "Value"),
+        }));
     return {
       id: textOf(each, "Id"),
       topicArn: textOf(each, "Topic"),
-      events: elementsOf(each, "Event"),
+      events: elementsOf(each, "Event").map(({ text }) => text),
       keyFilters: rules("S3Key"),
       metadataFilters: rules("S3Metadata"),
       tagFilters: rules("S3Tags"),
@@ -68,7 +75,7 @@ export async function listNotifications(ceph: Ceph, owner: Gateway, bucket: stri
 
 /** Adds a notification, or replaces the one with its id and topic. Unlike S3, RGW keeps the others. Refuses unknown events as invalid. */
 export async function setNotification(ceph: Ceph, owner: Gateway, bucket: string, notification: RgwNotification): Promise<void> {
-  const body = element("NotificationConfiguration", [notificationXml(notification)]);
+  const body = notificationsXml([notification]);
   await askGateway(ceph, owner, {
     prefix: "s3 notification set",
     method: "PUT",

@@ -1,6 +1,6 @@
 import type { Ceph } from "../ceph.ts";
 import { askGateway, type Gateway, unlessRefused } from "./gateway.ts";
-import { elementsOf, textOf } from "./xml.ts";
+import { elementsOf, parseXml, textOf } from "./xml.ts";
 
 /** What a topic is set to. */
 export interface TopicSettings {
@@ -26,9 +26,9 @@ export async function getTopic(ceph: Ceph, gateway: Gateway, name: string): Prom
   const answer = askGateway<string>(ceph, gateway, { prefix: "sns topic get", method: "POST", path: "/", parameters });
   const xml = await unlessRefused(answer, "NotFound", "NoSuchKey");
   if (xml === undefined) return undefined;
-  const attributes = new Map(elementsOf(xml, "entry").map((entry) => [textOf(entry, "key"), textOf(entry, "value")]));
+  const attributes = new Map(elementsOf(parseXml(xml), "entry").map((entry) => [textOf(entry, "key"), textOf(entry, "value")]));
   const endpoint = JSON.parse(attributes.get("EndPoint") ?? "") as { EndpointAddress: string; EndpointArgs: string; Persistent: unknown };
-  const options = [...endpoint.EndpointArgs.matchAll(/([^&=]+)=([^&]*)/g)].map(([, key = "", value = ""]) => [key, value] as const);
+  const options = [...endpoint.EndpointArgs.matchAll(/(?:^|&)([^&=]+)=([^&]*)/g)].map(([, key = "", value = ""]) => [key, value] as const);
   return {
     arn: attributes.get("TopicArn") ?? "",
     uri: endpoint.EndpointAddress,
@@ -44,7 +44,7 @@ export function hasSettings(topic: TopicSettings, { uri, isPersistent, opaqueDat
   return hasOptions && topic.uri === uri && topic.isPersistent === isPersistent && topic.opaqueData === opaqueData;
 }
 
-/** Creates a topic or replaces its settings, and returns its ARN. Refused with `InvalidArgument` for a password over plain HTTP. */
+/** Creates a topic or replaces its settings, and returns its ARN, or nothing in a plan. Refused with `InvalidArgument` for a password over plain HTTP. */
 export async function setTopic(ceph: Ceph, gateway: Gateway, name: string, settings: TopicSettings): Promise<string> {
   const { uri, isPersistent, opaqueData, options } = settings;
   const attributes = Object.entries({ "push-endpoint": uri, persistent: String(isPersistent), OpaqueData: opaqueData, ...options });
@@ -60,7 +60,8 @@ export async function setTopic(ceph: Ceph, gateway: Gateway, name: string, setti
     parameters,
     secretArguments: ["Attributes.entry.1.value"],
   } as const;
-  return textOf(await askGateway<string>(ceph, gateway, request), "TopicArn");
+  const answer = await askGateway<string>(ceph, gateway, request);
+  return answer === "" ? "" : textOf(parseXml(answer), "TopicArn");
 }
 
 /** Removes a topic with its queue, if it exists. */

@@ -1,28 +1,50 @@
-// RGW writes XML without comments, CDATA or elements within others of the same name, so these few lines can read it.
+import { DOMImplementation, DOMParser, type Document, type Element, onErrorStopParsing, XMLSerializer } from "@xmldom/xmldom";
 
-const entities: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
-
-/** The contents of all elements with this name, still as XML. */
-export function elementsOf(xml: string, name: string): string[] {
-  return xml
-    .split(`<${name}>`)
-    .slice(1)
-    .map((rest) => rest.slice(0, rest.indexOf(`</${name}>`)));
+/** An element of XML, as S3, IAM and SNS use it: with a text or with other elements, and without attributes. */
+export interface XmlElement {
+  readonly name: string;
+  /** Empty if it has children. */
+  readonly text: string;
+  readonly children: readonly XmlElement[];
 }
 
-/** The text of the first element with this name; empty without one. */
-export function textOf(xml: string, name: string): string {
-  return (elementsOf(xml, name)[0] ?? "").replaceAll(/&(?:#x([\da-f]+)|(\w+));/gi, (whole, code?: string, entity?: string) =>
-    code === undefined ? (entities[entity ?? ""] ?? whole) : String.fromCodePoint(Number.parseInt(code, 16)),
-  );
+/** An element with a text, or with other elements. */
+export function element(name: string, content: string | readonly XmlElement[]): XmlElement {
+  return typeof content === "string" ? { name, text: content, children: [] } : { name, text: "", children: content };
 }
 
-/** An element with other elements in it; nothing without any. */
-export function element(name: string, children: readonly string[]): string {
-  return children.join("") === "" ? "" : `<${name}>${children.join("")}</${name}>`;
+/** The root of a document, with all texts as they are. @throws if the text is no complete document */
+export function parseXml(xml: string): XmlElement {
+  // by default, the parser turns some characters of Unicode into line feeds
+  const parser = new DOMParser({ onError: onErrorStopParsing, normalizeLineEndings: (text) => text, locator: false });
+  const treeOf = (node: Element): XmlElement => {
+    const children = [...node.children].map(treeOf);
+    return element(node.nodeName, children.length > 0 ? children : (node.textContent ?? ""));
+  };
+  try {
+    return treeOf(parser.parseFromString(xml, "text/xml").documentElement as Element);
+  } catch (cause) {
+    throw new Error("the answer of the gateway is no complete XML document", { cause });
+  }
 }
 
-/** An element with a text. */
-export function textElement(name: string, text: string): string {
-  return `<${name}>${text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;")}</${name}>`;
+/** The document with this root. */
+export function writeXml(root: XmlElement): string {
+  const document: Document = new DOMImplementation().createDocument(null, "");
+  const nodeOf = ({ name, text, children }: XmlElement): Element => {
+    const node = document.createElement(name);
+    for (const child of children.length > 0 ? children.map(nodeOf) : [document.createTextNode(text)]) node.appendChild(child);
+    return node;
+  };
+  return new XMLSerializer().serializeToString(nodeOf(root));
+}
+
+/** The outermost elements with this name below `parent`, at any depth. */
+export function elementsOf(parent: XmlElement, name: string): XmlElement[] {
+  return parent.children.flatMap((child) => (child.name === name ? [child] : elementsOf(child, name)));
+}
+
+/** The text of the first element with this name below `parent`; empty without one. */
+export function textOf(parent: XmlElement, name: string): string {
+  return elementsOf(parent, name)[0]?.text ?? "";
 }

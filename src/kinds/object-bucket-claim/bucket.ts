@@ -1,4 +1,5 @@
-import { type ClaimConfig, type ClaimField, jsonObjectIn } from "../../api/object-bucket-claim/claim-config.ts";
+import { isDeepStrictEqual } from "node:util";
+import { type ClaimConfig, type ClaimField } from "../../api/object-bucket-claim/claim-config.ts";
 import { limitOf } from "../../api/shared/limit.ts";
 import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
@@ -8,10 +9,11 @@ import { createBucket, getDocument, listBuckets, type RgwBucket, setBucketQuota,
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
 import { getUser, keysOf, type RgwUser, removeKey, removeUser } from "../../ceph/gateway/users.ts";
 import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
+import type { Act } from "../../reconcile/pass.ts";
 import { withKey } from "../../rgw/store-users.ts";
 import { explainClaim } from "./explain.ts";
-import { isSameLifecycle, lifecycleXml } from "./lifecycle.ts";
-import { keepingAccess, type Policy } from "./policy.ts";
+import { ensureLifecycle } from "./lifecycle.ts";
+import { keepingAccess, type Policy, policyIn } from "./policy.ts";
 
 /** The gateway for requests of S3 as this user; undefined if it has no key. */
 export function asUser(gateway: Gateway, user: RgwUser | undefined): Gateway | undefined {
@@ -22,11 +24,10 @@ export function asUser(gateway: Gateway, user: RgwUser | undefined): Gateway | u
 /** Turns RGW's refusal of a request into an outcome. */
 async function orRefused(
   what: "bucket" | "bucketPolicy" | "bucketLifecycle",
-  request: Promise<void>,
-): Promise<StepOutcome<"BucketRefused">> {
+  request: Promise<StepOutcome<string> | void>,
+): Promise<StepOutcome<string>> {
   try {
-    await request;
-    return done;
+    return (await request) ?? done;
   } catch (error) {
     if (!isCephError(error, "EINVAL", "EACCES", "EEXIST") || refusalCode(error) === undefined) throw error;
     return blocked("BucketRefused", explainClaim({ type: "refused", what, words: error.words }), 10_000);
@@ -34,15 +35,14 @@ async function orRefused(
 }
 
 /** Creates a bucket that the user of `owner` owns. */
-export function createOwnBucket(ceph: Ceph, owner: Gateway, bucket: string): Promise<StepOutcome<"BucketRefused">> {
+export function createOwnBucket(ceph: Ceph, owner: Gateway, bucket: string): Promise<StepOutcome<string>> {
   return orRefused("bucket", createBucket(ceph, owner, bucket));
 }
 
 async function changePolicy(ceph: Ceph, owner: Gateway, bucket: string, change: (current: Policy) => Policy): Promise<void> {
   const current = (await getDocument(ceph, owner, bucket, "policy")) as Policy;
   const wanted = change(current);
-  if (JSON.stringify(wanted) !== JSON.stringify(current))
-    await setDocument(ceph, owner, bucket, "policy", wanted && JSON.stringify(wanted));
+  if (!isDeepStrictEqual(wanted, current)) await setDocument(ceph, owner, bucket, "policy", wanted && JSON.stringify(wanted));
 }
 
 /** Changes the policy of a shared bucket, which only its owner can. False if that is no user with a key. */
@@ -70,22 +70,21 @@ export interface OwnBucket {
 
 /** Sets these fields of the bucket as `config` has them, or clears them. The rest stays: an application may set a policy or lifecycle itself. */
 export async function ensureSettings(
-  ceph: Ceph,
+  act: Act,
   { name, quota, uid, gateway, owner }: OwnBucket,
   config: ClaimConfig,
   fields: readonly ClaimField[],
-): Promise<StepOutcome<"BucketRefused">[]> {
-  const outcomes: StepOutcome<"BucketRefused">[] = [done];
+): Promise<StepOutcome<string>[]> {
+  const { ceph } = act;
+  const outcomes: StepOutcome<string>[] = [done];
   const wantedQuota = quotaOf(limitOf(config.bucketMaxSize), limitOf(config.bucketMaxObjects));
   if ((fields.includes("bucketMaxSize") || fields.includes("bucketMaxObjects")) && !isSameQuota(quota, wantedQuota))
     await setBucketQuota(ceph, gateway, name, uid, wantedQuota);
-  if (fields.includes("bucketLifecycle")) {
-    const wanted = lifecycleXml(config.bucketLifecycle ?? "");
-    if (!isSameLifecycle(wanted, (await getDocument(ceph, owner, name, "lifecycle")) as string | undefined))
-      outcomes.push(await orRefused("bucketLifecycle", setDocument(ceph, owner, name, "lifecycle", wanted)));
-  }
+  if (fields.includes("bucketLifecycle"))
+    outcomes.push(await orRefused("bucketLifecycle", ensureLifecycle(act, { name, owner }, config.bucketLifecycle)));
   if (fields.includes("bucketPolicy")) {
-    const change = (current: Policy) => keepingAccess(jsonObjectIn(config.bucketPolicy ?? ""), current);
+    const wanted = await policyIn(config.bucketPolicy);
+    const change = (current: Policy) => keepingAccess(wanted, current);
     outcomes.push(await orRefused("bucketPolicy", changePolicy(ceph, owner, name, change)));
   }
   return outcomes;

@@ -123,7 +123,7 @@ describe("the bucket of a claim", () => {
     expect(sids()).toEqual(["public", guest]);
     expect(data.buckets.get("photos")).toMatchObject({ lifecycle: expect.stringContaining("<Days>3<"), bucket_quota: quotaOf(1024) });
     expect(await patch(Claim, "apps/one", { additionalConfig: { bucketPolicy: '{"Statement":[{"Effect":"No"}]}' } })).toMatch(
-      /^BucketRefused/,
+      /^InvalidSpec/,
     );
     await patch(Claim, "apps/one", { additionalConfig: null });
     expect([sids(), data.buckets.get("photos")]).toMatchObject([[guest], { lifecycle: undefined, bucket_quota: quotaOf() }]);

@@ -10,6 +10,8 @@ export type ClaimFact =
   | { readonly type: "ownerWithoutKey"; readonly bucket: string }
   /** `words` are RGW's. */
   | { readonly type: "refused"; readonly what: "bucket" | "bucketPolicy" | "bucketLifecycle"; readonly words: string }
+  /** RGW has stored a lifecycle rule without the elements `lost`. */
+  | { readonly type: "ruleChanged"; readonly rule: string; readonly lost: readonly string[] }
   /** Fields of `additionalConfig` that would change what belongs to others. */
   | { readonly type: "notOwn"; readonly fields: readonly string[]; readonly what: "bucket" | "user" };
 
@@ -34,6 +36,8 @@ export function explainClaim(fact: ClaimFact): string {
       return `The owner of bucket ${fact.bucket} is no user with a key, so the operator cannot add the claim to the bucket's policy`;
     case "refused":
       return `${fact.what === "bucket" ? "The bucket cannot be created" : `spec.additionalConfig.${fact.what} cannot be set`}: ${fact.words}`;
+    case "ruleChanged":
+      return `Rule ${fact.rule} of spec.additionalConfig.bucketLifecycle stays disabled, because this RGW does not keep its ${fact.lost.join(", ") || "meaning"}, and the rule could hit other objects than intended; change the rule, or update Ceph`;
     case "notOwn":
       return `${fact.fields.join(", ")} in additionalConfig: without effect, because the ${fact.what} does not belong to this claim`;
   }

@@ -60,12 +60,13 @@ async function workOnClaim(holding: Holding<ObjectBucketClaim>): Promise<Worked<
     return {
       outcomes: [blocked(source.type === "objectBucketTaken" ? "BucketTaken" : "StorageClassUnusable", explainClaim(source), 10_000)],
     };
+  const ofConfig = await configProblems(object, deps.claimFields ?? usualClaimFields);
   return workOnChild<ObjectBucketClaim>(
     {
       kind: ObjectBucketClaim,
       clusterNamespace: () => source.store.namespace,
       holdsItself: true,
-      problems: (claim) => [...nameProblems(claim, source), ...configProblems(claim, deps.claimFields ?? usualClaimFields)],
+      problems: (claim) => [...nameProblems(claim, source), ...ofConfig],
       reconcile: (world, act, steps) => reconcileClaim(world, act, steps, source).then(() => ({})),
       dependents: () => Promise.resolve([]),
       remove: async (_world, act) => (source.bound === undefined ? done : removeClaim(act, source, source.bound)),

@@ -6,6 +6,11 @@ type Statement = Readonly<Record<string, unknown>>;
 /** A bucket's policy; undefined if it has none. */
 export type Policy = Readonly<Record<string, unknown>> | undefined;
 
+/** The valid policy in a claim's `bucketPolicy`, with its keys as S3 spells them. */
+export async function policyIn(json: string | undefined): Promise<Policy> {
+  return json === undefined ? undefined : (await import("../../api/object-bucket-claim/documents.ts")).parseDocument("bucketPolicy", json);
+}
+
 /** What a claim may do in a shared bucket: everything with objects, and nothing to the bucket's settings. */
 const sharedActions: readonly string[] = [
   "s3:ListBucket*",

@@ -22,8 +22,9 @@ export const claimReasons = {
     helps: "create the user, or a key for it",
   },
   BucketRefused: {
-    meaning: "RGW refuses to create the bucket, or refuses its policy or lifecycle",
-    helps: "see RGW's answer in the message",
+    meaning:
+      "RGW refuses to create the bucket, or refuses its policy or lifecycle, or drops a part of a lifecycle rule, which then stays disabled",
+    helps: "see the message",
   },
   ...handOutReasons,
 } as const satisfies Meanings;

@@ -64,7 +64,7 @@ export async function reconcileClaim(
   const { found: updated } = await run("object bucket", () => updateRecord(act, known, { record, wanted, own }));
   if (updated === undefined) return;
   if (own !== undefined)
-    await run("settings", async () => ({ outcome: done, parts: await ensureSettings(act.ceph, own, config, fieldsIn(config)) }));
+    await run("settings", async () => ({ outcome: done, parts: await ensureSettings(act, own, config, fieldsIn(config)) }));
   const secret = await run("secret", () => handOut(world, act, Secret, claimSecret(name, source, keysOf(user))));
   const address = await run("config map", () => handOut(world, act, ConfigMap, claimConfigMap(name, source, endpoint)));
   if (isDone(secret) && isDone(address)) await bind(held, act, source, updated);
@@ -126,13 +126,14 @@ async function ensureAccess({ ceph }: Act, { uid, bucket, source, config, gatewa
 
 /** Removes the user and the settings that only the ObjectBucket still names, and then updates it. */
 async function updateRecord(
-  { kube, ceph }: Act,
+  act: Act,
   { uid, source, config, gateway }: Known,
   { record, wanted, own }: { readonly record: ObjectBucket; readonly wanted: ObjectBucket; readonly own: OwnBucket | undefined },
 ): Promise<StepResult<ObjectBucket>> {
+  const { kube, ceph } = act;
   if (source.bound?.isGenerated === true && source.bound.user !== uid) await retireUser(ceph, gateway, source.bound.user);
   const removed = fieldsIn(configOf(record.spec.endpoint?.additionalConfig)).filter((field) => config[field] === undefined);
-  const outcomes: StepOutcome<string>[] = own === undefined ? [] : await ensureSettings(ceph, own, config, removed);
+  const outcomes: StepOutcome<string>[] = own === undefined ? [] : await ensureSettings(act, own, config, removed);
   const refusal = outcomes.find((outcome) => !isDone({ outcome }));
   if (refusal !== undefined) return { outcome: refusal };
   const claimRef = { ...record.spec.claimRef, ...wanted.spec.claimRef };

@@ -1,6 +1,7 @@
 import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
 import type { SimBucket } from "../state/sim-realm-data.ts";
 import { bucketsOf, type GatewayCall, type GatewayHandlers, ownerFor, parameter, quotaIn, refusal, userIn } from "./gateway-call.ts";
+import { storedLifecycle } from "./stored-lifecycle.ts";
 
 /** Admin Ops and S3 for buckets. Policies are stored, but grant and deny nothing. */
 export const bucketHandlers: Readonly<GatewayHandlers> = {
@@ -46,11 +47,7 @@ export const bucketHandlers: Readonly<GatewayHandlers> = {
   },
   "s3 policy rm": (call) => saveBucket(call, { ...ownBucket(call), policy: undefined }),
   "s3 lifecycle get": (call) => documentOf(call, "lifecycle", "NoSuchLifecycleConfiguration"),
-  "s3 lifecycle set": (call) => {
-    const rules = call.input.split("<Rule>").slice(1);
-    if (!rules.every((rule) => rule.includes("<Status>") && /<(Prefix|Filter)\b/.test(rule))) throw refusal(call, 400, "MalformedXML");
-    return saveBucket(call, { ...ownBucket(call), lifecycle: call.input });
-  },
+  "s3 lifecycle set": (call) => saveBucket(call, { ...ownBucket(call), lifecycle: storedLifecycle(call) }),
   "s3 lifecycle rm": (call) => saveBucket(call, { ...ownBucket(call), lifecycle: undefined }),
 };
 

@@ -1,5 +1,5 @@
-import { notificationXml, parseNotifications, type RgwNotification } from "../../ceph/gateway/notifications.ts";
-import { element, textElement } from "../../ceph/gateway/xml.ts";
+import { notificationsXml, parseNotifications, type RgwNotification } from "../../ceph/gateway/notifications.ts";
+import { element, writeXml } from "../../ceph/gateway/xml.ts";
 import type { SimTopic } from "../state/sim-realm-data.ts";
 import { ownBucket, saveBucket } from "./bucket-handlers.ts";
 import { type GatewayCall, type GatewayHandlers, isAtLeast, refusal } from "./gateway-call.ts";
@@ -13,10 +13,8 @@ export const notificationHandlers: Readonly<GatewayHandlers> = {
     const args = Object.entries(isAtLeast(call, 19) ? options : topic.attributes).map(([key, value]) => `${key}=${value}`);
     const EndPoint = JSON.stringify({ EndpointAddress: address, EndpointArgs: args.sort().join("&"), Persistent: persistent === "true" });
     const entries = Object.entries({ EndPoint, TopicArn: topic.arn, OpaqueData });
-    return element(
-      "Attributes",
-      entries.map(([key, value]) => element("entry", [textElement("key", key), textElement("value", value)])),
-    );
+    const attributes = entries.map(([key, value]) => element("entry", [element("key", key), element("value", value)]));
+    return writeXml(element("Attributes", attributes));
   },
   "sns topic set": (call) => {
     const { command, data, caller } = call;
@@ -28,7 +26,7 @@ export const notificationHandlers: Readonly<GatewayHandlers> = {
     ownTopic(call, name);
     const arn = `arn:aws:sns:${call.realm}::${name}`;
     data.topics.set(name, { arn, owner: caller.user_id, attributes });
-    return textElement("TopicArn", arn);
+    return writeXml(element("CreateTopicResult", [element("TopicArn", arn)]));
   },
   "sns topic rm": (call) => {
     const name = nameIn(String(call.command["TopicArn"]));
@@ -36,8 +34,7 @@ export const notificationHandlers: Readonly<GatewayHandlers> = {
     call.data.topics.delete(name);
     return "";
   },
-  "s3 notification ls": (call) =>
-    `<NotificationConfiguration>${(ownBucket(call).notifications ?? []).map(notificationXml).join("")}</NotificationConfiguration>`,
+  "s3 notification ls": (call) => notificationsXml(ownBucket(call).notifications ?? []),
   "s3 notification set": (call) => {
     for (const given of parseNotifications(call.input)) addNotification(call, given);
     return "";

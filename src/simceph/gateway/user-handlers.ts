@@ -1,5 +1,5 @@
 import type { RgwUser } from "../../ceph/gateway/users.ts";
-import { element, textElement } from "../../ceph/gateway/xml.ts";
+import { element, writeXml } from "../../ceph/gateway/xml.ts";
 import { newKey, newUser } from "../state/sim-realm-data.ts";
 import { bucketsOf, type GatewayCall, type GatewayHandlers, isAtLeast, parameter, quotaIn, refusal, userIn } from "./gateway-call.ts";
 
@@ -59,10 +59,8 @@ export const userHandlers: Readonly<GatewayHandlers> = {
   },
   "iam user ls": ({ data, caller }) => {
     const members = [...data.users.values()].filter((user) => user.account_id === caller.account_id && user.type !== "root");
-    return element(
-      "Users",
-      members.map(({ user_id }) => element("member", [textElement("UserId", user_id)])),
-    );
+    const users = members.map(({ user_id }) => element("member", [element("UserId", user_id)]));
+    return writeXml(element("Users", users));
   },
   "rgw account rm": (call) => {
     const { id } = accountIn(call);

@@ -7,7 +7,7 @@ export function sameValue(left: string, right: string): boolean {
 
 function normal(value: string): string {
   const text = value.trim().toLowerCase();
-  const match = /^(-?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)\s*([kmgtpe]?)(?:ib?|b)?$/.exec(text);
+  const match = /^(-?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?)\s*([kmgtpe]?)(?:ib?|b)?$/.exec(text);
   const unit = units[match?.[2] ?? ""];
   return match?.[1] !== undefined && unit !== undefined ? String(Number(match[1]) * unit) : text;
 }

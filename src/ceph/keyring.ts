@@ -26,9 +26,9 @@ export function parseKeyring(text: string): KeyringEntry[] {
       continue;
     }
     const entry = entries.at(-1);
-    const setting = /^([^=#;]+?)\s*=\s*(.*)$/.exec(line);
+    const setting = /^([^=#;]+)=(.*)$/.exec(line);
     if (entry === undefined || setting === null) continue;
-    const [, name = "", value = ""] = setting;
+    const [, name = "", value = ""] = setting.map((part) => part.trim());
     const service = /^caps\s+(\S+)$/.exec(name)?.[1];
     if (name === "key") entry.key = unquote(value);
     else if (service !== undefined) entry.caps[service] = unquote(value);

@@ -108,8 +108,8 @@ function splitVectors(text: string): string[][] {
   let rest = text.trim();
   while (rest !== "") {
     // a protocol follows an outer bracket, but not the bracket of an IPv6 address
-    const vector = /^\[((?:v[12]:(?:\[[^\]]*\]|[^,\]])*,?)+)\]/.exec(rest);
-    const single = /^(?:\[[^\]]*\]|[^,\s])+/.exec(rest);
+    const vector = /^\[(v[12]:(?:\[[^[\]]*\]|,(?=v[12]:|\])|[^[\],])*)\]/.exec(rest);
+    const single = /^(?:\[[^[\]]*\]|[^,\s])+/.exec(rest);
     if (vector !== null) vectors.push((vector[1] ?? "").split(","));
     else if (single !== null) vectors.push([single[0]]);
     rest = rest.slice((vector ?? single)?.[0].length ?? 1).replace(/^[,;\s]+/, "");

@@ -50,7 +50,7 @@ export function selectorProblems(network: Network): SpecProblem[] {
 function parseSelector(network: CephNetwork, selector: string): Attachment | undefined {
   const fields = /^\s*[[{]/.test(selector)
     ? onlyObjectIn(selector)
-    : /^(?:(?<namespace>.+)\/)?(?<name>.+?)(?:@(?<interface>.+))?$/.exec(selector.trim())?.groups;
+    : /^(?:(?<namespace>[^/]+)\/)?(?<name>[^/@]+)(?:@(?<interface>.+))?$/.exec(selector.trim())?.groups;
   const { name, namespace, interface: named = `ceph-${network}`, ...others } = fields ?? {};
   // Linux allows 15 bytes
   if (typeof name !== "string" || !isDnsSubdomain(name) || typeof named !== "string" || !/^[\w.-]{1,15}$/.test(named)) return undefined;

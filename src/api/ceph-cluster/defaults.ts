@@ -214,7 +214,7 @@ export function withDefaults(spec: CephClusterSpec): NormalizedClusterSpec {
       waitForOsdMs: (spec.waitTimeoutForHealthyOSDInMinutes || 10) * 60_000,
       osdsAtOnce: spec.storage?.osdMaxUpdatesInParallel || 20,
     },
-    dataDirHostPath: (spec.dataDirHostPath ?? "").replace(/\/+$/, ""),
+    dataDirHostPath: (spec.dataDirHostPath ?? "").replace(/(?<!\/)\/+$/, ""),
     mon: monOf(mon ?? {}),
     mgr: {
       count: mgr?.count || 1,

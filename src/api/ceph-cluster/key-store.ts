@@ -39,7 +39,7 @@ export function keyStoreOf(kms: Kms): KeyStore {
   if (isUnset || get("KMS_PROVIDER") === "kubernetes") return { type: "secrets" };
   const problems = vaultProblems(get, kms?.tokenSecretName ?? "");
   if (problems.length > 0) return { type: "unusable", problems };
-  const trimmed = (path: string) => path.replaceAll(/^\/+|\/+$/g, "");
+  const trimmed = (path: string) => path.replaceAll(/^\/+|(?<!\/)\/+$/g, "");
   const [version, usesAccount] = [versions[get("VAULT_BACKEND")], get("VAULT_AUTH_METHOD") === "kubernetes"];
   return {
     type: "vault",

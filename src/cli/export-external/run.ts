@@ -87,10 +87,10 @@ async function identityInFiles({
       throw new SettingsError(`cannot read "${path}" (${cause.code ?? "unknown error"}); name the file with --${flag}`, { cause });
     });
   const options = await read("conf", conf);
-  const monHost = /^\s*mon[ _-]host\s*=\s*([^#\n]*[^#\s])/m.exec(options)?.[1];
+  const monHost = /^[ \t]*mon[ _-]host[ \t]*=([^#\n]*)/m.exec(options)?.[1]?.trim() || undefined;
   if (monHost === undefined) throw new SettingsError(`"${conf}" has no mon_host; ceph config generate-minimal-conf prints a file with it`);
   const entries = parseKeyring(await read("keyring", keyring));
   const admin = entries.find(({ entity }) => entity === "client.admin") ?? entries[0];
   if (admin === undefined) throw new SettingsError(`"${keyring}" has no key; ceph auth get client.admin prints a keyring`);
-  return { namespace: "provider", fsid: /^\s*fsid\s*=\s*(\S+)/m.exec(options)?.[1] ?? "", monHost, user: admin.entity, key: admin.key };
+  return { namespace: "provider", fsid: /^[ \t]*fsid[ \t]*=[ \t]*(\S+)/m.exec(options)?.[1] ?? "", monHost, user: admin.entity, key: admin.key };
 }

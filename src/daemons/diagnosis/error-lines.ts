@@ -14,7 +14,7 @@ const cutLength = 2048;
 const colours = /\p{Cc}\[[\d;]*m/gu;
 /** Keys in Ceph's text form, and other values that follow such a name. */
 const secrets: readonly (readonly [secret: RegExp, instead: string])[] = [
-  [/[A-Za-z0-9+/]{38,}={1,2}/g, "…"],
+  [/(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{38,}={1,2}/g, "…"],
   [/((?:key|secret|password|token)"?\s*[=:]\s*)(?:"[^"]*"|\S+)/gi, "$1…"],
 ];
 /** Addresses in memory, times, and the random numbers in network addresses: with them the status would change whenever a daemon restarts. */

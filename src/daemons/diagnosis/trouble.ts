@@ -72,7 +72,7 @@ function sayDetail(detail: string | undefined): string {
   const text = (detail ?? "")
     .replace(/\s+/g, " ")
     .trim()
-    .replace(/[.;]+$/, "");
+    .replace(/(?<![.;])[.;]+$/, "");
   if (text === "") return "";
   return `: ${text.length <= longestDetail ? text : `${text.slice(0, longestDetail - 1)}…`}`;
 }

@@ -66,7 +66,7 @@ export interface HttpTransportOptions {
 export function createHttpTransport({ credentials, userAgent, patienceMs = silenceTimeoutMs }: HttpTransportOptions): HttpTransport {
   const server = new URL(credentials.server);
   const { request: startRequest } = server.protocol === "http:" ? http : https;
-  const prefix = server.pathname.replace(/\/+$/, "");
+  const prefix = server.pathname.replace(/(?<!\/)\/+$/, "");
   const pools = { call: createConnectionPool(credentials, callConnections), watch: createConnectionPool(credentials) };
   const underWay = new Set<http.ClientRequest>();
   let closed = false;

@@ -92,7 +92,7 @@ function serverOf({ cluster }: Kubeconfig): string {
   const url = URL.parse(cluster.fields.server);
   if (url === null || (url.protocol !== "https:" && url.protocol !== "http:"))
     throw new ConfigurationError(`The ${cluster.where} is invalid: server must be a URL, such as https://HOST:6443.`);
-  return url.origin + url.pathname.replace(/\/+$/, "");
+  return url.origin + url.pathname.replace(/(?<!\/)\/+$/, "");
 }
 
 function impersonation({ fields, where }: KubeconfigEntry<KubeconfigUser>): {

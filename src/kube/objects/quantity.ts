@@ -9,9 +9,10 @@ const factors: Readonly<Record<string, number>> = {
  * @example parseQuantity("1500m") // 1.5
  */
 export function parseQuantity(text: string): number | undefined {
-  const match = /^([+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)([a-zA-Z]*)$/.exec(text.trim());
+  const match = /^([+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?)([a-zA-Z]*)$/.exec(text.trim());
   const factor = factors[match?.[2] ?? "none"];
-  return match === null || factor === undefined ? undefined : Number(match[1]) * factor;
+  // every object has a field such as `constructor`
+  return match === null || typeof factor !== "number" ? undefined : Number(match[1]) * factor;
 }
 
 /**

@@ -5,7 +5,7 @@ import type { MirroringReason } from "./reasons.ts";
 import { outdatedToken, type PeerSecret, type TokenField, tryImport, unusableSecret } from "./tokens.ts";
 
 /** The addresses in a mon_host, whatever its form. */
-const addressesIn = (monHost = "") => monHost.match(/\d+(?:\.\d+){3}|\[[\da-f:]+\]/gi) ?? ([] as string[]);
+const addressesIn = (monHost = "") => monHost.match(/(?<!\d)\d+(?:\.\d+){3}|\[[\da-f:]+\]/gi) ?? ([] as string[]);
 
 /** The peer from which the pool copies and that a token belongs to. Its key or its mons may have changed, and it may have a name. */
 export function peerOfToken(peers: readonly MirrorPeer[], token: Readonly<Record<TokenField, string>>): MirrorPeer | undefined {

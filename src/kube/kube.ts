@@ -35,7 +35,10 @@ export interface ListSelection extends Selector {
   about?: string;
 }
 
-/** The operator's only client for Kubernetes, with an HTTP implementation and a fake. Errors are `KubeError`. */
+/**
+ * The operator's only client for Kubernetes, with an HTTP implementation and a fake. Errors are `KubeError`. A change of an object
+ * whose name is empty, "." or "..", or contains "/" or "%", fails as `invalid` without a request.
+ */
 export interface Kube extends KubeReader {
   /** Creates an object; `alreadyExists` if it exists. */
   create<T extends KubeObject>(kind: Kind<T>, object: T): Promise<T>;

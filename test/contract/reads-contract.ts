@@ -9,6 +9,23 @@ export function readsContract({ configMap, key, subject }: ContractObjects): voi
     expect(await kube.get(ConfigMap, key("absent"))).toBeUndefined();
   });
 
+  test.each(["", ".", "..", "/", "a/..", "%2E"])("the name %j reaches no other object", async (name) => {
+    const { kube, namespace } = subject();
+    const other = key("bystander");
+    await kube.create(ConfigMap, configMap(other));
+    const where = { namespace, name };
+
+    expect(await kube.get(ConfigMap, where)).toBeUndefined();
+    for (const change of [
+      () => kube.delete(ConfigMap, where),
+      () => kube.mergePatch(ConfigMap, where, { data: { a: "2" } }),
+      () => kube.update(ConfigMap, configMap(where)),
+      () => kube.apply(ConfigMap, configMap(where), { fieldManager: "contract" }),
+    ])
+      await expect(change()).rejects.toMatchObject({ code: "invalid", httpStatus: undefined });
+    expect(await kube.get(ConfigMap, other)).toBeDefined();
+  });
+
   test("list selects by label and by owner, and sets the kind of each object", async () => {
     const { kube, namespace } = subject();
     const owner = await kube.create(ConfigMap, configMap(key("owner")));

@@ -12,7 +12,7 @@ import { createHttpSender } from "./http-sender.ts";
 import { createHttpTransport, type TransportRequest } from "./http-transport.ts";
 import { httpWatch } from "./http-watch.ts";
 import type { RequestInfo } from "./request-path.ts";
-import { collectionPath, nameRequest, objectPath } from "./request-path.ts";
+import { canExist, collectionPath, nameRequest, objectPath } from "./request-path.ts";
 
 export interface HttpKubeOptions {
   credentials: ClusterCredentials;
@@ -65,6 +65,7 @@ export function createHttpKube(options: HttpKubeOptions): HttpKube {
 
   return {
     get: async (kind, key) => {
+      if (!canExist(kind, key)) return undefined;
       try {
         return await call("get", kind, key, { method: "GET", path: objectPath(kind, key) });
       } catch (error) {
@@ -79,11 +80,11 @@ export function createHttpKube(options: HttpKubeOptions): HttpKube {
       const path = collectionPath(kind, object.metadata.namespace);
       return call("create", kind, keyOf(object), { method: "POST", path, body: JSON.stringify(object) });
     },
-    update: (kind, object) => {
+    update: async (kind, object) => {
       const key = keyOf(object);
       return call("update", kind, key, { method: "PUT", path: objectPath(kind, key), body: JSON.stringify(object) });
     },
-    apply: (kind, object, { fieldManager, subresource, dryRun }) => {
+    apply: async (kind, object, { fieldManager, subresource, dryRun }) => {
       const key = keyOf(object);
       return call("apply", kind, key, {
         method: "PATCH",
@@ -93,7 +94,7 @@ export function createHttpKube(options: HttpKubeOptions): HttpKube {
         ...(subresource === undefined ? {} : { subresource }),
       });
     },
-    mergePatch: (kind, key, patch, { subresource } = {}) =>
+    mergePatch: async (kind, key, patch, { subresource } = {}) =>
       call("patch", kind, key, {
         method: "PATCH",
         path: objectPath(kind, key, subresource),

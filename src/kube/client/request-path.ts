@@ -1,5 +1,30 @@
 import type { WriteOptions } from "../kube.ts";
+import { KubeError } from "../kube-error.ts";
 import type { Kind, ObjectKey } from "../object.ts";
+
+/** In a path, these would lead to another object, or to the whole collection. */
+const isSegment = (text: string) => Boolean(text) && text !== "." && text !== ".." && !/[/%]/.test(text);
+
+/**
+ * Whether an object can have this name and namespace at all.
+ *
+ * @example canExist(Secret, { namespace: "default", name: "" }) // false
+ */
+export function canExist(kind: Kind, { namespace, name = "" }: Partial<Record<keyof ObjectKey, string | undefined>>): boolean {
+  return isSegment(name) && (!kind.namespaced || !namespace || isSegment(namespace));
+}
+
+/**
+ * Refuses a request for one object that cannot exist: without a name, the API server would delete all objects of the kind.
+ *
+ * @throws KubeError `invalid`
+ * @example checkKey(Secret, { namespace: "default", name: secretName });
+ */
+export function checkKey(kind: Kind, key: Parameters<typeof canExist>[1]): void {
+  if (canExist(kind, key)) return;
+  const shown = JSON.stringify({ namespace: key.namespace, name: key.name });
+  throw new KubeError("invalid", `No ${kind.kind} can be ${shown}: a name must not be empty, "." or "..", or contain "/" or "%"`);
+}
 
 /**
  * The path of a kind's collection, in one namespace or across all, with a query.
@@ -19,6 +44,7 @@ export function collectionPath(
 /**
  * The path of one object, or of one of its subresources, with a query.
  *
+ * @throws as `checkKey`
  * @example objectPath(Node, { name: "node1" }, "status") // "/api/v1/nodes/node1/status"
  */
 export function objectPath(
@@ -27,6 +53,7 @@ export function objectPath(
   subresource?: "status",
   query: Readonly<Record<string, string | undefined>> = {},
 ): string {
+  checkKey(kind, key);
   const under = subresource === undefined ? "" : `/${subresource}`;
   return `${collectionPath(kind, key.namespace)}/${encodeURIComponent(key.name)}${under}${queryText(query)}`;
 }

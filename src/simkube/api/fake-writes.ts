@@ -1,4 +1,5 @@
 import type { DeleteOutcome, DeleteTeller } from "../../kube/client/delete-outcome.ts";
+import { checkKey } from "../../kube/client/request-path.ts";
 import type { ApplyOptions, DeleteOptions, Kube, MergePatch, WriteOptions } from "../../kube/kube.ts";
 import { KubeError } from "../../kube/kube-error.ts";
 import type { Kind, KubeObject, ObjectKey } from "../../kube/object.ts";
@@ -96,6 +97,7 @@ function writingKube(store: KubeStore, own: Own, act: Act, by: string): WritingK
 
 function deleting(store: KubeStore, own: Own, act: Act): DeleteTeller["deleteAndTell"] {
   return async <T extends KubeObject>(kind: Kind<T>, key: ObjectKey, given: DeleteOptions = {}): Promise<DeleteOutcome<T>> => {
+    checkKey(kind, key);
     const resource = store.resource(kind);
     if (store.get(resource, key) === undefined) return { type: "absent" };
     return act(writeOf("delete", kind, key), () => {
@@ -108,7 +110,9 @@ function deleting(store: KubeStore, own: Own, act: Act): DeleteTeller["deleteAnd
   };
 }
 
-function writeOf(verb: FakeWrite["verb"], kind: Kind, key: { name?: string | undefined }, subresource?: "status"): FakeWrite {
+/** @throws as the client over HTTP does, before it sends anything */
+function writeOf(verb: FakeWrite["verb"], kind: Kind, key: Parameters<typeof checkKey>[1], subresource?: "status"): FakeWrite {
+  if (verb !== "create") checkKey(kind, key);
   return { verb, kind: kind.kind, name: key.name ?? "", ...doorOf(subresource) };
 }
 

@@ -1,5 +1,6 @@
 import { CustomResourceDefinition, defineKind, type Kube } from "../kube/index.ts";
 import { type ControllerManager, createManager, type Manager } from "../runtime/index.ts";
+import { isResource } from "../runtime/resource.ts";
 import { authorizedKube, type FakeKube, type SimObject, typedStore } from "../simkube/index.ts";
 import type { OperatorParts, Scenario } from "./scenario.ts";
 
@@ -25,12 +26,14 @@ export function assemble<Service>(
   return manager;
 }
 
-/** Creates the CRDs and the rights that the operator's manifests would, unless an earlier process has. */
+/** Creates the CRDs of all declared kinds, and the rights that the operator's manifests would, unless an earlier process has. */
 function install(kube: FakeKube, name: string, manager: ControllerManager): void {
   const store = typedStore(kube.store);
   if (store.get(ClusterRole, { name }) !== undefined) return;
   const known = new Set(store.list(CustomResourceDefinition).map(({ metadata }) => metadata.name));
-  for (const crd of manager.crds()) if (!known.has(crd.metadata.name)) store.create(CustomResourceDefinition, crd);
+  const declared = manager.kinds().flatMap((kind) => (isResource(kind) ? [kind.crd()] : []));
+  const crds = new Map([...declared, ...manager.crds()].map((crd) => [crd.metadata.name, crd]));
+  for (const [crdName, crd] of crds) if (!known.has(crdName)) store.create(CustomResourceDefinition, crd);
   const [apiVersion, apiGroup, metadata] = [rbac.apiVersion, "rbac.authorization.k8s.io", { name }];
   store.create(ClusterRole, { apiVersion, kind: ClusterRole.kind, metadata, rules: manager.rules() });
   store.create(ClusterRoleBinding, {

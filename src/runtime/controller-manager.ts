@@ -7,7 +7,7 @@ import { ConfigurationError } from "../kube/credentials/configuration-error.ts";
 import { type CustomResourceDefinition, Event } from "../kube/kinds.ts";
 import type { Kube } from "../kube/kube.ts";
 import { type Logger, silentLogger } from "../kube/logger.ts";
-import { isSameKind, type Kind, type KubeObject, type ObjectKey } from "../kube/object.ts";
+import { groupOf, isSameKind, type Kind, type KubeObject, type ObjectKey } from "../kube/object.ts";
 import { asStored, type Stored, type StoredKube } from "../kube/stored.ts";
 import { type ControllerBuilder, type ControllerSettings, createControllerBuilder, type Registered } from "./controller-builder.ts";
 import { type CacheSettings, createDeclarations, type Declarations, type PolicyRule, type Verb } from "./declarations.ts";
@@ -20,7 +20,7 @@ import { createRuntimeMetrics, type RuntimeMetrics } from "./metrics.ts";
 import { registerProcessMetrics } from "./process-metrics.ts";
 import { readReadiness } from "./readiness.ts";
 import type { Result } from "./reconciler.ts";
-import { isResource } from "./resource.ts";
+import { isResource, type Resource } from "./resource.ts";
 
 /** Options of a manager. Only `name` and `kube` are required. */
 export interface ControllerManagerOptions {
@@ -67,7 +67,14 @@ export interface ControllerManager extends Manager {
   add(task: ManagerOptions["controllers"][number]): void;
   /** For tests: runs one pass without `run`, and so without a cache. Rejects with the error of the pass. */
   reconcile(kind: Kind, key: ObjectKey): Promise<Result>;
-  /** The CRDs of the declared kinds that come from `defineResource`. */
+  /** Adds a kind to `crds` although no controller has a kind of its group. */
+  provide(kind: Resource): void;
+  /**
+   * The CRDs that the operator installs: of the declared kinds that come from `defineResource`, those in the groups of its controllers. Those
+   * of other groups belong to other operators, and would replace theirs.
+   *
+   * @throws ConfigurationError if a kind has two versions
+   */
   crds(): CustomResourceDefinition[];
   /** The rights that the declarations need, without those for the Lease. */
   rules(): PolicyRule[];
@@ -145,6 +152,7 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
   const declarations = createDeclarations(log);
   const registered: Registered[] = [];
   const begun: Kind[] = [];
+  const provided: Resource[] = [];
   const tasks: ManagerOptions["controllers"][number][] = [];
   const onChange: CachedKubeOptions["onChange"] = (kind, change) => {
     declarations.note(kind, change);
@@ -169,7 +177,8 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
     allow: (kind, ...verbs) => declarations.allow(kind, verbs),
     add: (task) => void tasks.push(task),
     reconcile: (kind, key) => reconcileOnce({ registered, declarations, kube, events }, kind, key),
-    crds: () => kinds().flatMap((kind) => (isResource(kind) ? [kind.crd()] : [])),
+    provide: (kind) => void provided.push(kind),
+    crds: () => ownCrds({ declared: kinds(), controlled: begun, provided }),
     rules: () => declarations.rules(),
     kinds,
     kube,
@@ -188,6 +197,17 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
       return manageParts({ clock, log, caches: [running], controllers, events, ...surroundings }).run(stop);
     },
   };
+}
+
+function ownCrds(kinds: Readonly<Record<"declared" | "controlled" | "provided", readonly Kind[]>>): CustomResourceDefinition[] {
+  const groups = new Set(kinds.controlled.map(({ apiVersion }) => groupOf(apiVersion)));
+  const own = [...kinds.declared.filter(({ apiVersion }) => groups.has(groupOf(apiVersion))), ...kinds.provided].filter(isResource);
+  return [...Map.groupBy(own, ({ apiVersion, plural }) => `${plural}.${groupOf(apiVersion)}`)].flatMap(([name, same]) => {
+    const versions = [...new Set(same.map(({ apiVersion }) => apiVersion))];
+    if (versions.length > 1)
+      throw new ConfigurationError(`The CRD ${name} would have the versions ${versions.join(" and ")}; use only one.`);
+    return same[0]?.crd() ?? [];
+  });
 }
 
 function withOwnName(added: Registered, registered: readonly Registered[]): Registered {

@@ -49,6 +49,41 @@ test("crds prints YAML in which Kubernetes reads the same values", async () => {
   expect(parseAllDocuments(stdout, { version: "1.1" }).map((document) => document.toJS())).toEqual([Widget.crd()]);
 });
 
+test("the CRD of another group's kind is installed only if the operator provides it", () => {
+  const Pool = defineResource({ group: "ceph.rook.io", kind: "Pool", spec: z.object({}) });
+  const Part = defineResource({ group: "example.org", kind: "Part", spec: z.object({}) });
+  const installed = (...provided: readonly (typeof Pool)[]) => {
+    const operator = defineOperator("widgets", (manager) => {
+      for (const kind of provided) manager.provide(kind);
+      manager
+        .controller(Widget)
+        .owns(Part)
+        .references(Pool, () => "a")
+        .reconcile(() => {});
+    });
+    return describeOperator(operator)
+      .crds()
+      .map(({ metadata }) => metadata.name);
+  };
+
+  expect(installed()).toEqual(["widgets.example.org", "parts.example.org"]);
+  expect(installed(Pool, Part)).toEqual(["widgets.example.org", "parts.example.org", "pools.ceph.rook.io"]);
+});
+
+test("two versions of a kind are refused, because the second CRD would replace the first", () => {
+  const Newer = defineResource({ group: "example.org", version: "v2", kind: "Widget", spec: z.object({}) });
+  const operator = defineOperator(
+    "widgets",
+    (manager) =>
+      void manager
+        .controller(Widget)
+        .owns(Newer)
+        .reconcile(() => {}),
+  );
+
+  expect(() => describeOperator(operator).crds()).toThrow("widgets.example.org would have the versions example.org/v1 and example.org/v2");
+});
+
 test("manifests has a namespace only if it is the operator's own", async () => {
   const kinds = async (...more: string[]) => (await run(["manifests", "--image", "widgets:1", ...more])).stdout.match(/(?<=^kind: ).+/gm);
   const rest = ["ServiceAccount", "ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding", "Deployment"];

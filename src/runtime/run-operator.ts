@@ -8,8 +8,8 @@ import { ConfigurationError } from "../kube/credentials/configuration-error.ts";
 import { loadCredentials } from "../kube/credentials/credentials.ts";
 import type { Kube } from "../kube/kube.ts";
 import { isKubeError } from "../kube/kube-error.ts";
-import type { Kind } from "../kube/object.ts";
-import { createManager, metricsPrefixOf } from "./controller-manager.ts";
+import { groupOf, type Kind } from "../kube/object.ts";
+import { type ControllerManager, createManager, metricsPrefixOf } from "./controller-manager.ts";
 import { createWinstonLogger } from "./logging.ts";
 import { describeOperator, manifestsOf } from "./manifests.ts";
 import { createRuntimeMetrics } from "./metrics.ts";
@@ -145,7 +145,7 @@ async function run({ name, setup }: Operator, values: Flags, io: CommandIo): Pro
     const manager = createManager({ name, kube, log, registry, metrics, namespace: watched, ...(production ? serving : {}) });
     setup(manager);
     // a user on the command line gets an error at once; a Pod keeps trying, and reports in its log and at /readyz what it waits for
-    if (!production) for (const kind of manager.kinds()) await checkAccess(kube, kind, watched, io.program);
+    if (!production) for (const kind of manager.kinds()) await checkAccess(kube, kind, watched, () => installHint(manager, kind, io));
     log.info("Starting", { operator: name, server: credentials.server });
     return (await manager.run(io.stop)).exitCode;
   } finally {
@@ -153,14 +153,20 @@ async function run({ name, setup }: Operator, values: Flags, io: CommandIo): Pro
   }
 }
 
+function installHint(manager: ControllerManager, { apiVersion, plural }: Kind, { program }: CommandIo): string {
+  return manager.crds().some(({ metadata }) => metadata.name === `${plural}.${groupOf(apiVersion)}`)
+    ? `Install it: ${program} crds | kubectl apply -f -`
+    : "Install the operator that has this kind; if it is your own, pass it to manager.provide.";
+}
+
 /** Asks for no objects, by a name that none can have. @throws ConfigurationError without a cluster, a CRD or a right */
-async function checkAccess(kube: Kube, kind: Kind, namespace: string | undefined, program: string): Promise<void> {
+async function checkAccess(kube: Kube, kind: Kind, namespace: string | undefined, howToInstall: () => string): Promise<void> {
   try {
     await kube.list(kind, { ...(namespace === undefined ? {} : { namespace }), fields: { "metadata.name": "-" } });
   } catch (error) {
     if (!isKubeError(error)) throw error;
     if (error.code === "notFound" && isResource(kind))
-      throw new ConfigurationError(`The cluster has no CRD for ${kind.kind}. Install it: ${program} crds | kubectl apply -f -`);
+      throw new ConfigurationError(`The cluster has no CRD for ${kind.kind}. ${howToInstall()}`);
     throw new ConfigurationError(explainFailure("list", kind, namespace, error), { cause: error });
   }
 }

@@ -4,6 +4,9 @@ import { type CephNVMeOFGateway, nvmeofApp, poolOf, portsOf } from "./ceph-nvmeo
 
 const isName = (text: string) => /^[\w.-]+$/.test(text);
 
+/** The gateway reads `%%` as a percent sign, and `%(name)s` as the value of another option. */
+const hasLonePercent = (value: string) => value.replaceAll(/%%|%\([\w.-]+\)s/g, "").includes("%");
+
 /** Problems of a CephNVMeOFGateway that the schema cannot catch, each with a remedy. */
 export function nvmeofProblems(object: CephNVMeOFGateway): SpecProblem[] {
   const { instances, group, ports, nvmeofConfig = {} } = object.spec;
@@ -28,5 +31,7 @@ export function nvmeofProblems(object: CephNVMeOFGateway): SpecProblem[] {
           value,
           message: "names have only letters, digits and _ . -, and values one line",
         });
+      else if (hasLonePercent(value))
+        problems.push({ field: `nvmeofConfig.${section}.${name}`, value, message: "the gateway cannot read a single %; write %%" });
   return problems;
 }

@@ -61,8 +61,10 @@ export function gatewayConf(object: CephNVMeOFGateway, id: string, base = defaul
     ([section]) => section,
   );
   const texts = [...sections].map(([section, layers]) => {
-    const options = new Map(layers.flatMap(([, each]) => Object.entries(each)));
-    return `[${section}]\n${[...options].map(([name, value]) => `${name} = ${value}\n`).join("")}`;
+    const given = layers.flatMap(([, each]) => Object.entries(each));
+    // the gateway ignores the letter case of options, and does not start if it finds one twice
+    const options = new Map(given.map(([name, value]) => [name.toLowerCase(), `${name} = ${value}\n`]));
+    return `[${section}]\n${[...options.values()].join("")}`;
   });
   return texts.join("\n").replaceAll("@@POD_NAME@@", gatewayName(id)).replaceAll("@@ANA_GROUP@@", group);
 }

@@ -39,3 +39,9 @@ test("in the whole cluster the operator writes only its own kinds, and the final
   const ofBuckets = ["create", "delete", "patch"].map((verb) => `${verb} objectbucket.io `);
   expect(new Set(writes)).toEqual(new Set(["patch ceph.rook.io ", ...ofBuckets, "patch  rook-ceph-mon", "patch  rook-ceph-mon-endpoints"]));
 });
+
+test("a namespace called no stays a text for Kubernetes, which reads YAML 1.1", () => {
+  const printed = parseAllDocuments(renderRights("no", "on"), { version: "1.1" }).map((document) => document.toJS() as KubeObject);
+
+  expect(printed).toEqual(namespaceObjects("no", "on"));
+});

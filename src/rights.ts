@@ -98,6 +98,6 @@ function roleWithBinding({
 /** The same as YAML, for kubectl apply. */
 export function renderRights(namespace: string, operatorNamespace: string): string {
   return namespaceObjects(namespace, operatorNamespace)
-    .map((object) => stringify(object, { aliasDuplicateObjects: false }))
+    .map((object) => stringify(object, { version: "1.1", aliasDuplicateObjects: false }))
     .join("---\n");
 }

@@ -1,3 +1,4 @@
+import { shellWord } from "../ceph/quote.ts";
 import type { KubeObject } from "../kube/index.ts";
 
 /** What keeps an object from being removed. */
@@ -19,7 +20,7 @@ export function sayDependents({ what, count, names }: Dependents): string {
 /** All of them, and what helps if a count is out of date: Ceph divides it among the PGs of a split, and only a scrub corrects that. */
 export function sayAllDependents(all: readonly Dependents[]): string {
   const pool = all.find(({ countedIn }) => countedIn !== undefined)?.countedIn;
-  const remedy = `; if you have removed all data, Ceph's count may be out of date after a split of PGs: run ceph osd pool scrub ${pool}`;
+  const remedy = `; if you have removed all data, Ceph's count may be out of date after a split of PGs: run ceph osd pool scrub ${shellWord(pool ?? "")}`;
   return all.map(sayDependents).join(", ") + (pool === undefined ? "" : remedy);
 }
 

@@ -69,7 +69,7 @@ async function fromCephCluster(given: Given, env: Env, wanted: Export): Promise<
 async function exportThrough(connector: CephConnector, identity: CephIdentity, wanted: Export): Promise<string> {
   try {
     const objects = await exportCluster(connector.connect(identity), wanted);
-    return objects.map((object) => stringify(object, { aliasDuplicateObjects: false })).join("---\n");
+    return objects.map((object) => stringify(object, { version: "1.1", aliasDuplicateObjects: false })).join("---\n");
   } catch (cause) {
     throw isCephError(cause) ? new SettingsError(cause.message, { cause }) : cause;
   } finally {
@@ -92,5 +92,11 @@ async function identityInFiles({
   const entries = parseKeyring(await read("keyring", keyring));
   const admin = entries.find(({ entity }) => entity === "client.admin") ?? entries[0];
   if (admin === undefined) throw new SettingsError(`"${keyring}" has no key; ceph auth get client.admin prints a keyring`);
-  return { namespace: "provider", fsid: /^[ \t]*fsid[ \t]*=[ \t]*(\S+)/m.exec(options)?.[1] ?? "", monHost, user: admin.entity, key: admin.key };
+  return {
+    namespace: "provider",
+    fsid: /^[ \t]*fsid[ \t]*=[ \t]*(\S+)/m.exec(options)?.[1] ?? "",
+    monHost,
+    user: admin.entity,
+    key: admin.key,
+  };
 }

@@ -1,4 +1,5 @@
 import type { MirrorSchedule } from "../../ceph/commands/rbd-mirror.ts";
+import { shellWord } from "../../ceph/quote.ts";
 
 /** What is wrong with a peer's Secret. */
 export type SecretFlaw =
@@ -63,7 +64,7 @@ export function explainMirroring(fact: MirroringFact): string {
     case "needsCeph20":
       return `${fact.field} needs Ceph 20 or later`;
     case "otherRetention":
-      return `Directory ${fact.path} has the retention ${fact.counts}, which is not in the spec${fact.holdsChange ? ", so the operator changes none of its counts" : ""}; add it to mirroring.snapshotRetention, or let Ceph prune these snapshots with: ceph fs snap-schedule retention remove ${fact.path} ${fact.counts} --fs ${fact.filesystem}`;
+      return `Directory ${fact.path} has the retention ${fact.counts}, which is not in the spec${fact.holdsChange ? ", so the operator changes none of its counts" : ""}; add it to mirroring.snapshotRetention, or let Ceph prune these snapshots with: ceph fs snap-schedule retention remove ${shellWord(fact.path)} ${fact.counts} --fs ${shellWord(fact.filesystem)}`;
     case "otherSchedules":
       return `Ceph has snapshot schedules that are not in the spec: ${fact.schedules.map(({ interval }) => interval).join(", ")} (mirroring.snapshotSchedules: [] clears them)`;
   }

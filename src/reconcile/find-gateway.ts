@@ -1,5 +1,6 @@
 import { adminOpsSecretOf, type CephObjectStore, gatewayOf, isExternal, nameOf } from "../api/ceph-object-store/ceph-object-store.ts";
 import { advertisedEndpointOf, type StoreEndpoint, tlsSecretOf, urlOf } from "../api/ceph-object-store/endpoints.ts";
+import { isTrue } from "../api/shared/is-true.ts";
 import type { Gateway } from "../ceph/gateway/gateway.ts";
 import { type KubeReader, Secret } from "../kube/index.ts";
 import type { Meanings } from "./meanings.ts";
@@ -48,6 +49,6 @@ export async function findGateway(
     .join("\n")
     .match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)
     ?.join("\n");
-  const isInsecure = secretText(tls, "insecureSkipVerify")?.trim() === "true";
+  const isInsecure = isTrue(secretText(tls, "insecureSkipVerify"));
   return { outcome: done, found: { store: nameOf(store), url: urlOf(endpoint), keys: { accessKey, secretKey }, certificates, isInsecure } };
 }

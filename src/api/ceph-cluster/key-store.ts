@@ -1,3 +1,4 @@
+import { isTrue } from "../shared/is-true.ts";
 import type { SpecProblem } from "../shared/spec-problem.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
 
@@ -49,7 +50,7 @@ export function keyStoreOf(kms: Kms): KeyStore {
       ...(version && { version }),
       ...(get("VAULT_NAMESPACE") && { namespace: get("VAULT_NAMESPACE") }),
       ...(get("VAULT_TLS_SERVER_NAME") && { serverName: get("VAULT_TLS_SERVER_NAME") }),
-      ...(/^(?:true|t|1)$/i.test(get("VAULT_SKIP_VERIFY")) && { skipsVerification: true }),
+      ...(isTrue(get("VAULT_SKIP_VERIFY")) && { skipsVerification: true }),
       ...(usesAccount && { role: get("VAULT_AUTH_KUBERNETES_ROLE"), authPath: trimmed(get("VAULT_AUTH_MOUNT_PATH")) || "kubernetes" }),
     },
     secrets: {

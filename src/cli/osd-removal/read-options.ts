@@ -1,3 +1,4 @@
+import { isTrue } from "../../api/shared/is-true.ts";
 import type { CephIdentity } from "../../ceph/ceph.ts";
 import { formatMonHost, monAddressAt, parseMonEndpoints } from "../../ceph/mon-host.ts";
 import { readFlags, SettingsError } from "../read-flags.ts";
@@ -37,7 +38,7 @@ export function readRemovalOptions(
     throw new SettingsError(`there is no key of the admin: set ROOK_CEPH_SECRET, or mount the Secret rook-ceph-mon at ${secretFile}`);
   return {
     ids: ids.map(Number),
-    force: given["force-osd-removal"] === "true",
+    force: isTrue(given["force-osd-removal"]),
     identity: {
       namespace: env["POD_NAMESPACE"] || "rook-ceph",
       fsid: env["ROOK_FSID"] ?? "",

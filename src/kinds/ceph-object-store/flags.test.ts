@@ -10,7 +10,7 @@ const storeOf = (spec: CephObjectStore["spec"]): CephObjectStore => ({
   spec,
 });
 const zone = { site: { realm: "r", zonegroup: "g", zone: "z" }, customEndpoints: ["https://lb.example.com:8443/"] };
-const tls = { VAULT_CACERT: "ca", VAULT_CLIENT_CERT: "crt", VAULT_CLIENT_KEY: "key", VAULT_SKIP_VERIFY: "true", VAULT_NAMESPACE: "n" };
+const tls = { VAULT_CACERT: "ca", VAULT_CLIENT_CERT: "crt", VAULT_CLIENT_KEY: "key", VAULT_SKIP_VERIFY: "True", VAULT_NAMESPACE: "n" };
 const vault = (more: Record<string, string>) => ({ KMS_PROVIDER: "vault", VAULT_ADDR: "https://vault", ...tls, ...more });
 
 const full = storeOf({

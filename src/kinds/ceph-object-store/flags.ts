@@ -2,6 +2,7 @@ import { posix } from "node:path";
 import { type CephObjectStore, gatewayOf, servesApi } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { serviceHostOf, tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { type Vault, vaultsOf } from "../../api/ceph-object-store/vault.ts";
+import { isTrue } from "../../api/shared/is-true.ts";
 import type { RgwSite } from "../../ceph/commands/rgw.ts";
 import { vaultFilesOf } from "./inputs.ts";
 
@@ -139,7 +140,7 @@ function vaultOptions(vault: Vault): Options {
     // Rook ignores VAULT_BACKEND_PATH for transit, and existing objects need the same keys
     prefix: engine === "kv" ? posix.join("/v1", details["VAULT_BACKEND_PATH"] ?? "", "data") : "/v1/transit",
     namespace: details["VAULT_NAMESPACE"],
-    verify_ssl: details["VAULT_SKIP_VERIFY"] === "true" ? "false" : undefined,
+    verify_ssl: isTrue(details["VAULT_SKIP_VERIFY"]) ? "false" : undefined,
     ...Object.fromEntries(vaultFilesOf(vault).map(({ option, file }) => [option, `/etc/vault/rgw/${use}/${file}`])),
   };
   const [backend, start] =

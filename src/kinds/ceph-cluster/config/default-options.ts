@@ -1,3 +1,4 @@
+import { isTrue } from "../../../api/shared/is-true.ts";
 import type { CephStatus } from "../../../ceph/commands/cluster.ts";
 import type { ConfigSetting } from "../../../ceph/commands/config.ts";
 import type { WantedOption } from "./wanted-options.ts";
@@ -29,7 +30,7 @@ export function defaultOptions(
   const hasOldClients = health.checks[oldClientsCheck] !== undefined;
   // a user who has such clients may have switched off or muted the checks
   const isWarned = health.checks[`${oldClientsCheck}_ALLOWED`]?.muted === false;
-  const isWatched = !given.some(({ name, value }) => name === "mon_warn_on_insecure_global_id_reclaim" && value !== "true");
+  const isWatched = !given.some(({ name, value }) => name === "mon_warn_on_insecure_global_id_reclaim" && !isTrue(value));
   const mayForbid = !hasOldClients && (osdmap.num_osds === 0 || (isWarned && isWatched));
   const options = [
     { section: "global", name: "mon_allow_pool_delete", value: "true" },

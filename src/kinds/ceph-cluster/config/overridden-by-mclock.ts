@@ -1,3 +1,4 @@
+import { isTrue } from "../../../api/shared/is-true.ts";
 import type { WantedOption } from "./wanted-options.ts";
 
 const overridden: ReadonlySet<string> = new Set([
@@ -16,6 +17,6 @@ export const mclockSwitch = "osd_mclock_override_recovery_settings";
  */
 export function overriddenByMclock(wanted: readonly WantedOption[]): WantedOption[] {
   const has = (name: string, isIt: (value: string) => boolean) => wanted.some((option) => option.name === name && isIt(option.value));
-  if (has(mclockSwitch, (value) => /^(true|1|yes)$/.test(value)) || has("osd_op_queue", (value) => !value.startsWith("mclock"))) return [];
+  if (has(mclockSwitch, isTrue) || has("osd_op_queue", (value) => !value.startsWith("mclock"))) return [];
   return wanted.filter(({ section, name }) => overridden.has(name) && /^osd(\.\d+)?$/.test(section));
 }

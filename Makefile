@@ -101,7 +101,7 @@ build/crash.mjs build/properties.mjs build/write-golden.mjs: build/%.mjs: dist/m
 	@node test/support/bundle.mjs test/crash/$*.ts $@
 
 .PHONY: golden
-golden: build/write-golden.mjs ## writes the expected objects (test/builders/golden) and the expected results of workloads (test/crash/golden); ARGS=create-client writes one workload
+golden: build/write-golden.mjs ## writes the expected objects (test/builders/golden) and the expected results of workloads (test/crash/golden); ARGS="client pool" writes the workloads with one of these in their names, ARGS=--missing resolves merge conflicts
 	@$(if $(ARGS),,npm run --silent golden-objects)
 	@node --enable-source-maps build/write-golden.mjs $(ARGS)
 

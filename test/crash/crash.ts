@@ -4,6 +4,7 @@ import { isMainThread, parentPort, Worker } from "node:worker_threads";
 import { usualEvery } from "../../src/crashtest/index.ts";
 import { idOf, partsOf, withMarks } from "./bundle-parts.ts";
 import { marksName, readRecordings, type Selection, selectChanged, takeExecuted, writeRecording } from "./coverage.ts";
+import { writeEnd, writeGolden } from "./golden.ts";
 import { createGoldenFiles } from "./golden-files.ts";
 import { plansOf, printTotals, progress, type Report } from "./report.ts";
 import { runTask, type Task } from "./run-task.ts";
@@ -94,7 +95,13 @@ async function runChanged(): Promise<number> {
 const hasFailed = (reports: readonly Report[]) => reports.some(({ failures }) => failures.length > 0);
 
 async function goldenIds(): Promise<Map<string, string>> {
-  return new Map(await Promise.all(workloads.map(async ({ name }) => [name, idOf((await files.textOf(name)) ?? "")] as const)));
+  const ids = new Map<string, string>();
+  for (const { name } of workloads) {
+    // the file alone is not enough, because the end also changes with the files that it refers to
+    const golden = await files.read(name);
+    ids.set(name, idOf(golden === undefined ? "" : writeGolden(name, golden, [writeEnd(golden.end)]).file));
+  }
+  return ids;
 }
 
 async function plansIn(chosen: readonly Workload[]): Promise<number> {

@@ -1,75 +1,76 @@
-import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { existsSync, readFileSync } from "node:fs";
+import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
+import { applyDifference } from "./end-difference.ts";
 import type { EndState } from "./end-state.ts";
-import { costColumns, type Golden, readEnd, readGolden, writeEnd, writeGolden } from "./golden.ts";
+import { costColumns, type Golden, readEnd, readGolden, stateLinesOf } from "./golden.ts";
+import { baseOf, costsFile, fileOfWorkload, type GoldenEntry, standardFile } from "./golden-layout.ts";
 import type { Totals } from "./totals.ts";
 
-/** The golden ends in a folder: one file a workload, one table of their costs, and the standard cluster that they are shown against. Only `make golden` writes. */
+/** The golden files in a folder: one for each workload, one for each start, and one table of costs. */
 export interface GoldenFiles {
-  /** The end of the standard cluster; empty where it was never written. */
-  standard(): Promise<EndState>;
-  /** Undefined where there is none. */
+  /** Undefined where there is none. Throws if a file that it needs is missing or has a merge conflict. */
   read(workload: string): Promise<Golden | undefined>;
-  writeStandard(end: EndState): Promise<void>;
-  /** Writes the workload's file, and keeps its row for `writeCosts`. */
-  write(workload: string, golden: Golden): Promise<void>;
-  /** The text of a workload's file; undefined if the file does not exist. */
-  textOf(workload: string): Promise<string | undefined>;
+  /** Like `read`, with the workload's start. */
+  entryOf(workload: string): Promise<GoldenEntry | undefined>;
   /** How many workloads and plans there are to be. */
   totals(): Promise<Totals>;
-  /** Writes the table with the rows of these workloads, and their sum. */
-  writeCosts(workloads: readonly string[]): Promise<Totals>;
-  /** Removes the files of all but these workloads; answers which. */
-  prune(workloads: readonly string[]): Promise<string[]>;
 }
 
-const costsFile = "costs.tsv";
-const standardFile = "standard-cluster.txt";
+const conflicts = /^<{7} [^]*?^>{7} .*$/gm;
+
+const textAt = (path: string): string | undefined => (existsSync(path) ? readFileSync(path, "utf8") : undefined);
 
 export function createGoldenFiles(folder: string): GoldenFiles {
-  let standardEnd: EndState | undefined;
-  const textOf = (file: string): Promise<string | undefined> =>
-    readFile(`${folder}/${file}`, "utf8").catch((error: unknown) => {
-      if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-      throw error;
-    });
-  const standard = async (): Promise<EndState> => (standardEnd ??= readEnd((await textOf(standardFile)) ?? ""));
-  let table: Promise<Map<string, string>> | undefined;
-  const rows = () =>
-    (table ??= textOf(costsFile).then((text = "") => new Map(text.split("\n").map((row) => [row.split("\t", 1)[0] ?? "", row]))));
+  const states = new Map<string, EndState>();
+  const rows = rowsIn(textAt(`${folder}/${costsFile}`));
+
+  function mergedText(file: string): string {
+    const text = textAt(`${folder}/${file}`);
+    if (text === undefined || text.search(conflicts) >= 0) throw new Error(`${file} is missing or has a merge conflict`);
+    return text;
+  }
+
+  function stateIn(file: string, referrers: readonly string[] = []): EndState {
+    if (referrers.includes(file)) throw new Error(`${referrers.join(", ")} refer to each other`);
+    const referred = (other: string) => stateIn(other, [...referrers, file]);
+    const parse = (text: string) =>
+      file === standardFile ? readEnd(text) : applyDifference(referred(baseOf(text)), stateLinesOf(text).slice(1), referred);
+    const state = states.get(file) ?? parse(mergedText(file));
+    states.set(file, state);
+    return state;
+  }
+
+  async function entryOf(workload: string): Promise<GoldenEntry | undefined> {
+    const [row, path] = [rows.get(workload), fileOfWorkload(workload)];
+    if (row === undefined) return undefined;
+    try {
+      const file = mergedText(path);
+      return { golden: readGolden({ file, row }, stateIn(path)), start: stateIn(baseOf(file)) };
+    } catch (error) {
+      throw new Error(`cannot read golden/${path}: ${String(error)}; run make golden ARGS=--missing`, { cause: error });
+    }
+  }
+
   return {
-    standard,
-    textOf: (workload) => textOf(`${workload}.txt`),
-    read: async (workload) => {
-      const [file, row] = [await textOf(`${workload}.txt`), (await rows()).get(workload)];
-      return file === undefined || row === undefined ? undefined : readGolden({ file, row }, await standard());
-    },
-    writeStandard: async (end) => {
-      standardEnd = end;
-      await mkdir(folder, { recursive: true });
-      await writeFile(`${folder}/${standardFile}`, writeEnd(end));
-    },
-    write: async (workload, golden) => {
-      const { file, row } = writeGolden(workload, golden, await standard());
-      (await rows()).set(workload, row);
-      await writeFile(`${folder}/${workload}.txt`, file);
-    },
+    entryOf,
+    read: async (workload) => (await entryOf(workload))?.golden,
     totals: async () => {
-      const [, count, plans] = /^(\d+) workloads\t(\d+)\t/m.exec((await textOf(costsFile)) ?? "") ?? [];
-      return { workloads: Number(count ?? 0), plans: Number(plans ?? 0) };
-    },
-    writeCosts: async (workloads) => {
-      const known = await rows();
-      const kept = workloads.toSorted().flatMap((name) => known.get(name) ?? []);
-      const plans = kept.reduce((sum, row) => sum + Number(row.split("\t")[costColumns.indexOf("plans")]), 0);
-      const sum = [`${workloads.length} workloads`, plans, ...costColumns.slice(2).map(() => "-")];
-      await writeFile(`${folder}/${costsFile}`, [costColumns.join("\t"), ...kept, sum.join("\t"), ""].join("\n"));
-      return { workloads: workloads.length, plans };
-    },
-    prune: async (workloads) => {
-      const kept = new Set([standardFile, costsFile, ...workloads.map((name) => `${name}.txt`)]);
-      const others = (await readdir(folder)).filter((file) => !kept.has(file));
-      for (const file of others) await rm(`${folder}/${file}`);
-      return others;
+      const plans = [...rows.values()].map((row) => Number(row.split("\t")[costColumns.indexOf("plans")]));
+      return { workloads: plans.length, plans: plans.reduce((sum, each) => sum + each, 0) };
     },
   };
+}
+
+/** The rows of the table by their workloads. A row inside a merge conflict counts as missing. */
+function rowsIn(text = ""): Map<string, string> {
+  const rows = text.replaceAll(conflicts, "").split("\n").filter(Boolean).slice(1);
+  return new Map(rows.map((row) => [row.split("\t", 1)[0] ?? "", row]));
+}
+
+/** Makes `folder` contain exactly these texts, by their paths. */
+export async function writeGoldenFiles(folder: string, texts: ReadonlyMap<string, string>): Promise<void> {
+  await mkdir(`${folder}/starts`, { recursive: true });
+  for (const [file, text] of texts) if (text !== textAt(`${folder}/${file}`)) await writeFile(`${folder}/${file}`, text);
+  for (const file of await readdir(folder, { recursive: true }))
+    if (file.endsWith(".txt") && !texts.has(file)) await rm(`${folder}/${file}`);
 }

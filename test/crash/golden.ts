@@ -1,4 +1,4 @@
-import { changedLines, type JournalCounts } from "../../src/crashtest/index.ts";
+import type { JournalCounts } from "../../src/crashtest/index.ts";
 import type { EndState } from "./end-state.ts";
 import { type Counts, type Effort, effortKinds, type Tally } from "./tally.ts";
 
@@ -17,7 +17,6 @@ export interface Golden {
 }
 
 const heads = {
-  end: "The end, where it differs from the standard cluster:",
   deeds: "Done, the same under every fault:",
   efforts: "Done without a fault; bounded under faults:",
 } as const;
@@ -44,21 +43,21 @@ export interface GoldenText {
   readonly row: string;
 }
 
-/** The texts of a workload. `standard` is the end that it is shown against. */
-export function writeGolden(name: string, golden: Golden, standard: EndState): GoldenText {
-  const { counts, plans, endsAfterMs, readsAtRest, end, tally } = golden;
+/** The lines of a file that describe its state: all those before the first head. */
+export const stateLinesOf = (file: string): string[] => sectionsOf(file)[0] ?? [];
+
+/** The texts of a workload. `stateLines` describe its end. */
+export function writeGolden(name: string, golden: Golden, stateLines: readonly string[]): GoldenText {
+  const { counts, plans, endsAfterMs, readsAtRest, tally } = golden;
   const list = (of: Counts, indent = "  ") => [...of].map(([what, times]) => `${indent}${times} ${what}`);
   const file = [
-    `Workload ${name}`,
-    "",
-    heads.end,
-    ...differenceLines(standard, end),
+    ...stateLines,
     "",
     heads.deeds,
     ...list(tally.deeds),
     "",
     heads.efforts,
-    ...effortsInFile.flatMap((effort) => [` ${effort}`, ...list(tally.efforts[effort])]),
+    ...effortsInFile.filter((effort) => tally.efforts[effort].size > 0).flatMap((effort) => [` ${effort}`, ...list(tally.efforts[effort])]),
     "",
   ];
   const places = [counts.writes, counts.commands, counts.reads, counts.watchEvents, counts.statusWrites];
@@ -67,8 +66,8 @@ export function writeGolden(name: string, golden: Golden, standard: EndState): G
 }
 
 /** Reads what `writeGolden` has written; throws where it is not of that form. */
-export function readGolden({ file, row }: GoldenText, standard: EndState): Golden {
-  const [, end = [], deeds = [], efforts = []] = sectionsOf(file);
+export function readGolden({ file, row }: GoldenText, end: EndState): Golden {
+  const [, deeds = [], efforts = []] = sectionsOf(file);
   const cells = row.split("\t");
   if (cells.length !== costColumns.length) throw new Error(`the costs of ${cells[0]} do not have ${costColumns.length} columns`);
   const [, plans = 0, writes = 0, commands = 0, reads = 0, watchEvents = 0, statusWrites = 0, endsAfterMs = 0, readsAtRest = 0] =
@@ -80,12 +79,12 @@ export function readGolden({ file, row }: GoldenText, standard: EndState): Golde
     plans,
     endsAfterMs,
     readsAtRest,
-    end: applyLines(standard, end),
+    end,
     tally: { deeds: countsIn(deeds), efforts: byEffort },
   };
 }
 
-/** The end of the standard cluster, whole. */
+/** A state, whole. */
 export function writeEnd(end: EndState): string {
   return [...end]
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -130,40 +129,4 @@ function countsIn(lines: readonly string[]): Counts {
       return [what, Number(times)];
     }),
   );
-}
-
-/** `end` as its difference from `standard`: things that are not there (`-`), that are new (`+`) or changed (`*`), the last two with lines. */
-export function differenceLines(standard: EndState, end: EndState): string[] {
-  return [...new Set([...standard.keys(), ...end.keys()])].sort().flatMap((thing) => {
-    const [was, is] = [standard.get(thing), end.get(thing)];
-    if (was === is) return [];
-    if (is === undefined) return [`- ${thing}`];
-    if (was === undefined) return [`+ ${thing}`, ...is.split("\n").map((line) => `    + ${line}`)];
-    return [`* ${thing}`, ...changedLines(was, is).map((line) => `    ${line}`)];
-  });
-}
-
-/** Turns `standard` into what the lines of `differenceLines` say. */
-function applyLines(standard: EndState, lines: readonly string[]): EndState {
-  const out = new Map(standard);
-  const removed = new Map<string, Set<string>>();
-  const added = new Map<string, string[]>();
-  let thing = "";
-  for (const line of lines) {
-    const [sign, rest] = [line.trimStart()[0], line.trimStart().slice(2)];
-    if (!line.startsWith(" ")) {
-      thing = rest;
-      removed.set(thing, new Set());
-      added.set(thing, []);
-      if (sign === "-") out.delete(thing);
-    } else if (sign === "-") removed.get(thing)?.add(rest);
-    else added.get(thing)?.push(rest);
-  }
-  for (const [each, less] of removed) {
-    const more = added.get(each) ?? [];
-    if (less.size === 0 && more.length === 0) continue;
-    const left = (standard.get(each) ?? "").split("\n").filter((line) => line !== "" && !less.has(line));
-    out.set(each, [...left, ...more].sort().join("\n"));
-  }
-  return out;
 }

@@ -1,43 +1,52 @@
-import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { plansFor } from "../../src/crashtest/index.ts";
-import { clusterKey, clusterOf, createCrashWorld } from "./crash-world.ts";
-import { endStateOf } from "./end-state.ts";
-import { createGoldenFiles } from "./golden-files.ts";
+import { beginningOf, optionsOf } from "./beginnings.ts";
+import { askEachCluster } from "./clusters.ts";
+import { clusterOf, createCrashWorld } from "./crash-world.ts";
+import { type EndState, endStateOf } from "./end-state.ts";
+import { createGoldenFiles, writeGoldenFiles } from "./golden-files.ts";
+import { type GoldenEntry, layOut } from "./golden-layout.ts";
 import { runPlan } from "./run-plan.ts";
+import type { Workload } from "./workload.ts";
 import { workloads } from "./workloads.ts";
 
-/** Writes the golden files of the workloads whose names have an argument in them; of all, and the standard cluster, without any. */
-const wanted = process.argv.slice(2);
-const files = createGoldenFiles(new URL("../test/crash/golden", import.meta.url).pathname);
+/** Undefined if the workload begins with nothing. */
+async function startOf(workload: Workload): Promise<EndState | undefined> {
+  const { state } = await beginningOf(workload);
+  if (state === undefined) return undefined;
+  const { sim } = createCrashWorld({ ...optionsOf(workload), fault: { type: "none" }, from: state });
+  askEachCluster(sim);
+  return endStateOf(sim);
+}
 
-if (wanted.length === 0) {
-  const world = createCrashWorld({ fault: { type: "none" } });
-  world.startOperator();
-  world.user.create(CephCluster, clusterOf());
-  if (!(await world.settle()))
-    throw new Error(`the standard cluster does not come to rest: ${JSON.stringify(world.user.get(CephCluster, clusterKey)?.status)}`);
-  await world.sim.ceph.admin().command({ prefix: "fsid" });
-  await files.writeStandard(endStateOf(world.sim));
-}
-let wrong = 0;
-for (const workload of workloads.filter(({ name }) => wanted.length === 0 || wanted.some((part) => name.includes(part)))) {
-  const outcome = await runPlan(workload, { type: "none" });
-  const { problems } = outcome;
+async function record(workload: Workload, standard: EndState): Promise<GoldenEntry> {
+  const { counts, endsAfterMs, readsAtRest = 0, end, tally, problems } = await runPlan(workload, { type: "none" });
   for (const problem of problems) process.stdout.write(`${workload.name}: ${problem}\n`);
-  wrong += problems.length;
-  const { counts, endsAfterMs, readsAtRest = 0, end, tally } = outcome;
-  await files.write(workload.name, {
-    counts,
-    plans: plansFor(counts, undefined, workload).length,
-    endsAfterMs,
-    readsAtRest,
-    end,
-    tally,
-  });
+  if (problems.length > 0) process.exitCode = 1;
+  const plans = plansFor(counts, undefined, workload).length;
+  return { golden: { counts, plans, endsAfterMs, readsAtRest, end, tally }, start: (await startOf(workload)) ?? standard };
 }
-const removed = wanted.length === 0 ? await files.prune(workloads.map(({ name }) => name)) : [];
-const { plans } = await files.writeCosts(workloads.map(({ name }) => name));
-process.stdout.write(
-  `${workloads.length} workloads, ${plans} plans; removed: ${removed.length === 0 ? "none" : removed.join(", ")}; look at git diff before you commit\n`,
-);
-process.exitCode = wrong === 0 ? 0 : 1;
+
+/**
+ * Records the workloads whose names contain an argument, or all without any. Those whose files are missing or have a merge conflict are always
+ * recorded; `--missing` records no others. What the others must match stays as it is, even if their files change with a start that they share.
+ */
+async function main(args: readonly string[]): Promise<void> {
+  const parts = args.filter((arg) => arg !== "--missing");
+  const unknown = parts.filter((part) => !workloads.some(({ name }) => name.includes(part)));
+  if (unknown.length > 0) throw new Error(`no workload has ${unknown.join(" or ")} in its name`);
+  const folder = new URL("../test/crash/golden", import.meta.url).pathname;
+  const files = createGoldenFiles(folder);
+  const standard = (await startOf({ name: "standard", from: clusterOf(), act: () => {} })) ?? new Map<string, string>();
+  const entries = new Map<string, GoldenEntry>();
+  let recorded = 0;
+  for (const workload of workloads) {
+    const isWanted = args.length === 0 || parts.some((part) => workload.name.includes(part));
+    const kept = isWanted ? undefined : await files.entryOf(workload.name).catch(() => undefined);
+    if (kept === undefined) recorded += 1;
+    entries.set(workload.name, kept ?? (await record(workload, standard)));
+  }
+  await writeGoldenFiles(folder, layOut(standard, entries));
+  process.stdout.write(`recorded ${recorded} of ${workloads.length} workloads; look at git diff before you commit\n`);
+}
+
+await main(process.argv.slice(2));

@@ -1,0 +1,74 @@
+import { differenceLines } from "./end-difference.ts";
+import type { EndState } from "./end-state.ts";
+import { costColumns, type Golden, writeEnd, writeGolden } from "./golden.ts";
+
+export const costsFile = "costs.tsv";
+/** The only state that is stored whole. Workloads that begin with nothing are shown against it, too. */
+export const standardFile = "starts/standard-cluster.txt";
+export const fileOfWorkload = (name: string): string => `${name}.txt`;
+
+const baseHead = "Differences from ";
+
+/** The file that a workload or a start is shown against, which its first line names. */
+export const baseOf = (text: string): string => text.slice(baseHead.length, text.indexOf(":\n"));
+
+/** What is stored of one workload. */
+export interface GoldenEntry {
+  readonly golden: Golden;
+  /** What its end is shown against. The choice changes the files, but not what a plan must match. */
+  readonly start: EndState;
+}
+
+interface Start {
+  readonly file: string;
+  readonly state: EndState;
+}
+
+/**
+ * The text of each golden file by its path. Workloads with equal starts share one file, which is named after the first of them and shows the
+ * difference from the nearest earlier start. A file refers only to earlier ones.
+ */
+export function layOut(standard: EndState, entries: ReadonlyMap<string, GoldenEntry>): Map<string, string> {
+  const root: Start = { file: standardFile, state: standard };
+  const starts = [root];
+  const files = new Map([[standardFile, writeEnd(standard)]]);
+  const show = createShower(root);
+  const rows: string[] = [];
+  for (const [name, { golden, start: state }] of entries) {
+    const nearest = nearestStart(starts, state) ?? { start: root, distance: 1 };
+    const start = nearest.distance === 0 ? nearest.start : { file: `starts/${name}.txt`, state };
+    if (nearest.distance > 0) {
+      files.set(start.file, [...show(start.file, state, nearest.start), ""].join("\n"));
+      starts.push(start);
+    }
+    const { file, row } = writeGolden(name, golden, show(fileOfWorkload(name), golden.end, start));
+    files.set(fileOfWorkload(name), file);
+    rows.push(row);
+  }
+  // git merges changes of two rows only if an unchanged line is between them
+  return files.set(costsFile, `${[costColumns.join("\t"), ...rows.sort()].join("\n\n")}\n`);
+}
+
+/** Makes the lines of each file's state, and remembers for later files in which one each text of a thing is stored first. */
+function createShower(root: Start): (file: string, state: EndState, base: Start) => string[] {
+  const firstFiles = new Map<string, Map<string, string>>();
+  const remember = (file: string, state: EndState, base?: EndState) => {
+    for (const [thing, text] of state) {
+      const byText = firstFiles.get(thing) ?? new Map<string, string>();
+      if (base?.get(thing) !== text && !byText.has(text)) firstFiles.set(thing, byText.set(text, file));
+    }
+  };
+  remember(root.file, root.state);
+  return (file, state, base) => {
+    const lines = differenceLines(base.state, state, (thing, text) => firstFiles.get(thing)?.get(text));
+    remember(file, state, base.state);
+    return [`${baseHead}${base.file}:`, ...lines];
+  };
+}
+
+/** The earliest of the starts that differ from `state` in the fewest things, and in how many. */
+function nearestStart(starts: readonly Start[], state: EndState): { start: Start; distance: number } | undefined {
+  const distanceTo = (other: EndState) =>
+    [...state].filter(([thing, text]) => other.get(thing) !== text).length + [...other.keys()].filter((thing) => !state.has(thing)).length;
+  return starts.map((start) => ({ start, distance: distanceTo(start.state) })).sort((a, b) => a.distance - b.distance)[0];
+}

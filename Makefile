@@ -95,7 +95,8 @@ patterns: install ## measures the lines and requests of the examples and of a Ce
 crash_sources = $(wildcard test/crash/*.ts test/crash/workloads/*.ts test/crash/releases/*.ts test/crash/*.mjs)
 # from the commit's code, so that a rebase or an edit of a page runs the same plans
 turn_of_commit = $(shell git rev-parse HEAD:src HEAD:test 2>/dev/null | cksum | cut -d' ' -f1)
-crash_options = $(ARGS) $(if $(EVERY),--every=$(EVERY)) $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN:commit=$(turn_of_commit))) $(if $(MINUTES),--minutes=$(MINUTES))
+share_options = $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN:commit=$(turn_of_commit)))
+crash_options = $(ARGS) $(if $(EVERY),--every=$(EVERY)) $(share_options) $(if $(MINUTES),--minutes=$(MINUTES))
 
 build/crash.mjs build/properties.mjs build/write-golden.mjs: build/%.mjs: dist/main.mjs $(crash_sources)
 	@node test/support/bundle.mjs test/crash/$*.ts $@
@@ -129,8 +130,8 @@ properties: build/properties.mjs ## runs random sequences of edits, kills and lo
 	@node --enable-source-maps build/properties.mjs $(ARGS)
 
 .PHONY: mutants
-mutants: install ## inserts known bugs, one at a time, and prints which test catches each; ARGS=password runs some of them
-	@node test/crash/mutants.mjs $(ARGS)
+mutants: install ## inserts known bugs, one at a time, and prints which test catches each; ARGS="password gate" runs some of them, SHARE=3 one in three (TURN as for crash)
+	@node test/crash/mutants.mjs $(ARGS) $(share_options)
 
 .PHONY: up
 up: image ## starts a 3-node Kubernetes with the operator and a Ready CephCluster, and leaves it running

@@ -1,4 +1,4 @@
-# Everything that .ci/run has no time for: all crash plans, in shards, and the long end-to-end tests.
+# Everything that .ci/run has no time for: all crash plans, in shards, all mutants, and the long end-to-end tests.
 name: nightly
 on:
   schedule:
@@ -34,6 +34,15 @@ jobs:
           name: crash-coverage
           pattern: crash-coverage-*
           delete-merged: true
+  mutants:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version-file: .node-version
+      - run: make mutants
   real:
     runs-on: ubuntu-latest
     timeout-minutes: 300

@@ -6,12 +6,22 @@ import { kindsOfFault, unseen } from "./mutants/kinds-of-fault.mjs";
 import { mutants, waiting } from "./mutants/list.mjs";
 
 const args = process.argv.slice(2);
-const wanted = args.find((arg) => !arg.startsWith("--")) ?? "";
+const wanted = args.filter((arg) => !arg.startsWith("--"));
+const [share, turn] = [numberOf("share", 1), numberOf("turn", 0)];
 const list = args.includes("--waiting") ? waiting : mutants;
-const chosen = list.filter(({ name }) => name.includes(wanted));
+const chosen = list
+  .filter(({ name }) => wanted.length === 0 || wanted.some((part) => name.includes(part)))
+  .filter((_, index) => (index + turn) % share === 0);
 const began = performance.now();
 const judge = await createJudge();
 const verdicts = [];
+
+function numberOf(flag, least) {
+  const text = args.find((arg) => arg.startsWith(`--${flag}=`))?.slice(flag.length + 3) ?? least;
+  if (!Number.isSafeInteger(Number(text)) || Number(text) < least)
+    throw new Error(`--${flag} is "${text}"; give a whole number from ${least} on`);
+  return Number(text);
+}
 
 async function judgeNext(queue) {
   for (let mutant = queue.shift(); mutant !== undefined; mutant = queue.shift()) {
@@ -34,7 +44,7 @@ await judge.close();
 const numberBy = (by) => verdicts.filter((verdict) => verdict.by.includes(by)).length;
 const row = (what, number) => process.stdout.write(`  ${what.padEnd(40)} ${String(number).padStart(4)}\n`);
 const missed = verdicts.filter(({ by }) => by.length === 0).length;
-const isWhole = wanted === "" && list === mutants;
+const isWhole = wanted.length === 0 && share === 1 && list === mutants;
 const bare = kindsOfFault.filter((kind) => numberBy(kind) === 0 && !unseen.has(kind));
 const idle = [...unseen.keys()].filter((kind) => numberBy(kind) > 0);
 process.stdout.write("\n");

@@ -62,23 +62,25 @@ export async function createJudge() {
   }
 
   /** The first test that fails; undefined where all pass. Throws where the file cannot even be read. */
-  async function failureOf(test, edits) {
+  async function failureOf({ test, named = "" }, edits) {
     const jest = ["--experimental-vm-modules", "node_modules/jest/bin/jest.js", "--config", "jest.config.json", "--runInBand"];
     const env = { ...process.env, SEEDED_FAULT: JSON.stringify(edits) };
-    const { code, err } = await run(process.execPath, [...jest, "--runTestsByPath", test], env);
+    const { code, err } = await run(process.execPath, [...jest, "--runTestsByPath", test, `--testNamePattern=${named}`], env);
     const failure = /● (.*)/.exec(err)?.[1];
     if (code === 0) return undefined;
     if (code !== 1 || failure === undefined || failure.includes("Test suite failed to run"))
       throw new Error(`${test}: exit status ${code}: ${err.slice(0, 500)}`);
+    if (edits.length > 0 && /(?:Name|Reference)Error: .* is not defined/.test(err))
+      throw new Error("it is no fault, but breaks the program");
     return failure;
   }
 
   async function judgeByTest(mutant) {
-    const { test } = mutant;
-    const known = soundly.get(test) ?? failureOf(test, []);
-    soundly.set(test, known);
+    const { test, named } = mutant;
+    const known = soundly.get(`${test} ${named}`) ?? failureOf(mutant, []);
+    soundly.set(`${test} ${named}`, known);
     if ((await known) !== undefined) return { by: [], said: `${test} fails without the seeded fault, too` };
-    const failure = await failureOf(test, editsOf(mutant));
+    const failure = await failureOf(mutant, editsOf(mutant));
     return failure === undefined ? { by: [], said: "the test passes" } : { by: ["a test"], said: failure };
   }
 

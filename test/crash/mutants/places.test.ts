@@ -1,6 +1,8 @@
+import { spawnSync } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { expect, test } from "@jest/globals";
 import { transformSync } from "esbuild";
+import { hasPython } from "../../support/has-python.ts";
 
 interface Place {
   readonly file: string;
@@ -28,19 +30,37 @@ test("each mutant finds the places that it changes, each once", async () => {
   expect(lost).toEqual([]);
 });
 
-test("each mutant leaves code that can be bundled", async () => {
+/** The changed text of each file with this ending, for each mutant. */
+async function mutatedTexts(ending: string): Promise<{ name: string; text: string }[]> {
   const { mutants } = (await import(list.href)) as { readonly mutants: readonly Mutant[] };
-  const broken: string[] = [];
+  const texts = [];
   for (const { name, and = [], ...first } of mutants) {
-    const places = [first, ...and].filter(({ file }) => file.endsWith(".ts"));
+    const places = [first, ...and].filter(({ file }) => file.endsWith(ending));
     for (const [file, changes] of Map.groupBy(places, (place) => place.file)) {
       const text = changes.reduce((code, { find, put }) => code.replace(find, () => put), await readFile(new URL(file, top), "utf8"));
-      try {
-        transformSync(text, { loader: "ts" });
-      } catch (error) {
-        broken.push(`${name}: ${String(error)}`);
-      }
+      texts.push({ name, text });
     }
   }
+  return texts;
+}
+
+test("each mutant leaves code that can be bundled", async () => {
+  const broken: string[] = [];
+  for (const { name, text } of await mutatedTexts(".ts"))
+    try {
+      transformSync(text, { loader: "ts" });
+    } catch (error) {
+      broken.push(`${name}: ${String(error)}`);
+    }
   expect(broken).toEqual([]);
+});
+
+const withPython = hasPython ? test : test.skip; // without python3 nothing compiles the scripts
+
+withPython("each mutant leaves Python that compiles, since any test would catch a syntax error", async () => {
+  const texts = await mutatedTexts(".py");
+  const compileAll = 'import json, sys\nfor each in json.load(sys.stdin): compile(each["text"], each["name"], "exec")';
+  const { status, stderr } = spawnSync("python3", ["-c", compileAll], { input: JSON.stringify(texts), encoding: "utf8" });
+  expect(texts).not.toEqual([]);
+  expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
 });

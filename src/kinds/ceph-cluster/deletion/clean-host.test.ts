@@ -30,6 +30,8 @@ def label(path):
     if fails(path, "noLabel") or fails(path, "noLabelLater") and path in labelled:
         raise Unreadable("bad crc")
     labelled.add(path)
+    if fails(path, "foreign"):
+        return {"ceph_fsid": "another", "osd_uuid": path}
     return {"ceph_fsid": WANTED["fsid"], "osd_uuid": path}
 def is_physical_volume(device):
     return False
@@ -108,6 +110,10 @@ withPython("the script that cleans a node", () => {
       opened: ["sdb", "sdb1", "sdc"],
       wiped: ["sdb", "sdb1"],
     });
+  });
+
+  test("leaves the OSD of another cluster", () => {
+    expect(clean({ devices: [{ name: "sdb" }, { name: "sdc" }], fails: { sdb: "foreign" } }).wiped).toEqual(["sdc"]);
   });
 
   test("reports each disk whose label cannot be read, and leaves it as it is", () => {

@@ -7,5 +7,6 @@ export const mutants = [
     find: 'return found["ceph_fsid"] == WANTED["fsid"]',
     put: "return True",
     test: "src/kinds/ceph-cluster/deletion/clean-host.test.ts",
+    named: "OSD of another cluster",
   },
 ];

@@ -22,5 +22,5 @@ RUN echo 'rook:x:2016:2016:Ceph operator:/var/lib/rook:/sbin/nologin' >>/etc/pas
  && install -d -o 2016 -g 2016 /etc/ceph /var/lib/rook
 ENV HOME=/var/lib/rook NODE_ENV=production UV_THREADPOOL_SIZE=128 MALLOC_ARENA_MAX=1
 USER 2016:2016
-# V8 keeps its heap small and compiles only functions that large clusters call often; the operator compacts the heap when it comes to rest
-ENTRYPOINT ["/usr/local/bin/node", "--max-semi-space-size=8", "--heap-growing-percent=50", "--v8-pool-size=1", "--no-sparkplug", "--no-turbofan", "--invocation-count-for-maglev=5000", "--expose-gc", "/app/main.mjs"]
+# V8 keeps its heap small
+ENTRYPOINT ["/usr/local/bin/node", "--max-semi-space-size=8", "--heap-growing-percent=50", "/app/main.mjs"]

@@ -30,7 +30,6 @@ import {
 import { version } from "../version.ts";
 import { createOperatorConfig, type OperatorConfig } from "./operator-config/operator-config.ts";
 import type { Settings } from "./settings.ts";
-import { trimAfterWork } from "./trim-memory.ts";
 
 /** Where Rook's kubectl plugin looks for the configuration of Ceph's tools in the operator's Pod. */
 const configFolder = "/var/lib/rook";
@@ -100,7 +99,6 @@ export async function runOperator(
   const operator = assembleOperator(withCurrentSettings(parts, current));
   log.info("Starting", { version, server: credentials.server, transport: settings.cephTransport });
   void config.follow(http, operator.triggerAll, stop);
-  if (given.inCluster) void trimAfterWork({ clock, log }, stop);
   try {
     const { exitCode } = await operator.manager.run(stop);
     return exitCode;

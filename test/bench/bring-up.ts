@@ -34,7 +34,8 @@ const rows: [keyof Numbers, string][] = [
   ["restRequestsPerMinute", "at rest: API requests a minute"],
   ["restWritesPerMinute", "  of them writes"],
   ["restCpuSecondsPerMinute", "  operator's CPU a minute, s"],
-  ["residentMb", "operator's memory, MB"],
+  ["workingSetMb", "working set of the operator's container, MB"],
+  ["peakMb", "highest RSS of the operator since its restart, MB"],
   ["rolloutSeconds", "a change of all daemons, s"],
   ["monGapSeconds", "  from a mon's return to the next restart, s"],
   ["osdGapSeconds", "  from an OSD's return to the next restart, s"],
@@ -118,25 +119,15 @@ async function atRest() {
   const pod = await operator.pod();
   const before = await usageOf(pod);
   const from = Date.now();
-  // the operator gives back memory now and then, so one reading could be lucky
-  let highestMb = 0;
-  while (Date.now() < from + 120_000) {
-    await rest(5000);
-    highestMb = Math.max(highestMb, (await usageOf(pod)).residentMb);
-  }
+  await rest(120_000);
   const after = await usageOf(pod);
   const requests = await extraRequests(from);
-  const memory = { now: after.residentMb, anonymous: after.anonymousMb, "working set": after.workingSetMb, "at the most": after.peakMb };
-  process.stdout.write(
-    `Memory in MB: ${Object.entries(memory)
-      .map(([name, mb]) => `${name} ${mb.toFixed(1)}`)
-      .join(", ")}\n`,
-  );
   return {
     restRequestsPerMinute: requests.length / 2,
     restWritesPerMinute: requests.filter(isWrite).length / 2,
     restCpuSecondsPerMinute: (after.cpuSeconds - before.cpuSeconds) / 2,
-    residentMb: highestMb,
+    workingSetMb: after.workingSetMb,
+    peakMb: after.peakMb,
   };
 }
 
@@ -189,8 +180,11 @@ async function settled(): Promise<void> {
 
 function print(runs: readonly Partial<Numbers>[]): void {
   const text = (value: number | undefined) => (value === undefined ? "" : String(Math.round(value * 100) / 100));
-  const ratio = (ours: number, theirs: number | undefined) =>
-    theirs === undefined ? "" : ours === 0 ? "none" : `${(theirs / ours).toFixed(1)} x less`;
+  const ratio = (ours: number, theirs: number | undefined) => {
+    if (theirs === undefined) return "";
+    if (ours > theirs) return `${(ours / theirs).toFixed(1)} x more`;
+    return ours === 0 ? "none" : `${(theirs / ours).toFixed(1)} x less`;
+  };
   process.stdout.write(`${"".padEnd(52)}${"Jackdaw".padStart(10)}${"".padEnd(16)}${"goal".padStart(8)}${"Rook".padStart(8)}\n`);
   for (const [name, title] of rows) {
     const values = runs.flatMap((numbers) => numbers[name] ?? []);

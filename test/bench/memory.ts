@@ -20,7 +20,7 @@ const [main = "dist/main.mjs", count = "5000"] = process.argv.slice(2);
 
 /** Megabytes (10⁶ bytes). */
 interface Memory {
-  /** What the process has, as the kubelet sees it. */
+  /** What the process has in memory, with the pages of files. */
   readonly rss: number;
   /** What is in use of its heap after garbage was collected. */
   readonly heap: number;
@@ -35,7 +35,7 @@ const teller = `process.on("SIGUSR2", () => {
 
 async function startOperator(kubeconfig: string): Promise<ChildProcess> {
   const port = await freePort();
-  const flags = [...imageFlags(), "--import", `data:text/javascript,${encodeURIComponent(teller)}`];
+  const flags = [...imageFlags(), "--expose-gc", "--import", `data:text/javascript,${encodeURIComponent(teller)}`];
   const settings = ["--kubeconfig", kubeconfig, "--leader-election=false", `--health-port=${port}`, "--log-level=error"];
   const child = spawn(process.execPath, [...flags, main, "operator", ...settings], {
     stdio: ["ignore", "ignore", "pipe"],

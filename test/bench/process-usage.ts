@@ -5,11 +5,8 @@ import type { Pod } from "../../src/kube/kinds.ts";
 export interface ProcessUsage {
   /** Seconds of CPU, theirs and that of their ended children. */
   readonly cpuSeconds: number;
-  /** Megabytes (10⁶ bytes) that they have in memory now, and the most that each ever had. */
-  readonly residentMb: number;
+  /** The most megabytes (10⁶ bytes) that each ever had in memory. */
   readonly peakMb: number;
-  /** The part of `residentMb` that is no copy of a file, and that Linux therefore cannot drop. */
-  readonly anonymousMb: number;
   /** As the kubelet counts it for `kubectl top`: what the container's cgroup is charged for, without inactive files. */
   readonly workingSetMb: number;
 }
@@ -29,9 +26,7 @@ export async function usageOf(pod: Pod): Promise<ProcessUsage> {
   const sum = (of: (usage: ProcessUsage) => number) => usages.reduce((total, usage) => total + of(usage), 0);
   return {
     cpuSeconds: sum((u) => u.cpuSeconds),
-    residentMb: sum((u) => u.residentMb),
     peakMb: sum((u) => u.peakMb),
-    anonymousMb: sum((u) => u.anonymousMb),
     workingSetMb: usages[0]?.workingSetMb ?? 0,
   };
 }
@@ -47,9 +42,7 @@ async function usageOfProcess(pid: string, containerId: string): Promise<Process
   const ticks = fields.slice(11, 15).reduce((total, field) => total + Number(field), 0);
   return {
     cpuSeconds: ticks / ticksPerSecond,
-    residentMb: megabytes("VmRSS"),
     peakMb: megabytes("VmHWM"),
-    anonymousMb: megabytes("RssAnon"),
     workingSetMb: await workingSetOf(cgroups),
   };
 }

@@ -1,5 +1,5 @@
 /** What `make bench` measures. */
-export type Figure = keyof typeof measured | "rolloutSeconds" | "monGapSeconds" | "osdGapSeconds";
+export type Figure = keyof typeof measured | "peakMb" | "rolloutSeconds" | "monGapSeconds" | "osdGapSeconds";
 
 /**
  * What Rook 1.20.6 takes on the same test cluster: 3 nodes, 3 mons, 2 mgrs, 3 OSDs, Ceph 20.2.4, 2 CPU cores, seconds from creating
@@ -22,7 +22,8 @@ const measured = {
   restRequestsPerMinute: 7,
   restWritesPerMinute: 1,
   restCpuSecondsPerMinute: 1.1,
-  residentMb: 80,
+  /** Of five runs on another machine of this kind. */
+  workingSetMb: 29,
   /** A single run, in which the pools already existed. */
   storeSeconds: 32,
 } as const;
@@ -47,6 +48,5 @@ export const goal: { readonly [name in Figure]?: number } = {
   restRequestsPerMinute: 0,
   restWritesPerMinute: 0,
   restCpuSecondsPerMinute: 0.1,
-  residentMb: 80,
   storeSeconds: 15,
 };

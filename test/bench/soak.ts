@@ -32,7 +32,7 @@ const clock = createVirtualClock(Date.now());
 const cluster = await startEmbeddedCluster({ clock, nodes, disks: () => "sdb sdc" });
 const store = typedStore(cluster.sim.store);
 const operator = fork("build/soak-operator.mjs", [cluster.kubeconfig, String(clock.now())], {
-  execArgv: imageFlags(),
+  execArgv: [...imageFlags(), "--expose-gc"],
   stdio: ["ignore", "ignore", "ignore", "ipc"],
   env: { ...process.env, NODE_ENV: "production", MALLOC_ARENA_MAX: "1" },
 });

@@ -83,7 +83,7 @@ function inBackground<T>(call: KoffiFunction, parameters: readonly unknown[]): P
 }
 
 /** Loads koffi. Throws an `Error` that says what to install if it is missing. */
-export function loadKoffi(): Koffi {
+function loadKoffi(): Koffi {
   try {
     return createRequire(import.meta.url)("koffi") as Koffi;
   } catch (cause) {

@@ -133,6 +133,7 @@ const changing = [
   "rbd group rm",
   "rbd mirror mode set",
   "rbd mirror peer import",
+  "rbd mirror peer receive",
   "rbd mirror peer rm",
   "rbd mirror peer set",
   "rbd mirror remote-namespace set",

@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, test } from "@jest/globals";
 import { coded, createPoolScene, replicated, threeNodes } from "../../test/support/pool-scene.ts";
 import type { PoolSpec } from "../api/shared/pool-spec.ts";
 import { poolSettings } from "../ceph/commands/pool.ts";
+import { permitted } from "../ceph/permit.ts";
 import { removePool } from "./remove-pool.ts";
 
 const scene = createPoolScene();
@@ -157,18 +158,18 @@ describe("a replicated pool", () => {
     await settle(replicated(3), { name: "b" });
     await scene.running().ceph.command({ prefix: "osd pool set", pool: "b", var: "crush_rule", val: "a" });
 
-    expect(await removePool(scene.running().ceph, "a")).toEqual({ state: "done" });
+    expect(await removePool(permitted(scene.running().ceph), "a")).toEqual({ state: "done" });
     expect([await pool("a"), await rules()]).toEqual([undefined, ["replicated_rule", "a", "b"]]);
-    await removePool(scene.running().ceph, "b");
+    await removePool(permitted(scene.running().ceph), "b");
     expect(await rules()).toEqual(["replicated_rule", "a"]);
     changes();
-    await removePool(scene.running().ceph, "b");
+    await removePool(permitted(scene.running().ceph), "b");
     expect(changes()).toEqual([]);
   });
 
   test("never removes Ceph's default rule, even if it has the pool's name", async () => {
     await settle(replicated(3), { name: "replicated_rule" });
-    await removePool(scene.running().ceph, "replicated_rule");
+    await removePool(permitted(scene.running().ceph), "replicated_rule");
     expect(await rules()).toEqual(["replicated_rule"]);
   });
 
@@ -176,7 +177,7 @@ describe("a replicated pool", () => {
     await settle(replicated(3));
     await scene.running().ceph.command({ prefix: "config set", who: "global", name: "mon_allow_pool_delete", value: "false" });
 
-    expect(await removePool(scene.running().ceph, "a")).toMatchObject({ state: "blocked", reason: "PoolDeletionRefused" });
+    expect(await removePool(permitted(scene.running().ceph), "a")).toMatchObject({ state: "blocked", reason: "PoolDeletionRefused" });
     expect(await pool()).toBeDefined();
   });
 

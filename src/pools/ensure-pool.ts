@@ -6,7 +6,9 @@ import type { CephStatus } from "../ceph/commands/cluster.ts";
 import { type CrushRule, crushDump } from "../ceph/commands/crush.ts";
 import { inactivePgs, type StuckPg, undersizedPgs } from "../ceph/commands/pg.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
+import { gate, nothing, type Permission, type Refusal } from "../reconcile/gate.ts";
 import { done, recheckDelay, type StepOutcome } from "../reconcile/outcome.ts";
+import type { Act } from "../reconcile/pass.ts";
 import { countDomains, failureDomainOf, isPlain, placesOf } from "./crush-places.ts";
 import { ruleOf, wantedPlaces } from "./crush-rules.ts";
 import { outcomeOfObstacle, outcomeOfTrouble } from "./decide-outcome.ts";
@@ -21,8 +23,7 @@ import type { PoolReason } from "./reasons.ts";
 import { stretched } from "./stretched.ts";
 
 /** What a pass knows in addition to the pool. */
-export interface PoolPass {
-  readonly ceph: Ceph;
+export interface PoolPass extends Pick<Act, "ceph" | "record"> {
   /** The output of `ceph status` at the start of the pass. */
   readonly status: CephStatus;
   /** Milliseconds since 1970. */
@@ -74,7 +75,7 @@ export async function ensurePool(pass: PoolPass, asked: WantedPool, maps?: PoolM
   const before = view.pool;
   if (before === undefined) return { outcome: outcomeOfTrouble(wanted.name, { type: "notListed" }), ...absent };
   const plan = planSettings(view, before, wanted);
-  const rejected = await performAll(ceph, wanted.name, plan.actions);
+  const rejected = await performAll(pass, before, plan.actions);
   // the findings describe the state after the changes
   if (plan.actions.length > 0) view = await lookAtPool(ceph, wanted);
   const pool = view.pool ?? before;
@@ -113,16 +114,29 @@ export async function specOfCopies(ceph: Ceph, pool: PoolDetail): Promise<PoolSp
 }
 
 /** Performs all actions, and reports those that Ceph rejected. */
-async function performAll(ceph: Ceph, pool: string, actions: readonly PoolAction[]): Promise<PoolTrouble | undefined> {
+async function performAll(pass: PoolPass, pool: PoolDetail, actions: readonly PoolAction[]): Promise<PoolTrouble | undefined> {
   const rejected: RejectedAction[] = [];
   for (const action of actions)
     try {
-      await perform(ceph, pool, action);
+      const isShrinking = action.type === "set" && action.name === "size" && Number(action.value) < pool.size;
+      const client = isShrinking ? await askToShrink(pass, pool, action.value) : pass.ceph;
+      if ("command" in client) await perform(client, pool.pool_name, action);
+      else rejected.push({ action, error: client.message });
     } catch (error) {
       if (!isCephError(error, "EINVAL", "EPERM", "ENOTSUP", "EOPNOTSUPP", "ERANGE", "ENOENT")) throw error;
       rejected.push({ action, error: error.message });
     }
   return rejected.length === 0 ? undefined : { type: "settingsRejected", rejected };
+}
+
+/** Asks the gate whether a pool may lose copies. `planSettings` plans that only for a pool of the object, and if its rule still spreads them. */
+function askToShrink(pass: PoolPass, { pool_name, size }: PoolDetail, wanted: string): Promise<Permission | Refusal> {
+  return gate(pass, {
+    what: `reduce pool ${pool_name} from ${size} to ${wanted} copies`,
+    request: { yes: "its spec asks for that" },
+    ownership: { yes: "it belongs to no other service" },
+    contents: nothing,
+  });
 }
 
 /** Whether the operator can count the failure domains for a rule. Only Ceph can evaluate a rule with several roots or of another form. */

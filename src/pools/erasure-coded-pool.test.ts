@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, test } from "@jest/globals";
 import { coded, createPoolScene, threeNodes } from "../../test/support/pool-scene.ts";
 import type { PoolSpec } from "../api/shared/pool-spec.ts";
 import { erasureCodeProfile } from "../ceph/commands/erasure-code.ts";
+import { permitted } from "../ceph/permit.ts";
 import { removePool } from "./remove-pool.ts";
 
 const scene = createPoolScene();
@@ -65,7 +66,7 @@ describe("an erasure coded pool", () => {
   test("is removed with its rule and profile", async () => {
     await settle(coded);
 
-    await removePool(scene.running().ceph, "a");
+    await removePool(permitted(scene.running().ceph), "a");
     expect([await pool(), await rules(), await erasureCodeProfile(scene.running().ceph, "a_ecprofile")]).toEqual([
       undefined,
       ["replicated_rule"],

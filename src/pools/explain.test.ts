@@ -180,6 +180,12 @@ test("a remedy quotes users' text for a shell", () => {
   ]);
 });
 
+test("no remedy takes a pool from one of Ceph's services", () => {
+  expect(sayLeftovers("a", [{ type: "application", application: "cephfs" }])).toEqual([
+    "pool a also has application cephfs, which may have data in it",
+  ]);
+});
+
 test("a blank in a value shows", () => {
   expect(
     outcomeOfObstacle("p", { type: "classMissing", root: "default", deviceClass: "ssd ", known: ["ssd"], isComing: false }),

@@ -79,11 +79,14 @@ export function sayLeftovers(pool: string, leftovers: readonly PoolLeftover[]): 
     ...(settings.length === 0
       ? []
       : [`pool ${pool} has settings in Ceph that are not in its spec: ${list}; add those that you want to keep to the spec`]),
-    ...apps.map(
-      (app) =>
-        `pool ${pool} also has application ${visible(app)}; to remove it, run ceph osd pool application disable ${shellWord(pool)} ${shellWord(app)} --yes-i-really-mean-it`,
-    ),
+    ...apps.map((app) => `pool ${pool} also has application ${visible(app)}${sayHowToDisable(pool, app)}`),
   ];
+}
+
+/** Nothing for one of Ceph's own applications: it may have data in the pool, and its clients may have their rights through it. */
+function sayHowToDisable(pool: string, app: string): string {
+  if (["cephfs", "rgw", "mgr", "nfs", "rbd"].includes(app)) return ", which may have data in it";
+  return `; to remove it, run ceph osd pool application disable ${shellWord(pool)} ${shellWord(app)} --yes-i-really-mean-it`;
 }
 
 /** Reports that Ceph refuses to remove this pool; `words` is Ceph's error message. */

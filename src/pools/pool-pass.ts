@@ -6,9 +6,10 @@ import type { PoolPass } from "./ensure-pool.ts";
 const formingMs = 300_000;
 
 /** What `ensurePool` needs of a pass. */
-export function poolPassOf({ cluster, now, ceph: { status } }: ChildWorld, { ceph }: Act): PoolPass {
+export function poolPassOf({ cluster, now, ceph: { status } }: ChildWorld, { ceph, record }: Act): PoolPass {
   return {
     ceph,
+    record,
     status,
     now,
     stretch: stretchOf(cluster.spec.mon),

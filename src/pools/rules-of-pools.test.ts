@@ -13,7 +13,13 @@ let running: RunningCeph;
 /** Runs passes until nothing changes any more. */
 const settle = async (spec: PoolSpec, more: Partial<WantedPool> = {}): Promise<PoolFindings> => {
   const ensure = async () => {
-    const pass = { ceph: running.ceph, status: await clusterStatus(running.ceph), now: running.clock.now(), isForming: false };
+    const pass = {
+      ceph: running.ceph,
+      status: await clusterStatus(running.ceph),
+      now: running.clock.now(),
+      isForming: false,
+      record: () => {},
+    };
     return ensurePool(pass, { name: "a", application: "rbd", crushRoot: "default", spec, ...more });
   };
   await ensure();

@@ -1,5 +1,5 @@
 import { shellWord } from "../ceph/quote.ts";
-import type { KubeObject } from "../kube/index.ts";
+import { isKubeError, type Kind, type KubeObject, type KubeReader } from "../kube/index.ts";
 
 /** What keeps an object from being removed. */
 export interface Dependents {
@@ -31,4 +31,19 @@ export function objectDependents(objects: readonly KubeObject[]): Dependents[] {
     count: all.length,
     names: all.map(({ metadata }) => metadata.name ?? "").sort(),
   }));
+}
+
+/** The objects of a kind in a namespace that `needsIt` holds for, as dependents. A kind that is not installed has none. */
+export async function dependentObjects<T extends KubeObject>(
+  live: KubeReader,
+  kind: Kind<T>,
+  namespace: string,
+  needsIt: (object: T) => boolean = () => true,
+): Promise<Dependents[]> {
+  try {
+    return objectDependents((await live.list(kind, { namespace })).filter(needsIt));
+  } catch (error) {
+    if (isKubeError(error, "notFound")) return [];
+    throw error;
+  }
 }

@@ -46,6 +46,14 @@ describe("a pass changes something", () => {
     await expect(change()).rejects.toThrow("has a newer spec");
   });
 
+  test("nor for one whose deletion is no longer forced", async () => {
+    const { clock, kube } = await begin();
+    const forced = await kube.mergePatch(CephClient, key, { metadata: { annotations: { "rook.io/force-deletion": "true" } } });
+    await kube.mergePatch(CephClient, key, { metadata: { annotations: null } });
+    const guard = guarded(CephClient, forced, { kube, live: kube, clock }, new AbortController().signal);
+    await expect(guard.kube.delete(ConfigMap, key)).rejects.toThrow("is no longer forced");
+  });
+
   test("nor for another object with its name", async () => {
     const { kube, change } = await begin();
     await kube.delete(CephClient, key);

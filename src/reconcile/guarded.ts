@@ -2,6 +2,7 @@ import type { Ceph } from "../ceph/ceph.ts";
 import { isMutation } from "../ceph/is-mutation.ts";
 import { refuseOversized } from "../daemons/pod/oversized.ts";
 import { type Clock, type Kind, type Kube, type KubeObject, type KubeReader, monotonicMs } from "../kube/index.ts";
+import { isForced } from "./is-forced.ts";
 
 /** The object was deleted, replaced by another one with its name, or has a newer spec, so the pass must stop. A watch event triggers the next. */
 export class ObjectGoneError extends Error {
@@ -35,6 +36,9 @@ export function guarded<T extends KubeObject>(
     if (found?.metadata.uid !== uid || (found?.metadata.deletionTimestamp === undefined) !== (deletionTimestamp === undefined))
       throw new ObjectGoneError(`${kind.kind} ${namespace}/${name} was deleted or replaced`);
     if (found?.metadata.generation !== generation) throw new ObjectGoneError(`${kind.kind} ${namespace}/${name} has a newer spec`);
+    // an annotation does not change the generation
+    if (isForced(object) && found !== undefined && !isForced(found))
+      throw new ObjectGoneError(`${kind.kind} ${namespace}/${name} is no longer forced`);
   };
   const assure = async (): Promise<void> => {
     if (asked === undefined || monotonicMs(clock) - askedAt > trustedMs) {

@@ -16,7 +16,7 @@ import type { Act, ChildWorld } from "./pass.ts";
 export const handOutReasons = {
   NameTaken: {
     meaning: "a Secret or ConfigMap with the name that the operator needs belongs to something else",
-    helps: "delete it, or create the object under another name",
+    helps: "give one of the two another name",
   },
 } as const satisfies Meanings;
 
@@ -26,6 +26,8 @@ export interface Handout {
   readonly type?: string;
   /** They also identify one that has lost its owner, as after a restore from a backup. */
   readonly labels: Readonly<Record<string, string>>;
+  /** Identifies one without its owner by what it contains, instead of by the labels. */
+  readonly isLeftOver?: (current: Texts) => boolean;
   /** Gets what it contains now. */
   readonly data: (current: Texts) => Texts;
   /** A finalizer to remove from it. */
@@ -42,7 +44,7 @@ export async function handOut(
   world: ChildWorld,
   { kube }: Act,
   kind: Kind<Secret> | Kind<ConfigMap>,
-  { name, type, labels, data: textsOf, formerFinalizer }: Handout,
+  { name, type, labels, isLeftOver, data: textsOf, formerFinalizer }: Handout,
 ): Promise<StepOutcome<"NameTaken" | "MissingRights">> {
   const of = kind as Kind<KubeObject & { data?: Record<string, string> }>;
   const key = { namespace: world.namespace, name };
@@ -54,7 +56,8 @@ export async function handOut(
   const owner = { ...world.owner, blockOwnerDeletion: false };
   try {
     const found = await kube.get(of, key);
-    const data = recode(textsOf(recode(found?.data ?? {}, "base64", "utf8")), "utf8", "base64");
+    const current = recode(found?.data ?? {}, "base64", "utf8");
+    const data = recode(textsOf(current), "utf8", "base64");
     if (found === undefined) {
       const metadata = { ...key, labels, ownerReferences: [owner] };
       const made = { apiVersion: "v1", kind: kind.kind, metadata, ...mergePatchTo({}, { type }), data: { ...mergePatchTo({}, data) } };
@@ -62,7 +65,7 @@ export async function handOut(
       return isCreated ? done : waiting("NameTaken", `Another client has just created ${kind.kind} ${name}`, 500);
     }
     const isOwn = isOwnedBy(found, owner.uid);
-    if (!isOwn && !isAbandoned(found, world, labels))
+    if (!isOwn && !isAbandoned(found, world, isLeftOver?.(current) ?? hasLabels(found, labels)))
       return blocked("NameTaken", `${kind.kind} ${name} exists and does not belong to this ${owner.kind}`, 10_000);
     const { uid, resourceVersion, finalizers } = found.metadata;
     const patch = mergePatchTo(
@@ -85,10 +88,13 @@ export async function handOut(
   }
 }
 
+const hasLabels = ({ metadata }: KubeObject, labels: Handout["labels"]) =>
+  Object.entries(labels).every(([label, value]) => metadata.labels?.[label] === value);
+
 /** Whether it was made for an earlier object of this kind and name. */
-function isAbandoned({ metadata }: KubeObject, { owner }: ChildWorld, labels: Handout["labels"]): boolean {
+function isAbandoned({ metadata }: KubeObject, { owner }: ChildWorld, isRecognized: boolean): boolean {
   const owners = metadata.ownerReferences ?? [];
-  if (owners.length === 0) return Object.entries(labels).every(([label, value]) => metadata.labels?.[label] === value);
+  if (owners.length === 0) return isRecognized;
   return owners.every(({ kind, name }) => kind === owner.kind && name === owner.name);
 }
 

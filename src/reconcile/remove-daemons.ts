@@ -1,4 +1,4 @@
-import { authGet, authRemove } from "../ceph/commands/auth.ts";
+import { removeDaemonUser } from "../ceph/commands/auth.ts";
 import { doNotReconcileLabel } from "../daemons/labels.ts";
 import { Deployment, isOwnedBy, type Kind, type KubeObject, Pod, Secret, Service } from "../kube/index.ts";
 import type { ChildDaemons } from "./child-daemons.ts";
@@ -91,7 +91,7 @@ async function remove<T extends KubeObject>(
     }
     await forget?.(id);
     const user = type.user?.(id) ?? `${type.type}.${id}`;
-    if ((await authGet(ceph, user)) !== undefined) await authRemove(ceph, user);
+    await removeDaemonUser(ceph, user);
     await deleteOwn(Secret, await live.get(Secret, { namespace, name: keyring(id) }));
   }
   if (ending.length === 0) return done;

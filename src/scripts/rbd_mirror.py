@@ -1,5 +1,6 @@
 # Reads and changes the mirroring of a pool or RADOS namespace; see ceph/commands/rbd-mirror.ts.
 import json
+import struct
 from typing import TYPE_CHECKING, Any, Optional
 
 if TYPE_CHECKING:
@@ -28,11 +29,20 @@ def run_rbd_mirror(cluster: "rados.Rados", command: dict[str, Any], data: str) -
             library.mirror_peer_bootstrap_import(pool, DIRECTIONS.index(command["direction"]), data)
         elif does == "rbd mirror peer set":
             library.mirror_peer_set_attributes(pool, command["uuid"], json.loads(data))
+        elif does == "rbd mirror peer receive":
+            library.mirror_peer_set_client(pool, command["uuid"], command["client_name"])
+            set_direction(pool, command["uuid"], "rx-tx")
         elif does == "rbd mirror peer rm":
             library.mirror_peer_remove(pool, command["uuid"])
         else:
             raise OSError(95, "not a command of clients")
     return ""
+
+
+def set_direction(pool: "rados.Ioctx", uuid: str, direction: str) -> None:
+    """The Python binding lacks this function of librbd, so it calls the same method of the OSD."""
+    arguments = struct.pack("<I", len(uuid)) + uuid.encode() + bytes([DIRECTIONS.index(direction)])
+    pool.execute("rbd_mirroring", "rbd", "mirror_peer_set_direction", arguments)
 
 
 def is_mirrored(pool: "rados.Ioctx", namespace: str) -> bool:

@@ -11,6 +11,7 @@ import { disableMgrModule, enableMgrModule, mgrDump, mgrModules, mgrStat } from 
 import { monDump, monOkToStop, quorumStatus, removeMon } from "../ceph/commands/mon.ts";
 import * as osds from "../ceph/commands/osd.ts";
 import { poolDetails } from "../ceph/commands/pool.ts";
+import { permitted } from "../ceph/permit.ts";
 import { createVirtualClock, type VirtualClock } from "../simkube/virtual-clock.ts";
 import { createFakeCeph, type FakeCeph } from "./fake-ceph.ts";
 
@@ -294,7 +295,7 @@ describe("the stored data of the simulated mons", () => {
     await authCaps(ceph, "client.a", { mon: "allow *" });
     expect((await authGet(ceph, "client.a"))?.caps).toEqual({ mon: "allow *" });
     await expect(authCaps(ceph, "client.none", { mon: "x" })).rejects.toMatchObject({ code: "ENOENT" });
-    await authRemove(ceph, "client.a");
+    await authRemove(permitted(ceph), "client.a");
     expect(await authGet(ceph, "client.a")).toBeUndefined();
   });
 

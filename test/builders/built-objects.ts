@@ -34,7 +34,6 @@ import { profileSpec as groupProfile } from "../../src/kinds/ceph-filesystem-sub
 import { realmKeysSecret } from "../../src/kinds/ceph-object-realm/build.ts";
 import type { Node } from "../../src/kube/kinds.ts";
 import type { Kind } from "../../src/kube/object.ts";
-import { tokenSecret } from "../../src/pools/mirroring/build.ts";
 import { all as ofKinds } from "../kinds/generated/built.ts";
 import { buildContexts } from "./build-contexts.ts";
 import { type BuiltObjects, built, image, objectOf } from "./built.ts";
@@ -201,7 +200,6 @@ export const builtObjects: BuiltObjects = {
   "budget-of-osds-of-a-zone": built(blockingOsdBudget, plain, "zone", "a"),
   "version-job": built(versionJob, plain),
   "version-job-rich": built(versionJob, rich),
-  "peer-token-secret": built(tokenSecret, { namespace: "rook-ceph", name: "fs-peer-token-myfs", owner }, { key }, { fs: "myfs" }),
   "realm-keys-secret": built(realmKeysSecret, { namespace: "rook-ceph", name: "earth-keys" }, owner, { access_key: "a", secret_key: "s" }),
   "cosi-driver-deployment": built(driverDeployment, { ...cosiDriver.metadata, owner, object: cosiDriver }),
   "external-mgr-endpoints": built(

@@ -116,7 +116,13 @@ describe("what is taken out of a spec", () => {
       { node: "node3", rack: "right", deviceClass: "hdd" },
     ]);
     const ensure = async (wanted: PoolSpec) => {
-      const pass = { ceph: running.ceph, status: await clusterStatus(running.ceph), now: running.clock.now(), isForming: false };
+      const pass = {
+        ceph: running.ceph,
+        status: await clusterStatus(running.ceph),
+        now: running.clock.now(),
+        isForming: false,
+        record: () => {},
+      };
       const application = wanted.application ?? "rbd";
       return ensurePool(pass, { name: "a", application, crushRoot: "default", spec: wanted });
     };

@@ -19,6 +19,10 @@ export async function createScene() {
     await world.kube.delete(kind, { namespace, name });
     await world.settle();
   };
+  const force = async (kind: Kind, name: string) => {
+    await world.kube.mergePatch(kind, { namespace, name }, { metadata: { annotations: { "rook.io/force-deletion": "true" } } });
+    await world.settle();
+  };
   /** The prefixes of the commands of passes from now on, until all has settled. */
   const commandsOfPass = async () => {
     world.ceph.clearCommands();
@@ -30,6 +34,9 @@ export async function createScene() {
     ready,
     put,
     remove,
+    force,
+    /** The different messages of the events with this reason. */
+    said: (reason: string) => [...new Set(world.events().flatMap((event) => (event.reason === reason ? event.message : [])))],
     commandsOfPass,
     get: <T extends KubeObject>(kind: Kind<T>, name: string) => world.kube.get(kind, { namespace, name }),
   };

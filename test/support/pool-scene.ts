@@ -20,7 +20,7 @@ export function createPoolScene() {
     const { ceph, clock } = running;
     const { isForming = false, ...wanted } = more;
     return ensurePool(
-      { ceph, status: await clusterStatus(ceph), now: clock.now(), isForming },
+      { ceph, status: await clusterStatus(ceph), now: clock.now(), isForming, record: () => {} },
       { name: "a", application: "rbd", crushRoot: "default", spec, ...wanted },
     );
   };

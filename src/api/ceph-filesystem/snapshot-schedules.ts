@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import { statusCheckProblems } from "../shared/mirror-settings.ts";
 import type { SpecProblem } from "../shared/spec-problem.ts";
 import type { CephFilesystem } from "./ceph-filesystem.ts";
@@ -22,26 +23,36 @@ function startOf(text: string): string | undefined {
 }
 
 /** The counts of `24h4w` or `h 24`; undefined if it is invalid. */
-function countsOf(duration = ""): Record<string, number> | undefined {
+function countsOf(duration = ""): (readonly [period: string, count: number])[] | undefined {
   const text = duration.trim().replace(/^([a-zA-Z]) +(\d+)$/, "$2$1");
   if (!/^(?:\d+[nmhdwMy] ?)+$/.test(text)) return undefined;
-  return Object.fromEntries([...text.matchAll(/(\d+)(\D)/g)].map(([, count, period = ""]) => [period, Number(count)]));
+  return [...text.matchAll(/(\d+)(\D)/g)].map(([, count, period = ""]) => [period, Number(count)]);
+}
+
+/**
+ * The counts that keep every snapshot which one of the entries for a directory keeps. Ceph takes `/a` and `/a/` for two directories, but
+ * prunes the same snapshots for both.
+ */
+function retentionOf(path: string, entries: readonly { readonly path?: string | undefined; readonly duration?: string | undefined }[]) {
+  const directoryOf = (text: string) => posix.normalize(`${text}/`);
+  const retention: Record<string, number> = {};
+  for (const entry of entries.filter((each) => directoryOf(pathOf(each)) === directoryOf(path)))
+    for (const [period, count] of countsOf(entry.duration) ?? []) retention[period] = Math.max(count, retention[period] ?? 0);
+  return retention;
 }
 
 /** The directories that a valid spec names. */
 export function wantedSnapshots({ spec }: CephFilesystem): WantedSnapshots[] {
   const schedules = Map.groupBy(spec.mirroring?.snapshotSchedules ?? [], pathOf);
-  const retentions = Map.groupBy(spec.mirroring?.snapshotRetention ?? [], pathOf);
-  return [...new Set([...schedules.keys(), ...retentions.keys()])].map((path) => {
-    const counts = retentions.get(path)?.flatMap(({ duration }) => Object.entries(countsOf(duration) ?? {}));
-    return {
-      path,
-      schedules: schedules
-        .get(path)
-        ?.map(({ interval = "", startTime }) => ({ interval, start: startTime ? startOf(startTime) : undefined })),
-      retention: counts && Object.fromEntries(counts),
-    };
-  });
+  const retentions = spec.mirroring?.snapshotRetention ?? [];
+  const retained = new Set(retentions.map(pathOf));
+  return [...new Set([...schedules.keys(), ...retained])].map((path) => ({
+    path,
+    schedules: schedules
+      .get(path)
+      ?.map(({ interval = "", startTime }) => ({ interval, start: startTime ? startOf(startTime) : undefined })),
+    retention: retained.has(path) ? retentionOf(path, retentions) : undefined,
+  }));
 }
 
 /** Problems of the settings of mirroring, each with a remedy. */

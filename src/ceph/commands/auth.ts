@@ -89,6 +89,16 @@ export async function authRemove(ceph: Ceph, entity: string): Promise<void> {
   await ceph.command({ prefix: "auth rm", entity });
 }
 
+/** Whether the entity is one of a daemon that gets a new key whenever it lacks one. */
+export function isDaemonUser(entity: string): boolean {
+  return /^(mgr\.|mds\.|client\.(rgw|nfs-ganesha|nvmeof|rbd-mirror|fs-mirror)(\.|$))/.test(entity);
+}
+
+/** Removes the user of a daemon that has ended, if it exists. That can be undone, so it needs no permit; see `isDaemonUser`. */
+export async function removeDaemonUser(ceph: Ceph, user: string): Promise<void> {
+  if ((await authGet(ceph, user)) !== undefined) await ceph.command({ prefix: "auth rm", entity: user });
+}
+
 /** `["mon", "allow r", "osd", "allow rw"]`: the format in which commands expect capabilities. */
 export function capsList(caps: Readonly<Record<string, string>>): string[] {
   return Object.entries(caps).flat();

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
 import type { Ceph, CephCommand, CephCommandOptions } from "../ceph.ts";
 import { CephError, type CephErrorCode } from "../ceph-error.ts";
+import { permitted } from "../permit.ts";
 import { authCaps, authGet, authGetOrCreate, authImport, authRemove } from "./auth.ts";
 import { clusterStatus, daemonVersions } from "./cluster.ts";
 import { configDump, configRemove, configSet, settingOwner } from "./config.ts";
@@ -83,7 +84,7 @@ describe("commands are sent in Ceph's format", () => {
     ],
     [
       "osd pool delete",
-      (c) => pools.deletePool(c, "a"),
+      (c) => pools.deletePool(permitted(c), "a"),
       { prefix: "osd pool delete", pool: "a", pool2: "a", yes_i_really_really_mean_it: true },
     ],
     ["osd pool get", (c) => pools.poolSettings(c, "a"), { prefix: "osd pool get", pool: "a", var: "all" }],
@@ -129,7 +130,7 @@ describe("commands are sent in Ceph's format", () => {
       (c) => authCaps(c, "client.a", { mon: "allow r", osd: "allow w" }),
       { prefix: "auth caps", entity: "client.a", caps: ["mon", "allow r", "osd", "allow w"] },
     ],
-    ["auth rm", (c) => authRemove(c, "client.a"), { prefix: "auth rm", entity: "client.a" }],
+    ["auth rm", (c) => authRemove(permitted(c), "client.a"), { prefix: "auth rm", entity: "client.a" }],
     ["config dump", configDump, { prefix: "config dump" }],
     [
       "config set",

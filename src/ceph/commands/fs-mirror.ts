@@ -1,5 +1,6 @@
 import type { Ceph, CephCommand } from "../ceph.ts";
 import { isCephError } from "../ceph-error.ts";
+import type { Permit } from "../permit.ts";
 import type { PeerAccess } from "./rbd-mirror.ts";
 
 // Commands `fs snapshot mirror` need the mgr's module mirroring, and `fs snap-schedule` its module snap_schedule.
@@ -37,8 +38,8 @@ export async function enableFsMirror(ceph: Ceph, fs_name: string): Promise<void>
 }
 
 /** Also forgets the peers, without asking them. It needs no mgr. */
-export async function disableFsMirror(ceph: Ceph, fs_name: string): Promise<void> {
-  await ceph.command({ prefix: "fs mirror disable", fs_name });
+export async function disableFsMirror(permit: Permit, fs_name: string): Promise<void> {
+  await permit.command({ prefix: "fs mirror disable", fs_name });
 }
 
 /** The peers by uuid. `EINVAL` until the mgr has seen that the file system is mirrored. */
@@ -69,8 +70,8 @@ export async function setFsPeerAccess(ceph: Ceph, filesystem: string, uuid: stri
   await ceph.command({ prefix: "config-key set", key: accessKey(filesystem, uuid) }, { input: JSON.stringify(access) });
 }
 
-export async function removeFsPeerAccess(ceph: Ceph, filesystem: string, uuid: string): Promise<void> {
-  await ceph.command({ prefix: "config-key rm", key: accessKey(filesystem, uuid) });
+export async function removeFsPeerAccess(permit: Permit, filesystem: string, uuid: string): Promise<void> {
+  await permit.command({ prefix: "config-key rm", key: accessKey(filesystem, uuid) });
 }
 
 export function fsMirrorDaemons(ceph: Ceph): Promise<readonly FsMirrorDaemon[]> {
@@ -82,26 +83,31 @@ export function snapSchedules(ceph: Ceph, fs: string, path: string): Promise<rea
   return inMgr(ceph, { prefix: "fs snap-schedule status", fs, path });
 }
 
-/** A change of a directory's schedules or retention. Without `start`, a new schedule starts at the last midnight. */
-export type SnapScheduleChange =
-  | { readonly type: "add" | "remove"; readonly interval: string; readonly start: string | undefined }
-  /** `counts`: `24h4w`. Ceph refuses to add a period that has a count, and to remove another count than it has. */
-  | { readonly type: "retain" | "release"; readonly counts: string };
-
-/** `ENOENT` for an invalid value. */
-export async function changeSnapSchedules(ceph: Ceph, fs: string, path: string, change: SnapScheduleChange): Promise<void> {
-  await inMgr(ceph, { ...commandOf(change), fs, path });
+/** A change of a directory's schedules. Without `start`, a new schedule starts at the last midnight. */
+export interface SnapScheduleChange {
+  readonly type: "add" | "remove";
+  readonly interval: string;
+  readonly start: string | undefined;
 }
 
-function commandOf(change: SnapScheduleChange): CephCommand {
-  switch (change.type) {
-    case "add":
-      return { prefix: "fs snap-schedule add", snap_schedule: change.interval, start: change.start };
-    case "remove":
-      return { prefix: "fs snap-schedule remove", repeat: change.interval, start: change.start };
-    case "retain":
-      return { prefix: "fs snap-schedule retention add", retention_spec_or_period: change.counts };
-    case "release":
-      return { prefix: "fs snap-schedule retention remove", retention_spec_or_period: change.counts };
-  }
+/** `ENOENT` for an invalid value. */
+export async function changeSnapSchedule(
+  ceph: Ceph,
+  fs: string,
+  path: string,
+  { type, interval, start }: SnapScheduleChange,
+): Promise<void> {
+  await inMgr(ceph, { prefix: `fs snap-schedule ${type}`, [type === "add" ? "snap_schedule" : "repeat"]: interval, start, fs, path });
+}
+
+/** `counts`: `24h4w`. Ceph refuses to add a period that has a count, and to remove another count than it has. */
+export interface RetentionChange {
+  readonly type: "retain" | "release";
+  readonly counts: string;
+}
+
+/** Ceph deletes the scheduled snapshots that the new retention does not keep. `ENOENT` for an invalid value. */
+export async function changeRetention(permit: Permit, fs: string, path: string, { type, counts }: RetentionChange): Promise<void> {
+  const prefix = `fs snap-schedule retention ${type === "retain" ? "add" : "remove"}`;
+  await inMgr(permit, { prefix, retention_spec_or_period: counts, fs, path });
 }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
 import type { Ceph, CephCommand, CephCommandOptions } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
+import { permitted } from "../permit.ts";
 import * as fs from "./fs.ts";
 import { mdsOkToStop, mdsVersions } from "./mds.ts";
 import * as groups from "./subvolume-groups.ts";
@@ -51,8 +52,8 @@ describe("commands for file systems are sent in Ceph's format", () => {
       fs.allowSeveralFilesystems,
       { prefix: "fs flag set", flag_name: "enable_multiple", val: "true", yes_i_really_mean_it: true },
     ],
-    ["fs fail", "", (c) => fs.failFilesystem(c, "f"), { prefix: "fs fail", fs_name: "f", yes_i_really_mean_it: true }],
-    ["fs rm", "", (c) => fs.removeFilesystem(c, "f"), { prefix: "fs rm", fs_name: "f", yes_i_really_mean_it: true }],
+    ["fs fail", "", (c) => fs.failFilesystem(permitted(c), "f"), { prefix: "fs fail", fs_name: "f", yes_i_really_mean_it: true }],
+    ["fs rm", "", (c) => fs.removeFilesystem(permitted(c), "f"), { prefix: "fs rm", fs_name: "f", yes_i_really_mean_it: true }],
     ["mds metadata", [], mdsVersions, { prefix: "mds metadata" }],
     ["mds ok-to-stop", "", (c) => mdsOkToStop(c, ["f-a"]), { prefix: "mds ok-to-stop", ids: ["f-a"] }],
     ["subvolumegroup ls", [], (c) => groups.subvolumeGroups(c, "f"), { prefix: "fs subvolumegroup ls", vol_name: "f" }, mgr],
@@ -74,14 +75,14 @@ describe("commands for file systems are sent in Ceph's format", () => {
     [
       "subvolume snapshot rm",
       "",
-      (c) => groups.removeSubvolumeSnapshot(c, "f", "g", "v", "s"),
+      (c) => groups.removeSubvolumeSnapshot(permitted(c), "f", "g", "v", "s"),
       { prefix: "fs subvolume snapshot rm", vol_name: "f", group_name: "g", sub_name: "v", snap_name: "s", force: true },
       mgr,
     ],
     [
       "subvolume rm",
       "",
-      (c) => groups.removeSubvolume(c, "f", "g", "v"),
+      (c) => groups.removeSubvolume(permitted(c), "f", "g", "v"),
       { prefix: "fs subvolume rm", vol_name: "f", group_name: "g", sub_name: "v", force: true },
       mgr,
     ],
@@ -109,7 +110,7 @@ describe("commands for file systems are sent in Ceph's format", () => {
     [
       "subvolumegroup rm",
       "",
-      (c) => groups.removeSubvolumeGroup(c, "f", "g"),
+      (c) => groups.removeSubvolumeGroup(permitted(c), "f", "g"),
       { prefix: "fs subvolumegroup rm", vol_name: "f", group_name: "g", force: true },
       mgr,
     ],

@@ -1,5 +1,6 @@
 import type { Ceph, CephCommandOptions } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
+import type { Permit } from "../permit.ts";
 
 /** `ceph fs dump`, only the fields in use: all file systems and MDSs. */
 export interface FsMap {
@@ -136,11 +137,11 @@ export async function allowSeveralFilesystems(ceph: Ceph): Promise<void> {
 }
 
 /** Takes a file system out of service immediately: clients wait. `ENOENT` if it does not exist. */
-export async function failFilesystem(ceph: Ceph, fs_name: string): Promise<void> {
-  await ceph.command({ prefix: "fs fail", fs_name, yes_i_really_mean_it: true });
+export async function failFilesystem(permit: Permit, fs_name: string): Promise<void> {
+  await permit.command({ prefix: "fs fail", fs_name, yes_i_really_mean_it: true });
 }
 
 /** Removes a file system permanently; its pools stay. `EINVAL` if an MDS serves it; succeeds if it does not exist. */
-export async function removeFilesystem(ceph: Ceph, fs_name: string): Promise<void> {
-  await ceph.command({ prefix: "fs rm", fs_name, yes_i_really_mean_it: true });
+export async function removeFilesystem(permit: Permit, fs_name: string): Promise<void> {
+  await permit.command({ prefix: "fs rm", fs_name, yes_i_really_mean_it: true });
 }

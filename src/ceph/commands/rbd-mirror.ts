@@ -1,4 +1,5 @@
 import type { Ceph } from "../ceph.ts";
+import type { Permit } from "../permit.ts";
 import { configKeyRemove } from "./config-key.ts";
 import { inClient, type RbdPlace } from "./rbd.ts";
 
@@ -60,9 +61,17 @@ export function mirroredNamespaces(ceph: Ceph, pool: string): Promise<string[]> 
   return inClient(ceph, { prefix: "rbd mirror namespace ls", pool, namespace: "" });
 }
 
-/** Disabling fails with `EBUSY` while there are peers or, in mode `image`, mirrored images, and with `EINVAL` while a namespace is mirrored. */
-export async function setMirrorMode(ceph: Ceph, place: RbdPlace, mode: MirrorMode): Promise<void> {
+/** Enables mirroring, or changes which images it takes. Mirrored images stay mirrored. */
+export async function setMirrorMode(ceph: Ceph, place: RbdPlace, mode: "image" | "pool"): Promise<void> {
   await inClient(ceph, { prefix: "rbd mirror mode set", ...place, mode });
+}
+
+/**
+ * Sets a mode that mirrors no image. In the mode `pool`, Ceph disables the mirroring of each image, and the peer then deletes its copies; in
+ * the mode `image` it refuses. `disabled` also fails with `EBUSY` while there are peers, and with `EINVAL` while a namespace is mirrored.
+ */
+export async function endMirrorMode(permit: Permit, place: RbdPlace, mode: "disabled" | "init-only"): Promise<void> {
+  await inClient(permit, { prefix: "rbd mirror mode set", ...place, mode });
 }
 
 /** `EINVAL` while the namespace is mirrored. */
@@ -72,7 +81,7 @@ export async function setRemoteNamespace(ceph: Ceph, place: RbdPlace, remote: st
 
 /**
  * Connects to the cluster of a token, and adds it as a peer; with `rx-tx` also this cluster as a peer there. `timedOut` if it does not
- * answer; `ENOENT` if it has no pool of this name.
+ * answer; `ENOENT` if it has no pool of this name; `EINVAL` if the pool has another peer.
  */
 export async function importMirrorPeer(ceph: Ceph, pool: string, token: string, direction: "rx-only" | "rx-tx"): Promise<void> {
   // other commands of clients wait for this one, within their own longer limit
@@ -85,13 +94,18 @@ export async function setPeerAccess(ceph: Ceph, pool: string, uuid: string, acce
   await ceph.command({ prefix: "rbd mirror peer set", pool, namespace: "", uuid }, { target: "client", input: JSON.stringify(access) });
 }
 
-export async function removeMirrorPeer(ceph: Ceph, pool: string, uuid: string): Promise<void> {
-  await inClient(ceph, { prefix: "rbd mirror peer rm", pool, namespace: "", uuid });
+/** Lets this cluster also copy from a `tx-only` peer, as the user `client_name`. An import changes neither of the two. */
+export async function receiveFromPeer(ceph: Ceph, pool: string, uuid: string, client_name: string): Promise<void> {
+  await inClient(ceph, { prefix: "rbd mirror peer receive", pool, namespace: "", uuid, client_name });
+}
+
+export async function removeMirrorPeer(permit: Permit, pool: string, uuid: string): Promise<void> {
+  await inClient(permit, { prefix: "rbd mirror peer rm", pool, namespace: "", uuid });
 }
 
 /** Removes the addresses and the key of a peer from the mons, which needs no OSD. The pool still lists the peer. */
-export async function removePeerAccess(ceph: Ceph, poolId: number, uuid: string): Promise<void> {
-  await configKeyRemove(ceph, `rbd/mirror/peer/${poolId}/${uuid}`);
+export async function removePeerAccess(permit: Permit, poolId: number, uuid: string): Promise<void> {
+  await configKeyRemove(permit, `rbd/mirror/peer/${poolId}/${uuid}`);
 }
 
 const levelOf = ({ pool, namespace }: RbdPlace) => (namespace === "" ? `${pool}/` : `${pool}/${namespace}/`);

@@ -1,5 +1,6 @@
 import type { Ceph, CephCommand } from "../ceph.ts";
 import { CephError, isCephError } from "../ceph-error.ts";
+import type { Permit } from "../permit.ts";
 import { omapKeys } from "./object.ts";
 
 // RBD has no commands of mons or mgrs for namespaces and snapshots: its clients change the objects of a pool by themselves. All functions
@@ -51,15 +52,15 @@ export async function createRbdNamespace(ceph: Ceph, place: RbdPlace): Promise<v
 }
 
 /** Removes a namespace; succeeds if it does not exist. `EBUSY` while it contains images, also in the trash. */
-export async function removeRbdNamespace(ceph: Ceph, place: RbdPlace): Promise<void> {
-  await unlessMissing(inClient(ceph, { prefix: "rbd namespace remove", ...place }));
+export async function removeRbdNamespace(permit: Permit, place: RbdPlace): Promise<void> {
+  await unlessMissing(inClient(permit, { prefix: "rbd namespace remove", ...place }));
 }
 
 /** Removes the metadata objects that are left of a removed namespace: they would count as contents of the pool. */
-export async function removeRbdLeftovers(ceph: Ceph, place: RbdPlace): Promise<void> {
+export async function removeRbdLeftovers(permit: Permit, place: RbdPlace): Promise<void> {
   for (const objname of leftovers)
-    if ((await omapKeys(ceph, place.pool, objname, place.namespace)) !== undefined)
-      await unlessMissing(inClient(ceph, { prefix: "rados rm", ...place, objname }));
+    if ((await omapKeys(permit, place.pool, objname, place.namespace)) !== undefined)
+      await unlessMissing(inClient(permit, { prefix: "rados rm", ...place, objname }));
 }
 
 /** Lists the images and groups in a namespace. */
@@ -75,15 +76,15 @@ export async function rbdContents(ceph: Ceph, place: RbdPlace): Promise<RbdConte
  * Removes groups, and up to `atOnce` images with their snapshots. The mgr deletes the images in the background. An image stays for the next
  * call if something still needs it, such as a clone of one of its snapshots.
  */
-export async function emptyRbdNamespace(ceph: Ceph, place: RbdPlace, atOnce: number): Promise<void> {
-  const { images, trash, groups } = await rbdContents(ceph, place);
-  for (const group of groups) await unlessBusy(inClient(ceph, { prefix: "rbd group rm", ...place, group }));
-  const ids = [...trash, ...(await listed(ceph, place, "rbd_directory", "id_"))].slice(0, atOnce);
+export async function emptyRbdNamespace(permit: Permit, place: RbdPlace, atOnce: number): Promise<void> {
+  const { images, trash, groups } = await rbdContents(permit, place);
+  for (const group of groups) await unlessBusy(inClient(permit, { prefix: "rbd group rm", ...place, group }));
+  const ids = [...trash, ...(await listed(permit, place, "rbd_directory", "id_"))].slice(0, atOnce);
   for (const image_id of ids)
-    for (const snapshot of await listed(ceph, place, `rbd_header.${image_id}`, "snapshot_"))
-      await unlessBusy(inClient(ceph, { prefix: "rbd snap rm", ...place, image_id, snap_id: Number.parseInt(snapshot, 16) }));
+    for (const snapshot of await listed(permit, place, `rbd_header.${image_id}`, "snapshot_"))
+      await unlessBusy(inClient(permit, { prefix: "rbd snap rm", ...place, image_id, snap_id: Number.parseInt(snapshot, 16) }));
   const spec = (image: string) => `${place.pool}/${place.namespace}/${image}`;
-  const inMgr = (command: CephCommand) => unlessBusy(ceph.command(command, { target: "mgr" }));
+  const inMgr = (command: CephCommand) => unlessBusy(permit.command(command, { target: "mgr" }));
   for (const image of images.slice(0, atOnce)) await inMgr({ prefix: "rbd task add remove", image_spec: spec(image) });
   for (const id of trash.slice(0, atOnce)) await inMgr({ prefix: "rbd task add trash remove", image_id_spec: spec(id) });
 }

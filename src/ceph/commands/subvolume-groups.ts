@@ -1,5 +1,6 @@
 import type { Ceph, CephCommand } from "../ceph.ts";
 import { CephError, isCephError } from "../ceph-error.ts";
+import type { Permit } from "../permit.ts";
 
 // The mgr's module volumes implements these commands. EINVAL if no mgr has the module or has loaded it yet. They require an active rank:
 // without one they wait until they time out.
@@ -46,21 +47,21 @@ export async function subvolumeSnapshots(ceph: Ceph, vol_name: string, group_nam
  * subvolume that it had retained for its snapshots.
  */
 export async function removeSubvolumeSnapshot(
-  ceph: Ceph,
+  permit: Permit,
   vol_name: string,
   group_name: string,
   sub_name: string,
   snap_name: string,
 ): Promise<void> {
-  await ask(ceph, { prefix: "fs subvolume snapshot rm", vol_name, group_name, sub_name, snap_name, force: true });
+  await ask(permit, { prefix: "fs subvolume snapshot rm", vol_name, group_name, sub_name, snap_name, force: true });
 }
 
 /**
  * Removes a subvolume with its files; succeeds if it does not exist. `ENOTEMPTY` while it has snapshots, `EAGAIN` while Ceph is still
  * cloning it from one.
  */
-export async function removeSubvolume(ceph: Ceph, vol_name: string, group_name: string, sub_name: string): Promise<void> {
-  await ask(ceph, { prefix: "fs subvolume rm", vol_name, group_name, sub_name, force: true });
+export async function removeSubvolume(permit: Permit, vol_name: string, group_name: string, sub_name: string): Promise<void> {
+  await ask(permit, { prefix: "fs subvolume rm", vol_name, group_name, sub_name, force: true });
 }
 
 /** A group; undefined if the group or the file system does not exist. `EIO` if the answer does not contain the group. */
@@ -121,8 +122,8 @@ export async function pinSubvolumeGroup(
 }
 
 /** Removes a group; succeeds if it does not exist. `ENOTEMPTY` if it contains subvolumes, or snapshots of deleted ones. */
-export async function removeSubvolumeGroup(ceph: Ceph, vol_name: string, group_name: string): Promise<void> {
-  await ask(ceph, { prefix: "fs subvolumegroup rm", vol_name, group_name, force: true });
+export async function removeSubvolumeGroup(permit: Permit, vol_name: string, group_name: string): Promise<void> {
+  await ask(permit, { prefix: "fs subvolumegroup rm", vol_name, group_name, force: true });
 }
 
 function names(answer: unknown, prefix: string): string[] {

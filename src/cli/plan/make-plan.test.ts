@@ -11,6 +11,7 @@ import {
   setClusterSpec,
 } from "../../../test/crash/user-acts.ts";
 import { exampleFilesystem } from "../../../test/support/example-filesystem.ts";
+import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import type { CephConnector } from "../../ceph/ceph.ts";
@@ -136,6 +137,15 @@ describe("a plan", () => {
 
     expect(made.restarts.map(({ name }) => name)).toEqual(daemons.slice(0, 3));
     expect(explainPlan(made)).toContain('  Deployment rook-ceph/rook-ceph-mon-a\n    + spec.template.metadata.labels.tier: "gold"\n');
+  });
+
+  test("begins with what cannot be undone", async () => {
+    const spec = { name: ".mgr", replicated: { size: 2 } } as const;
+    world.user.create(CephBlockPool, { apiVersion: "ceph.rook.io/v1", kind: "CephBlockPool", metadata: { namespace, name: "mgr" }, spec });
+
+    expect(explainPlan(await plan())).toMatch(
+      /^These acts cannot be undone:\n {2}CephBlockPool "rook-ceph\/mgr": The operator will reduce pool .mgr from 3 to 2 copies: .*\n\n/,
+    );
   });
 
   test("for a cluster that Rook runs tells what the operator then does, in the order of an update", async () => {

@@ -5,7 +5,7 @@ import { done } from "../../reconcile/outcome.ts";
 import { removeProfile } from "./profile.ts";
 import { namespaceReasons } from "./reasons.ts";
 import { reconcileNamespace, referToNamespace } from "./reconcile.ts";
-import { namespaceDependents, removeNamespace } from "./remove.ts";
+import { removeNamespace } from "./remove.ts";
 
 /** CephBlockPoolRadosNamespace: a RADOS namespace for RBD images. */
 export const radosNamespaceKind = defineChildKind<CephBlockPoolRadosNamespace>({
@@ -21,7 +21,6 @@ export const radosNamespaceKind = defineChildKind<CephBlockPoolRadosNamespace>({
   reads: [],
   problems: namespaceProblems,
   reconcile: reconcileNamespace,
-  dependents: namespaceDependents,
   remove: removeNamespace,
-  external: { reconcile: referToNamespace, dependents: async () => [], remove: (world, act) => removeProfile(world, act).then(() => done) },
+  external: { reconcile: referToNamespace, remove: (world, act) => removeProfile(world, act).then(() => done) },
 });

@@ -3,13 +3,12 @@ import { namespaceMirroringProblems } from "../../api/ceph-block-pool-rados-name
 import { CephBlockPoolRadosNamespace, implicitName, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import type { MirrorStatus } from "../../api/shared/mirror-status-schema.ts";
 import { omapKeys } from "../../ceph/commands/object.ts";
-import { type MirrorInfo, mirrorInfo, setMirrorMode, setRemoteNamespace } from "../../ceph/commands/rbd-mirror.ts";
-import { Secret } from "../../kube/index.ts";
+import { endMirrorMode, type MirrorInfo, mirrorInfo, setMirrorMode, setRemoteNamespace } from "../../ceph/commands/rbd-mirror.ts";
+import { isOwnedBy, Secret } from "../../kube/index.ts";
 import {
+  askToEndMirroring,
   canSchedule,
-  chosenImages,
   ensureSchedules,
-  imagesIn,
   mirroringRefused,
   mirroringWaits,
   scheduleAndReport,
@@ -21,10 +20,8 @@ import type { Act } from "../../reconcile/pass.ts";
 import { sayProblems } from "../../reconcile/say-problems.ts";
 import type { StepResult } from "../../reconcile/steps.ts";
 import { explainNamespace } from "./explain.ts";
-import type { World } from "./observe.ts";
+import { thingOf, type World } from "./observe.ts";
 import type { NamespaceReason } from "./reasons.ts";
-
-const thingOf = (object: CephBlockPoolRadosNamespace) => `${placeOf(object).pool}/${placeOf(object).namespace}`;
 
 const poolOf = async ({ object, namespace }: World, { kube }: Act) =>
   (await kube.list(CephBlockPool, { namespace })).find((each) => poolNameOf(each) === placeOf(object).pool);
@@ -74,33 +71,37 @@ async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus>>
 }
 
 /** Ceph changes the remote namespace only while nothing is mirrored. Returns the outcome if that is not possible. */
-async function moveRemote({ object }: World, { ceph }: Act, info: MirrorInfo, remote: string): Promise<StepOutcome<string> | undefined> {
+async function moveRemote({ object }: World, act: Act, info: MirrorInfo, remote: string): Promise<StepOutcome<string> | undefined> {
   const place = placeOf(object);
-  const count = imagesIn(info.states);
   if (info.remote_namespace === null) return mirroringRefused({ type: "needsCeph20", field: "mirroring.remoteNamespace" });
-  if (count > 0) return mirroringRefused({ type: "images", place: thingOf(object), count });
   const off = place.namespace === "" ? "init-only" : "disabled";
-  if (info.mode !== off) await setMirrorMode(ceph, place, off);
-  await setRemoteNamespace(ceph, place, remote);
+  if (info.mode !== off) {
+    const request = { yes: "the spec names another remoteNamespace" };
+    const permit = await askToEndMirroring(act, { place, info }, { request, ownership: { yes: "this object mirrors it" } });
+    if (permit.state !== "permitted") return permit;
+    await endMirrorMode(permit, place, off);
+  }
+  await setRemoteNamespace(act.ceph, place, remote);
   return undefined;
 }
 
 /**
- * Disables the mirroring of a namespace whose pool the operator mirrors, unless a user has chosen images in it. That of the default namespace
+ * Disables the mirroring of a namespace whose pool the operator mirrors, unless it has mirrored images. That of the default namespace
  * is the pool's.
  */
 export async function stopMirroring(world: World, act: Act): Promise<StepOutcome<NamespaceReason>> {
   const { ceph, kube } = act;
   const [place, pool] = [placeOf(world.object), await poolOf(world, act)];
   const token = pool && (await kube.get(Secret, { namespace: world.namespace, name: tokenSecretOf(pool) }));
-  if (place.namespace === "" || token === undefined) return done;
+  if (place.namespace === "" || !isOwnedBy(token, pool?.metadata.uid)) return done;
   // this read starts no process
   if ((await omapKeys(ceph, place.pool, "rbd_mirroring", place.namespace))?.includes("mirror_mode") !== true) return done;
   const info = await mirrorInfo(ceph, place);
-  const refusal = chosenImages(place, info);
-  if (refusal !== undefined) return refusal;
+  const request = { yes: "no object asks for it any more" };
+  const permit = await askToEndMirroring(act, { place, info }, { request, ownership: { yes: "the operator mirrors its pool" } });
+  if (permit.state !== "permitted") return permit;
   if (!world.ceph.status.mgrmap.available) return mirroringWaits({ type: "noMgr" });
   if (canSchedule(place, info)) await ensureSchedules(ceph, place, []);
-  await setMirrorMode(ceph, place, "disabled");
+  await endMirrorMode(permit, place, "disabled");
   return done;
 }

@@ -1,8 +1,10 @@
 import { type CephBlockPoolRadosNamespace, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
-import { rbdNamespaceState } from "../../ceph/commands/rbd.ts";
+import { type RbdPlace, rbdContents, rbdNamespaceState } from "../../ceph/commands/rbd.ts";
 import { otherService } from "../../pools/plan-settings.ts";
+import type { Dependents } from "../../reconcile/dependents.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import type { NamespaceFact } from "./explain.ts";
 
@@ -33,4 +35,14 @@ export async function look({ object }: World, { ceph }: Act): Promise<View> {
     if (!isCephError(error, "EAGAIN")) throw error;
     return { state: "unserved", words: error.words };
   }
+}
+
+/** `pool/namespace` */
+export const thingOf = (object: CephBlockPoolRadosNamespace): string => `${placeOf(object).pool}/${placeOf(object).namespace}`;
+
+/** What users have in a namespace; empty for one that does not exist. */
+export async function imagesOf(ceph: Ceph, place: RbdPlace): Promise<Dependents[]> {
+  const { images, trash, groups } = await rbdContents(ceph, place);
+  const lists = Object.entries({ images, "images in the trash": trash, "groups of images": groups });
+  return lists.flatMap(([what, names]) => (names.length === 0 ? [] : [{ what, count: names.length, names }]));
 }

@@ -114,6 +114,13 @@ describe("a CephBlockPoolRadosNamespace", () => {
     expect(objects()?.has("team/rbd_directory")).toBe(true);
   });
 
+  test("is not replaced while it is incomplete and has images in the trash", async () => {
+    world.ceph.setObject("images", "team/rbd_directory", undefined);
+    world.ceph.setObject("images", "team/rbd_trash", ["id_3"]);
+    await world.settle();
+    expect((await ready("team"))?.message).toContain("will not replace RADOS namespace images/team, because of images in the trash");
+  });
+
   test("cannot be in an erasure coded pool or in that of another service", async () => {
     await world.kube.create(CephBlockPool, poolOf("coded", { erasureCoded: { dataChunks: 2, codingChunks: 1 } }));
     await create("chunks", { blockPoolName: "coded" });

@@ -2,12 +2,13 @@ import { type CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "../../ap
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { createRbdNamespace, removeRbdNamespace } from "../../ceph/commands/rbd.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
+import { gate, type Refusal } from "../../reconcile/gate.ts";
 import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import { isDone, type Steps } from "../../reconcile/steps.ts";
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
 import { ensureMirroring } from "./mirroring.ts";
-import { look, type World } from "./observe.ts";
+import { imagesOf, look, thingOf, type World } from "./observe.ts";
 import { ensureProfile } from "./profile.ts";
 import type { NamespaceReason } from "./reasons.ts";
 
@@ -28,7 +29,7 @@ export async function referToNamespace(world: World, act: Act, { run }: Steps): 
   return { info: { clusterID: clusterIdOf(world.object) } };
 }
 
-async function ensureNamespace(world: World, act: Act): Promise<StepOutcome<NamespaceReason>> {
+async function ensureNamespace(world: World, act: Act): Promise<StepOutcome<NamespaceReason> | Refusal> {
   const { object, now } = world;
   const { ceph } = act;
   const place = placeOf(object);
@@ -47,8 +48,17 @@ async function ensureNamespace(world: World, act: Act): Promise<StepOutcome<Name
     case "incomplete":
     case "missing":
       try {
-        // Ceph refuses to create one that it knows, and no image can be in one that is incomplete
-        if (view.state === "incomplete") await removeRbdNamespace(ceph, place);
+        // Ceph refuses to create one that it knows
+        if (view.state === "incomplete") {
+          const permit = await gate(act, {
+            what: `replace RADOS namespace ${thingOf(object)}`,
+            request: { yes: "its object needs a usable one" },
+            ownership: { yes: "a client has left it incomplete" },
+            contents: () => imagesOf(ceph, place),
+          });
+          if (permit.state !== "permitted") return permit;
+          await removeRbdNamespace(permit, place);
+        }
         await createRbdNamespace(ceph, place);
         return done;
       } catch (error) {

@@ -4,14 +4,14 @@ import { Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { blockPoolReasons } from "./reasons.ts";
 import { reconcileBlockPool } from "./reconcile.ts";
-import { blockPoolDependents, removeBlockPool } from "./remove.ts";
+import { removeBlockPool } from "./remove.ts";
 
 /** CephBlockPool: a Ceph pool. */
 export const blockPoolKind = defineChildKind<CephBlockPool>({
   kind: CephBlockPool,
   about:
     "A replicated or erasure coded Ceph pool, with its own CRUSH rule or erasure code profile, its settings, quotas, application and mirroring. " +
-    "Deleting it removes the pool once the pool is empty: no images, also none in the trash, no RADOS namespaces and no other objects. With the annotation " +
+    "Deleting it removes the pool once the pool is empty: no images, also none in the trash, no RADOS namespaces and no other objects; and once no object store, zone, CephNFS or NVMe-oF gateway uses it. With the annotation " +
     '`rook.io/force-deletion: "true"` the operator removes the pool with its contents. It never removes the pool `.mgr`.',
   crd: async () => (await import("../../api/ceph-block-pool/schema.ts")).blockPoolCrd,
   reasons: blockPoolReasons,
@@ -20,6 +20,5 @@ export const blockPoolKind = defineChildKind<CephBlockPool>({
   reads: [{ kind: Secret, where: "homes" }],
   problems: blockPoolProblems,
   reconcile: reconcileBlockPool,
-  dependents: blockPoolDependents,
   remove: removeBlockPool,
 });

@@ -142,3 +142,87 @@ describe("the mirroring of a pool", () => {
     expect([await info(), (await commandsOfPass()).changing]).toMatchObject([{ mode: "image", remote_namespace: "copies" }, []]);
   });
 });
+
+describe("the peer's copies stay", () => {
+  const peer = `mirror_peer_1 rx-tx ${peerFsid} client.rbd-mirror-peer`;
+
+  test.each([
+    ["loses its mirroring", {}],
+    ["gets the mode init-only", { enabled: true, mode: "init-only" } as const],
+  ])("if a pool in the mode pool %s", async (_what, mirroring) => {
+    const { world, setPool, info } = await poolScene();
+    await setPool({ enabled: true, mode: "pool" });
+    world.ceph.setObject("images", "rbd_mirroring", ["image_1", "mirror_mode pool", peer]);
+
+    const message = expect.stringContaining("If the peer may delete its copies, set mirroring.mode to image, then");
+    expect(await setPool(mirroring)).toMatchObject({ reason: "MirroringRefused", message });
+    expect(await info()).toMatchObject({ mode: "pool", states: { unknown: 1 }, peers: [{ site_name: peerFsid }] });
+  });
+
+  test.each([
+    ["loses its mirroring", {}],
+    ["gets another remoteNamespace", { mirroring: { mode: "pool", remoteNamespace: "other" } } as const],
+  ])("if a RADOS namespace in the mode pool %s", async (_what, spec) => {
+    const { world, put, setPool, info } = await poolScene();
+    await setPool(on);
+    await put(CephBlockPoolRadosNamespace, "team", { blockPoolName: "images", mirroring: { mode: "pool" } });
+    world.ceph.setObject("images", "team/rbd_mirroring", ["image_1", "mirror_mode", "mirror_mode pool"]);
+
+    expect((await put(CephBlockPoolRadosNamespace, "team", { blockPoolName: "images", ...spec }))?.reason).toBe("MirroringRefused");
+    expect(await info("team")).toMatchObject({ mode: "pool", states: { unknown: 1 } });
+  });
+});
+
+describe("a peer that has only copied from here", () => {
+  test("is copied from once its token is there", async () => {
+    const { world, setPool, setSecret, info, commandsOfPass } = await poolScene();
+    await setPool(on);
+    world.ceph.setObject("images", "rbd_mirroring", ["mirror_mode image", `mirror_peer_1 tx-only ${peerFsid} `]);
+    await setSecret();
+
+    expect((await setPool(withPeer))?.status).toBe("True");
+    expect((await info()).peers).toMatchObject([{ uuid: "1", direction: "rx-tx", client_name: "client.rbd-mirror-peer" }]);
+    expect((await commandsOfPass()).changing).toEqual([]);
+  });
+
+  test("keeps the pool from being Ready if an import has no effect", async () => {
+    const { world, setPool, setSecret } = await poolScene();
+    world.ceph.surround(async ({ prefix }, run) => (prefix === "rbd mirror peer import" ? "" : run()));
+    await setSecret();
+
+    expect((await setPool(withPeer))?.reason).toBe("PeerRefused");
+  });
+});
+
+describe("a Secret with the name of a token", () => {
+  const copyAs = async ({ world }: Awaited<ReturnType<typeof poolScene>>, name: string, ...fields: Parameters<typeof peerSecret>) =>
+    (await world.kube.create(Secret, { ...peerSecret(...fields), metadata: { namespace: "rook-ceph", name } })).data;
+
+  test.each([
+    ["pool-peer-token-images", "NameTaken"],
+    ["cluster-peer-token-rook-ceph", "ReconcileSucceeded"],
+  ])("keeps the peer's token: %s", async (name, reason) => {
+    const scene = await poolScene();
+    const data = await copyAs(scene, name);
+
+    expect(await scene.setPool(on)).toMatchObject({ reason, message: expect.stringContaining(`Secret ${name} does not belong`) });
+    expect((await scene.get(Secret, name))?.data).toEqual(data);
+  });
+
+  test("is adopted if it has a token of this cluster, as after a restore", async () => {
+    const scene = await poolScene();
+    await copyAs(scene, "pool-peer-token-images", { fsid: scene.world.ceph.state()?.fsid });
+
+    expect((await scene.setPool(on))?.status).toBe("True");
+  });
+
+  test("that is not the pool's lets no mirroring end", async () => {
+    const scene = await poolScene();
+    await copyAs(scene, "pool-peer-token-images");
+    await scene.setPool({});
+    await scene.put(CephBlockPoolRadosNamespace, "team", { blockPoolName: "images" });
+    for (const namespace of ["", "team"]) await setMirrorMode(scene.world.ceph.admin(), { pool: "images", namespace }, "image");
+
+    expect((await scene.commandsOfPass()).changing).toEqual([]);
+  });
+});

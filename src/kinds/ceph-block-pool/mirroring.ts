@@ -8,27 +8,35 @@ import { authGet, authGetOrCreate } from "../../ceph/commands/auth.ts";
 import { allowKeyType } from "../../ceph/commands/ciphers.ts";
 import { omapKeys } from "../../ceph/commands/object.ts";
 import {
-  type MirrorInfo,
+  endMirrorMode,
+  type MirrorMode,
   mirroredNamespaces,
   mirrorInfo,
   removeMirrorPeer,
   removePeerAccess,
   setMirrorMode,
 } from "../../ceph/commands/rbd-mirror.ts";
+import type { Permit } from "../../ceph/permit.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
-import { Secret } from "../../kube/index.ts";
-import { tokenSecret } from "../../pools/mirroring/build.ts";
 import { explainMirroring } from "../../pools/mirroring/explain.ts";
 import { ensurePeer, peerOfToken } from "../../pools/mirroring/peers.ts";
 import {
-  chosenImages,
+  askToEndMirroring,
   ensureSchedules,
+  type Mirrored,
   mirroringRefused,
   mirroringWaits,
   scheduleAndReport,
   withRefusals,
 } from "../../pools/mirroring/place.ts";
-import { deleteTokenSecret, ownAddress, ownTokenSecret, readPeerSecret } from "../../pools/mirroring/tokens.ts";
+import {
+  deleteTokenSecret,
+  handOutToken,
+  ownAddress,
+  ownsMirroring,
+  ownTokenSecret,
+  readPeerSecret,
+} from "../../pools/mirroring/tokens.ts";
 import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { sayProblems } from "../../reconcile/say-problems.ts";
@@ -60,14 +68,14 @@ async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus>>
   const { mirroring, statusCheck } = world.object.spec;
   const { mode = "image", peers, snapshotSchedules } = mirroring ?? {};
   const place = placeOfPool(world);
-  await ensureToken(world, act);
+  const token = await ensureToken(world, act);
+  if (token.outcome.state !== "done") return token;
 
   let info = await mirrorInfo(act.ceph, place);
   const isHandedOver = mode === "init-only" && (await hasMirroredDefaultNamespace(world, act));
   if (isHandedOver ? info.mode === "disabled" : info.mode !== mode) {
-    const refusal = mode === "init-only" ? (chosenImages(place, info) ?? withoutInitOnly(info)) : undefined;
-    if (refusal !== undefined) return { outcome: refusal };
-    await setMirrorMode(act.ceph, place, mode);
+    const outcome = await changeMode(act, { place, info }, mode);
+    if (outcome.state !== "done") return { outcome };
     info = await mirrorInfo(act.ceph, place);
   }
 
@@ -80,11 +88,20 @@ async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus>>
   }
 
   const rest = await scheduleAndReport(world, act, { place, info, schedules: isHandedOver ? undefined : snapshotSchedules, statusCheck });
-  return { ...rest, parts: [...parts, rest.outcome], remarks: isHandedOver ? [] : (rest.remarks ?? []) };
+  return { ...rest, parts: [...parts, rest.outcome], remarks: [...(token.remarks ?? []), ...(isHandedOver ? [] : (rest.remarks ?? []))] };
 }
 
-const withoutInitOnly = ({ remote_namespace }: MirrorInfo) =>
-  remote_namespace === null ? mirroringRefused({ type: "needsCeph20", field: "mirroring.mode init-only" }) : undefined;
+async function changeMode(
+  act: Act,
+  found: Pick<Mirrored, "place" | "info">,
+  mode: Exclude<MirrorMode, "disabled">,
+): Promise<StepOutcome<string>> {
+  if (mode !== "init-only") return setMirrorMode(act.ceph, found.place, mode).then(() => done);
+  if (found.info.remote_namespace === null) return mirroringRefused({ type: "needsCeph20", field: "mirroring.mode init-only" });
+  const evidence = { request: { yes: "its mirroring.mode is init-only" }, ownership: { yes: "this CephBlockPool mirrors it" } };
+  const permit = await askToEndMirroring(act, found, evidence);
+  return permit.state === "permitted" ? endMirrorMode(permit, found.place, mode).then(() => done) : permit;
+}
 
 /** Whether a CephBlockPoolRadosNamespace sets the mode and the schedules of the pool's own images. */
 async function hasMirroredDefaultNamespace({ object, namespace }: World, { kube }: Act): Promise<boolean> {
@@ -94,20 +111,20 @@ async function hasMirroredDefaultNamespace({ object, namespace }: World, { kube 
 }
 
 /** The token follows the key and the mons. It is valid for all pools, so the CephCluster gets it too, under Rook's name. */
-async function ensureToken(world: World, act: Act): Promise<void> {
-  const { object, namespace, owner } = world;
+async function ensureToken(world: World, act: Act): Promise<StepResult> {
+  const { object, namespace } = world;
   const entity = `client.${peerUser}`;
   const type = world.cluster.spec.security?.cephx?.rbdMirrorPeer?.keyType;
   const caps = { mon: "profile rbd-mirror-peer", osd: "profile rbd" };
   const { key } =
     (await authGet(act.ceph, entity)) ?? (await authGetOrCreate(act.ceph, entity, caps, type && (await allowKeyType(act.ceph, type))));
   const fields = { ...(await ownAddress(world, act)), client_id: peerUser, key, namespace };
-  await act.apply(Secret, tokenSecret({ namespace, name: tokenSecretOf(object), owner }, fields, { pool: poolNameOf(object) }));
-  const ofCluster = { ...ownerReference(world.cluster), controller: true, blockOwnerDeletion: true };
-  await act.apply(
-    Secret,
-    tokenSecret({ namespace, name: `cluster-peer-token-${ofCluster.name}`, owner: ofCluster }, fields, { cluster: ofCluster.name }),
-  );
+  const outcome = await handOutToken(world, act, tokenSecretOf(object), { fields, more: { pool: poolNameOf(object) } });
+  if (outcome.state !== "done") return { outcome };
+  const owner = { ...ownerReference(world.cluster), controller: true };
+  const copy = await handOutToken({ ...world, owner }, act, `cluster-peer-token-${owner.name}`, { fields, more: { cluster: owner.name } });
+  // the pool is mirrored without the copy
+  return { outcome, remarks: copy.state === "blocked" ? [copy.message] : [] };
 }
 
 /** Whether the pool lists images, or RADOS namespaces that may contain some. */
@@ -116,7 +133,7 @@ async function hasImages({ object }: World, { ceph }: Act): Promise<boolean> {
   return lists.some((keys) => keys?.some((key) => key.startsWith("name_")));
 }
 
-/** Changes nothing while that would stop the mirroring of a RADOS namespace or of an image that a user has chosen. */
+/** Changes nothing while that would stop the mirroring of a RADOS namespace or of an image. */
 async function disable(world: World, act: Act): Promise<StepOutcome<string>> {
   const { ceph } = act;
   const secret = await ownTokenSecret(world, act, tokenSecretOf(world.object));
@@ -124,28 +141,36 @@ async function disable(world: World, act: Act): Promise<StepOutcome<string>> {
   const place = placeOfPool(world);
   const info = await mirrorInfo(ceph, place);
   if (info.mode !== "disabled") {
-    const names = await mirroredNamespaces(ceph, place.pool);
-    const refusal = names.length > 0 ? mirroringRefused({ type: "namespaces", pool: place.pool, names }) : chosenImages(place, info);
-    if (refusal !== undefined) return refusal;
+    const dependents = async () => {
+      const names = await mirroredNamespaces(ceph, place.pool);
+      return names.length === 0 ? [] : [{ what: "mirrored RADOS namespaces", count: names.length, names }];
+    };
+    const request = { yes: "its CephBlockPool no longer asks for it" };
+    const permit = await askToEndMirroring(
+      act,
+      { place, info },
+      { request, ownership: await ownsMirroring(world, act, secret), dependents },
+    );
+    if (permit.state !== "permitted") return permit;
     if (!world.ceph.status.mgrmap.available) return mirroringWaits({ type: "noMgr" });
     await ensureSchedules(ceph, place, []);
-    for (const { uuid } of info.peers) await removeMirrorPeer(ceph, place.pool, uuid);
-    await setMirrorMode(ceph, place, "disabled");
+    for (const { uuid } of info.peers) await removeMirrorPeer(permit, place.pool, uuid);
+    await endMirrorMode(permit, place, "disabled");
   }
   await deleteTokenSecret(act, secret);
   return done;
 }
 
 /** Removes the peers of a pool that is about to be deleted: the mons would keep their keys. The peers keep their copies. */
-export async function forgetPeers(world: World, act: Act, poolId: number): Promise<void> {
+export async function forgetPeers(world: World, act: Act, permit: Permit, poolId: number): Promise<void> {
   if ((await ownTokenSecret(world, act, tokenSecretOf(world.object))) === undefined) return;
   const place = placeOfPool(world);
   // a pool that no OSD serves can still be deleted
   await withRefusals(async () => {
     for (const { uuid } of (await mirrorInfo(act.ceph, place)).peers)
-      await removeMirrorPeer(act.ceph, place.pool, uuid).catch((error: unknown) => {
+      await removeMirrorPeer(permit, place.pool, uuid).catch((error: unknown) => {
         if (!isCephError(error, "EAGAIN")) throw error;
-        return removePeerAccess(act.ceph, poolId, uuid);
+        return removePeerAccess(permit, poolId, uuid);
       });
     return { outcome: done };
   });

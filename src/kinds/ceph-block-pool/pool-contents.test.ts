@@ -15,7 +15,7 @@ describe("the contents of a pool", () => {
   const make = async (spec: PoolSpec): Promise<void> => {
     const { ceph, clock } = running;
     await ensurePool(
-      { ceph, status: await clusterStatus(ceph), now: clock.now(), isForming: false },
+      { ceph, status: await clusterStatus(ceph), now: clock.now(), isForming: false, record: () => {} },
       { name: "a", application: "rbd", crushRoot: "default", spec },
     );
     await clock.advance(2000);

@@ -1,11 +1,13 @@
 import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
 import { poolReasons } from "../../pools/reasons.ts";
+import { handOutReasons } from "../../reconcile/hand-out.ts";
 import type { Meanings } from "../../reconcile/meanings.ts";
 
 /** Reasons of a CephBlockPool's conditions, in addition to those of every kind. */
 export const blockPoolReasons = {
   ...poolReasons,
   ...mirroringReasons,
+  ...handOutReasons,
   PoolNameTaken: {
     meaning: "an older CephBlockPool already manages the same pool",
     helps: "delete one of the two; the pool stays as long as the other exists",

@@ -1,68 +1,52 @@
 import { applicationOf, CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
-import type { Ceph } from "../../ceph/ceph.ts";
+import { isErasureCoded } from "../../api/shared/pool-spec.ts";
 import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
-import { isKubeError } from "../../kube/index.ts";
 import { otherService } from "../../pools/plan-settings.ts";
 import { removePool } from "../../pools/remove-pool.ts";
-import type { Dependents } from "../../reconcile/dependents.ts";
-import { isForced } from "../../reconcile/is-forced.ts";
+import { dependentObjects } from "../../reconcile/dependents.ts";
+import { deletionOf, gate, leaveOrWait, nothing, type Proof, type Refusal } from "../../reconcile/gate.ts";
+import { asLastManager, isCreatedSince } from "../../reconcile/last-manager.ts";
 import type { StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { forgetPeers } from "./mirroring.ts";
 import { poolContents } from "./pool-contents.ts";
+import { servicesOn } from "./pool-services.ts";
 import { rbdStats } from "./rbd-stats.ts";
 
-type World = ChildWorld<CephBlockPool>;
-
-/** The pool in which the mgr stores its own data. The mgr would create it again at once. */
-const mgrPool = ".mgr";
-
-/** What still uses the pool: CephBlockPoolRadosNamespaces, and user data unless it may be deleted with the pool. */
-export async function blockPoolDependents(world: World, act: Act): Promise<readonly Dependents[]> {
-  const { object } = world;
-  const { ceph } = act;
-  const pool = await poolIn(ceph, object);
-  if (pool === undefined || (await isKept(world, act, pool))) return [];
-  const names = await radosNamespaces(world, act);
-  return [
-    ...(names.length === 0 ? [] : [{ what: CephBlockPoolRadosNamespace.kind, count: names.length, names }]),
-    ...(isForced(object) ? [] : await poolContents({ ceph, status: world.ceph.status }, pool)),
-  ];
-}
-
-async function radosNamespaces({ object, namespace }: World, { live }: Act): Promise<string[]> {
-  try {
-    const all = await live.list(CephBlockPoolRadosNamespace, { namespace });
-    return all.filter(({ spec }) => spec.blockPoolName === poolNameOf(object)).map(({ metadata }) => metadata.name ?? "");
-  } catch (error) {
-    // the CRD is not installed
-    if (isKubeError(error, "notFound")) return [];
-    throw error;
-  }
-}
-
 /** Removes the pool with its CRUSH rule and erasure code profile, unless the pool outlives the object. */
-export async function removeBlockPool(world: World, act: Act): Promise<StepOutcome<string>> {
-  const { object } = world;
-  const { ceph } = act;
+export async function removeBlockPool(world: ChildWorld<CephBlockPool>, act: Act): Promise<StepOutcome<string> | Refusal> {
+  const { object, namespace } = world;
+  const { ceph, live } = act;
+  const name = poolNameOf(object);
+  const pool = (await poolDetails(ceph)).find(({ pool_name }) => pool_name === name);
+  const { ownership, isForced } = await asLastManager(world, act, CephBlockPool, poolNameOf);
+  const namespaces = () => dependentObjects(live, CephBlockPoolRadosNamespace, namespace, ({ spec }) => spec.blockPoolName === name);
+  const permit = await gate(act, {
+    what: `delete pool ${name}`,
+    request: deletionOf(object),
+    ownership: whyForeign(object, pool) ?? ownership,
+    dependents: pool === undefined ? nothing : namespaces,
+    contents: async () =>
+      pool === undefined ? [] : [...(await servicesOn(live, namespace, name)), ...(await poolContents({ ceph, ...world.ceph }, pool))],
+    isForced,
+  });
+  if (permit.state !== "permitted" && permit.dependents.length > 0) return permit;
   const stats = await rbdStats(world, act);
   if (stats.state !== "done") return stats;
-  const pool = await poolIn(ceph, object);
-  if (await isKept(world, act, pool)) return stats;
-  if (pool !== undefined) await forgetPeers(world, act, pool.pool_id ?? pool.pool ?? -1);
-  return removePool(ceph, poolNameOf(object));
+  if (permit.state !== "permitted") return leaveOrWait(act, permit);
+  if (pool !== undefined) await forgetPeers(world, act, permit, pool.pool_id ?? pool.pool ?? -1);
+  return removePool(permit, name);
 }
 
-/** Whether the pool outlives the object: it belongs to the mgr, a file system or an object store, or another CephBlockPool manages it. */
-async function isKept({ object, namespace }: World, { live }: Act, pool: PoolDetail | undefined): Promise<boolean> {
-  const name = poolNameOf(object);
-  if (name === mgrPool || (pool !== undefined && otherService(pool, applicationOf(object)) !== undefined)) return true;
-  return (await live.list(CephBlockPool, { namespace })).some(
-    (other) => other.metadata.uid !== object.metadata.uid && poolNameOf(other) === name && other.metadata.deletionTimestamp === undefined,
-  );
-}
-
-async function poolIn(ceph: Ceph, object: CephBlockPool): Promise<PoolDetail | undefined> {
-  return (await poolDetails(ceph)).find(({ pool_name }) => pool_name === poolNameOf(object));
+/** Undefined if the object has created the pool, or has adopted it: then the pool has the type and the application of its spec. */
+function whyForeign(object: CephBlockPool, pool: PoolDetail | undefined): Proof | undefined {
+  if (poolNameOf(object) === ".mgr") return { no: "the mgr stores its data there", wayOut: "it stays as long as the cluster" };
+  if (pool === undefined) return undefined;
+  const application = applicationOf(object);
+  const service = otherService(pool, application);
+  if (service !== undefined) return { no: `it belongs to ${service}`, wayOut: "it stays as long as that service" };
+  const isAdopted = pool.application_metadata[application] !== undefined && (pool.type === 3) === isErasureCoded(object.spec);
+  if (isAdopted || isCreatedSince(object, pool.create_time)) return undefined;
+  return { no: "it is older than the CephBlockPool, which has never managed it", wayOut: "to manage it, create one with its settings" };
 }

@@ -31,7 +31,7 @@ export function explainClient(fact: ClientFact): string {
     case "otherKeyType":
       return `the key of client.${fact.user} keeps its type ${fact.is}, because its clients use it; to replace it, set security.cephx.keyRotationPolicy to KeyGeneration`;
     case "secretTaken":
-      return `Secret ${fact.secret} exists and does not belong to this CephClient; set spec.secretName to another name, or delete that Secret`;
+      return `Secret ${fact.secret} exists and does not belong to this CephClient; set spec.secretName to another name`;
     case "formerSecret":
       return `Secret ${fact.secret} still contains a key of this user, but spec.secretName no longer names it; delete it when no application uses it`;
     case "secretMadeByOthers":

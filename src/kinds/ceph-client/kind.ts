@@ -17,6 +17,5 @@ export const clientKind = defineChildKind<CephClient>({
   reads: [{ kind: Secret, where: "homes" }],
   problems: clientProblems,
   reconcile: reconcileClient,
-  dependents: () => Promise.resolve([]),
   remove: removeClient,
 });

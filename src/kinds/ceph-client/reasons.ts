@@ -12,6 +12,6 @@ export const clientReasons = {
   },
   SecretTaken: {
     meaning: "the Secret for the key exists and belongs to another object",
-    helps: "set `secretName` to another name, or delete that Secret",
+    helps: "set `secretName` to another name",
   },
 } as const satisfies Meanings;

@@ -14,7 +14,7 @@ import type { Holding, Worked } from "../../reconcile/kind-definition.ts";
 import { combine, failed } from "../../reconcile/steps.ts";
 import { takeOverRefusal } from "../../reconcile/take-over-refusal.ts";
 import { removeCsi } from "./csi/remove.ts";
-import { deletion, deletionHeld } from "./deletion/step.ts";
+import { askToDelete, deletion } from "./deletion/step.ts";
 import { foregroundDeletion, sayModeChanged, sayObsolete, sayRefusal, sayUnmanaged } from "./explain.ts";
 import { inputRemarks } from "./input-remarks.ts";
 import { judgeSpec } from "./judge-spec.ts";
@@ -164,11 +164,11 @@ async function identityExists({ world: { context, deployments }, act }: Observed
 async function remove({ dependentKinds }: OperatorDependencies, world: World, act: Act): Promise<Deletion> {
   let state: "unknown" | "going" = "unknown";
   try {
-    const blocker = await deletionHeld(world, act, dependentKinds);
-    if (blocker !== undefined) return blocker;
+    const permit = await askToDelete(world, act, dependentKinds);
+    if (permit.state !== "permitted") return permit;
     state = "going";
     const csi = await removeCsi(world, act);
-    return csi.state === "done" ? await deletion(world, act) : { state, outcome: csi };
+    return csi.state === "done" ? await deletion(world, act, permit) : { state, outcome: csi };
   } catch (error) {
     if (error instanceof ObjectGoneError) throw error;
     const outcome = failed("deletion", world, act, error);

@@ -24,6 +24,5 @@ export const filesystemMirrorKind = defineChildKind<CephFilesystemMirror>({
   ],
   problems: ({ spec }) => podSettingsProblems("", spec),
   reconcile: reconcileFilesystemMirror,
-  dependents: () => Promise.resolve([]),
   remove: (world, act) => removeMirrors(world, act, filesystemMirrors),
 });

@@ -5,7 +5,7 @@ import { done } from "../../reconcile/outcome.ts";
 import { removeProfile } from "./profile.ts";
 import { groupReasons } from "./reasons.ts";
 import { reconcileGroup, referToGroup } from "./reconcile.ts";
-import { groupDependents, removeGroup } from "./remove.ts";
+import { removeGroup } from "./remove.ts";
 
 /** CephFilesystemSubVolumeGroup: a group of CephFS subvolumes. */
 export const subvolumeGroupKind = defineChildKind<CephFilesystemSubVolumeGroup>({
@@ -18,7 +18,6 @@ export const subvolumeGroupKind = defineChildKind<CephFilesystemSubVolumeGroup>(
   reads: [],
   problems: groupProblems,
   reconcile: reconcileGroup,
-  dependents: groupDependents,
   remove: removeGroup,
-  external: { reconcile: referToGroup, dependents: async () => [], remove: (world, act) => removeProfile(world, act).then(() => done) },
+  external: { reconcile: referToGroup, remove: (world, act) => removeProfile(world, act).then(() => done) },
 });

@@ -30,3 +30,6 @@ export async function look(world: World, act: Act): Promise<View> {
     return { state: "unserved", why: `the mgr module volumes does not respond: ${error.message}` };
   }
 }
+
+/** `filesystem/group` */
+export const fullNameOf = (object: CephFilesystemSubVolumeGroup): string => `${object.spec.filesystemName}/${groupNameOf(object)}`;

@@ -20,7 +20,7 @@ import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../re
 import type { Act } from "../../reconcile/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/steps.ts";
 import { explainGroup, type GroupFact } from "./explain.ts";
-import { look, type World } from "./observe.ts";
+import { fullNameOf, look, type World } from "./observe.ts";
 import { ensureProfile } from "./profile.ts";
 import type { GroupReason } from "./reasons.ts";
 
@@ -48,8 +48,6 @@ export async function referToGroup(world: World, act: Act, { run }: Steps): Prom
   await run("clientProfile", () => ensureProfile(world, act));
   return { info: { clusterID: clusterIdOf(world.object) } };
 }
-
-const fullNameOf = (object: CephFilesystemSubVolumeGroup) => `${object.spec.filesystemName}/${groupNameOf(object)}`;
 
 /** Two objects for one group would overwrite each other's quota and pinning again and again. */
 function groupTaken(object: CephFilesystemSubVolumeGroup, { metadata }: CephFilesystemSubVolumeGroup): Outcome {

@@ -7,39 +7,56 @@ import {
   removeSubvolumeGroup,
   removeSubvolumeSnapshot,
   resizeSubvolumeGroup,
+  type SubvolumeGroup,
   subvolumeSnapshots,
   subvolumes,
 } from "../../ceph/commands/subvolume-groups.ts";
+import type { Permit } from "../../ceph/permit.ts";
 import type { ChildReason } from "../../reconcile/child-kind.ts";
-import type { Dependents } from "../../reconcile/dependents.ts";
-import { isForced } from "../../reconcile/is-forced.ts";
+import { deletionOf, gate, leaveOrWait, type Proof, type Refusal } from "../../reconcile/gate.ts";
+import { asLastManager, isCreatedSince } from "../../reconcile/last-manager.ts";
 import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import { explainGroup, type GroupFact } from "./explain.ts";
-import { look, type World } from "./observe.ts";
+import { fullNameOf, look, type View, type World } from "./observe.ts";
 import { removeProfile } from "./profile.ts";
 import type { GroupReason } from "./reasons.ts";
+
+type Outcome = StepOutcome<ChildReason<GroupReason>> | Refusal;
 
 /** Number of subvolumes to delete in one pass: each one takes the mgr a moment. */
 const atOnce = 50;
 
-/** The subvolumes in the group; empty if another object manages the same group, or if they may be deleted with it. */
-export async function groupDependents(world: World, act: Act): Promise<readonly Dependents[]> {
+/** Removes the group from the file system, then its ClientProfile. Both stay if another object manages the group. */
+export async function removeGroup(world: World, act: Act): Promise<Outcome> {
   const { object } = world;
-  const { ceph } = act;
-  const view = await look(world, act);
-  if (isForced(object) || view.state !== "served" || view.group === undefined || (await isSharedBy(world, act))) return [];
   const name = groupNameOf(object);
-  const inside = await subvolumes(ceph, object.spec.filesystemName, name);
-  return inside.length === 0 ? [] : [{ what: `subvolumes in group ${name}`, count: inside.length, names: inside }];
+  const view = await look(world, act);
+  const group = view.state === "served" ? view.group : undefined;
+  const { ownership, isForced } = await asLastManager(world, act, CephFilesystemSubVolumeGroup, fullNameOf);
+  const permit = await gate(act, {
+    what: `delete ${name === csiGroup ? "the subvolumes of " : ""}subvolume group ${fullNameOf(object)}`,
+    request: deletionOf(object),
+    ownership: whyForeign(object, group) ?? ownership,
+    contents: async () => {
+      const names = group === undefined ? [] : await subvolumes(act.ceph, object.spec.filesystemName, name);
+      return names.length === 0 ? [] : [{ what: `subvolumes in group ${name}`, count: names.length, names }];
+    },
+    isForced,
+  });
+  const outcome = permit.state === "permitted" ? await removeFromCeph(world, act, { permit, view, isForced }) : leaveOrWait(act, permit);
+  if (outcome.state === "done" && "yes" in ownership) await removeProfile(world, act);
+  return outcome;
 }
 
-/** Removes the group from the file system, then its ClientProfile. Both stay if another object manages the group. */
-export async function removeGroup(world: World, act: Act): Promise<StepOutcome<ChildReason<GroupReason>>> {
-  if (await isSharedBy(world, act)) return done;
-  const outcome = await removeFromCeph(world, act);
-  if (outcome.state === "done") await removeProfile(world, act);
-  return outcome;
+/** Undefined unless the object has refused to adopt a group that existed before it. */
+function whyForeign(object: CephFilesystemSubVolumeGroup, group: SubvolumeGroup | undefined): Proof | undefined {
+  if (group === undefined || group.data_pool === (object.spec.dataPoolName || group.data_pool)) return undefined;
+  if (isCreatedSince(object, group.created_at)) return undefined;
+  return {
+    no: "it is older than the object, and in another pool",
+    wayOut: `to manage it, create one with dataPoolName ${group.data_pool}`,
+  };
 }
 
 /**
@@ -47,13 +64,16 @@ export async function removeGroup(world: World, act: Act): Promise<StepOutcome<C
  * first. The group csi belongs to the CephFilesystem and only loses its quota. If no MDS serves the file system, and its CephFilesystem is
  * being deleted or does not exist, the group stays: the deletion of the file system checks its contents.
  */
-async function removeFromCeph(world: World, act: Act): Promise<StepOutcome<ChildReason<GroupReason>>> {
+async function removeFromCeph(
+  world: World,
+  act: Act,
+  { permit, view, isForced }: { readonly permit: Permit; readonly view: View; readonly isForced: boolean },
+): Promise<Outcome> {
   const { object, namespace, now } = world;
   const { ceph, live } = act;
   const { filesystemName } = object.spec;
   const name = groupNameOf(object);
   const say = (fact: GroupFact) => explainGroup({ group: name, filesystem: filesystemName }, fact);
-  const view = await look(world, act);
   if (view.state === "missing") return done;
   if (view.state === "unserved") {
     const filesystem = await live.get(CephFilesystem, { namespace, name: filesystemName });
@@ -63,11 +83,11 @@ async function removeFromCeph(world: World, act: Act): Promise<StepOutcome<Child
   }
   if (view.group === undefined) return done;
   try {
-    if (isForced(object)) {
-      const left = await empty(world, act, name);
+    if (isForced) {
+      const left = await empty(world, permit, name);
       if (left > 0) return waiting("Deleting", say({ type: "emptying", left }), 200);
     }
-    if (name !== csiGroup) await removeSubvolumeGroup(ceph, filesystemName, name);
+    if (name !== csiGroup) await removeSubvolumeGroup(permit, filesystemName, name);
     else if (view.group.bytes_quota !== "infinite") await resizeSubvolumeGroup(ceph, filesystemName, name, "infinite");
     return done;
   } catch (error) {
@@ -78,25 +98,13 @@ async function removeFromCeph(world: World, act: Act): Promise<StepOutcome<Child
 }
 
 /** Deletes subvolumes of the group with their snapshots. Returns how many are left. */
-async function empty({ object }: World, { ceph }: Act, group: string): Promise<number> {
+async function empty({ object }: World, permit: Permit, group: string): Promise<number> {
   const { filesystemName } = object.spec;
-  const inside = await subvolumes(ceph, filesystemName, group);
+  const inside = await subvolumes(permit, filesystemName, group);
   for (const subvolume of inside.slice(0, atOnce)) {
-    for (const snapshot of await subvolumeSnapshots(ceph, filesystemName, group, subvolume))
-      await removeSubvolumeSnapshot(ceph, filesystemName, group, subvolume, snapshot);
-    await removeSubvolume(ceph, filesystemName, group, subvolume);
+    for (const snapshot of await subvolumeSnapshots(permit, filesystemName, group, subvolume))
+      await removeSubvolumeSnapshot(permit, filesystemName, group, subvolume, snapshot);
+    await removeSubvolume(permit, filesystemName, group, subvolume);
   }
   return Math.max(inside.length - atOnce, 0);
-}
-
-/** Whether another object manages the same group and is not being deleted. */
-async function isSharedBy({ object, namespace }: World, { live }: Act): Promise<boolean> {
-  const all = await live.list(CephFilesystemSubVolumeGroup, { namespace });
-  return all.some(
-    (other) =>
-      other.metadata.uid !== object.metadata.uid &&
-      other.metadata.deletionTimestamp === undefined &&
-      other.spec.filesystemName === object.spec.filesystemName &&
-      groupNameOf(other) === groupNameOf(object),
-  );
 }

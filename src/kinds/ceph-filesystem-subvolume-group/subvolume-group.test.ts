@@ -225,7 +225,7 @@ describe("a CephFilesystemSubVolumeGroup", () => {
         'CephFilesystemSubVolumeGroup "rook-ceph/team" will not be deleted until all dependents are removed: subvolumes in group team: [pvc-1] (1)',
     });
     expect((await world.conditionOf(CephFilesystem, "myfs", "DeletionIsBlocked"))?.message).toContain(
-      "CephFilesystemSubVolumeGroup: [team] (1), subvolumes in group team: [pvc-1] (1)",
+      "CephFilesystemSubVolumeGroup: [team] (1)",
     );
 
     await admin("fs subvolume rm", { sub_name: "pvc-1", group_name: "team" });

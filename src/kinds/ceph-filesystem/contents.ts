@@ -71,3 +71,14 @@ export async function filesIn(
   }
   return { state: "known", found };
 }
+
+/** Ceph cannot tell what a file system contains, so the gate allows nothing. The message says why. */
+export class ContentsUnknownError extends Error {
+  override readonly name = "ContentsUnknownError";
+}
+
+/** The contents as evidence for the gate. @throws ContentsUnknownError */
+export function known(contents: Contents): readonly Dependents[] {
+  if (contents.state === "unknown") throw new ContentsUnknownError(contents.why);
+  return contents.found;
+}

@@ -8,7 +8,6 @@ import {
 } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import type { MdsMap } from "../../ceph/commands/fs.ts";
 import { csiGroup } from "../../ceph/commands/subvolume-groups.ts";
-import { shellWord } from "../../ceph/quote.ts";
 import { type Dependents, sayAllDependents } from "../../reconcile/dependents.ts";
 import { forceDeletion } from "../../reconcile/is-forced.ts";
 import type { MdsHold, MdsVersions } from "./decide.ts";
@@ -29,8 +28,6 @@ export type FilesystemFact =
   | { readonly type: "settingRefused"; readonly setting: string; readonly value: string; readonly words: string }
   | { readonly type: "csiGroupLater"; readonly why: string }
   | { readonly type: "csiGroupRefused"; readonly words: string }
-  /** Subvolumes were created after the last check. */
-  | { readonly type: "subvolumesCame" }
   /** Its pools have objects of files, although Ceph has no file system on them. */
   | { readonly type: "filesLeft"; readonly found: readonly Dependents[] }
   /** Ceph cannot list its contents; `more`: what its MDSs wait for. */
@@ -51,7 +48,7 @@ export function explainFilesystem(filesystem: CephFilesystem, fact: FilesystemFa
     case "otherFirstPool":
       return `the first data pool ${fact.pool} is not in the spec, and stays: Ceph cannot remove it, and uses it for files without another layout; to manage it, add it to spec.dataPools`;
     case "morePools":
-      return `data pools that are not in the spec stay: ${fact.pools.join(", ")}; to remove one that contains no files, run ceph fs rm_data_pool ${name} ${shellWord(fact.pools[0] ?? "")}`;
+      return `data pools that are not in the spec stay: ${fact.pools.join(", ")}; to manage them, add them to spec.dataPools`;
     case "takenAway":
       return `File system ${name} ${fact.how}`;
     case "damaged":
@@ -62,12 +59,10 @@ export function explainFilesystem(filesystem: CephFilesystem, fact: FilesystemFa
       return `Creating group ${csiGroup} of file system ${name}: ${fact.why}`;
     case "csiGroupRefused":
       return `cannot create group ${csiGroup}, because the mgr module volumes does not respond: ${fact.words}`;
-    case "subvolumesCame":
-      return `File system ${name} has new subvolumes or files`;
     case "filesLeft":
       return `The pools of file system ${name} are not empty: ${sayAllDependents(fact.found)}; to keep them, set spec.preservePoolsOnDelete; to delete them with all their data, set the annotation ${forceDeletion}: "true"`;
     case "contentsUnknown":
-      return `Cannot check file system ${name} for subvolumes: ${fact.why}${fact.more === undefined ? "" : `; ${fact.more}`}; to delete it with all its data, set the annotation ${forceDeletion}: "true"`;
+      return `Cannot check file system ${name} for subvolumes: ${fact.why}${fact.more === undefined ? "" : `; ${fact.more}`}; to keep it, set spec.preserveFilesystemOnDelete; to delete it with all its data, set the annotation ${forceDeletion}: "true"`;
     case "removing":
       return `Removing file system ${name}: ${fact.words}`;
     case "endingMdss":

@@ -99,7 +99,7 @@ describe("a CephFilesystem", () => {
     await change({ dataPools: [{ name: "replicated", replicated: { size: 3 } }] });
     await world.settle();
     expect(filesystem()?.dataPools).toHaveLength(2);
-    expect((await ready())?.message).toMatch(/data pools that are not in the spec stay: myfs-[a-z0-9]+; .*ceph fs rm_data_pool/);
+    expect((await ready())?.message).toMatch(/data pools that are not in the spec stay: myfs-[a-z0-9]+; to manage them/);
   });
 
   test("sets the cache memory limit of the MDSs", async () => {

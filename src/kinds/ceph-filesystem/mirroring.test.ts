@@ -4,9 +4,10 @@ import { createScene } from "../../../test/support/kind-scene.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { mirroringProblems, wantedSnapshots } from "../../api/ceph-filesystem/snapshot-schedules.ts";
 import { authGetOrCreate } from "../../ceph/commands/auth.ts";
-import { changeSnapSchedules } from "../../ceph/commands/fs-mirror.ts";
+import { changeRetention } from "../../ceph/commands/fs-mirror.ts";
+import { permitted } from "../../ceph/permit.ts";
 import { Secret } from "../../kube/index.ts";
-import { planSnapshots } from "./plan-snapshots.ts";
+import { planRetention, planSchedules } from "./plan-snapshots.ts";
 
 const replicated = { size: 1 };
 const plain = { metadataPool: { replicated }, dataPools: [{ replicated }], metadataServer: { activeCount: 1 } };
@@ -15,7 +16,7 @@ const withMirroring = (mirroring: object): CephFilesystem => ({ apiVersion: "", 
 describe("the snapshots of a directory", () => {
   const found = (schedule: string, start: string, retention = {}) => ({ path: "/", schedule, start, retention, active: true });
   const plan = (mirroring: object, ...inCeph: ReturnType<typeof found>[]) =>
-    wantedSnapshots(withMirroring(mirroring)).flatMap((each) => planSnapshots(each, inCeph));
+    wantedSnapshots(withMirroring(mirroring)).flatMap((each) => [...planSchedules(each, inCeph), ...planRetention(each, inCeph)]);
   const [monday, tuesday] = ["2030-01-07T00:00:00", "2030-01-08T00:00:00"];
 
   test("keep one schedule of an interval without a start, in any unit", () => {
@@ -43,6 +44,14 @@ describe("the snapshots of a directory", () => {
     ]);
     expect(plan({ snapshotRetention }, found("1h", monday, { h: 12, w: 4 }))).toEqual([]);
     expect(plan({ snapshotRetention })).toEqual([]);
+  });
+
+  test.each([
+    [[{ duration: "168h" }, { duration: "24h" }]],
+    [[{ duration: "168h24h" }]],
+    [[{ duration: "24h" }, { path: "//", duration: "168h" }]],
+  ])("keep the larger of two counts for one period: %j", (snapshotRetention) => {
+    expect(plan({ snapshotRetention }, found("1h", monday, { h: 168 }))).toEqual([]);
   });
 
   test("name their invalid fields", () => {
@@ -96,7 +105,7 @@ describe("the mirroring of a file system", () => {
     expect(await retain("12h7d")).toMatchObject({ reason: "MirroringRefused", message });
     expect(retention()).toEqual({ h: 24, d: 7, w: 8 });
 
-    await changeSnapSchedules(world.ceph.admin(), "myfs", "/", { type: "release", counts: "8w" });
+    await changeRetention(permitted(world.ceph.admin()), "myfs", "/", { type: "release", counts: "8w" });
     expect(await retain("12h7d")).toMatchObject({ status: "True", message: expect.not.stringContaining("retention") });
     expect(retention()).toEqual({ h: 12, d: 7 });
   });
@@ -129,5 +138,28 @@ describe("the mirroring of a file system", () => {
     expect(isMirrored()).toBe(true);
     await put(CephFilesystem, "myfs", { ...plain, mirroring: { enabled: false } });
     expect(isMirrored()).toBe(false);
+  });
+});
+
+describe("the operator", () => {
+  test("sets no retention that keeps no snapshot", async () => {
+    const { world, put } = await createScene();
+    const mirroring = { enabled: true, snapshotSchedules: [{ interval: "1h" }], snapshotRetention: [{ duration: "0h" }] };
+
+    expect((await put(CephFilesystem, "myfs", { ...plain, mirroring }))?.message).toContain("all its counts are 0");
+    expect(world.ceph.state()?.fsMap.filesystems.get("myfs")?.scheduled?.["/"]?.retention).toEqual({});
+  });
+
+  test("ends mirroring from Rook without the field once it has managed that mirroring itself", async () => {
+    const { world, put, get } = await createScene();
+    await put(CephFilesystem, "myfs", { ...plain, mirroring: { enabled: true } });
+    const key = { namespace: "rook-ceph", name: "fs-peer-token-myfs" };
+    const { ownerReferences = [] } = (await get(Secret, key.name))?.metadata ?? {};
+    await world.kube.delete(Secret, key);
+    await world.kube.writesAs("rook").create(Secret, { apiVersion: "v1", kind: "Secret", metadata: { ...key, ownerReferences } });
+    await world.settle();
+
+    await put(CephFilesystem, "myfs", plain);
+    expect(world.ceph.state()?.fsMap.filesystems.get("myfs")?.peers).toBeUndefined();
   });
 });

@@ -1,12 +1,13 @@
 import { type CephFilesystem, nameOf, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
-import { mirroringProblems, wantedSnapshots } from "../../api/ceph-filesystem/snapshot-schedules.ts";
+import { mirroringProblems, type WantedSnapshots, wantedSnapshots } from "../../api/ceph-filesystem/snapshot-schedules.ts";
 import { statusCheckOf } from "../../api/shared/mirror-settings.ts";
 import type { MirrorStatus } from "../../api/shared/mirror-status-schema.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { authGet, authGetOrCreate, authRemove } from "../../ceph/commands/auth.ts";
 import { type Filesystem, isServed } from "../../ceph/commands/fs.ts";
 import {
-  changeSnapSchedules,
+  changeRetention,
+  changeSnapSchedule,
   disableFsMirror,
   enableFsMirror,
   fsMirrorDaemons,
@@ -14,31 +15,36 @@ import {
   fsPeers,
   importFsPeer,
   removeFsPeerAccess,
+  type SnapSchedule,
   setFsPeerAccess,
   snapSchedules,
 } from "../../ceph/commands/fs-mirror.ts";
 import type { KeyringEntry } from "../../ceph/keyring.ts";
+import type { Permit } from "../../ceph/permit.ts";
 import { applier } from "../../daemons/names.ts";
-import { hasPredecessor, Secret } from "../../kube/index.ts";
-import { tokenSecret } from "../../pools/mirroring/build.ts";
+import { hasPredecessor, type Secret } from "../../kube/index.ts";
 import { explainMirroring } from "../../pools/mirroring/explain.ts";
 import { mirroringRefused, mirroringWaits, withRefusals } from "../../pools/mirroring/place.ts";
 import {
   deleteTokenSecret,
+  handOutToken,
   outdatedToken,
   ownAddress,
+  ownsMirroring,
   ownTokenSecret,
   readPeerSecret,
+  tokenLabel,
   tryImport,
   unusableSecret,
 } from "../../pools/mirroring/tokens.ts";
 import { ensureMgrModule } from "../../reconcile/ensure-mgr-module.ts";
+import { gate, nothing } from "../../reconcile/gate.ts";
 import { blocked, done, doneFor, notYet, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import { sayProblems } from "../../reconcile/say-problems.ts";
 import type { StepResult } from "../../reconcile/steps.ts";
 import type { World } from "./observe.ts";
-import { otherRetention, planSnapshots } from "./plan-snapshots.ts";
+import { otherRetention, planRetention, planSchedules } from "./plan-snapshots.ts";
 
 /** The user with which a peer writes to the file system. Ceph cannot remove a peer whose user has a further dot. */
 const peerUserOf = (object: CephFilesystem) => `client.fs-mirror-peer-${nameOf(object).replaceAll(".", "_")}`;
@@ -47,13 +53,12 @@ const peerUserOf = (object: CephFilesystem) => `client.fs-mirror-peer-${nameOf(o
 export function ensureMirroring(world: World, act: Act, filesystem: Filesystem): Promise<StepResult<MirrorStatus>> {
   const { object } = world;
   return withRefusals(async () => {
-    if (object.spec.mirroring?.enabled !== true)
-      return { outcome: (await isLeftByRook(world, act)) ? done : await disableMirroring(world, act, filesystem) };
+    if (object.spec.mirroring?.enabled !== true) return { outcome: await endMirroring(world, act, filesystem) };
     // these stop only mirroring, not the rest of the file system
     const problems = mirroringProblems(object);
     if (problems.length > 0) return { outcome: blocked("InvalidSpec", sayProblems(problems)) };
-    await ensureToken(world, act);
-    const obstacle = await ensureModules(world, act);
+    const token = await ensureToken(world, act);
+    const obstacle = token.state === "done" ? await ensureModules(world, act) : token;
     // the mgr mounts the file system
     if (obstacle !== undefined || !isServed(filesystem.mdsmap)) return { outcome: obstacle ?? notYet };
     if (filesystem.mirror_info === undefined) {
@@ -72,10 +77,23 @@ export function ensureMirroring(world: World, act: Act, filesystem: Filesystem):
   });
 }
 
-/** Rook goes on mirroring after `mirroring` is removed from the spec. A take-over must not stop that; `enabled: false` does. */
-async function isLeftByRook(world: World, act: Act): Promise<boolean> {
-  const secret = await ownTokenSecret(world, act, names.token(world.name));
-  return !world.object.spec.mirroring && secret !== undefined && hasPredecessor(secret, applier);
+/** Ends the mirroring that the spec no longer asks for, if the operator has enabled it. */
+async function endMirroring(world: World, act: Act, filesystem: Filesystem): Promise<StepOutcome<never>> {
+  const token = await ownTokenSecret(world, act, names.token(world.name));
+  if (token === undefined) return done;
+  // Rook goes on mirroring after `mirroring` is removed from the spec, and a take-over must not stop that
+  const isRooks = hasPredecessor(token, applier) && token.metadata.labels?.[tokenLabel] === undefined;
+  const permit = await gate(act, {
+    what: `end the mirroring of file system ${world.name}`,
+    request:
+      isRooks && !world.object.spec.mirroring
+        ? { no: "Rook has enabled it", wayOut: "set mirroring.enabled to false" }
+        : { yes: "its CephFilesystem no longer asks for it" },
+    ownership: await ownsMirroring(world, act, token),
+    contents: nothing,
+  });
+  if (permit.state === "permitted") await disableMirroring(world, act, permit, { filesystem, token });
+  return done;
 }
 
 /** Undefined once the mgr runs the modules. */
@@ -90,11 +108,11 @@ async function ensureModules(world: World, act: Act): Promise<StepOutcome<string
 }
 
 /** The token follows the key and the mons. */
-async function ensureToken(world: World, act: Act): Promise<void> {
-  const { object, namespace, name, owner } = world;
+async function ensureToken(world: World, act: Act): Promise<StepOutcome<string>> {
+  const { name } = world;
   const [address, { entity: user, key }] = [await ownAddress(world, act), await ensurePeerUser(world, act)];
   const fields = { ...address, filesystem: name, user, site_name: address.fsid, key };
-  await act.apply(Secret, tokenSecret({ namespace, name: names.token(nameOf(object)), owner }, fields, { fs: name }));
+  return handOutToken(world, act, names.token(name), { fields, more: { fs: name } });
 }
 
 /** A file system from Rook keeps the user that its peers know. */
@@ -130,28 +148,52 @@ async function ensurePeer(world: World, act: Act, secretName: string): Promise<S
 }
 
 /** Gives each directory in the spec its schedules, and its periods of retention. Other directories and other periods stay. */
-async function ensureSnapshots({ object, name }: World, { ceph }: Act): Promise<StepResult<MirrorStatus>> {
+async function ensureSnapshots(world: World, act: Act): Promise<StepResult<MirrorStatus>> {
+  const { object, name } = world;
+  const { ceph } = act;
   const snapshotSchedules: object[] = [];
   const remarks: string[] = [];
   let outcome: StepOutcome<string> = done;
   for (const wanted of wantedSnapshots(object)) {
     const found = await snapSchedules(ceph, name, wanted.path);
-    const changes = planSnapshots(wanted, found);
+    const changes = planSchedules(wanted, found);
     try {
-      for (const change of changes) await changeSnapSchedules(ceph, name, wanted.path, change);
+      for (const change of changes) await changeSnapSchedule(ceph, name, wanted.path, change);
+      const retention = await ensureRetention(world, act, wanted, found);
+      if (retention.outcome.state !== "done") outcome = retention.outcome;
+      remarks.push(...(retention.remarks ?? []));
     } catch (error) {
       if (!isCephError(error, "ENOENT")) throw error;
       return { outcome: mirroringRefused({ type: "refused", words: `${wanted.path}: ${error.message}` }) };
     }
-    const other = otherRetention(wanted, found);
-    const fact = other && ({ type: "otherRetention", filesystem: name, path: wanted.path, ...other } as const);
-    if (fact?.holdsChange === true) outcome = mirroringRefused(fact);
-    else if (fact !== undefined) remarks.push(explainMirroring(fact));
     // without the counters and times of snapshots, which change while all is well
     for (const { path, schedule, active } of changes.length === 0 ? found : await snapSchedules(ceph, name, wanted.path))
       snapshotSchedules.push({ fs: name, path, schedule, retention: { active } });
   }
   return { outcome, remarks, found: { snapshotScheduleStatus: { snapshotSchedules } } };
+}
+
+/** Gives a directory the counts of its spec. Ceph then deletes the snapshots beyond them. */
+async function ensureRetention({ name }: World, act: Act, wanted: WantedSnapshots, found: readonly SnapSchedule[]): Promise<StepResult> {
+  const { path, retention = {} } = wanted;
+  const other = otherRetention(wanted, found);
+  const fact = other && ({ type: "otherRetention", filesystem: name, path, ...other } as const);
+  const remarks = fact === undefined ? [] : [explainMirroring(fact)];
+  const changes = planRetention(wanted, found);
+  if (changes.length === 0) return { outcome: done, remarks };
+  const permit = await gate(act, {
+    what: `let Ceph delete the scheduled snapshots of ${path} in file system ${name} beyond its retention`,
+    request: Object.values(retention).some((count) => count > 0)
+      ? { yes: `mirroring.snapshotRetention asks for ${changes.at(-1)?.counts ?? ""}` }
+      : { no: "all its counts are 0, which would keep no snapshot", wayOut: "set a count above 0 in mirroring.snapshotRetention" },
+    ownership:
+      other?.holdsChange === true ? { no: "it has other periods", wayOut: "add them to the spec" } : { yes: "no other period changes" },
+    contents: nothing,
+  });
+  if (permit.state !== "permitted")
+    return { outcome: permit.reason === "NotOwned" && fact ? mirroringRefused(fact) : blocked("MirroringRefused", permit.message) };
+  for (const change of changes) await changeRetention(permit, name, path, change);
+  return { outcome: done, remarks };
 }
 
 async function daemonsStatus({ name }: World, { ceph }: Act): Promise<object> {
@@ -160,15 +202,15 @@ async function daemonsStatus({ name }: World, { ceph }: Act): Promise<object> {
 }
 
 /** Stops mirroring that the operator has enabled, in both directions. Snapshots and their schedules stay. */
-export async function disableMirroring(world: World, act: Act, filesystem: Filesystem): Promise<StepOutcome<never>> {
-  const { object, name } = world;
-  const { ceph } = act;
-  const secret = await ownTokenSecret(world, act, names.token(name));
-  if (secret === undefined) return done;
+export async function disableMirroring(
+  { object, name }: World,
+  act: Act,
+  permit: Permit,
+  { filesystem, token }: { readonly filesystem: Filesystem; readonly token: Secret },
+): Promise<void> {
   for (const uuid of Object.keys(filesystem.mirror_info?.peers ?? {}))
-    if ((await fsPeerAccess(ceph, name, uuid)) !== undefined) await removeFsPeerAccess(ceph, name, uuid);
-  if (filesystem.mirror_info !== undefined) await disableFsMirror(ceph, name);
-  if ((await authGet(ceph, peerUserOf(object))) !== undefined) await authRemove(ceph, peerUserOf(object));
-  await deleteTokenSecret(act, secret);
-  return done;
+    if ((await fsPeerAccess(permit, name, uuid)) !== undefined) await removeFsPeerAccess(permit, name, uuid);
+  if (filesystem.mirror_info !== undefined) await disableFsMirror(permit, name);
+  if ((await authGet(permit, peerUserOf(object))) !== undefined) await authRemove(permit, peerUserOf(object));
+  await deleteTokenSecret(act, token);
 }

@@ -1,6 +1,8 @@
 import { type CephFilesystem, dataPoolsOf, metadataPoolOf, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
-import type { FsMap } from "../../ceph/commands/fs.ts";
+import type { Filesystem, FsMap } from "../../ceph/commands/fs.ts";
 import type { PoolDetail } from "../../ceph/commands/pool.ts";
+import type { Proof } from "../../reconcile/gate.ts";
+import { isCreatedSince } from "../../reconcile/last-manager.ts";
 
 /**
  * Pools in the spec that belong to another service or file system. The operator neither changes them nor removes them with the
@@ -17,8 +19,14 @@ export function poolsOfOthers(filesystem: CephFilesystem, pools: readonly PoolDe
   });
 }
 
-/** Tolerated clock difference between Ceph and Kubernetes in milliseconds. */
-const clocksDifferMs = 60_000;
+/** Whether the file system in Ceph is the object's. One that only has its name uses none of the pools in the spec. */
+export function ownsFilesystem(object: CephFilesystem, { mdsmap }: Filesystem, pools: readonly PoolDetail[]): Proof {
+  const named = [metadataPoolOf(object), ...dataPoolsOf(object)];
+  const used = [mdsmap.metadata_pool, ...mdsmap.data_pools];
+  return pools.some(({ pool, pool_id, pool_name }) => named.includes(pool_name) && used.includes(pool_id ?? pool ?? -1))
+    ? { yes: "it uses the pools of the spec" }
+    : { no: "it uses none of the pools of the spec", wayOut: "to manage it, create a CephFilesystem that names its pools" };
+}
 
 /**
  * Pools to remove with a CephFilesystem after its file system was removed: those in the spec, and earlier ones, which Ceph marks as
@@ -30,11 +38,10 @@ export function poolsToRemove(filesystem: CephFilesystem, pools: readonly PoolDe
   const named = [metadataPoolOf(filesystem), ...dataPoolsOf(filesystem)];
   const others = new Set(poolsOfOthers(filesystem, pools).map(({ pool }) => pool));
   const inUse = new Set(filesystems.flatMap(({ mdsmap }) => [mdsmap.metadata_pool, ...mdsmap.data_pools]));
-  const since = Date.parse(filesystem.metadata.creationTimestamp ?? "") - clocksDifferMs;
   const found = pools
     .filter(({ pool, pool_id, pool_name, application_metadata, create_time }) => {
       if (others.has(pool_name) || inUse.has(pool_id ?? pool ?? -1)) return false;
-      const isYoung = Date.parse(create_time.replace(/\+0000$/, "Z")) >= since;
+      const isYoung = isCreatedSince(filesystem, create_time);
       const isMarked = ownerOf(application_metadata) === nameOf(filesystem);
       return named.includes(pool_name) ? isMarked || isYoung : isMarked && isYoung;
     })

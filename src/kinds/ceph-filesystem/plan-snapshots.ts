@@ -1,5 +1,5 @@
 import type { WantedSnapshots } from "../../api/ceph-filesystem/snapshot-schedules.ts";
-import type { SnapSchedule, SnapScheduleChange } from "../../ceph/commands/fs-mirror.ts";
+import type { RetentionChange, SnapSchedule, SnapScheduleChange } from "../../ceph/commands/fs-mirror.ts";
 
 const hoursIn: Readonly<Record<string, number>> = { m: 1 / 60, h: 1, d: 24, w: 168, M: 720, y: 8760 };
 
@@ -28,32 +28,33 @@ export function otherRetention({ retention }: WantedSnapshots, found: readonly S
 }
 
 /**
- * The changes that give a directory the wanted schedules and retention. New schedules come first: with its last schedule a directory loses
- * its retention. A schedule without a start matches any start.
+ * The changes that give a directory the wanted schedules. New schedules come first: with its last schedule a directory loses its retention.
+ * A schedule without a start matches any start.
  */
-export function planSnapshots(directory: WantedSnapshots, found: readonly SnapSchedule[]): SnapScheduleChange[] {
-  const { schedules, retention } = directory;
+export function planSchedules({ schedules }: WantedSnapshots, found: readonly SnapSchedule[]): SnapScheduleChange[] {
   const distinct = new Map(schedules?.map((each) => [`${hoursOf(each.interval)} ${each.start ?? ""}`, each]));
   const matches = [...distinct.values()].map((wanted) => ({
     wanted,
     match: found.find(({ schedule, start }) => hoursOf(schedule) === hoursOf(wanted.interval) && start === (wanted.start ?? start)),
   }));
   const surplus = schedules === undefined ? [] : found.filter((each) => !matches.some(({ match }) => match === each));
-  const changes: SnapScheduleChange[] = [
+  return [
     ...matches.flatMap(({ wanted, match }) => (match === undefined ? [{ type: "add", ...wanted } as const] : [])),
     ...surplus.map(({ schedule, start }) => ({ type: "remove", interval: schedule, start }) as const),
   ];
+}
+
+/** The changes that give a directory the wanted retention. One count changes only with all periods; see `otherRetention`. */
+export function planRetention({ schedules = [], retention }: WantedSnapshots, found: readonly SnapSchedule[]): RetentionChange[] {
   // without a schedule there is nothing to retain
-  if (retention === undefined || found.length + distinct.size === 0) return changes;
+  if (retention === undefined || found.length + schedules.length === 0) return [];
   const current = found[0]?.retention ?? {};
-  const differs = Object.entries(current).some(([period, count]) => retention[period] !== count);
-  const retained = Object.entries(retention).filter(([period]) => current[period] === undefined);
   // a moment with fewer periods than both the old and the new retention have could prune snapshots that both keep; with none, Ceph keeps all it can
-  if (differs && otherRetention(directory, found) === undefined)
+  if (Object.entries(current).some(([period, count]) => (retention[period] ?? count) !== count))
     return [
-      ...changes,
       { type: "release", counts: format(Object.entries(current)) },
       { type: "retain", counts: format(Object.entries(retention)) },
     ];
-  return retained.length === 0 ? changes : [...changes, { type: "retain", counts: format(retained) }];
+  const retained = Object.entries(retention).filter(([period]) => current[period] === undefined);
+  return retained.length === 0 ? [] : [{ type: "retain", counts: format(retained) }];
 }

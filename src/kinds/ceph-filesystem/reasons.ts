@@ -1,5 +1,6 @@
 import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
 import { poolReasons } from "../../pools/reasons.ts";
+import { handOutReasons } from "../../reconcile/hand-out.ts";
 import type { Meanings } from "../../reconcile/meanings.ts";
 
 /** Reasons of a CephFilesystem's conditions, in addition to those of every kind. */
@@ -26,7 +27,7 @@ export const filesystemReasons = {
   },
   FilesystemRefused: {
     meaning: "Ceph refuses to create the file system or to add a pool to it; the message contains Ceph's error",
-    helps: "if a pool is not empty, give it another name in the spec, or delete the pool if its data is no longer needed",
+    helps: "if a pool is not empty, give it another name in the spec",
   },
   PoolTaken: {
     meaning: "a pool in the spec exists and belongs to another service or file system; the operator does not touch it",
@@ -51,6 +52,7 @@ export const filesystemReasons = {
   },
   ...poolReasons,
   ...mirroringReasons,
+  ...handOutReasons,
 } as const satisfies Meanings;
 
 export type FilesystemReason = keyof typeof filesystemReasons;

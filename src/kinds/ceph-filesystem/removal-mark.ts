@@ -1,6 +1,7 @@
 import { names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
-import { authGet, authRemove } from "../../ceph/commands/auth.ts";
+import { authGet, removeDaemonUser } from "../../ceph/commands/auth.ts";
 import type { Filesystem } from "../../ceph/commands/fs.ts";
+import type { Permit } from "../../ceph/permit.ts";
 import { Secret } from "../../kube/index.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import type { World } from "./observe.ts";
@@ -10,9 +11,8 @@ import type { World } from "./observe.ts";
 // leaves the keys in place.
 
 /** Marks the start of a removal, after the operator has checked that the file system is empty. */
-export async function markRemoval(world: World, act: Act): Promise<void> {
-  for (const entity of await ownEntities(world, act))
-    if ((await authGet(act.ceph, entity)) !== undefined) await authRemove(act.ceph, entity);
+export async function markRemoval(world: World, act: Act, permit: Permit): Promise<void> {
+  for (const entity of await ownEntities(world, act)) await removeDaemonUser(permit, entity);
 }
 
 /** Whether an interrupted removal has failed the file system. */

@@ -1,5 +1,5 @@
 import { isMdsOf, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
-import { authGet, authRemove } from "../../ceph/commands/auth.ts";
+import { removeDaemonUser } from "../../ceph/commands/auth.ts";
 import { type ConfigSetting, configRemove } from "../../ceph/commands/config.ts";
 import { Deployment, isOwnedBy, Pod, Secret } from "../../kube/index.ts";
 import type { Act } from "../../reconcile/pass.ts";
@@ -37,7 +37,7 @@ export async function removeMds(world: World, act: Act, mds: string, config: rea
   }
   const pods = await live.list(Pod, { namespace, labels: { rook_cluster: namespace, app: mdsType.app, mds } });
   if (pods.length > 0) return false;
-  if ((await authGet(ceph, `mds.${mds}`)) !== undefined) await authRemove(ceph, `mds.${mds}`);
+  await removeDaemonUser(ceph, `mds.${mds}`);
   const section = `mds.${mds}`;
   // settings in the CephCluster's cephConfig belong to the CephCluster
   const said = world.cluster.spec.cephConfig?.[section] ?? {};

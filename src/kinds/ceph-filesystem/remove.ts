@@ -1,55 +1,32 @@
-import { type CephFilesystem, dataPoolsOf, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { type CephFilesystem, dataPoolsOf, nameOf, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { configDump } from "../../ceph/commands/config.ts";
 import { type Filesystem, failFilesystem, filesystemIn, fsDump, removeFilesystem, wasServed } from "../../ceph/commands/fs.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
-import { isKubeError } from "../../kube/index.ts";
+import { ownTokenSecret } from "../../pools/mirroring/tokens.ts";
 import { removePool } from "../../pools/remove-pool.ts";
 import type { ChildReason } from "../../reconcile/child-kind.ts";
-import type { Dependents } from "../../reconcile/dependents.ts";
+import { type Dependents, dependentObjects } from "../../reconcile/dependents.ts";
+import { deletionOf, gate, leaveOrWait, type Proof, type Refusal } from "../../reconcile/gate.ts";
 import { isForced } from "../../reconcile/is-forced.ts";
 import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
-import { contentsOf, filesIn } from "./contents.ts";
+import { ContentsUnknownError, contentsOf, filesIn, known } from "./contents.ts";
 import { explainFilesystem } from "./explain.ts";
 import { ensureMdss } from "./mdss.ts";
 import { disableMirroring } from "./mirroring.ts";
 import { look, type World } from "./observe.ts";
-import { poolsToRemove } from "./own-pools.ts";
+import { ownsFilesystem, poolsToRemove } from "./own-pools.ts";
 import type { FilesystemReason } from "./reasons.ts";
 import { isBeingRemoved, markRemoval } from "./removal-mark.ts";
 import { mdssLeft, removeMds } from "./remove-mdss.ts";
 
-type Outcome = StepOutcome<ChildReason<FilesystemReason>>;
+type Outcome = StepOutcome<ChildReason<FilesystemReason>> | Refusal;
 
-/** What still uses the file system: CephFilesystemSubVolumeGroups, and subvolumes and files unless they may be deleted with it. */
-export async function filesystemDependents(world: World, act: Act): Promise<readonly Dependents[]> {
-  const groups = await groupObjects(world, act);
-  const filesystem = filesystemIn(await fsDump(act.ceph), nameOf(world.object));
-  const isKept = outlives(world.object);
-  const isAsked = filesystem !== undefined && !isKept && !(await mayGo(world, act, filesystem));
-  const inside = isAsked ? await contentsOf(world, act, filesystem) : undefined;
-  return [
-    ...(groups.length === 0 ? [] : [{ what: CephFilesystemSubVolumeGroup.kind, count: groups.length, names: groups }]),
-    ...(inside?.state === "known" ? inside.found : []),
-  ];
-}
-
-/** Whether the contents need no check: the user forces the deletion, or an earlier pass has checked them. */
-async function mayGo(world: World, act: Act, filesystem: Filesystem): Promise<boolean> {
-  return isForced(world.object) || (await isBeingRemoved(world, act, filesystem));
-}
-
-async function groupObjects({ namespace, name }: World, { live }: Act): Promise<string[]> {
-  try {
-    const all = await live.list(CephFilesystemSubVolumeGroup, { namespace });
-    return all.filter(({ spec }) => spec.filesystemName === name).map(({ metadata }) => metadata.name ?? "");
-  } catch (error) {
-    // the CRD is not installed
-    if (isKubeError(error, "notFound")) return [];
-    throw error;
-  }
+/** The CephFilesystemSubVolumeGroups in the file system. They need its MDSs, also if it is preserved. */
+export function filesystemDependents({ namespace, name }: World, { live }: Act): Promise<readonly Dependents[]> {
+  return dependentObjects(live, CephFilesystemSubVolumeGroup, namespace, ({ spec }) => spec.filesystemName === name);
 }
 
 /**
@@ -59,28 +36,14 @@ async function groupObjects({ namespace, name }: World, { live }: Act): Promise<
 export async function removeFilesystemOf(world: World, act: Act): Promise<Outcome> {
   const { object } = world;
   const { ceph } = act;
-  const name = nameOf(object);
-  const isKept = outlives(object);
-  const filesystem = filesystemIn(await fsDump(ceph), name);
-  if (filesystem !== undefined && !isKept) {
-    if (!(await mayGo(world, act, filesystem))) {
-      const inside = await contentsOf(world, act, filesystem);
-      if (inside.state === "unknown") return unknown(world, act, inside.why);
-      if (inside.found.length > 0) return waiting("ObjectHasDependents", explainFilesystem(object, { type: "subvolumesCame" }), 1000);
-    }
-    await markRemoval(world, act);
-    await disableMirroring(world, act, filesystem);
-    if (filesystem.mdsmap.flags_state.joinable || Object.keys(filesystem.mdsmap.info).length > 0) await failFilesystem(ceph, name);
-    try {
-      await removeFilesystem(ceph, name);
-    } catch (error) {
-      if (!isCephError(error, "EINVAL")) throw error;
-      return waiting("Deleting", explainFilesystem(object, { type: "removing", words: error.message }), 1000);
-    }
-  }
-  if (!isKept && object.spec.preservePoolsOnDelete !== true) {
-    const outcome = await removePools(world, act, isForced(object) || (filesystem !== undefined && wasServed(filesystem.mdsmap)));
+  const filesystem = filesystemIn(await fsDump(ceph), nameOf(object));
+  try {
+    const removal = filesystem === undefined ? done : await removeFromCeph(world, act, filesystem);
+    const outcome = removal.state === "done" ? await removePools(world, act, filesystem) : removal;
     if (outcome.state !== "done") return outcome;
+  } catch (error) {
+    if (!(error instanceof ContentsUnknownError)) throw error;
+    return unknown(world, act, error.message);
   }
   const config = await configDump(ceph);
   const left = await mdssLeft(world, act, config);
@@ -89,18 +52,54 @@ export async function removeFilesystemOf(world: World, act: Act): Promise<Outcom
   return staying.length === 0 ? done : waiting("Deleting", explainFilesystem(object, { type: "endingMdss", mdss: staying }), 1000);
 }
 
-/** Removes the pools. Unless `isChecked`, no MDS could be asked, and they may have the files of an earlier file system. */
-async function removePools({ object, ceph: { status } }: World, { ceph }: Act, isChecked: boolean): Promise<Outcome> {
+async function removeFromCeph(world: World, act: Act, filesystem: Filesystem): Promise<Outcome> {
+  const { object, name } = world;
+  const permit = await gate(act, {
+    what: `delete file system ${name}`,
+    request: requestOf(object),
+    ownership: ownsFilesystem(object, filesystem, await poolDetails(act.ceph)),
+    // an earlier pass has checked the contents, and then failed the file system
+    contents: async () => ((await isBeingRemoved(world, act, filesystem)) ? [] : known(await contentsOf(world, act, filesystem))),
+    isForced: isForced(object),
+  });
+  if (permit.state !== "permitted") return leaveOrWait(act, permit);
+  await markRemoval(world, act, permit);
+  const token = await ownTokenSecret(world, act, names.token(name));
+  if (token !== undefined) await disableMirroring(world, act, permit, { filesystem, token });
+  if (filesystem.mdsmap.flags_state.joinable || Object.keys(filesystem.mdsmap.info).length > 0) await failFilesystem(permit, name);
+  try {
+    await removeFilesystem(permit, name);
+    return done;
+  } catch (error) {
+    if (!isCephError(error, "EINVAL")) throw error;
+    return waiting("Deleting", explainFilesystem(object, { type: "removing", words: error.message }), 1000);
+  }
+}
+
+/** Removes the pools that no file system uses. Those whose files no MDS of `former` has shown may have the files of an earlier one. */
+async function removePools({ object, name, ceph: { status } }: World, act: Act, former: Filesystem | undefined): Promise<Outcome> {
+  const { ceph } = act;
   const all = await poolDetails(ceph);
   const pools = poolsToRemove(object, all, await fsDump(ceph));
-  const withFiles = all.filter((each) => pools.includes(each.pool_name) && each.application_metadata["cephfs"]?.["data"] !== undefined);
-  const inside = await filesIn({ ceph, status }, isChecked ? [] : withFiles);
-  if (inside.state === "unknown")
-    return blocked("SubvolumesUnknown", explainFilesystem(object, { type: "contentsUnknown", why: inside.why, more: undefined }), 5000);
-  if (inside.found.length > 0)
-    return blocked("ObjectHasDependents", explainFilesystem(object, { type: "filesLeft", found: inside.found }), 5000);
+  const checked = former !== undefined && wasServed(former.mdsmap) ? former.mdsmap.data_pools : [];
+  const unchecked = all.filter(({ pool, pool_id, pool_name }) => pools.includes(pool_name) && !checked.includes(pool_id ?? pool ?? -1));
+  const withFiles = unchecked.filter(({ application_metadata }) => application_metadata["cephfs"]?.["data"] !== undefined);
+  if (pools.length === 0) return done;
+  const permit = await gate(act, {
+    what: `delete the pools of file system ${name}`,
+    request: object.spec.preservePoolsOnDelete === true ? { no: "preservePoolsOnDelete is set", wayOut: reuse } : requestOf(object),
+    ownership: { yes: "no other service or file system has them" },
+    contents: async () => known(await filesIn({ ceph, status }, withFiles)),
+    isForced: isForced(object),
+  });
+  if (permit.state !== "permitted") {
+    const found = permit.dependents;
+    return found.length === 0
+      ? leaveOrWait(act, permit)
+      : blocked(permit.reason, explainFilesystem(object, { type: "filesLeft", found }), 5000);
+  }
   for (const pool of pools) {
-    const outcome = await removePool(ceph, pool);
+    const outcome = await removePool(permit, pool);
     if (outcome.state !== "done") return outcome;
   }
   return done;
@@ -108,9 +107,17 @@ async function removePools({ object, ceph: { status } }: World, { ceph }: Act, i
 
 /** Ceph cannot list the contents: the operator keeps the MDSs running, so that Ceph can list them later. */
 async function unknown(world: World, act: Act, why: string): Promise<Outcome> {
-  const { outcome } = await ensureMdss(world, act, await look(world, act));
+  const view = await look(world, act);
+  const { outcome } = view.filesystem === undefined ? { outcome: done } : await ensureMdss(world, act, view);
   const more = "message" in outcome ? outcome.message : undefined;
   return blocked("SubvolumesUnknown", explainFilesystem(world.object, { type: "contentsUnknown", why, more }), 5000);
+}
+
+const reuse = "its data stays in Ceph";
+
+/** Whether the user wants the file system to go with its object. */
+function requestOf(object: CephFilesystem): Proof {
+  return outlives(object) ? { no: "preserveFilesystemOnDelete is set, or the spec has no dataPools", wayOut: reuse } : deletionOf(object);
 }
 
 /**

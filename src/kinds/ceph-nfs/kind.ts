@@ -29,6 +29,5 @@ export const nfsKind = defineChildKind<CephNFS>({
   ],
   problems: nfsProblems,
   reconcile: reconcileNfs,
-  dependents: () => Promise.resolve([]),
   remove: (world, act) => removeDaemons(world, act, nfsServers(world.name), (id) => forgetServer(world, act, id)),
 });

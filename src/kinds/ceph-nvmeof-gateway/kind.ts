@@ -26,6 +26,5 @@ export const nvmeofKind = defineChildKind<CephNVMeOFGateway>({
   ],
   problems: nvmeofProblems,
   reconcile: reconcileNvmeof,
-  dependents: () => Promise.resolve([]),
   remove: (world, act) => removeDaemons(world, act, gateways, (id) => forgetGateway(world, act, id)),
 });

@@ -25,6 +25,5 @@ export const rbdMirrorKind = defineChildKind<CephRBDMirror>({
   ],
   problems: ({ spec }) => [...countProblems("count", spec.count), ...podSettingsProblems("", spec)],
   reconcile: reconcileRbdMirror,
-  dependents: () => Promise.resolve([]),
   remove: (world, act) => removeMirrors(world, act, rbdMirrors),
 });

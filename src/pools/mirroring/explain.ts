@@ -1,4 +1,4 @@
-import type { MirrorSchedule } from "../../ceph/commands/rbd-mirror.ts";
+import type { MirrorMode, MirrorSchedule } from "../../ceph/commands/rbd-mirror.ts";
 import { shellWord } from "../../ceph/quote.ts";
 
 /** What is wrong with a peer's Secret. */
@@ -12,11 +12,12 @@ export type SecretFlaw =
 export type MirroringFact =
   | { readonly type: "secret"; readonly secret: string; readonly flaw: SecretFlaw }
   | { readonly type: "peerSilent"; readonly secret: string; readonly monHost: string }
+  | { readonly type: "peerOnlyCopies" | "tokenTaken"; readonly secret: string }
   | { readonly type: "peerRefuses"; readonly secret: string; readonly code: string; readonly words: string }
   | { readonly type: "waits" | "refused"; readonly words: string }
   | { readonly type: "noMgr" | "justEnabled" }
   | { readonly type: "module"; readonly module: string; readonly why: string | undefined }
-  | { readonly type: "images"; readonly place: string; readonly count: number }
+  | { readonly type: "images"; readonly place: string; readonly count: number; readonly mode: MirrorMode }
   | { readonly type: "namespaces"; readonly pool: string; readonly names: readonly string[] }
   | { readonly type: "poolNotMirrored" | "poolMirrorsItself" | "notForImages"; readonly pool: string }
   | { readonly type: "needsCeph20"; readonly field: string }
@@ -39,6 +40,10 @@ export function explainMirroring(fact: MirroringFact): string {
       return `The cluster of Secret ${fact.secret} does not answer at ${fact.monHost}; check that its mons and other daemons can be reached from here`;
     case "peerRefuses":
       return `Ceph cannot add the peer of Secret ${fact.secret}: ${peerCauses[fact.code] ?? fact.words} (${fact.code})`;
+    case "peerOnlyCopies":
+      return `Ceph has accepted the token of Secret ${fact.secret}, but lists no peer from which it copies; see rbd mirror pool info --all`;
+    case "tokenTaken":
+      return `Secret ${fact.secret} does not belong to the operator, which needs this name for this cluster's token; if it has a peer's token, give it another name, also in peers.secretNames`;
     case "waits":
       return `Mirroring waits for Ceph: ${fact.words}`;
     case "refused":
@@ -52,7 +57,7 @@ export function explainMirroring(fact: MirroringFact): string {
         ? `Mirroring waits for the mgr to start its module ${fact.module}`
         : `Mirroring needs the mgr module ${fact.module}: ${fact.why}`;
     case "images":
-      return `${fact.place} still has mirrored images (${fact.count}), so its mirroring stays as it is; run rbd mirror image disable for each, or restore the spec`;
+      return `${fact.place} still has mirrored images (${fact.count}), so its mirroring stays as it is; restore the spec to keep them mirrored. If the peer may delete its copies, ${fact.mode === "pool" ? "set mirroring.mode to image, then " : ""}run rbd mirror image disable for each`;
     case "namespaces":
       return `Pool ${fact.pool} stays mirrored while its RADOS namespaces ${fact.names.join(", ")} are; disable their mirroring first`;
     case "poolNotMirrored":

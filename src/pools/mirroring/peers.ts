@@ -1,6 +1,8 @@
-import { importMirrorPeer, type MirrorPeer, setPeerAccess } from "../../ceph/commands/rbd-mirror.ts";
-import { done, type StepOutcome } from "../../reconcile/outcome.ts";
+import type { Ceph } from "../../ceph/ceph.ts";
+import { importMirrorPeer, type MirrorPeer, mirrorInfo, receiveFromPeer, setPeerAccess } from "../../ceph/commands/rbd-mirror.ts";
+import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { explainMirroring } from "./explain.ts";
 import type { MirroringReason } from "./reasons.ts";
 import { outdatedToken, type PeerSecret, type TokenField, tryImport, unusableSecret } from "./tokens.ts";
 
@@ -35,9 +37,20 @@ export async function ensurePeer(
   if (fsid === world.ceph.status.fsid) return unusableSecret(secret.name, { type: "ownToken" });
   if (direction !== "rx-tx" && direction !== "rx-only") return unusableSecret(secret.name, { type: "direction", value: direction });
   const peer = peerOfToken(peers, secret.fields);
-  if (peer === undefined) return (await tryImport(secret, () => importMirrorPeer(ceph, pool, secret.token, direction))) ?? done;
+  if (peer === undefined)
+    return (await tryImport(secret, () => importMirrorPeer(ceph, pool, secret.token, direction))) ?? receive(ceph, pool, secret);
   const outdated = outdatedToken(secret, peer.access.key);
   if (outdated !== undefined) return outdated;
   if (peer.access.key !== key || peer.access.mon_host !== mon_host) await setPeerAccess(ceph, pool, peer.uuid, { mon_host, key });
+  return done;
+}
+
+/** Finishes an import. A peer that so far only copied from here has got the token's key, but neither its user nor another direction. */
+async function receive(ceph: Ceph, pool: string, { name, fields }: PeerSecret<"client_id">): Promise<StepOutcome<MirroringReason>> {
+  const { peers } = await mirrorInfo(ceph, { pool, namespace: "" });
+  if (peerOfToken(peers, fields) !== undefined) return done;
+  const peer = peers.find(({ access }) => access.key === fields.key);
+  if (peer === undefined) return blocked("PeerRefused", explainMirroring({ type: "peerOnlyCopies", secret: name }), 10_000);
+  await receiveFromPeer(ceph, pool, peer.uuid, `client.${fields.client_id}`);
   return done;
 }

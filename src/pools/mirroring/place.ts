@@ -12,6 +12,7 @@ import {
   poolReports,
   removeMirrorSchedule,
 } from "../../ceph/commands/rbd-mirror.ts";
+import { type Evidence, gate, type Permission } from "../../reconcile/gate.ts";
 import { blocked, done, doneFor, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import type { StepResult } from "../../reconcile/steps.ts";
@@ -40,13 +41,28 @@ export async function withRefusals<T>(step: () => Promise<StepResult<T>>): Promi
   }
 }
 
-/** The refusal to stop mirroring images that a user has chosen; undefined without such images. */
-export function chosenImages({ pool, namespace }: RbdPlace, { mode, states }: MirrorInfo): StepOutcome<"MirroringRefused"> | undefined {
-  const count = mode === "image" ? imagesIn(states) : 0;
-  return count === 0 ? undefined : mirroringRefused({ type: "images", place: namespace === "" ? pool : `${pool}/${namespace}`, count });
+/**
+ * Asks the gate whether the images of a pool or RADOS namespace may cease to be mirrored. That is refused while one of them is mirrored, in
+ * every mode, because the peer would delete its copy.
+ */
+export async function askToEndMirroring(
+  act: Act,
+  { place: { pool, namespace }, info: { mode, states } }: Pick<Mirrored, "place" | "info">,
+  evidence: Pick<Evidence, "request" | "ownership" | "dependents">,
+): Promise<Permission | StepOutcome<"MirroringRefused">> {
+  const place = namespace === "" ? pool : `${pool}/${namespace}`;
+  const count = Object.values(states).reduce((sum, each) => sum + each, 0);
+  // the first mode of a pool ends nothing, so it is worth no event
+  const permit = await gate(mode === "disabled" ? { ...act, record: () => {} } : act, {
+    what: `end the mirroring of ${place}`,
+    contents: async () => (count === 0 ? [] : [{ what: "mirrored images", count, names: [] }]),
+    ...evidence,
+  });
+  if (permit.state === "permitted") return permit;
+  if (permit.dependents.length === 0) return blocked("MirroringRefused", permit.message, permit.recheckAfterMs);
+  const names = permit.dependents.flatMap((each) => each.names);
+  return mirroringRefused(names.length > 0 ? { type: "namespaces", pool, names } : { type: "images", place, count, mode });
 }
-
-export const imagesIn = (states: MirrorInfo["states"]): number => Object.values(states).reduce((sum, count) => sum + count, 0);
 
 /** The mgr refuses every command about the schedules of a namespace in another mode than `image`. */
 export const canSchedule = ({ namespace }: RbdPlace, { mode }: MirrorInfo): boolean => namespace === "" || mode === "image";

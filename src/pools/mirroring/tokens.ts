@@ -2,6 +2,8 @@ import { CephError, isCephError } from "../../ceph/ceph-error.ts";
 import { isNewerKey } from "../../ceph/cephx-key.ts";
 import { isOwnedBy, Secret } from "../../kube/index.ts";
 import { cephIdentity } from "../../reconcile/ceph-identity.ts";
+import type { Proof } from "../../reconcile/gate.ts";
+import { handOut } from "../../reconcile/hand-out.ts";
 import { blocked, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { explainMirroring, type SecretFlaw } from "./explain.ts";
@@ -96,6 +98,37 @@ export async function ownAddress({ namespace, deployments }: ChildWorld, { kube 
 export async function ownTokenSecret({ namespace, owner }: ChildWorld, { kube }: Act, name: string): Promise<Secret | undefined> {
   const secret = await kube.get(Secret, { namespace, name });
   return isOwnedBy(secret, owner.uid) ? secret : undefined;
+}
+
+/** The proof that the operator has enabled the mirroring whose token `ownTokenSecret` has found in the cache. */
+export async function ownsMirroring({ namespace, owner }: ChildWorld, { live }: Act, { metadata: { name = "" } }: Secret): Promise<Proof> {
+  return isOwnedBy(await live.get(Secret, { namespace, name }), owner.uid)
+    ? { yes: `Secret ${name} shows that the operator has enabled it` }
+    : { no: `Secret ${name} no longer shows that the operator has enabled it`, wayOut: "it stays until a user ends it" };
+}
+
+/** Marks the token Secrets that this operator has written. */
+export const tokenLabel = "ceph.rook.io/peer-token";
+
+/**
+ * Hands out this cluster's token in Rook's form; `more` are the Secret's other keys. A peer's Secret has the same name, so one without an
+ * owner is taken only if it has a token of this cluster.
+ */
+export async function handOutToken(
+  world: ChildWorld,
+  act: Act,
+  name: string,
+  { fields, more }: Readonly<Record<"fields" | "more", Readonly<Record<string, string>>>>,
+): Promise<StepOutcome<"NameTaken" | "MissingRights">> {
+  const outcome = await handOut(world, act, Secret, {
+    name,
+    type: "kubernetes.io/rook",
+    labels: { [tokenLabel]: "true" },
+    isLeftOver: ({ token = "" }) => objectIn(decode(token))?.["fsid"] === fields["fsid"],
+    data: () => ({ token: Buffer.from(JSON.stringify(fields)).toString("base64"), ...more }),
+  });
+  const isTaken = outcome.state === "blocked" && outcome.reason === "NameTaken";
+  return isTaken ? { ...outcome, message: explainMirroring({ type: "tokenTaken", secret: name }) } : outcome;
 }
 
 /** Deletes what `ownTokenSecret` has found. */

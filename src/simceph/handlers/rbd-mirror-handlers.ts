@@ -68,8 +68,10 @@ export const rbdMirrorHandlers: Readonly<SimHandlers> = {
     if (mode === "init-only" && (namespace !== "" || !isTentacle(call))) throw refuse(call, "EINVAL", "error setting mirror mode");
     const hasChosenImages = modeOf(objects, namespace) === "image" && values("image_").length > 0;
     if (mode === "disabled" && namespace === "" && mirrored(objects).length > 0) throw refuse(call, "EINVAL", "error setting mirror mode");
-    if (mode === "disabled" && (values("mirror_peer_").length > 0 || hasChosenImages))
-      throw refuse(call, "EBUSY", "error setting mirror mode");
+    if (mode === "disabled" && values("mirror_peer_").length > 0) throw refuse(call, "EBUSY", "error setting mirror mode");
+    if ((mode === "disabled" || mode === "init-only") && hasChosenImages) throw refuse(call, "EINVAL", "error setting mirror mode");
+    // in the mode pool, librbd disables the mirroring of each image
+    if (mode === "disabled" || mode === "init-only") replace("image_");
     replace("mirror_mode", ...(mode === "disabled" ? [] : ["mirror_mode", `mirror_mode ${mode}`]));
     return "";
   }),
@@ -82,13 +84,24 @@ export const rbdMirrorHandlers: Readonly<SimHandlers> = {
   "rbd mirror peer import": served((objects, call) => {
     const { fsid = "", client_id = "", mon_host, key } = tokenOf(call, call.input);
     if (fsid === call.state.fsid) throw refuse(call, "EINVAL", "error importing bootstrap token");
-    const uuid = uuidOf(fsid);
-    mirroringOf(objects, "").replace(`mirror_peer_${uuid}`, `mirror_peer_${uuid} ${text(call, "direction")} ${fsid} client.${client_id}`);
+    const { values, replace } = mirroringOf(objects, "");
+    // a peer that exists keeps its direction and its user, and there is no second one
+    const [uuid = uuidOf(fsid), direction, site = fsid] = values("mirror_peer_")[0]?.split(" ") ?? [];
+    if (site !== fsid) throw refuse(call, "EINVAL", "error importing bootstrap token");
+    if (direction === undefined)
+      replace(`mirror_peer_${uuid}`, `mirror_peer_${uuid} ${text(call, "direction")} ${fsid} client.${client_id}`);
     call.state.configKeys.set(accessKey(call, uuid), JSON.stringify({ mon_host, key }));
     return "";
   }),
   "rbd mirror peer set": served((_objects, call) => {
     call.state.configKeys.set(accessKey(call, text(call, "uuid")), call.input);
+    return "";
+  }),
+  "rbd mirror peer receive": served((objects, call) => {
+    const [{ values, replace }, key] = [mirroringOf(objects, ""), `mirror_peer_${text(call, "uuid")} `];
+    const [, site] = values(key)[0]?.split(" ") ?? [];
+    if (site === undefined) throw refuse(call, "ENOENT", "error setting mirror peer client");
+    replace(key, `${key}rx-tx ${site} ${text(call, "client_name")}`);
     return "";
   }),
   "rbd mirror peer rm": served((objects, call) => {

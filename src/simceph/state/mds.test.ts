@@ -9,6 +9,7 @@ import type { HealthReport } from "../../ceph/commands/health.ts";
 import { mdsOkToStop } from "../../ceph/commands/mds.ts";
 import { createPool, deletePool } from "../../ceph/commands/pool.ts";
 import * as groups from "../../ceph/commands/subvolume-groups.ts";
+import { permitted } from "../../ceph/permit.ts";
 import { createVirtualClock, type VirtualClock } from "../../simkube/virtual-clock.ts";
 import { createFakeCeph, type FakeCeph } from "../fake-ceph.ts";
 
@@ -142,16 +143,16 @@ describe("MDSs of the simulated Ceph", () => {
     await newFs();
     await startMds("myfs-a");
     await wait();
-    await expect(fs.removeFilesystem(ceph, "myfs")).rejects.toMatchObject({ code: "EINVAL" });
+    await expect(fs.removeFilesystem(permitted(ceph), "myfs")).rejects.toMatchObject({ code: "EINVAL" });
 
-    await fs.failFilesystem(ceph, "myfs");
+    await fs.failFilesystem(permitted(ceph), "myfs");
     expect(await mdsMap()).toMatchObject({ failed: [0], flags_state: { joinable: false } });
     expect(await mdss()).toEqual(["myfs-a -1 standby"]);
     await configSet(ceph, "global", "mon_allow_pool_delete", "true");
-    await expect(deletePool(ceph, "data")).rejects.toMatchObject({ code: "EBUSY" });
-    await fs.removeFilesystem(ceph, "myfs");
-    await fs.removeFilesystem(ceph, "myfs");
-    await expect(fs.failFilesystem(ceph, "myfs")).rejects.toMatchObject({ code: "ENOENT" });
+    await expect(deletePool(permitted(ceph), "data")).rejects.toMatchObject({ code: "EBUSY" });
+    await fs.removeFilesystem(permitted(ceph), "myfs");
+    await fs.removeFilesystem(permitted(ceph), "myfs");
+    await expect(fs.failFilesystem(permitted(ceph), "myfs")).rejects.toMatchObject({ code: "ENOENT" });
     await expect(newFs()).rejects.toMatchObject({
       code: "EINVAL",
       message: expect.stringContaining("'meta' already contains some objects"),
@@ -191,8 +192,8 @@ describe("subvolume groups of the simulated Ceph", () => {
     await expect(groups.subvolumeGroupPins(ceph, "myfs", "none")).rejects.toMatchObject({ code: "ENOENT" });
     await expect(groups.createSubvolumeGroup(ceph, "myfs", "other", { pool_layout: "nopool" })).rejects.toMatchObject({ code: "EINVAL" });
 
-    await groups.removeSubvolumeGroup(ceph, "myfs", "csi");
-    await groups.removeSubvolumeGroup(ceph, "myfs", "csi");
+    await groups.removeSubvolumeGroup(permitted(ceph), "myfs", "csi");
+    await groups.removeSubvolumeGroup(permitted(ceph), "myfs", "csi");
     expect(await groups.subvolumeGroups(ceph, "myfs")).toEqual([]);
   });
 
@@ -203,7 +204,7 @@ describe("subvolume groups of the simulated Ceph", () => {
 
     expect(await groups.subvolumes(ceph, "myfs", "csi")).toEqual(["one"]);
     expect(await groups.subvolumes(ceph, "myfs")).toEqual(["two"]);
-    await expect(groups.removeSubvolumeGroup(ceph, "myfs", "csi")).rejects.toMatchObject({ code: "ENOTEMPTY" });
+    await expect(groups.removeSubvolumeGroup(permitted(ceph), "myfs", "csi")).rejects.toMatchObject({ code: "ENOTEMPTY" });
     await expect(groups.subvolumes(ceph, "myfs", "none")).rejects.toMatchObject({ code: "ENOENT" });
   });
 

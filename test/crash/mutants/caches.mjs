@@ -64,9 +64,9 @@ export const mutants = [
   {
     name: "takes-unknown-subvolumes-for-none",
     what: "a file system of which nobody can say what is in it goes with all of it",
-    file: "src/kinds/ceph-filesystem/remove.ts",
-    find: 'if (inside.state === "unknown") return unknown(world, act, inside.why);\n      if (inside.found.length > 0)',
-    put: 'if (inside.state === "known" && inside.found.length > 0)',
+    file: "src/kinds/ceph-filesystem/contents.ts",
+    find: "throw new ContentsUnknownError(contents.why);",
+    put: "return [];",
     workload: "delete-filesystem-that-is-down",
     plan: "none",
   },

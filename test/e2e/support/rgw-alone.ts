@@ -18,9 +18,9 @@ export interface RgwAlone {
   readonly stop: () => Promise<void>;
 }
 
-/** Starts the Ceph of a Debian suite, and waits until its gateway answers. */
-export async function startRgwAlone(suite: string): Promise<RgwAlone> {
-  const greet = 'ceph auth get-key client.admin </dev/null && echo && exec "$@"';
+/** Starts the Ceph of a Debian suite, and waits until its gateway answers. `preparation` are lines for its shell. */
+export async function startRgwAlone(suite: string, preparation = ":"): Promise<RgwAlone> {
+  const greet = `(set -e; ${preparation}\n) >&2 </dev/null && ceph auth get-key client.admin </dev/null && echo && exec "$@"`;
   const child = spawn(join(top, "test/cluster/rgw-alone"), [suite, "bash", "-c", greet, "greet", ...scriptProgram]);
   let errors = "";
   child.stderr.on("data", (chunk: Buffer) => (errors = (errors + chunk.toString()).slice(-2000)));

@@ -203,7 +203,7 @@ export const storageCases: readonly WhyNotCase[] = [
   {
     cause: "a client's Secret that belongs to another object",
     reason: "SecretTaken",
-    message: "Secret <secret> exists and does not belong to this CephClient; set spec.secretName to another name, or delete that Secret",
+    message: "Secret <secret> exists and does not belong to this CephClient; set spec.secretName to another name",
     told: tell(CephClient),
     plant: (world) => createClient(world, { secretName: "rook-ceph-mon" }),
     cure: (world) =>

@@ -10,10 +10,12 @@ import {
   PersistentVolumeClaim,
   Secret,
 } from "../../../kube/index.ts";
+import { deletionOf, gate, leaveOrWait, nothing, type Permission } from "../../../reconcile/gate.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
 import { blocked, done, waiting } from "../pass/outcome.ts";
+import { ownsClaim } from "../pass/owns-claim.ts";
 import type { ClusterEvent } from "../pass/reasons.ts";
 import { removeClaim } from "../pass/remove-own.ts";
 import type { World } from "../pass/world.ts";
@@ -32,7 +34,7 @@ const againMs = 10_000;
  *
  * After the first Job there is no way back: daemons may be gone, so the operator does not start them again, whatever depends on them.
  */
-export async function cleanup(world: World, act: Act): Promise<StepResult<never>> {
+export async function cleanup(world: World, act: Act, permit: Permission): Promise<StepResult<never>> {
   const { live } = act;
   const { namespace } = world.context;
   const seen = await cleanupWorld(world, act);
@@ -58,33 +60,46 @@ export async function cleanup(world: World, act: Act): Promise<StepResult<never>
     for (const job of plan.replace) await remove(world, act, job);
     if (identity !== undefined)
       for (const hostname of [...plan.create, ...plan.replace.flatMap((job) => boundTo(job) ?? [])])
-        await create(world, act, hostname, identity.fsid, seen);
+        await permit.run(() => create(world, act, hostname, identity.fsid, seen));
   } catch (error) {
     if (!isKubeError(error, "forbidden") || !error.message.includes("being terminated")) throw error;
     return {
       outcome: blocked("Deleting", explainObstacle({ type: "namespaceGoing", namespace }), againMs),
     };
   }
-  // Kubernetes keeps a claim until its Pod is gone; later nothing would show that there was one. A mon's claim has the name of its Deployment;
-  // any other claim is a user's.
-  for (const { metadata, spec } of plan.stop.deployments)
-    for (const { persistentVolumeClaim: claim } of spec?.template.spec?.volumes ?? [])
-      if (claim !== undefined && claim.claimName === metadata.name) await removeClaim(act, { namespace, name: claim.claimName });
-  if (plan.stop.deployments.length > 0) await removeClaimsOfSets(world, act, plan.stop.deployments);
+  // Kubernetes keeps a claim until its Pod is gone; later nothing would show that there was one
+  if (plan.stop.deployments.length > 0) await removeAllClaims(world, act, permit, plan.stop.deployments);
   await Promise.all(plan.stop.deployments.map((deployment) => stop(world, act, Deployment, deployment)));
   await Promise.all(plan.stop.jobs.map((job) => stop(world, act, Job, job)));
   // the others start after the last Pod of the cluster has left their node, which triggers a pass
-  await Promise.all(plan.start.map((job) => start(world, act, job)));
+  await Promise.all(plan.start.map((job) => permit.run(() => start(world, act, job))));
   return tellEnd(world, act, plan);
 }
 
-/** Deletes the claims of OSDs with their passphrases, also those that have no OSD yet. */
-async function removeClaimsOfSets({ context: { namespace, spec } }: World, act: Act, deployments: readonly Deployment[]): Promise<void> {
-  for (const claims of deployments.flatMap((each) => claimNamesOf(each) ?? [])) await removeClaims(act, namespace, claims);
+/** Deletes the claims of mons, and those of OSDs with their passphrases, also those that have no OSD yet. */
+async function removeAllClaims(world: World, act: Act, permit: Permission, deployments: readonly Deployment[]): Promise<void> {
+  const { namespace, spec } = world.context;
+  const ofOsds = deployments.flatMap((each) => claimNamesOf(each) ?? []);
+  for (const claims of ofOsds) await permit.run(() => removeClaims(act, namespace, claims));
+  // a mon's claim has the name of its Deployment; any other claim there is a user's
+  const mons = deployments.filter(({ metadata, spec }) =>
+    spec?.template.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === metadata.name),
+  );
   const sets = new Set(spec.storage.deviceSets.map(({ name }) => name));
-  for (const { metadata } of sets.size === 0 ? [] : await act.live.list(PersistentVolumeClaim, { namespace })) {
-    const { name = "", labels = {} } = metadata;
-    if (sets.has(labels[claimLabels.set] ?? "") && labels[claimLabels.id] !== undefined) await removeClaims(act, namespace, { data: name });
+  for (const claim of sets.size + mons.length === 0 ? [] : await act.live.list(PersistentVolumeClaim, { namespace })) {
+    const { name = "", labels = {} } = claim.metadata;
+    const mon = mons.find(({ metadata }) => metadata.name === name);
+    const isOfSet = sets.has(labels[claimLabels.set] ?? "") && labels[claimLabels.id] !== undefined;
+    const isDone = ofOsds.some((each) => Object.values(each).includes(name));
+    if (isDone || (mon === undefined && !isOfSet)) continue;
+    const own = await gate(act, {
+      what: `delete PersistentVolumeClaim ${name}`,
+      request: deletionOf(world.cluster),
+      ownership: (mon?.status?.readyReplicas ?? 0) > 0 ? { yes: "a mon of the cluster runs on it" } : await ownsClaim(act, claim),
+      contents: nothing,
+    });
+    if (own.state !== "permitted") leaveOrWait(act, own);
+    else await own.run(() => (mon === undefined ? removeClaims(act, namespace, { data: name }) : removeClaim(act, { namespace, name })));
   }
 }
 

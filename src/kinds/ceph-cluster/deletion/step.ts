@@ -1,34 +1,54 @@
 import { CephCluster, isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
-import { ConfigMap, isKubeError, Job, type Kind, type KubeObject, missingRight, type ObjectKey, Secret } from "../../../kube/index.ts";
+import {
+  ConfigMap,
+  isKubeError,
+  Job,
+  type Kind,
+  type KubeObject,
+  missingRight,
+  type ObjectKey,
+  PersistentVolume,
+  Secret,
+} from "../../../kube/index.ts";
+import { type Dependents, dependentObjects } from "../../../reconcile/dependents.ts";
 import { hasFinalizer, isHeldBy, releasedBy } from "../../../reconcile/finalizer.ts";
+import { deletionOf, gate, nothing, type Permission } from "../../../reconcile/gate.ts";
 import { tenantOf } from "../../../reconcile/tenant.ts";
 import type { Act } from "../pass/act.ts";
 import type { Deletion } from "../pass/deletion.ts";
 import { apps, disasterProtection, names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
 import { cleanup } from "./cleanup.ts";
-import { dependentsIn } from "./dependents.ts";
 import { explainNeed } from "./explain.ts";
 import { volumesOf } from "./volumes.ts";
 
 /**
- * Whether to keep a deleted CephCluster running, or to release it immediately; undefined if the operator may delete its daemons. All facts
- * come from the API server.
+ * Asks the gate whether a deleted CephCluster may lose its daemons, its identity and, after a confirmation, its data. Otherwise it keeps
+ * running, or is released at once if the namespace is another cluster's. All facts come from the API server.
  */
-export async function deletionHeld(world: World, act: Act, dependentKinds: readonly Kind[]): Promise<Deletion | undefined> {
+export async function askToDelete(world: World, act: Act, dependentKinds: readonly Kind[]): Promise<Deletion | Permission> {
   const { live, log } = act;
-  const { namespace, owner } = world.context;
-  const tenant = await tenantOf(live, namespace);
-  if (tenant?.metadata.uid !== owner.uid) return letGo(world, act);
+  const { namespace, owner, spec } = world.context;
+  const isTenant = (await tenantOf(live, namespace))?.metadata.uid === owner.uid;
   // an operator that may not read Jobs cannot create any
   const jobs = await live.list(Job, { namespace, labels: { app: apps.cleanup }, ownerUid: owner.uid }).catch((error: unknown) => {
     if (missingRight(error) === undefined) throw error;
     return [];
   });
   // once the clean-up has started, there is no way back
-  if (jobs.length > 0) return undefined;
+  const hasBegun = jobs.length > 0;
+  const objects = async () => (await Promise.all(dependentKinds.map((kind) => dependentObjects(live, kind, namespace)))).flat();
   try {
-    return await blockerOf(world, act, dependentKinds);
+    const answer = await gate(act, {
+      what: `delete the cluster's identity${destroysData(world) ? " and all its data" : ""}`,
+      request: deletionOf(world.cluster),
+      ownership: isTenant ? { yes: "it is the cluster of its namespace" } : { no: "an older one has the namespace", wayOut: "that stays" },
+      dependents: hasBegun ? nothing : objects,
+      contents: hasBegun ? nothing : () => volumesIn(world, act),
+      isForced: spec.cleanupPolicy.allowUninstallWithVolumes,
+    });
+    if (answer.state === "permitted") return answer;
+    if (answer.dependents.length > 0) return heldUp(world, answer.dependents);
   } catch (error) {
     act.signal.throwIfAborted();
     log.warn("cannot determine what depends on the CephCluster", { namespace, error });
@@ -39,44 +59,37 @@ export async function deletionHeld(world: World, act: Act, dependentKinds: reado
       message: explainNeed(whoIs(world), { type: "unknown", why }),
     };
   }
+  return letGo(world, act);
 }
 
 /** Deletes a CephCluster that nothing depends on, as far as possible in this pass. */
-export async function deletion(world: World, act: Act): Promise<Deletion> {
-  const { spec } = world.context;
-  // the nodes have no data of an external cluster, and its folder may be that of another
-  if (spec.cleanupPolicy.confirmed && !isExternal(world.cluster)) {
-    const { outcome, notes = [] } = await cleanup(world, act);
+export async function deletion(world: World, act: Act, permit: Permission): Promise<Deletion> {
+  if (destroysData(world)) {
+    const { outcome, notes = [] } = await cleanup(world, act, permit);
     if (outcome.state !== "done") return { state: "going", outcome, notes };
   }
-  await unprotect(world, act, Secret, names.identity);
-  await unprotect(world, act, ConfigMap, names.endpoints);
+  await unprotect(world, act, permit, Secret, names.identity);
+  await unprotect(world, act, permit, ConfigMap, names.endpoints);
   return letGo(world, act);
 }
 
 const whoIs = ({ context }: World) => `CephCluster "${context.namespace}/${context.clusterName}"`;
 
-/** What prevents the deletion. */
-async function blockerOf(world: World, act: Act, dependentKinds: readonly Kind[]): Promise<Deletion | undefined> {
-  const { context } = world;
-  const { namespace, spec } = context;
-  const who = whoIs(world);
-  const dependents = await dependentsIn(act.live, dependentKinds, namespace);
-  if (dependents.length > 0)
-    return {
-      state: "blocked",
-      reason: "ObjectHasDependents",
-      message: explainNeed(who, { type: "dependents", found: dependents }),
-    };
-  if (spec.cleanupPolicy.allowUninstallWithVolumes) return undefined;
-  const volumes = await volumesOf(act.live, context);
-  return volumes.length === 0
-    ? undefined
-    : {
-        state: "blocked",
-        reason: "VolumesExist",
-        message: explainNeed(who, { type: "volumes", found: volumes }),
-      };
+/** The nodes have no data of an external cluster, and its folder may be that of another. */
+const destroysData = ({ context, cluster }: World) => context.spec.cleanupPolicy.confirmed && !isExternal(cluster);
+
+async function volumesIn({ context }: World, { live }: Act): Promise<Dependents[]> {
+  const found = await volumesOf(live, context);
+  return found.length === 0 ? [] : [{ what: PersistentVolume.kind, count: found.length, names: found }];
+}
+
+function heldUp(world: World, dependents: readonly Dependents[]): Deletion {
+  const volumes = dependents.find(({ what }) => what === PersistentVolume.kind);
+  const objects = dependents.filter((each) => each !== volumes);
+  // after a confirmation, the objects in the cluster themselves wait for the volumes, so those are the cause
+  return volumes !== undefined && (world.context.spec.cleanupPolicy.confirmed || objects.length === 0)
+    ? { state: "blocked", reason: "VolumesExist", message: explainNeed(whoIs(world), { type: "volumes", found: volumes.names }) }
+    : { state: "blocked", reason: "ObjectHasDependents", message: explainNeed(whoIs(world), { type: "dependents", found: objects }) };
 }
 
 /** Removes the CephCluster's finalizer, as the last step: until then, the operator retries all earlier ones. */
@@ -86,12 +99,12 @@ async function letGo({ context: { namespace, clusterName, owner } }: World, act:
   return { state: "released" };
 }
 
-/** Removes the finalizer from a protected object. */
-async function unprotect<T extends KubeObject>(world: World, act: Act, kind: Kind<T>, name: string): Promise<void> {
+/** Removes the finalizer from a protected object, so that Kubernetes deletes it with the CephCluster. */
+async function unprotect<T extends KubeObject>(world: World, act: Act, permit: Permission, kind: Kind<T>, name: string): Promise<void> {
   const key: ObjectKey = { namespace: world.context.namespace, name };
   const found = await act.live.get(kind, key);
   if (found === undefined || !isHeldBy(found, disasterProtection)) return;
-  await orGone(() => act.kube.mergePatch(kind, key, releasedBy(found, disasterProtection)));
+  await orGone(() => permit.run(() => act.kube.mergePatch(kind, key, releasedBy(found, disasterProtection))));
 }
 
 async function orGone(act: () => Promise<unknown>): Promise<void> {

@@ -1,5 +1,5 @@
 import type { Ceph } from "../../../ceph/ceph.ts";
-import { authGet, authRemove } from "../../../ceph/commands/auth.ts";
+import { removeDaemonUser } from "../../../ceph/commands/auth.ts";
 import { mgrStat } from "../../../ceph/commands/mgr.ts";
 import { daemonLetters } from "../../../ceph/daemon-letters.ts";
 import { appOf } from "../../../daemons/labels.ts";
@@ -91,7 +91,7 @@ async function removeSurplus(world: World, act: Act, connection: Ceph, ids: read
   for (const { metadata } of await act.kube.list(Secret, { namespace, ownerUid: owner.uid })) {
     const id = mgrOfKeyring(metadata.name ?? "");
     if (id === undefined || !isSurplus(id) || podsOf(world).some((pod) => pod.metadata.labels?.["mgr"] === id)) continue;
-    if ((await authGet(connection, `mgr.${id}`)) !== undefined) await authRemove(connection, `mgr.${id}`);
+    await removeDaemonUser(connection, `mgr.${id}`);
     await act.kube.delete(Secret, { namespace, name: metadata.name ?? "" }, metadata.uid === undefined ? {} : { uid: metadata.uid });
   }
 }

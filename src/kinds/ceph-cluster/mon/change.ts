@@ -1,9 +1,11 @@
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import { removeMon } from "../../../ceph/commands/mon.ts";
 import { isMonDeployment } from "../../../daemons/known-mons.ts";
-import { Deployment, type KubeObject, Service } from "../../../kube/index.ts";
+import { Deployment, type KubeObject, PersistentVolumeClaim, Service } from "../../../kube/index.ts";
+import { gate, leaveOrWait, nothing } from "../../../reconcile/gate.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
+import { ownsClaim } from "../pass/owns-claim.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import { removeClaim } from "../pass/remove-own.ts";
 import type { World } from "../pass/world.ts";
@@ -59,11 +61,26 @@ async function clearAway(world: World, act: Act, { objects }: MonPlan, id: strin
   const { namespace } = world.context;
   const isOf = ({ metadata }: KubeObject) => metadata.name === names.mon(id);
   for (const deployment of objects.deployments.filter((d) => isMonDeployment(d) && isOf(d))) {
-    if (isOnClaim(deployment)) await removeClaim(act, { namespace, name: names.mon(id) });
+    if (isOnClaim(deployment)) await removeClaimOf(act, namespace, id);
     await act.kube.delete(Deployment, { namespace, name: names.mon(id) }, uidOf(deployment.metadata.uid));
   }
   for (const { metadata } of objects.services.filter(isOf))
     await act.kube.delete(Service, { namespace, name: names.mon(id) }, uidOf(metadata.uid));
+}
+
+/** Deletes the claim of a mon that has left, unless it may have the store of another cluster's mon. */
+async function removeClaimOf(act: Act, namespace: string, id: string): Promise<void> {
+  const key = { namespace, name: names.mon(id) };
+  const claim = await act.live.get(PersistentVolumeClaim, key);
+  if (claim === undefined || claim.metadata.deletionTimestamp !== undefined) return;
+  const permit = await gate(act, {
+    what: `delete PersistentVolumeClaim ${key.name}`,
+    request: { yes: `mon ${id} has left the mons` },
+    ownership: await ownsClaim(act, claim),
+    contents: nothing,
+  });
+  if (permit.state === "permitted") await permit.run(() => removeClaim(act, key));
+  else leaveOrWait(act, permit);
 }
 
 const uidOf = (uid: string | undefined): { uid?: string } => (uid === undefined ? {} : { uid });

@@ -1,0 +1,21 @@
+import { expect, test } from "@jest/globals";
+import { createScene } from "../../../test/support/kind-scene.ts";
+import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { CephFilesystemSubVolumeGroup as Group } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import { createSubvolumeGroup, subvolumeGroups } from "../../ceph/commands/subvolume-groups.ts";
+
+test.each([
+  ["stays if its object has refused it", "myfs-data1", ["csi", "team"]],
+  ["goes if its object has adopted it", "myfs-data0", ["csi"]],
+])("a group that existed before %s", async (_what, dataPoolName, left) => {
+  const { world, put, force, remove } = await createScene();
+  const pool = { replicated: { size: 1 } };
+  await put(CephFilesystem, "myfs", { metadataPool: pool, dataPools: [pool, pool], metadataServer: { activeCount: 1 } });
+  await createSubvolumeGroup(world.ceph.admin(), "myfs", "team");
+  await world.clock.advance(120_000);
+  await put(Group, "team", { filesystemName: "myfs", dataPoolName });
+  await force(Group, "team");
+  await remove(Group, "team");
+
+  expect([await subvolumeGroups(world.ceph.admin(), "myfs"), await world.names(Group)]).toEqual([left, []]);
+});

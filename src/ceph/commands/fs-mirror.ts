@@ -97,7 +97,8 @@ export async function changeSnapSchedule(
   path: string,
   { type, interval, start }: SnapScheduleChange,
 ): Promise<void> {
-  await inMgr(ceph, { prefix: `fs snap-schedule ${type}`, [type === "add" ? "snap_schedule" : "repeat"]: interval, start, fs, path });
+  if (type === "add") await inMgr(ceph, { prefix: "fs snap-schedule add", snap_schedule: interval, start, fs, path });
+  else await inMgr(ceph, { prefix: "fs snap-schedule remove", repeat: interval, start, fs, path });
 }
 
 /** `counts`: `24h4w`. Ceph refuses to add a period that has a count, and to remove another count than it has. */
@@ -108,6 +109,6 @@ export interface RetentionChange {
 
 /** Ceph deletes the scheduled snapshots that the new retention does not keep. `ENOENT` for an invalid value. */
 export async function changeRetention(permit: Permit, fs: string, path: string, { type, counts }: RetentionChange): Promise<void> {
-  const prefix = `fs snap-schedule retention ${type === "retain" ? "add" : "remove"}`;
-  await inMgr(permit, { prefix, retention_spec_or_period: counts, fs, path });
+  const command = type === "retain" ? { prefix: "fs snap-schedule retention add" } : { prefix: "fs snap-schedule retention remove" };
+  await inMgr(permit, { ...command, retention_spec_or_period: counts, fs, path });
 }

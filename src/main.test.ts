@@ -48,6 +48,7 @@ test.each([
   [["crds", "--write"], "--write requires a value"],
   [["crds", "--write", "missing/crds.yaml"], 'cannot write "missing/crds.yaml" (ENOENT); --write must name a file in a folder that exists'],
   [["rights", "My NS"], 'the argument is "My NS"; it must be the name of one namespace'],
+  [["manifests"], "--image is required"],
   [["plan", "-o"], '--output is ""; it must be text or json'],
   [["plan", "--out"], 'unknown argument "--out"; the flags are --output, --kubeconfig'],
   [["operator", "--token=secret"], 'unknown argument "--token"; the flags are --kubeconfig'],
@@ -59,6 +60,15 @@ test.each([
 test("crds --write=FILE writes the definitions", async () => {
   expect(jackdaw(["crds", "--write=crds.yaml"])).toEqual({ status: 0, stdout: "", stderr: "" });
   expect(await readFile(join(folder, "crds.yaml"), "utf8")).toContain("name: cephclusters.ceph.rook.io");
+});
+
+test("manifests prints the files of manifests/", async () => {
+  const crds = await Promise.all(["csi-crds", "crds"].map((name) => readFile(join(top, `manifests/${name}.yaml`), "utf8")));
+  const { stdout } = jackdaw(["manifests", "--image", "example.com/jackdaw:1"]);
+
+  expect(stdout.startsWith(crds.join("---\n"))).toBe(true);
+  expect(stdout).toContain("image: example.com/jackdaw:1\n");
+  expect(stdout).toContain("name: rook-ceph.rbd.csi.ceph.com\n");
 });
 
 test("crds ends quietly if its reader stops early", () => {

@@ -7,6 +7,8 @@ import { version } from "./version.ts";
 const usage = `usage: jackdaw operator [--kubeconfig FILE] [--context NAME] [--log-level debug] …   runs the operator (docs/reference/settings.md has every flag)
        jackdaw plan [--kubeconfig FILE] [--watch-namespace NAME] [--output json]     prints what the operator would do, and does nothing; exits with 2 if there is something to do
        jackdaw demo [--nodes 3] [--osds-per-node 2] [--once]                         starts a simulated cluster and shows what the operator does
+       jackdaw manifests --crds [--no-csi]                                           prints the CRDs of an installation; apply them first, with kubectl apply --server-side
+       jackdaw manifests --image IMAGE [--namespace NAME] [--no-csi] …               prints the operator with its rights, and the CSI drivers; --bucket-claims adds the rights for claims in all namespaces
        jackdaw crds [--write FILE]                                                   prints the CustomResourceDefinitions
        jackdaw rights NAMESPACE                                                      prints the objects that a namespace needs for a CephCluster, for kubectl apply
        jackdaw export-external [--namespace NAME] [--pools a,b] [--conf FILE] …      creates users in a Ceph cluster, and prints the objects with which another Kubernetes uses it
@@ -49,6 +51,10 @@ async function main(args: readonly string[]): Promise<number> {
       const { loadCrds } = await import("./kinds/index.ts");
       const text = renderCrds(await loadCrds());
       return file === undefined ? print(text) : save(file, text);
+    }
+    case "manifests": {
+      const { runManifests } = await import("./cli/manifests/run.ts");
+      return print(runManifests(rest));
     }
     case "export-external": {
       const { runExport } = await import("./cli/export-external/run.ts");

@@ -72,24 +72,25 @@ export function namespaceObjects(namespace: string, operatorNamespace: string): 
 
 const api = "rbac.authorization.k8s.io";
 
-function roleWithBinding({
+/** A Role and its binding to a service account; without a namespace, a ClusterRole and its binding. */
+export function roleWithBinding({
   namespace,
   name,
   rules,
   account,
 }: {
-  readonly namespace: string;
+  readonly namespace?: string;
   readonly name: string;
   readonly rules: readonly Right[];
   readonly account: { readonly name: string; readonly namespace: string };
 }): KubeObject[] {
-  const metadata = { name, namespace };
-  const role = { apiVersion: `${api}/v1`, kind: "Role", metadata, rules };
+  const [kind, metadata] = namespace === undefined ? ["ClusterRole", { name }] : ["Role", { name, namespace }];
+  const role = { apiVersion: `${api}/v1`, kind, metadata, rules };
   const binding = {
     apiVersion: `${api}/v1`,
-    kind: "RoleBinding",
+    kind: `${kind}Binding`,
     metadata,
-    roleRef: { apiGroup: api, kind: "Role", name },
+    roleRef: { apiGroup: api, kind, name },
     subjects: [{ kind: "ServiceAccount", ...account }],
   };
   return [role, binding];

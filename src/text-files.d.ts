@@ -12,3 +12,8 @@ declare module "*.sh" {
   const text: string;
   export default text;
 }
+/** Manifests, imported `with { type: "text" }`. */
+declare module "*.yaml" {
+  const text: string;
+  export default text;
+}

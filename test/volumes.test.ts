@@ -4,6 +4,7 @@ import { parseAllDocuments } from "yaml";
 import { csiUsers } from "../src/kinds/ceph-cluster/csi/csi-users.ts";
 
 interface Class {
+  readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: { readonly name: string };
   readonly provisioner?: string;
@@ -21,6 +22,7 @@ const documentsOf = <T>(file: string): T[] => parseAllDocuments(readFileSync(fil
 /** Files with classes, and the namespace of their cluster. Those of Rook's chart are what it creates. */
 const files: readonly (readonly [file: string, namespace: string])[] = [
   ...readdirSync("manifests/volumes").map((file) => [`manifests/volumes/${file}`, "rook-ceph"] as const),
+  ["manifests/snapshot-classes.yaml", "rook-ceph"],
   ["test/charts/expected/defaults.yaml", "rook-ceph"],
   ["test/charts/expected/all-values.yaml", "storage"],
 ];
@@ -55,4 +57,10 @@ test("the classes in manifests/volumes name pools and file systems of manifests/
 
   expect(named).toHaveLength(3);
   expect(names).toEqual(expect.arrayContaining(named));
+});
+
+test("manifests/volumes needs no kind that Kubernetes lacks, such as those of snapshots", () => {
+  const objects = readdirSync("manifests/volumes").flatMap((file) => documentsOf<Class>(`manifests/volumes/${file}`));
+
+  expect(objects.filter(({ apiVersion }) => !["v1", "apps/v1", "storage.k8s.io/v1"].includes(apiVersion))).toEqual([]);
 });

@@ -71,7 +71,7 @@ csi:
   # No effect: the ServiceMonitor selects no Service, because ceph-csi-operator sets no labels on those of the drivers.
   serviceMonitor: { enabled: false, namespace: "", labels: {}, interval: 5s }
   # Images of the drivers.
-  cephcsi: { repository: quay.io/cephcsi/cephcsi, tag: v3.17.0 }
+  cephcsi: { repository: quay.io/cephcsi/cephcsi, tag: v3.17.1 }
   registrar: { repository: registry.k8s.io/sig-storage/csi-node-driver-registrar, tag: v2.17.0 }
   provisioner: { repository: registry.k8s.io/sig-storage/csi-provisioner, tag: v6.2.0 }
   snapshotter: { repository: registry.k8s.io/sig-storage/csi-snapshotter, tag: v8.5.0 }

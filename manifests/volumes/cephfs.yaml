@@ -1,5 +1,4 @@
-# Volumes that several Pods share, in the CephFilesystem `myfs` (manifests/examples/filesystem.yaml), and their snapshots. Requires the CSI drivers,
-# and for the last object the kinds of external-snapshotter.
+# Volumes that several Pods share, in the CephFilesystem `myfs` (manifests/examples/filesystem.yaml). Requires the CSI drivers.
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
@@ -20,14 +19,3 @@ parameters:
   csi.storage.k8s.io/controller-publish-secret-namespace: rook-ceph
   csi.storage.k8s.io/node-stage-secret-name: rook-csi-cephfs-node
   csi.storage.k8s.io/node-stage-secret-namespace: rook-ceph
----
-apiVersion: snapshot.storage.k8s.io/v1
-kind: VolumeSnapshotClass
-metadata:
-  name: rook-cephfs
-driver: rook-ceph.cephfs.csi.ceph.com
-deletionPolicy: Delete
-parameters:
-  clusterID: rook-ceph
-  csi.storage.k8s.io/snapshotter-secret-name: rook-csi-cephfs-provisioner
-  csi.storage.k8s.io/snapshotter-secret-namespace: rook-ceph

@@ -1,5 +1,4 @@
-# Block volumes in the CephBlockPool `images` (manifests/examples/pool.yaml), and their snapshots. Requires the CSI drivers, and for the last
-# object the kinds of external-snapshotter.
+# Block volumes in the CephBlockPool `images` (manifests/examples/pool.yaml). Requires the CSI drivers.
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
@@ -21,14 +20,3 @@ parameters:
   csi.storage.k8s.io/controller-publish-secret-namespace: rook-ceph
   csi.storage.k8s.io/node-stage-secret-name: rook-csi-rbd-node
   csi.storage.k8s.io/node-stage-secret-namespace: rook-ceph
----
-apiVersion: snapshot.storage.k8s.io/v1
-kind: VolumeSnapshotClass
-metadata:
-  name: rook-ceph-block
-driver: rook-ceph.rbd.csi.ceph.com
-deletionPolicy: Delete
-parameters:
-  clusterID: rook-ceph
-  csi.storage.k8s.io/snapshotter-secret-name: rook-csi-rbd-provisioner
-  csi.storage.k8s.io/snapshotter-secret-namespace: rook-ceph

@@ -29,11 +29,11 @@ afterAll(() => rm(root, { recursive: true, force: true }));
 
 const filesOf = async (folder: UserFolder) => (await folder.do("cd node_modules/jackdaw && find . -type f | sort")).trim().split("\n");
 
-test("both ways install the same files, only what runs, and no Node", async () => {
+test("both ways install the same files, only what runs, the manifests, and no Node", async () => {
   const files = await filesOf(packed);
 
   expect(await filesOf(cloned)).toEqual(files);
-  expect(files.filter((file) => !/^\.\/(dist\/.*\.mjs|lib\/.*\.(mjs|d\.ts))$/.test(file))).toEqual([
+  expect(files.filter((file) => !/^\.\/(dist\/.*\.mjs|lib\/.*\.(mjs|d\.ts)|manifests\/.*\.yaml)$/.test(file))).toEqual([
     "./LICENSE",
     "./README.md",
     "./dist/licenses.txt",
@@ -53,6 +53,14 @@ describe.each(ways)("installed from %s", (_way, folder, node) => {
     expect(await folder().do("npx jackdaw --version")).toContain(`jackdaw: v${version}\nnode: ${node}`);
     expect(await folder().do("npx jackdaw --help")).toMatch(/^usage: jackdaw operator/);
     expect(await folder().do("npx jackdaw crds")).toBe(await readFile(join(top, "manifests/crds.yaml"), "utf8"));
+  });
+
+  test("manifests prints an installation, and the package has the manifests of a cluster", async () => {
+    expect(await folder().do("npx jackdaw manifests --image example.com/jackdaw:1 | grep '^kind: Driver'")).toBe(
+      "kind: Driver\n".repeat(2),
+    );
+    for (const path of ["cluster.yaml", "cluster-test.yaml", "toolbox.yaml", "examples/pool.yaml", "volumes/rbd.yaml"])
+      expect(await folder().do(`cat node_modules/jackdaw/manifests/${path}`)).toBe(await readFile(join(top, "manifests", path), "utf8"));
   });
 
   test("the subpaths share their classes", async () => {

@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { renderRights } from "../../src/rights.ts";
+import { csiManifests } from "./csi-manifests.ts";
 import { type FieldSchema, type ValueType, valueTypes } from "./value-types.ts";
 import { valuesSchema } from "./values-schema.ts";
 
@@ -9,7 +10,7 @@ const textOf = (path: string) => readFile(path, "utf8");
 /** Files of rook-ceph that rook-ceph-cluster has, too. */
 const shared = ["templates/_common.tpl", "templates/_csi.tpl", "templates/_values.tpl", "files/csi-rights.yaml"];
 
-/** Files of the Helm charts that are generated, or copies of other files; their templates read them. `make manifests` writes them. */
+/** The generated and copied files that the charts' templates read, and the manifests that follow from a chart. `make manifests` writes them. */
 export async function chartFiles(): Promise<Readonly<Record<string, string>>> {
   const crds = await textOf("manifests/crds.yaml");
   const operator = await textOf("manifests/operator.yaml");
@@ -31,6 +32,7 @@ export async function chartFiles(): Promise<Readonly<Record<string, string>>> {
     "charts/rook-ceph/files/openshift.yaml": constraints,
     "charts/rook-ceph-cluster/files/openshift.yaml": constraints,
     ...Object.fromEntries(await Promise.all(copies)),
+    ...(await csiManifests()),
   };
 }
 

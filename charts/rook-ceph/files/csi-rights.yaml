@@ -1,4 +1,5 @@
 # Permissions of ceph-csi-operator and of the drivers that it starts, as their version 1.0.4 needs them.
+# A provisioner updates a VolumeSnapshot to protect it with a finalizer during a restore.
 operator:
   cluster:
     - { apiGroups: [""], resources: [configmaps, services], verbs: [create, delete, get, list, patch, update, watch] }
@@ -27,7 +28,8 @@ rbd-ctrlplugin:
     - { apiGroups: ["storage.k8s.io"], resources: [volumeattachments], verbs: [get, list, patch, watch] }
     - { apiGroups: ["storage.k8s.io"], resources: [volumeattachments/status], verbs: [patch] }
     - { apiGroups: [""], resources: [persistentvolumeclaims/status], verbs: [patch] }
-    - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshotclasses, volumesnapshots], verbs: [get, list, watch] }
+    - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshotclasses], verbs: [get, list, watch] }
+    - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshots], verbs: [get, list, update, watch] }
     - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshotcontents], verbs: [get, list, patch, update, watch] }
     - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshotcontents/status], verbs: [patch, update] }
     - { apiGroups: [""], resources: [configmaps, serviceaccounts], verbs: [get] }
@@ -73,7 +75,7 @@ cephfs-ctrlplugin:
     - { apiGroups: ["storage.k8s.io"], resources: [volumeattachments], verbs: [get, list, patch, watch] }
     - { apiGroups: ["storage.k8s.io"], resources: [volumeattachments/status], verbs: [patch] }
     - { apiGroups: [""], resources: [persistentvolumeclaims/status], verbs: [patch] }
-    - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshots], verbs: [get, list] }
+    - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshots], verbs: [get, list, update, watch] }
     - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshotclasses], verbs: [get, list, watch] }
     - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshotcontents], verbs: [get, list, patch, update, watch] }
     - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshotcontents/status], verbs: [patch, update] }
@@ -117,7 +119,7 @@ nfs-ctrlplugin:
     - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshotclasses], verbs: [get, list, watch] }
     - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshotcontents], verbs: [get, list, patch, update, watch] }
     - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshotcontents/status], verbs: [patch, update] }
-    - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshots], verbs: [get, list] }
+    - { apiGroups: ["snapshot.storage.k8s.io"], resources: [volumesnapshots], verbs: [get, list, update, watch] }
     - { apiGroups: [""], resources: [persistentvolumeclaims/status], verbs: [patch] }
     - { apiGroups: ["storage.k8s.io"], resources: [volumeattachments], verbs: [get, list, patch, watch] }
     - { apiGroups: ["storage.k8s.io"], resources: [volumeattachments/status], verbs: [patch] }

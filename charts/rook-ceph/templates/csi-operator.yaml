@@ -50,9 +50,8 @@ spec:
       securityContext: {{ $pod.podSecurityContext | default $defaults.podSecurityContext | toJson }}
       terminationGracePeriodSeconds: 10
       containers:
-        - name: manager
+        - {{ .Files.Get "files/csi-operator.yaml" | fromYaml | toYaml | indent 10 | trim }}
           image: {{ include "common.image" (list $manager.image $defaults.manager.image) | quote }}
-          command: [/manager]
           args: {{ $manager.args | default $defaults.manager.args | toJson }}
           env:
             - name: OPERATOR_NAMESPACE
@@ -62,14 +61,6 @@ spec:
               {{- /* Kubernetes expands $(NAME) */}}
               value: {{ $value | default "" | replace "$" "$$" | quote }}
             {{- end }}
-          livenessProbe:
-            httpGet: { path: /healthz, port: 8081 }
-            initialDelaySeconds: 15
-            periodSeconds: 20
-          readinessProbe:
-            httpGet: { path: /readyz, port: 8081 }
-            initialDelaySeconds: 5
-            periodSeconds: 10
           resources:
             {{- toYaml $manager.resources | nindent 12 }}
           securityContext: {{ $manager.containerSecurityContext | default $defaults.manager.containerSecurityContext | toJson }}

@@ -18,7 +18,7 @@ export interface HelmBench {
   /** Runs Helm with a file of values, if there are any. */
   readonly helm: (args: readonly string[], values?: object) => Promise<string>;
   /** Runs kubectl in the operator's namespace. */
-  readonly kubectl: (args: readonly string[], input?: object) => Promise<string>;
+  readonly kubectl: (args: readonly string[], input?: object | string) => Promise<string>;
   /** The objects of these resources, by name. */
   readonly list: <T extends KubeObject = KubeObject>(resources: string) => Promise<Readonly<Record<string, T>>>;
   /** Writes a chart that contains these objects, and resolves with its folder. */
@@ -31,7 +31,10 @@ export async function withHelmBench(version: HelmVersion, use: (bench: HelmBench
   const servers: ChildProcess[] = [];
   const env = { KUBECONFIG: join(folder, "kubeconfig"), KUBECACHEDIR: join(folder, "cache") };
   const kubectl: HelmBench["kubectl"] = (args, input = {}) =>
-    run(testCluster.hyperkube, ["kubectl", "--namespace", namespace, ...args], { env, input: JSON.stringify(input) });
+    run(testCluster.hyperkube, ["kubectl", "--namespace", namespace, ...args], {
+      env,
+      input: typeof input === "string" ? input : JSON.stringify(input),
+    });
   try {
     for (const args of await prepareServers(folder)) servers.push(spawn(testCluster.hyperkube, args, { cwd: folder, stdio: "ignore" }));
     await eventually("the API server is ready", () => kubectl(["get", "--raw=/readyz"]), { seconds: 120 });

@@ -1,0 +1,44 @@
+import { readFlags, SettingsError } from "../read-flags.ts";
+import { namespaceOf } from "../settings.ts";
+
+/** What `jackdaw manifests` prints. */
+export interface ManifestOptions {
+  /** The operator's image; undefined if only the CRDs are printed. */
+  readonly image: string | undefined;
+  readonly namespace: string;
+  readonly hasCsi: boolean;
+  readonly hasBucketClaims: boolean;
+}
+
+const switches = ["crds", "no-csi", "bucket-claims"] as const;
+
+/** `[HOST[:PORT]/]NAME[:TAG][@DIGEST]`. Of the parts of the name, only a host may have upper-case letters. */
+const imageReference =
+  /^(?:(?:[a-zA-Z\d][a-zA-Z\d.-]*|\[[a-fA-F\d:]+\])(?::\d+)?\/)?[a-z\d][a-z\d._-]*(?:\/[a-z\d][a-z\d._-]*)*(?::\w[\w.-]{0,127})?(?:@[a-z\d]+:[a-fA-F\d]{32,})?$/;
+
+/** ceph-csi-operator labels Pods with `NAMESPACE.cephfs.csi.ceph.com-ctrlplugin`, and a label's value has at most 63 characters. */
+const longestCsiNamespace = 63 - ".cephfs.csi.ceph.com-ctrlplugin".length;
+
+/** Reads the flags of `jackdaw manifests`. `--crds` accepts all others, so that both steps can have the same ones. @throws SettingsError */
+export function readManifestOptions(args: readonly string[]): ManifestOptions {
+  const given = readFlags(args, "the flags", ["image", "namespace", ...switches], switches);
+  const isOn = (flag: (typeof switches)[number]) => {
+    const value = given[flag] ?? "false";
+    if (value !== "true" && value !== "false") throw new SettingsError(`--${flag} is ${JSON.stringify(value)}; it must be true or false`);
+    return value === "true";
+  };
+  const { image } = given;
+  if (image === undefined && !isOn("crds"))
+    throw new SettingsError(
+      "--image is required: the operator's image, such as registry.example.com/jackdaw:0.1.0; only --crds needs none",
+    );
+  if (image !== undefined && !imageReference.test(image))
+    throw new SettingsError(`--image is ${JSON.stringify(image)}; it must name an image, such as registry.example.com/jackdaw:0.1.0`);
+  const namespace = namespaceOf("--namespace", given.namespace ?? "rook-ceph");
+  const hasCsi = !isOn("no-csi");
+  if (hasCsi && namespace.length > longestCsiNamespace)
+    throw new SettingsError(
+      `--namespace is "${namespace}"; the names of the CSI drivers begin with it, so it must have at most ${longestCsiNamespace} characters`,
+    );
+  return { image: isOn("crds") ? undefined : image, namespace, hasCsi, hasBucketClaims: isOn("bucket-claims") };
+}

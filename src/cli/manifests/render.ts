@@ -1,0 +1,31 @@
+import { parseAllDocuments, stringify } from "yaml";
+import type { KubeObject } from "../../kube/index.ts";
+import type { ManifestOptions } from "./read-options.ts";
+
+/** The texts of the files in manifests/ that make up an installation. */
+export type ManifestFiles = Readonly<Record<"bucketClaims" | "common" | "crds" | "csi" | "csiCrds" | "operator", string>>;
+
+/** The namespace and the image that these files name. */
+const inFiles = { namespace: "rook-ceph", image: "jackdaw/operator:dev" };
+
+/** The objects of an installation as YAML, each after those that it needs. Without an image, only the CRDs. */
+export function renderManifests(files: ManifestFiles, { image, namespace, hasCsi, hasBucketClaims }: ManifestOptions): string {
+  // the drivers' kinds come first, which gives the API server time to serve them before the next command creates a Driver
+  const crds = hasCsi ? [files.csiCrds, files.crds] : [files.crds];
+  if (image === undefined) return crds.join("---\n");
+  const texts = [files.common, ...(hasBucketClaims ? [files.bucketClaims] : []), files.operator, ...(hasCsi ? [files.csi] : [])];
+  const objects = texts.flatMap((text) => parseAllDocuments(text)).map((document) => document.toJS() as KubeObject);
+  const replace = (key: unknown, value: unknown) => {
+    if (key === "namespace" && value === inFiles.namespace) return namespace;
+    return key === "image" && value === inFiles.image ? image : value;
+  };
+  // kubectl reads YAML 1.1, in which a namespace such as `on` needs quotes
+  const documents = objects.map((object) => stringify(renamed(object, namespace), replace, { version: "1.1", lineWidth: 0 }));
+  return [...crds, ...documents].join("---\n");
+}
+
+/** Gives the objects that are named after the operator's namespace their names for another one. */
+function renamed(object: KubeObject, namespace: string): KubeObject {
+  if (object.kind !== "Namespace" && object.kind !== "Driver") return object;
+  return { ...object, metadata: { ...object.metadata, name: (object.metadata.name ?? "").replace(inFiles.namespace, namespace) } };
+}

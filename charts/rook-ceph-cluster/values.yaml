@@ -231,6 +231,7 @@ cephFileSystems:
         csi.storage.k8s.io/node-stage-secret-namespace: "{{ .Release.Namespace }}"
         csi.storage.k8s.io/fstype: ext4
 
+# Both snapshot classes need the CRDs and the snapshot-controller of external-snapshotter: see docs/install.md#snapshots.
 cephFileSystemVolumeSnapshotClass:
   enabled: false
   name: ceph-filesystem
@@ -293,7 +294,7 @@ csi:
   drivers:
     # Empty: create them unless there are others. Argo CD and `helm template` cannot look for others, and need true.
     enabled:
-    # driverSpecDefaults of the OperatorConfig.
+    # driverSpecDefaults of the OperatorConfig; each Driver repeats those that its `spec` lacks.
     defaults:
       snapshotPolicy: volumeSnapshot
       nodePlugin: { priorityClassName: system-node-critical }

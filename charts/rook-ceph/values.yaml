@@ -59,7 +59,7 @@ csi:
   # Lets this release own the drivers. By default, the chart rook-ceph-cluster creates them: see docs/charts.md.
   drivers:
     enabled: false
-    # driverSpecDefaults of the OperatorConfig.
+    # driverSpecDefaults of the OperatorConfig; each Driver repeats those that its `spec` lacks.
     defaults:
       snapshotPolicy: volumeSnapshot
       nodePlugin: { priorityClassName: system-node-critical }

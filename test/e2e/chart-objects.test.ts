@@ -206,6 +206,35 @@ describe("on OpenShift", () => {
   });
 });
 
+// ceph-csi-operator does not wait for the OperatorConfig, which Helm creates after the Drivers
+test.each(["rook-ceph", "rook-ceph-cluster"] as const)("a Driver of %s has all its settings without the OperatorConfig", async (name) => {
+  const [small, large] = [{ requests: { cpu: "10m" } }, { limits: { memory: "1Gi" } }];
+  const defaults = {
+    enableFencing: true,
+    kernelMountOptions: { ms_mode: "secure" },
+    nodePlugin: { labels: { all: "yes" }, tolerations: [{ operator: "Exists" }], resources: { plugin: small, registrar: small } },
+  };
+  const spec = {
+    enableFencing: false,
+    kernelMountOptions: { recover_session: "clean" },
+    nodePlugin: { labels: { own: "yes" }, tolerations: [], resources: { plugin: large } },
+  };
+  const objects = await renderValues(name, { csi: { drivers: { enabled: true, defaults, cephfs: { spec } } } });
+  const complete = (type: string, { nodePlugin, ...rest }: { readonly nodePlugin: object }) => ({
+    ...rest,
+    imageSet: { name: "rook-csi-operator-image-set-configmap" },
+    snapshotPolicy: "volumeSnapshot",
+    controllerPlugin: { priorityClassName: "system-cluster-critical", serviceAccountName: `rook-ceph-csi-${type}-ctrlplugin` },
+    nodePlugin: { ...nodePlugin, priorityClassName: "system-node-critical", serviceAccountName: `rook-ceph-csi-${type}-nodeplugin` },
+  });
+
+  expect(objects["Driver rook-ceph.rbd.csi.ceph.com"]).toHaveProperty("spec", complete("rbd", defaults));
+  expect(objects["Driver rook-ceph.cephfs.csi.ceph.com"]).toHaveProperty(
+    "spec",
+    complete("cephfs", { ...spec, nodePlugin: { ...spec.nodePlugin, resources: { plugin: large, registrar: small } } }),
+  );
+});
+
 describe("the CSI objects of the chart rook-ceph", () => {
   let objects: Record<string, KubeObject>;
   const ofKind = (wanted: string) => Object.values(objects).filter(({ kind }) => kind === wanted);
@@ -290,6 +319,20 @@ describe("the manifests", () => {
       "ServiceAccount rook-ceph-nvmeof",
       "ConfigMap rook-csi-operator-image-set-configmap",
     ]);
+  });
+
+  test("of the CSI drivers are those of the chart, except for its labels and its OperatorConfig", async () => {
+    const rendered = byName(await renderChart("rook-ceph", "--set", "csi.drivers.enabled=true"));
+    const without = byName(await renderChart("rook-ceph", "--set", "csi.installCsiOperator=false"));
+    const csi = byName(["csi-crds", "csi"].flatMap((name) => objectsOf(`manifests/${name}.yaml`)));
+    const { "Deployment ceph-csi-controller-manager": deployment, ...others } = csi;
+    const pod = podOf(deployment);
+    const containers = pod?.containers.map((each) => ({ ...each, env: expect.arrayContaining([...(each.env ?? [])]) }));
+
+    for (const [name, { metadata, ...rest }] of Object.entries(others))
+      expect(rendered[name]).toEqual({ ...rest, metadata: expect.objectContaining({ ...metadata }) });
+    expect(podOf(rendered["Deployment ceph-csi-controller-manager"])).toEqual({ ...pod, containers });
+    expect(Object.keys(rendered).filter((name) => !(name in csi || name in without))).toEqual(["OperatorConfig ceph-csi-operator-config"]);
   });
 
   test("are what Kustomize installs", async () => {

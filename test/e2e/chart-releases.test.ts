@@ -108,6 +108,23 @@ describe("releases of the charts on a real API server", () => {
     }),
   );
 
+  test.concurrent("a snapshot class without its kind names the remedy, and a user's OperatorConfig keeps its effect", () =>
+    withHelmBench(3, async (bench) => {
+      const { helm, kubectl } = bench;
+      await helm(["install", ...operatorRelease, "--create-namespace"]);
+      await expect(helm(["install", ...clusterRelease], { cephBlockPoolsVolumeSnapshotClass: { enabled: true } })).rejects.toThrow(
+        "cephBlockPoolsVolumeSnapshotClass.enabled is true, but Kubernetes lacks the kind VolumeSnapshotClass. Install the CRDs and the snapshot-controller",
+      );
+
+      const spec = { driverSpecDefaults: { snapshotPolicy: "none" } };
+      await kubectl(["create", "--filename=-"], { apiVersion: "csi.ceph.io/v1", kind: "OperatorConfig", metadata: { name: config }, spec });
+      await helm(["install", ...clusterRelease], withTimeout(60));
+      const { [rbd]: driver } = await driversOf(bench);
+      expect(driver).toMatchObject({ spec: { grpcTimeout: 60 } });
+      expect(driver).not.toHaveProperty("spec.snapshotPolicy");
+    }),
+  );
+
   test.concurrent("Helm 4 does not delete a Driver that another release has taken over", () =>
     withHelmBench(4, async (bench) => {
       const { helm } = bench;

@@ -107,9 +107,29 @@ Fails if this upgrade would delete an object that another release has taken over
 {{- end }}
 {{- end }}
 
-{{- /* The objects for `specs`. */}}
+{{- /*
+Sets the fields that a Driver's `spec` lacks to their `defaults`. As in ceph-csi-operator, a field replaces its default as a whole, except for
+the two plugins and their resources.
+*/}}
+{{- define "common.addDriverDefaults" }}
+{{- range $field, $default := .defaults }}
+{{- $own := index $.spec $field }}
+{{- if kindIs "invalid" $default }}
+{{- else if kindIs "invalid" $own }}{{ $_ := set $.spec $field $default }}
+{{- else if and (has $field (list "controllerPlugin" "nodePlugin" "resources")) (kindIs "map" $own) (kindIs "map" $default) }}
+{{- include "common.addDriverDefaults" (dict "spec" $own "defaults" $default) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /*
+The objects for `specs`. The Drivers repeat the defaults of an OperatorConfig among them: Helm creates it last, and ceph-csi-operator does not
+wait for it. Their first Pods would pull other images, and keep their Leases for minutes after they are replaced.
+*/}}
 {{- define "common.csiObjects" }}
+{{- $defaults := dig "OperatorConfig/ceph-csi-operator-config" "driverSpecDefaults" dict .specs }}
 {{- range $key, $spec := .specs }}
+{{- if eq (dir $key) "Driver" }}{{ include "common.addDriverDefaults" (dict "spec" $spec "defaults" $defaults) }}{{ end }}
 ---
 apiVersion: csi.ceph.io/v1
 kind: {{ dir $key }}

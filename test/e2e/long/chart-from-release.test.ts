@@ -30,6 +30,8 @@ const clusterValues = {
   configOverride: "  [global]\n  a = 1\n",
 };
 
+type Plugins = Readonly<Record<"controllerPlugin" | "nodePlugin", object>>;
+
 /** Everything that volumes depend on, without what each upgrade changes. */
 async function volumeObjects({ list }: HelmBench): Promise<Readonly<Record<string, object>>> {
   const objects = Object.entries(await list("storageclasses,drivers.csi.ceph.io,operatorconfigs.csi.ceph.io,serviceaccounts,configmaps"));
@@ -56,7 +58,7 @@ describe.each(helmVersions)(`an upgrade with Helm %i from the charts of ${releas
     await helm(["install", ...former("rook-ceph-cluster")], clusterValues);
   }
 
-  test("changes neither the drivers of the operator's release nor a StorageClass, and can be rolled back", () =>
+  test("keeps the drivers of the operator's release and their settings, changes no StorageClass, and can be rolled back", () =>
     withHelmBench(version, async (bench) => {
       const values = { csi: { drivers: { enabled: true, rbd: { spec: { grpcTimeout: 60 } } } } };
       await install(bench, values);
@@ -68,7 +70,21 @@ describe.each(helmVersions)(`an upgrade with Helm %i from the charts of ${releas
       await bench.helm(["upgrade", ...present("rook-ceph-cluster")], clusterValues);
       const settings: { readonly data?: object } | undefined = before["rook-ceph-operator-config"];
       const data = { ...settings?.data, ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS: "maxObjects,maxSize" };
-      expect(await volumeObjects(bench)).toEqual({ ...before, "rook-ceph-operator-config": { ...settings, data } });
+      const images: { readonly data?: object } | undefined = before["rook-csi-operator-image-set-configmap"];
+      const config: { readonly spec?: { readonly driverSpecDefaults: Plugins } } | undefined = before["ceph-csi-operator-config"];
+      const withDefaults = (name: string) => {
+        const driver: { readonly spec?: Plugins } | undefined = before[name];
+        const [defaults, own] = [config?.spec?.driverSpecDefaults, driver?.spec];
+        const plugin = (field: keyof Plugins) => ({ [field]: { ...defaults?.[field], ...own?.[field] } });
+        return { [name]: { ...driver, spec: { ...defaults, ...own, ...plugin("controllerPlugin"), ...plugin("nodePlugin") } } };
+      };
+      expect(await volumeObjects(bench)).toEqual({
+        ...before,
+        ...withDefaults("rook-ceph.rbd.csi.ceph.com"),
+        ...withDefaults("rook-ceph.cephfs.csi.ceph.com"),
+        "rook-ceph-operator-config": { ...settings, data },
+        "rook-csi-operator-image-set-configmap": { ...images, data: { ...images?.data, plugin: "quay.io/cephcsi/cephcsi:v3.17.1" } },
+      });
 
       for (const name of ["rook-ceph-cluster", "rook-ceph"]) await bench.helm(["rollback", name]);
       expect(await volumeObjects(bench)).toEqual(before);

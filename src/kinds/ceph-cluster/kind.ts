@@ -1,6 +1,7 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { unsupportedFields } from "../../api/ceph-cluster/unsupported.ts";
+import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import {
   ConfigMap,
   CronJob,
@@ -37,6 +38,7 @@ export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
   wantedDaemons,
   reads: [
     { kind: Node, where: "everywhere" },
+    { kind: StorageClass, where: "everywhere" },
     { kind: Pod, where: "homes", isLabelled: true },
     { kind: Secret, where: "homes" },
     { kind: ConfigMap, where: "homes" },
@@ -52,6 +54,11 @@ export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
     ),
     triggerMapped(Pod, (pod) => {
       const namespace = pod.metadata.labels?.["rook_cluster"];
+      if (namespace !== undefined) triggerNamespace(namespace);
+      return [];
+    }),
+    triggerMapped(StorageClass, ({ parameters }) => {
+      const namespace = parameters?.["clusterID"];
       if (namespace !== undefined) triggerNamespace(namespace);
       return [];
     }),

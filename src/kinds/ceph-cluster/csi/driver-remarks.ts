@@ -1,7 +1,8 @@
+import { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
 import { hostPort, msgr1Port, msgr2Port } from "../../../ceph/mon-host.ts";
 import { csiSecrets } from "../../../csi/chosen-secret.ts";
-import { Secret } from "../../../kube/index.ts";
-import { driversIn } from "../../../reconcile/csi-drivers.ts";
+import { isKubeError, type Node, Secret } from "../../../kube/index.ts";
+import { type Driver, driversIn } from "../../../reconcile/csi-drivers.ts";
 import { monsInCsiConfig } from "../../../reconcile/rooks-csi-config.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
@@ -9,9 +10,9 @@ import type { ListedMon } from "./build.ts";
 import { explainCsi } from "./explain.ts";
 
 /**
- * What keeps volumes from working although the cluster is Ready: ceph-csi-operator has no Driver, or the drivers of an earlier Rook know
- * mons that no longer exist. The latter is a warning, because mons move when nodes are lost, and then the cluster is not Ready.
- * `hasKinds`: whether the kinds of ceph-csi-operator are installed.
+ * What keeps volumes from working although the cluster is Ready: a StorageClass has no driver, ceph-csi-operator has no Driver, or the drivers
+ * of an earlier Rook know mons that no longer exist. The last is a warning, because mons move when nodes are lost, and then the cluster is
+ * not Ready. `hasKinds`: whether the kinds of ceph-csi-operator are installed.
  */
 export async function driverRemarks(
   world: World,
@@ -20,15 +21,43 @@ export async function driverRemarks(
 ): Promise<{ readonly remarks: string[]; readonly warnings: string[] }> {
   const { operatorNamespace: namespace } = world.context;
   const drivers = hasKinds ? await driversIn(act.live, namespace) : [];
-  if (drivers === undefined || drivers.length > 0) return { remarks: [], warnings: [] };
+  if (drivers === undefined) return { remarks: [], warnings: [] };
+  const ofClasses = await classRemarks(world, act, hasKinds ? drivers : undefined);
+  if (drivers.length > 0) return { remarks: ofClasses, warnings: [] };
   const present = mons.map(({ address, port }) => hostPort(address, port));
   // a mon with the older port listens on both
   const known = [...present, ...mons.flatMap(({ address, port }) => (port === msgr1Port ? [hostPort(address, msgr2Port)] : []))];
   const gone = (await listedByRook(world, act)).filter((address) => !known.includes(address));
   return {
-    remarks: hasKinds ? [explainCsi({ type: "noDriver", namespace })] : [],
+    remarks: hasKinds && ofClasses.length === 0 ? [explainCsi({ type: "noDriver", namespace })] : ofClasses,
     warnings: gone.length > 0 ? [explainCsi({ type: "staleConfig", namespace, gone, present })] : [],
   };
+}
+
+/**
+ * A remark if StorageClasses of the cluster name a provisioner that is neither one of the `drivers` nor registered on a node. `drivers` is
+ * undefined without the kinds of ceph-csi-operator. Reads only the cache.
+ */
+export async function classRemarks({ context, nodes }: World, { kube }: Act, drivers: readonly Driver[] | undefined): Promise<string[]> {
+  const all = await kube.list(StorageClass).catch((error: unknown) => {
+    // the ClusterRole of an earlier release lacks this kind
+    if (isKubeError(error, "forbidden")) return [];
+    throw error;
+  });
+  const names = drivers?.map(({ metadata }) => metadata.name ?? "").sort();
+  const hasDriver = (provisioner: string) => names?.includes(provisioner) === true || nodes.some((node) => hasRegistered(node, provisioner));
+  const lacking = all
+    .filter(({ provisioner, parameters }) => provisioner.endsWith(".csi.ceph.com") && parameters?.["clusterID"] === context.namespace)
+    .filter(({ provisioner }) => !hasDriver(provisioner));
+  if (lacking.length === 0) return [];
+  const classes = lacking.map(({ metadata }) => metadata.name ?? "").sort();
+  const provisioners = [...new Set(lacking.map(({ provisioner }) => provisioner))].sort();
+  return [explainCsi({ type: "classWithoutDriver", classes, provisioners, namespace: context.operatorNamespace, drivers: names })];
+}
+
+/** The kubelet lists the CSI drivers that run on its node as the keys of a JSON object, whoever has installed them. */
+function hasRegistered({ metadata }: Node, driver: string): boolean {
+  return metadata.annotations?.["csi.volume.kubernetes.io/nodeid"]?.includes(`"${driver}"`) === true;
 }
 
 /** Only the cluster's own namespace is cached. Another one costs a request, which a cluster without CSI users does not need. */

@@ -1,12 +1,14 @@
-import { describe, expect, test } from "@jest/globals";
+import { describe, expect, jest, test } from "@jest/globals";
 import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
 import { cephfsDriver, driverDefinitions } from "../../../../test/support/csi-drivers.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
+import { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
 import { ClientProfile } from "../../../csi/client-profile.ts";
 import { mountOptionsOf, OperatorConfig } from "../../../csi/mount-options.ts";
-import { ConfigMap, CustomResourceDefinition } from "../../../kube/kinds.ts";
+import { ConfigMap, CustomResourceDefinition, Node } from "../../../kube/kinds.ts";
+import { KubeError } from "../../../kube/kube-error.ts";
 import { Driver } from "../../../reconcile/csi-drivers.ts";
 
 const namespace = "rook-ceph";
@@ -33,6 +35,63 @@ test("a cluster remarks that ceph-csi-operator has no Driver, until there is one
   await world.kube.create(Driver, cephfsDriver(namespace));
 
   expect(await messageOf(world)).toBe("Cluster created successfully");
+});
+
+describe("a StorageClass without a driver", () => {
+  const [rbd, cephfs] = ["rook-ceph.rbd.csi.ceph.com", "rook-ceph.cephfs.csi.ceph.com"];
+  const createClass = ({ kube }: TestWorld, name: string, provisioner: string, clusterID = namespace) =>
+    kube.create(StorageClass, {
+      ...{ apiVersion: StorageClass.apiVersion, kind: StorageClass.kind, metadata: { name } },
+      ...{ provisioner, parameters: { clusterID } },
+    });
+
+  test("is a remark of its cluster, which stays Ready, until a node has that driver", async () => {
+    const world = await createSettledWorld({ devices });
+    const register = (text: string) =>
+      world.kube.mergePatch(Node, { name: "node2" }, { metadata: { annotations: { "csi.volume.kubernetes.io/nodeid": text } } });
+    await createClass(world, "elsewhere", cephfs, "other");
+    await createClass(world, "not-ceph", "disk.csi.example.com");
+    expect(await messageOf(world)).toBe("Cluster created successfully");
+
+    await createClass(world, "block", rbd);
+    await register(JSON.stringify({ [`other-${rbd}`]: "node2" }));
+    expect(await messageOf(world)).toContain(
+      `claims of StorageClass block get no volumes, because Kubernetes has no CSI driver ${rbd}; install the drivers with "jackdaw manifests" or the charts`,
+    );
+    expect(await world.condition("Ready")).toMatchObject({ status: "True" });
+
+    await register(JSON.stringify({ [rbd]: "node2" }));
+    expect(await messageOf(world)).toBe("Cluster created successfully");
+  });
+
+  test("is a remark while the Drivers have other names", async () => {
+    const world = await withKinds();
+    await createClass(world, "files", cephfs);
+    await createClass(world, "block", rbd);
+    expect(await messageOf(world)).not.toContain("contains no Driver");
+    await world.kube.create(Driver, cephfsDriver(namespace));
+    expect(await messageOf(world)).toContain(
+      `claims of StorageClass block get no volumes, because Kubernetes has no CSI driver ${rbd}; create a Driver (drivers.csi.ceph.io) of that name in namespace rook-ceph, or create the class again with another provisioner: there is ${cephfs}`,
+    );
+
+    await world.kube.create(Driver, { ...cephfsDriver(namespace), metadata: { namespace, name: rbd } });
+
+    expect(await messageOf(world)).toBe("Cluster created successfully");
+  });
+
+  test.each(["StorageClass", "Driver"])("is no remark if the rights of an earlier release hide the kind %s", async (hidden) => {
+    const world = await withKinds();
+    await createClass(world, "block", rbd);
+    await world.kube.create(Driver, cephfsDriver(namespace));
+    const list = world.kube.list.bind(world.kube);
+    jest
+      .spyOn(world.dependencies[hidden === "Driver" ? "live" : "kube"], "list")
+      .mockImplementation((kind, selection) =>
+        kind.kind === hidden ? Promise.reject(new KubeError("forbidden", `cannot list ${kind.plural}`)) : list(kind, selection),
+      );
+
+    expect(await messageOf(world)).toBe("Cluster created successfully");
+  });
 });
 
 test("a cluster remarks that the ConfigMap of Rook's earlier drivers lists a mon that no longer exists", async () => {

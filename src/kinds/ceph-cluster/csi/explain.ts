@@ -1,3 +1,4 @@
+import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
 import type { ObjectKey } from "../../../kube/index.ts";
 import { rooksCsiConfig } from "../../../reconcile/rooks-csi-config.ts";
 import { formatOldKernels, type NodeKernel } from "../pass/old-kernels.ts";
@@ -10,6 +11,14 @@ export type CsiFact =
   | { readonly type: "notImported"; readonly namespace: string }
   /** ceph-csi-operator is installed, and runs no driver in the operator's namespace. */
   | { readonly type: "noDriver"; readonly namespace: string }
+  /** The `provisioners` of these StorageClasses do not exist. `drivers` are those in the operator's namespace; undefined without that kind. */
+  | {
+      readonly type: "classWithoutDriver";
+      readonly classes: readonly string[];
+      readonly provisioners: readonly string[];
+      readonly namespace: string;
+      readonly drivers: readonly string[] | undefined;
+    }
   /** The drivers of an earlier Rook know the addresses `gone`; the mons have those in `present`. */
   | { readonly type: "staleConfig"; readonly namespace: string; readonly gone: readonly string[]; readonly present: readonly string[] }
   /** The spec requests keys that these nodes cannot use. */
@@ -25,7 +34,9 @@ export function explainCsi(fact: CsiFact): string {
     case "notImported":
       return `namespace ${fact.namespace} has no Secret rook-csi-… with a Ceph user for the CSI drivers; for volumes, import them with jackdaw export-external`;
     case "noDriver":
-      return `ceph-csi-operator is installed, but namespace ${fact.namespace} contains no Driver (drivers.csi.ceph.io), so it provides no volumes; create one for RBD or CephFS, as docs/charts.md describes`;
+      return `ceph-csi-operator is installed, but namespace ${fact.namespace} contains no Driver (drivers.csi.ceph.io), so it provides no volumes; create one for RBD or CephFS, as docs/install.md#volumes-in-pods describes`;
+    case "classWithoutDriver":
+      return `claims of StorageClass ${sayObjects(fact.classes)} get no volumes, because Kubernetes has no CSI driver ${sayObjects(fact.provisioners)}; ${explainHowToGetDriver(fact.namespace, fact.drivers)}`;
     case "staleConfig":
       return `ConfigMap ${fact.namespace}/${rooksCsiConfig} lists mons that no longer exist (${fact.gone.join(", ")}), and the operator does not update it; if CSI drivers of Rook 1.19 or earlier still run, write ${fact.present.join(", ")} into it and move to ceph-csi-operator; otherwise delete it`;
     case "oldKernels":
@@ -33,4 +44,11 @@ export function explainCsi(fact: CsiFact): string {
     case "profilesLeft":
       return `Waiting for ceph-csi-operator to release ClientProfile ${fact.names.join(", ")}; if it is no longer installed, run "kubectl -n ${fact.namespace} patch clientprofile ${fact.names[0] ?? ""} --type merge -p '{"metadata":{"finalizers":null}}'"`;
   }
+}
+
+function explainHowToGetDriver(namespace: string, drivers: readonly string[] | undefined): string {
+  if (drivers === undefined) return 'install the drivers with "jackdaw manifests" or the charts, as docs/install.md#volumes-in-pods describes';
+  const create = `create a Driver (drivers.csi.ceph.io) of that name in namespace ${namespace}`;
+  if (drivers.length === 0) return `${create}, as docs/install.md#volumes-in-pods describes`;
+  return `${create}, or create the class again with another provisioner: there is ${sayObjects(drivers)}`;
 }

@@ -19,7 +19,7 @@ import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { Versions } from "../pass/versions.ts";
 import type { World } from "../pass/world.ts";
 import { connectionSpec, defaultProfile, hasSame, type ListedMon } from "./build.ts";
-import { driverRemarks } from "./driver-remarks.ts";
+import { classRemarks, driverRemarks } from "./driver-remarks.ts";
 import { ensureCsiUsers } from "./ensure-users.ts";
 import { explainCsi } from "./explain.ts";
 
@@ -64,7 +64,7 @@ export async function ensureExternalCsi(world: World, act: Act, mons: readonly L
   const { context, ceph } = world;
   const { namespace, clusterName: name, operatorNamespace } = context;
   const versions = ceph?.versions && versionsOf(ceph.versions, "overall").map(({ version }) => version);
-  if (!(await ensureConnection(world, act, { mons, versions }))) return { outcome: done };
+  if (!(await ensureConnection(world, act, { mons, versions }))) return { outcome: done, remarks: await classRemarks(world, act, undefined) };
   const [rbd, cephFs] = [
     await chosenSecret(act.kube, namespace, "rbdProvisioner"),
     await chosenSecret(act.kube, namespace, "cephfsProvisioner"),

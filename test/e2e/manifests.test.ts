@@ -1,21 +1,19 @@
-import { join } from "node:path";
 import { expect, test } from "@jest/globals";
 import { withHelmBench } from "./support/helm-bench.ts";
-import { run } from "./support/run.ts";
-import { top } from "./support/test-cluster.ts";
+import { commandsOf, filledIn } from "./support/reader.ts";
 
-const manifests = (...args: string[]) => run(process.execPath, [join(top, "dist/main.mjs"), "manifests", ...args]);
+// in a clone, npx would build dist/ again while other tests use it; package.test.ts runs npx
+const placeholders = { "npx jackdaw": `'${process.execPath}' dist/main.mjs`, REGISTRY: "example.com" };
+const [check = "", install = ""] = commandsOf("docs/install.md", "Install the operator").map((block) => filledIn(block, placeholders));
 
-test("a real API server accepts what `jackdaw manifests` prints, twice, and the StorageClasses without the kinds of snapshots", () =>
-  withHelmBench(3, async ({ kubectl, list }) => {
-    const apply = (text: string) => kubectl(["apply", "--server-side", "-f", "-"], text);
+test("the documented commands install the operator and the drivers on a real API server, and change nothing the second time", () =>
+  withHelmBench(3, async ({ shell, list }) => {
     const installed = () => list("deployments,drivers.csi.ceph.io");
 
-    await apply(await manifests("--crds"));
-    await apply(await manifests("--image", "example.com/jackdaw:1"));
+    expect(await shell(`exec 2>&1\n${check}`)).toBe("No resources found\n");
+    await shell(install);
     const first = await installed();
-    await apply(await manifests("--image", "example.com/jackdaw:1"));
-    await kubectl(["apply", "-f", join(top, "manifests/volumes")]);
+    await shell(`${install}kubectl apply -f manifests/volumes/rbd.yaml -f manifests/volumes/cephfs.yaml`);
 
     expect(Object.keys(first).sort()).toEqual([
       "ceph-csi-controller-manager",
@@ -25,4 +23,5 @@ test("a real API server accepts what `jackdaw manifests` prints, twice, and the 
     ]);
     expect(await installed()).toEqual(first);
     expect(Object.keys(await list("storageclasses"))).toEqual(["rook-ceph-block", "rook-cephfs"]);
+    expect(await shell(check)).toMatch(/^rook-ceph +rook-ceph-operator /m);
   }));

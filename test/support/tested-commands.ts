@@ -19,6 +19,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Remove an OSD by hand": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/install.md": {
+    "Install the operator": "test/e2e/manifests.test.ts",
     "The package": "test/e2e/package.test.ts",
   },
   "docs/tutorial.md": {

@@ -11,14 +11,16 @@ import { eventually } from "./eventually.ts";
 import { type HelmVersion, helm } from "./helm.ts";
 import { namespace } from "./operator.ts";
 import { run } from "./run.ts";
-import { testCluster } from "./test-cluster.ts";
+import { testCluster, top } from "./test-cluster.ts";
 
 /** One version of Helm with a real API server of its own, without nodes and controllers. */
 export interface HelmBench {
   /** Runs Helm with a file of values, if there are any. */
   readonly helm: (args: readonly string[], values?: object) => Promise<string>;
   /** Runs kubectl in the operator's namespace. */
-  readonly kubectl: (args: readonly string[], input?: object | string) => Promise<string>;
+  readonly kubectl: (args: readonly string[], input?: object) => Promise<string>;
+  /** Runs commands in the repository's folder, with kubectl; the first one that fails ends them. */
+  readonly shell: (commands: string) => Promise<string>;
   /** The objects of these resources, by name. */
   readonly list: <T extends KubeObject = KubeObject>(resources: string) => Promise<Readonly<Record<string, T>>>;
   /** Writes a chart that contains these objects, and resolves with its folder. */
@@ -31,10 +33,7 @@ export async function withHelmBench(version: HelmVersion, use: (bench: HelmBench
   const servers: ChildProcess[] = [];
   const env = { KUBECONFIG: join(folder, "kubeconfig"), KUBECACHEDIR: join(folder, "cache") };
   const kubectl: HelmBench["kubectl"] = (args, input = {}) =>
-    run(testCluster.hyperkube, ["kubectl", "--namespace", namespace, ...args], {
-      env,
-      input: typeof input === "string" ? input : JSON.stringify(input),
-    });
+    run(testCluster.hyperkube, ["kubectl", "--namespace", namespace, ...args], { env, input: JSON.stringify(input) });
   try {
     for (const args of await prepareServers(folder)) servers.push(spawn(testCluster.hyperkube, args, { cwd: folder, stdio: "ignore" }));
     await eventually("the API server is ready", () => kubectl(["get", "--raw=/readyz"]), { seconds: 120 });
@@ -42,6 +41,11 @@ export async function withHelmBench(version: HelmVersion, use: (bench: HelmBench
       helm: (args, values) =>
         helm([...args, ...(values === undefined ? [] : ["--values", "-"])], { version, env, input: JSON.stringify(values ?? {}) }),
       kubectl,
+      shell: (commands) =>
+        run("bash", ["-eo", "pipefail", "-c", `kubectl() { '${testCluster.hyperkube}' kubectl "$@"; }\ncd '${top}'\n${commands}`], {
+          env,
+          seconds: 200,
+        }),
       list: async (resources) => {
         const { items } = JSON.parse(await kubectl(["get", resources, "--output=json"])) as { readonly items: readonly KubeObject[] };
         return Object.fromEntries(items.map((object) => [object.metadata.name, object]));

@@ -122,8 +122,7 @@ describe("releases of the charts on a real API server", () => {
       const { [rbd]: driver } = await driversOf(bench);
       expect(driver).toMatchObject({ spec: { grpcTimeout: 60 } });
       expect(driver).not.toHaveProperty("spec.snapshotPolicy");
-    }),
-  );
+    }));
 
   test.concurrent("Helm 4 does not delete a Driver that another release has taken over", () =>
     withHelmBench(4, async (bench) => {

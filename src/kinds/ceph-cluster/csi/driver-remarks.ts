@@ -45,7 +45,8 @@ export async function classRemarks({ context, nodes }: World, { kube }: Act, dri
     throw error;
   });
   const names = drivers?.map(({ metadata }) => metadata.name ?? "").sort();
-  const hasDriver = (provisioner: string) => names?.includes(provisioner) === true || nodes.some((node) => hasRegistered(node, provisioner));
+  const hasDriver = (provisioner: string) =>
+    names?.includes(provisioner) === true || nodes.some((node) => hasRegistered(node, provisioner));
   const lacking = all
     .filter(({ provisioner, parameters }) => provisioner.endsWith(".csi.ceph.com") && parameters?.["clusterID"] === context.namespace)
     .filter(({ provisioner }) => !hasDriver(provisioner));

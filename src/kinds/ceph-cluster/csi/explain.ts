@@ -47,7 +47,8 @@ export function explainCsi(fact: CsiFact): string {
 }
 
 function explainHowToGetDriver(namespace: string, drivers: readonly string[] | undefined): string {
-  if (drivers === undefined) return 'install the drivers with "jackdaw manifests" or the charts, as docs/install.md#volumes-in-pods describes';
+  if (drivers === undefined)
+    return 'install the drivers with "jackdaw manifests" or the charts, as docs/install.md#volumes-in-pods describes';
   const create = `create a Driver (drivers.csi.ceph.io) of that name in namespace ${namespace}`;
   if (drivers.length === 0) return `${create}, as docs/install.md#volumes-in-pods describes`;
   return `${create}, or create the class again with another provisioner: there is ${sayObjects(drivers)}`;

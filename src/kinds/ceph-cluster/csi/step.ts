@@ -64,7 +64,8 @@ export async function ensureExternalCsi(world: World, act: Act, mons: readonly L
   const { context, ceph } = world;
   const { namespace, clusterName: name, operatorNamespace } = context;
   const versions = ceph?.versions && versionsOf(ceph.versions, "overall").map(({ version }) => version);
-  if (!(await ensureConnection(world, act, { mons, versions }))) return { outcome: done, remarks: await classRemarks(world, act, undefined) };
+  if (!(await ensureConnection(world, act, { mons, versions })))
+    return { outcome: done, remarks: await classRemarks(world, act, undefined) };
   const [rbd, cephFs] = [
     await chosenSecret(act.kube, namespace, "rbdProvisioner"),
     await chosenSecret(act.kube, namespace, "cephfsProvisioner"),

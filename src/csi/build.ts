@@ -1,6 +1,6 @@
+import { ClientProfile } from "../api/shared/client-profile.ts";
 import type { ObjectMeta } from "../kube/index.ts";
 import { CephConnection } from "./ceph-connection.ts";
-import { ClientProfile } from "./client-profile.ts";
 import { markedFor, type ProfileOwner } from "./profile-owner.ts";
 
 /** Where an object for the CSI drivers is, and whose it is. */

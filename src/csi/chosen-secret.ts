@@ -1,5 +1,5 @@
+import type { ProfileSecrets } from "../api/shared/client-profile.ts";
 import { type KubeReader, Secret } from "../kube/index.ts";
-import type { ProfileSecrets } from "./client-profile.ts";
 
 /**
  * Secrets with the users of the CSI drivers in Ceph, in the cluster's namespace. Names and annotations are Rook's: StorageClasses name

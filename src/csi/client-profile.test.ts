@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../test/support/csi-definitions.ts";
 import { defineCrd } from "../../test/support/define-crd.ts";
+import { ClientProfile } from "../api/shared/client-profile.ts";
 import { fieldManager } from "../daemons/names.ts";
 import { CustomResourceDefinition, Namespace, Secret } from "../kube/kinds.ts";
 import { silentLogger } from "../kube/logger.ts";
@@ -8,7 +9,6 @@ import { defineKind, type KubeObject } from "../kube/object.ts";
 import { createFakeKube, type FakeKube } from "../simkube/api/fake-kube.ts";
 import type { CsiClients } from "./apply-own.ts";
 import { chosenSecret } from "./chosen-secret.ts";
-import { ClientProfile } from "./client-profile.ts";
 import { ensureClientProfile } from "./ensure-client-profile.ts";
 import { isCsiInstalled } from "./is-csi-installed.ts";
 import { removeClientProfile } from "./remove-client-profile.ts";

@@ -1,7 +1,7 @@
+import { ClientProfile } from "../api/shared/client-profile.ts";
 import { blocked, done, type StepOutcome, waiting } from "../reconcile/outcome.ts";
 import { applyOwn, type CsiClients } from "./apply-own.ts";
 import { clientProfile } from "./build.ts";
-import { ClientProfile } from "./client-profile.ts";
 import { explainProfile } from "./explain.ts";
 import type { ProfileOwner } from "./profile-owner.ts";
 import type { ProfileReason } from "./reasons.ts";

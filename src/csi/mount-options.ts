@@ -1,8 +1,8 @@
 import type { NormalizedClusterSpec } from "../api/ceph-cluster/defaults.ts";
+import type { ClientProfile } from "../api/shared/client-profile.ts";
 import { defineKind, isKubeError, type KubeObject } from "../kube/index.ts";
 import { type DriverSpec, driversIn } from "../reconcile/csi-drivers.ts";
 import type { CsiClients } from "./apply-own.ts";
-import type { ClientProfile } from "./client-profile.ts";
 
 /** Mount options by their names. */
 export type MountOptions = Readonly<Record<string, string>>;

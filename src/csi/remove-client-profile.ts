@@ -1,6 +1,6 @@
+import { ClientProfile } from "../api/shared/client-profile.ts";
 import { isKubeError } from "../kube/index.ts";
 import type { CsiClients } from "./apply-own.ts";
-import { ClientProfile } from "./client-profile.ts";
 import type { WantedProfile } from "./ensure-client-profile.ts";
 import { possessionOf } from "./profile-owner.ts";
 

@@ -18,6 +18,7 @@ import { sayProblems } from "./say-problems.ts";
 import { combine, failed, isDone, type StepResult, type Steps, stepsOf, unanswered } from "./steps.ts";
 import { takeOverRefusal } from "./take-over-refusal.ts";
 import { tenantOf } from "./tenant.ts";
+import { volumesOf } from "./volumes.ts";
 
 /** The status fields that are specific to a kind. Missing or undefined ones are removed from the status, except `keptFields`. */
 export type OwnStatus<T extends ManagedObject> = Omit<NonNullable<T["status"]>, keyof ManagedStatus>;
@@ -64,12 +65,13 @@ export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, 
 
   // no daemon can start there again, so Ceph cannot remove the object's data: it stays on the disks, as the cluster's does
   if (isDeleting && (await isNamespaceGoing(deps.live, namespace))) return letGo(holding);
-  const cluster = await findCluster(deps.kube, namespace);
-  if (cluster === "none" || cluster === "doomed") {
+  const found = await findCluster(deps.kube, deps, namespace);
+  if (found === "none" || found === "doomed") {
     // the cache may be behind, and nothing removes an object's data from Ceph after its release
-    if (isDeleting && typeof (await findCluster(deps.live, namespace)) === "string") return letGo(holding);
-    return stop(withoutCluster(cluster, namespace));
+    if (isDeleting && typeof (await findCluster(deps.live, deps, namespace)) === "string") return letGo(holding);
+    return stop(withoutCluster(found, namespace));
   }
+  const { cluster, volumes } = found;
   // as for its CephCluster: Rook's operator is to find everything as it was
   const deployments = await deps.kube.list(Deployment, { namespace, labels: { rook_cluster: namespace } });
   if ((await takeOverRefusal(deps, cluster, deployments)) !== undefined)
@@ -99,7 +101,9 @@ export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, 
     daemonTypes: deps.daemonTypes,
     hostAccess: deps.hostAccess,
   };
-  const steps = isExternal(cluster) ? { ...kind, ...kind.external } : kind;
+  const own = isExternal(cluster) ? { ...kind, ...kind.external } : kind;
+  const forVolumes = () => Promise.resolve([{ what: "PersistentVolume", count: volumes.length, names: volumes }]);
+  const steps = volumes.length > 0 ? { ...own, dependents: forVolumes } : own;
   return runSteps(steps, holding, world, actOf(deps, world, { kube: guard.kube, ceph: guard.ceph(reached.connection), signal }));
 }
 
@@ -179,13 +183,30 @@ function heldUp(object: ManagedObject, dependents: readonly Dependents[]): Delet
   return { state: "blocked", reason: "ObjectHasDependents", message };
 }
 
+/** A CephCluster that still serves its objects. */
+interface ServingCluster {
+  readonly cluster: CephCluster;
+  /**
+   * The PersistentVolumes that hold up its deletion with all data; none in any other cluster. Every object stays and is reconciled until
+   * they are gone: without the daemons and users of an object, a node could never unmount its volumes.
+   */
+  readonly volumes: readonly string[];
+}
+
 /**
- * The CephCluster of a namespace; see `tenantOf` for several. `doomed` if it is being deleted with all its data: the data of its objects is
- * lost anyway, so nothing has to be removed from Ceph.
+ * The CephCluster of a namespace; see `tenantOf` for several. `doomed` if it is being deleted with all its data, and no volume holds that
+ * up: the data of its objects is lost anyway, so nothing has to be removed from Ceph.
  */
-async function findCluster(kube: KubeReader, namespace: string): Promise<CephCluster | "none" | "doomed"> {
-  const tenant = await tenantOf(kube, namespace);
-  if (tenant === undefined) return "none";
-  const isDoomed = tenant.metadata.deletionTimestamp !== undefined && tenant.spec.cleanupPolicy?.confirmation === "yes-really-destroy-data";
-  return isDoomed ? "doomed" : tenant;
+async function findCluster(
+  kube: KubeReader,
+  { live, operatorNamespace }: { readonly live: KubeReader; readonly operatorNamespace: string },
+  namespace: string,
+): Promise<ServingCluster | "none" | "doomed"> {
+  const cluster = await tenantOf(kube, namespace);
+  if (cluster === undefined) return "none";
+  const policy = cluster.spec.cleanupPolicy;
+  const losesAllData = cluster.metadata.deletionTimestamp !== undefined && policy?.confirmation === "yes-really-destroy-data";
+  if (!losesAllData) return { cluster, volumes: [] };
+  const volumes = policy.allowUninstallWithVolumes === true ? [] : await volumesOf(live, { namespace, operatorNamespace });
+  return volumes.length > 0 ? { cluster, volumes } : "doomed";
 }

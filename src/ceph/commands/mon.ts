@@ -103,18 +103,36 @@ interface MonSession {
   readonly addrs: AddressVector;
 }
 
-/**
- * Clients that are connected to these mons with the older protocol (v1), such as `client.csi-rbd-node at 10.0.0.7`. Only kernel clients
- * insist on it: librados changes to msgr2 by itself, and its address has the type `any`. That of a kernel client has the type `none`
- * in its first session, and `v1` in later ones.
- */
-export async function clientsOfMsgr1(ceph: Ceph, mons: readonly string[]): Promise<string[]> {
+/** Milliseconds after an election until every kernel client has a session again: it pauses up to 30 s between two attempts. */
+export const reconnectMs = 35_000;
+
+/** The connection of a client to a mon. Every mount has one. */
+export interface ClientSession {
+  /** Such as `client.csi-rbd-node`; empty until the client is authenticated. */
+  readonly user: string;
+  /** Without the port; one of IPv6 is in brackets. */
+  readonly address: string;
+  /**
+   * Whether it uses the older protocol (v1). Only kernel clients insist on it: librados changes to msgr2 by itself, and its address has the
+   * type `any`. That of a kernel client has the type `none` in its first session, and `v1` in later ones.
+   */
+  readonly usesMsgr1: boolean;
+}
+
+/** The sessions of clients with these mons. They are complete only `reconnectMs` after an election. */
+export async function clientSessions(ceph: Ceph, mons: readonly string[]): Promise<ClientSession[]> {
   const sessions = await Promise.all(mons.map((mon) => ceph.command<MonSession[]>({ prefix: "sessions" }, { target: `mon.${mon}` })));
-  const old = sessions.flat().flatMap(({ con_type: type, entity_name: name, addrs }) => {
-    const [address] = addrs.addrvec;
-    const isOld = address?.type === "v1" || address?.type === "none";
-    // a session has no name until its client is authenticated
-    return type === "client" && isOld ? [`${name || "a client"} at ${address.addr.replace(/:\d+$/, "")}`] : [];
-  });
-  return [...new Set(old)].sort();
+  return sessions
+    .flat()
+    .filter(({ con_type: type }) => type === "client")
+    .map(({ entity_name: user, addrs: { addrvec } }) => {
+      const { type, addr = "" } = addrvec[0] ?? {};
+      return { user, address: addr.replace(/:\d+$/, ""), usesMsgr1: type === "v1" || type === "none" };
+    });
+}
+
+/** Clients that are connected to these mons with the older protocol, such as `client.csi-rbd-node at 10.0.0.7`. */
+export async function clientsOfMsgr1(ceph: Ceph, mons: readonly string[]): Promise<string[]> {
+  const old = (await clientSessions(ceph, mons)).filter(({ usesMsgr1 }) => usesMsgr1);
+  return [...new Set(old.map(({ user, address }) => `${user || "a client"} at ${address}`))].sort();
 }

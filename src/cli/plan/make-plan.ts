@@ -1,8 +1,8 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { crdOf } from "../../api/crd/crd.ts";
+import { ClientProfile } from "../../api/shared/client-profile.ts";
 import type { CephCommand, CephConnector } from "../../ceph/ceph.ts";
 import { CephConnection } from "../../csi/ceph-connection.ts";
-import { ClientProfile } from "../../csi/client-profile.ts";
 import { isCsiInstalled } from "../../csi/is-csi-installed.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { fieldManager } from "../../daemons/names.ts";

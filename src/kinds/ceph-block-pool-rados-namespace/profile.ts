@@ -1,6 +1,6 @@
 import { CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import type { ProfileSecrets } from "../../api/shared/client-profile.ts";
 import { chosenSecret } from "../../csi/chosen-secret.ts";
-import type { ProfileSecrets } from "../../csi/client-profile.ts";
 import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/ensure-client-profile.ts";
 import { removeClientProfile } from "../../csi/remove-client-profile.ts";
 import { olderOf } from "../../reconcile/older-of.ts";

@@ -3,8 +3,8 @@ import { csiDefinitions } from "../../../test/support/csi-definitions.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
 import { namespaceProblems } from "../../api/ceph-block-pool-rados-namespace/problems.ts";
 import { CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { ClientProfile } from "../../api/shared/client-profile.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
-import { ClientProfile } from "../../csi/client-profile.ts";
 import { CustomResourceDefinition } from "../../kube/kinds.ts";
 import { defineKind, type KubeObject } from "../../kube/object.ts";
 

@@ -5,9 +5,9 @@ import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { CephCluster, type CephClusterSpec } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { ClientProfile } from "../../api/shared/client-profile.ts";
 import { type Export, exportCluster } from "../../cli/export-external/export-cluster.ts";
 import { CephConnection } from "../../csi/ceph-connection.ts";
-import { ClientProfile } from "../../csi/client-profile.ts";
 import {
   ConfigMap,
   CustomResourceDefinition,

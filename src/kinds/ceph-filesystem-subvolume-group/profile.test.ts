@@ -4,7 +4,7 @@ import { createTestWorld, type TestWorld, type TestWorldState } from "../../../t
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
-import { ClientProfile } from "../../csi/client-profile.ts";
+import { ClientProfile } from "../../api/shared/client-profile.ts";
 import { CustomResourceDefinition, Secret } from "../../kube/kinds.ts";
 
 const namespace = "rook-ceph";

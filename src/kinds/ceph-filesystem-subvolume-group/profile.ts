@@ -1,8 +1,8 @@
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { CephFilesystemSubVolumeGroup, clusterIdOf, groupNameOf } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import type { ProfileSecrets } from "../../api/shared/client-profile.ts";
 import { chosenSecret } from "../../csi/chosen-secret.ts";
-import type { ProfileSecrets } from "../../csi/client-profile.ts";
 import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/ensure-client-profile.ts";
 import { driverMountOptions, type MountOptions, mountOptionsOf } from "../../csi/mount-options.ts";
 import { removeClientProfile } from "../../csi/remove-client-profile.ts";

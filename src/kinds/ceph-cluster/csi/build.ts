@@ -1,9 +1,9 @@
+import type { ClientProfile } from "../../../api/shared/client-profile.ts";
 import type { CephVersion } from "../../../ceph/ceph-version.ts";
 import { faultsOf } from "../../../ceph/known-faults.ts";
 import { hostPort, msgr1Port, msgr2Port } from "../../../ceph/mon-host.ts";
 import type { CephConnection } from "../../../csi/ceph-connection.ts";
 import { csiSecrets } from "../../../csi/chosen-secret.ts";
-import type { ClientProfile } from "../../../csi/client-profile.ts";
 import { type MountOptions, mountOptionsOf } from "../../../csi/mount-options.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";

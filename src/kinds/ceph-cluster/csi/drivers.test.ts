@@ -5,7 +5,7 @@ import { createSettledWorld, type TestWorld } from "../../../../test/support/tes
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
 import { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
-import { ClientProfile } from "../../../csi/client-profile.ts";
+import { ClientProfile } from "../../../api/shared/client-profile.ts";
 import { mountOptionsOf, OperatorConfig } from "../../../csi/mount-options.ts";
 import { ConfigMap, CustomResourceDefinition, Node } from "../../../kube/kinds.ts";
 import { KubeError } from "../../../kube/kube-error.ts";

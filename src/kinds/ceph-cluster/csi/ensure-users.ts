@@ -16,19 +16,20 @@ import type { World } from "../pass/world.ts";
 import { csiSecret, secretType } from "./build.ts";
 import { type CsiUser, csiUsers } from "./csi-users.ts";
 import { decideUser, suffixOf, type UsersInCeph } from "./decide.ts";
-import { explainCsi } from "./explain.ts";
+import { type CsiFact, explainCsi } from "./explain.ts";
+import { type Mounts, mountHold, observeMounts } from "./mounts.ts";
 
 /** The result for one user or for all: remarks, and the state of the keys if the spec allows their rotation. */
 interface Ensured {
   readonly remarks: readonly string[];
   readonly status?: KeyStatus["csi"];
-  /** Users were removed, which changes Ceph's health. */
-  readonly hasRemoved?: boolean;
+  /** When to look again: the removal of a user changes Ceph's health, and mounts reconnect after an election. */
+  readonly recheckAfterMs?: number | undefined;
 }
 
 /**
  * Ensures the Ceph users of the CSI drivers and their Secrets. Deletes the Secrets if the user provides them. A user never changes its key,
- * because mounted volumes depend on it: a rotation creates the user of the next generation.
+ * because mounted volumes depend on it: a rotation creates the user of the next generation, and the earlier one stays while it is in use.
  */
 export async function ensureCsiUsers(world: World, act: Act, versions: Versions | undefined): Promise<Ensured> {
   const { namespace, spec } = world.context;
@@ -49,12 +50,15 @@ export async function ensureCsiUsers(world: World, act: Act, versions: Versions 
       ...new Set(results.flatMap(({ remarks }) => remarks)),
       ...(old.length > 0 ? [explainCsi({ type: "oldKernels", nodes: old })] : []),
     ],
-    hasRemoved: results.some(({ hasRemoved }) => hasRemoved),
-    status: results.flatMap(({ status }) => status ?? []).sort((a, b) => (a.keyGeneration ?? 0) - (b.keyGeneration ?? 0))[0],
+    recheckAfterMs: results.flatMap(({ recheckAfterMs }) => recheckAfterMs ?? []).sort((a, b) => a - b)[0],
+    // that of the user whose rotation is furthest behind
+    status: results
+      .flatMap(({ status }) => status ?? [])
+      .sort((a, b) => (a.keyGeneration ?? 0) - (b.keyGeneration ?? 0) || (b.priorKeyCount ?? 0) - (a.priorKeyCount ?? 0))[0],
   };
 }
 
-async function ensureUser({ context, cluster }: World, act: Act, user: CsiUser, inCeph: UsersInCeph): Promise<Ensured> {
+async function ensureUser({ context, cluster, nodes }: World, act: Act, user: CsiUser, inCeph: UsersInCeph): Promise<Ensured> {
   const key = { namespace: context.namespace, name: user.secret };
   const found = await act.kube.get(Secret, key);
   const named = textIn(found, "userID") ?? textIn(found, "adminID");
@@ -71,14 +75,36 @@ async function ensureUser({ context, cluster }: World, act: Act, user: CsiUser, 
   const known = plan.name === named ? (textIn(found, "userKey") ?? textIn(found, "adminKey")) : undefined;
   const userKey = await ensureKey(act.ceph, { entity: `client.${plan.name}`, caps: user.caps }, known, plan.type);
   await act.apply(Secret, csiSecret(context, { name: user.secret, userID: plan.name, userKey }, found?.data));
-  for (const name of plan.surplus) await authRemove(act.ceph, `client.${name}`);
+  const mounts = user.mounts && plan.surplus.length > 0 ? await observeMounts(act.ceph, nodes) : undefined;
+  const { held, recheckAfterMs } = await removeUnused(act.ceph, plan.surplus, mounts);
   return {
-    hasRemoved: plan.surplus.length > 0,
-    remarks: plan.obstacle === undefined ? [] : [explainObstacle("security.cephx.csi", plan.obstacle)],
+    recheckAfterMs,
+    remarks: [...(plan.obstacle === undefined ? [] : [explainObstacle("security.cephx.csi", plan.obstacle)]), ...held.map(explainCsi)],
     status: cephx.csi.isRotated
-      ? { keyGeneration: plan.generation, keyType: cephxKeyType(userKey) ?? "", priorKeyCount: plan.kept }
+      ? { keyGeneration: plan.generation, keyType: cephxKeyType(userKey) ?? "", priorKeyCount: plan.kept + held.length }
       : undefined,
   };
+}
+
+/** Removes these users, except those that a mount may use. `mounts` is undefined for users with which nothing is mounted. */
+async function removeUnused(
+  ceph: Ceph,
+  names: readonly string[],
+  mounts: Mounts | undefined,
+): Promise<{ readonly held: readonly CsiFact[]; readonly recheckAfterMs: number | undefined }> {
+  const held: CsiFact[] = [];
+  let recheckAfterMs: number | undefined;
+  for (const user of names.map((name) => `client.${name}`)) {
+    const hold = mounts && mountHold(user, mounts);
+    if (hold === undefined) {
+      await authRemove(ceph, user);
+      recheckAfterMs = 1000;
+    } else {
+      held.push({ type: "userHeld", user, hold });
+      if (hold.type === "youngQuorum") recheckAfterMs ??= hold.leftMs;
+    }
+  }
+  return { held, recheckAfterMs };
 }
 
 /** Ensures the user in Ceph, and returns its key. `known` is the key in its Secret, which volumes may use; `type` is that of a new key. */

@@ -2,6 +2,7 @@ import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
 import type { ObjectKey } from "../../../kube/index.ts";
 import { rooksCsiConfig } from "../../../reconcile/rooks-csi-config.ts";
 import { formatOldKernels, type NodeKernel } from "../pass/old-kernels.ts";
+import type { MountHold } from "./mounts.ts";
 
 /** Facts to report about the CSI drivers' objects. */
 export type CsiFact =
@@ -23,6 +24,8 @@ export type CsiFact =
   | { readonly type: "staleConfig"; readonly namespace: string; readonly gone: readonly string[]; readonly present: readonly string[] }
   /** The spec requests keys that these nodes cannot use. */
   | { readonly type: "oldKernels"; readonly nodes: readonly NodeKernel[] }
+  /** The spec no longer keeps this user of an earlier generation, but a mount may need it. */
+  | { readonly type: "userHeld"; readonly user: string; readonly hold: MountHold }
   /** These ClientProfiles are being deleted. */
   | { readonly type: "profilesLeft"; readonly namespace: string; readonly names: readonly string[] };
 
@@ -41,6 +44,8 @@ export function explainCsi(fact: CsiFact): string {
       return `ConfigMap ${fact.namespace}/${rooksCsiConfig} lists mons that no longer exist (${fact.gone.join(", ")}), and the operator does not update it; if CSI drivers of Rook 1.19 or earlier still run, write ${fact.present.join(", ")} into it and move to ceph-csi-operator; otherwise delete it`;
     case "oldKernels":
       return `security.cephx.csi.keyType ${formatOldKernels(fact.nodes)}; unless your distribution has added this type, the kernel cannot mount volumes: set aes`;
+    case "userHeld":
+      return `the operator keeps the earlier CSI user ${fact.user}, because ${explainHold(fact.hold, fact.user)}`;
     case "profilesLeft":
       return `Waiting for ceph-csi-operator to release ClientProfile ${fact.names.join(", ")}; if it is no longer installed, run "kubectl -n ${fact.namespace} patch clientprofile ${fact.names[0] ?? ""} --type merge -p '{"metadata":{"finalizers":null}}'"`;
   }
@@ -52,4 +57,13 @@ function explainHowToGetDriver(namespace: string, drivers: readonly string[] | u
   const create = `create a Driver (drivers.csi.ceph.io) of that name in namespace ${namespace}`;
   if (drivers.length === 0) return `${create}, as docs/install.md#volumes-in-pods describes`;
   return `${create}, or create the class again with another provisioner: there is ${sayObjects(drivers)}`;
+}
+
+function explainHold(hold: MountHold, user: string): string {
+  if (hold.type === "youngQuorum") return "mounts may not have reconnected since the last election of the mons";
+  const places = sayObjects(hold.places);
+  const byForce = `if the key has leaked, run "ceph auth rm ${user}", after which mounts with it hang`;
+  return hold.type === "connected"
+    ? `it is in use on ${places}; drain each node to mount its volumes again, and allow the driver 25 minutes to close idle connections; ${byForce}`
+    : `nodes with volumes are not Ready: ${places}; repair or delete them; ${byForce}`;
 }

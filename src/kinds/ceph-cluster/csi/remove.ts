@@ -1,5 +1,5 @@
+import { ClientProfile } from "../../../api/shared/client-profile.ts";
 import { CephConnection } from "../../../csi/ceph-connection.ts";
-import { ClientProfile } from "../../../csi/client-profile.ts";
 import { isOfCluster } from "../../../csi/profile-owner.ts";
 import { isKubeError, type Kind, type KubeObject, missingRight } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";

@@ -3,8 +3,8 @@ import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephRBDMirror } from "../../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
+import { ClientProfile } from "../../../api/shared/client-profile.ts";
 import { CephConnection } from "../../../csi/ceph-connection.ts";
-import { ClientProfile } from "../../../csi/client-profile.ts";
 import { ConfigMap, CustomResourceDefinition, Secret, Service } from "../../../kube/kinds.ts";
 
 const namespace = "rook-ceph";

@@ -43,12 +43,12 @@ export async function ensureCsi(world: World, act: Act, { mons, versions }: CsiI
   const known = versions && [versions.plan.target, ...versions.plan.daemons].flatMap((image) => image?.version ?? []);
   const hasKinds = await ensureConnection(world, act, { mons, versions: known });
   if (!hasKinds) return { outcome: done, ...(await driverRemarks(world, act, { mons, hasKinds })) };
-  const { remarks: notes, status: csi, hasRemoved = false } = await ensureCsiUsers(world, act, versions);
+  const { remarks: notes, status: csi, recheckAfterMs } = await ensureCsiUsers(world, act, versions);
   const spec = defaultProfile(world.context, await driverMountOptions(act, world.context.spec, operatorNamespace));
   const { outcome, remarks } = await ensureClientProfile(act, { owner, operatorNamespace, clusterId: namespace, spec });
   const drivers = await driverRemarks(world, act, { mons, hasKinds });
   return {
-    outcome: hasRemoved && outcome.state === "done" ? doneFor(1000) : outcome,
+    outcome: recheckAfterMs !== undefined && outcome.state === "done" ? doneFor(recheckAfterMs) : outcome,
     found: csi && { csi },
     remarks: [...notes, ...remarks, ...drivers.remarks],
     warnings: drivers.warnings,

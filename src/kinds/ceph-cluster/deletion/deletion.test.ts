@@ -3,7 +3,8 @@ import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
 import { createSettledWorld, createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { CephClient } from "../../../api/ceph-client/ceph-client.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
-import { ClientProfile } from "../../../csi/client-profile.ts";
+import { CephFilesystem } from "../../../api/ceph-filesystem/ceph-filesystem.ts";
+import { ClientProfile } from "../../../api/shared/client-profile.ts";
 import { ConfigMap, CustomResourceDefinition, Deployment, PersistentVolume, Pod, Secret, Service } from "../../../kube/kinds.ts";
 import type { Kube } from "../../../kube/kube.ts";
 import { KubeError } from "../../../kube/kube-error.ts";
@@ -269,7 +270,7 @@ describe("a deleted CephCluster", () => {
       status: "True",
       reason: "VolumesExist",
       message: expect.stringContaining(
-        "PersistentVolume: [pvc-1 pvc-2 pvc-3 pvc-4 pvc-5] (5); delete them, or set cleanupPolicy.allowUninstallWithVolumes",
+        "PersistentVolume: [pvc-1 pvc-2 pvc-3 pvc-4 pvc-5] (5); delete their Pods and PersistentVolumeClaims, or set cleanupPolicy.allowUninstallWithVolumes",
       ),
     });
     await world.kube.mergePatch(CephCluster, request, { spec: { cleanupPolicy: { allowUninstallWithVolumes: true } } });
@@ -306,5 +307,55 @@ describe("a deleted CephCluster", () => {
     expect(await world.names(Deployment)).toEqual([]);
     expect(await world.condition("DeletionIsBlocked")).toMatchObject({ status: "True", reason: "ObjectHasDependents" });
     expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "Deleting" });
+  });
+});
+
+describe("a volume that holds up a deletion with all data", () => {
+  const myfs = { namespace, name: "myfs" };
+  const pool = { replicated: { size: 3 } };
+  const mds = { namespace, name: "rook-ceph-mds-myfs-a" };
+
+  async function deleteCluster(): Promise<TestWorld> {
+    const world = await readyWorld();
+    const spec = { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 } };
+    await world.kube.create(CephFilesystem, { apiVersion: "ceph.rook.io/v1", kind: "CephFilesystem", metadata: myfs, spec });
+    await world.kube.create(PersistentVolume, volume("pvc-1", "rook-ceph.cephfs.csi.ceph.com", namespace));
+    await world.settle();
+    await world.kube.mergePatch(CephCluster, request, { spec: { cleanupPolicy: { confirmation: "yes-really-destroy-data" } } });
+    await world.kube.delete(CephCluster, request);
+    return world;
+  }
+
+  test("keeps a deleted file system served, so that its node can unmount it", async () => {
+    const world = await deleteCluster();
+    await world.kube.delete(CephFilesystem, myfs);
+    await world.settle();
+
+    expect(await world.condition("DeletionIsBlocked")).toMatchObject({ reason: "VolumesExist" });
+    expect((await world.kube.get(CephFilesystem, myfs))?.status?.conditions).toContainEqual(
+      expect.objectContaining({ type: "DeletionIsBlocked", message: expect.stringContaining("PersistentVolume: [pvc-1]") }),
+    );
+    expect(await world.names(Deployment)).toContain(mds.name);
+
+    await world.kube.delete(PersistentVolume, { name: "pvc-1" });
+    await world.settle();
+    expect(await world.kube.get(CephCluster, request)).toBeUndefined();
+  });
+
+  test("keeps a file system reconciled, so that a lost MDS comes back", async () => {
+    const world = await deleteCluster();
+    await world.kube.delete(Deployment, mds);
+    await world.settle();
+
+    expect(await world.names(Deployment)).toContain(mds.name);
+  });
+
+  test("holds up nothing with allowUninstallWithVolumes", async () => {
+    const world = await deleteCluster();
+    await world.kube.mergePatch(CephCluster, request, { spec: { cleanupPolicy: { allowUninstallWithVolumes: true } } });
+    await world.kube.delete(CephFilesystem, myfs);
+    await world.settle();
+
+    expect(await world.kube.get(CephCluster, request)).toBeUndefined();
   });
 });

@@ -14,13 +14,13 @@ import { type Dependents, dependentObjects } from "../../../reconcile/dependents
 import { hasFinalizer, isHeldBy, releasedBy } from "../../../reconcile/finalizer.ts";
 import { deletionOf, gate, nothing, type Permission } from "../../../reconcile/gate.ts";
 import { tenantOf } from "../../../reconcile/tenant.ts";
+import { volumesOf } from "../../../reconcile/volumes.ts";
 import type { Act } from "../pass/act.ts";
 import type { Deletion } from "../pass/deletion.ts";
 import { apps, disasterProtection, names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
 import { cleanup } from "./cleanup.ts";
 import { explainNeed } from "./explain.ts";
-import { volumesOf } from "./volumes.ts";
 
 /**
  * Asks the gate whether a deleted CephCluster may lose its daemons, its identity and, after a confirmation, its data. Otherwise it keeps

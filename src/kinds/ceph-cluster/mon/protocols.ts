@@ -1,4 +1,4 @@
-import { clientsOfMsgr1, setMonAddresses } from "../../../ceph/commands/mon.ts";
+import { clientsOfMsgr1, reconnectMs, setMonAddresses } from "../../../ceph/commands/mon.ts";
 import { formatMonHost, monAddressAt, msgr2Port } from "../../../ceph/mon-host.ts";
 import { requestedMonPort } from "../../../daemons/msgr2-only.ts";
 import type { Act } from "../pass/act.ts";
@@ -10,9 +10,6 @@ import type { PlannedMons } from "./step.ts";
 
 /** Milliseconds that a mon takes to restart with its new addresses. */
 const restartMs = 1000;
-
-/** Milliseconds after an election until every kernel client has a session again: it pauses up to 30 s between two attempts. */
-const reconnectMs = 35_000;
 
 /**
  * Gives the mons' entries in the monmap the ports that the spec requests, one mon at a time: each restarts by itself within a second, and

@@ -174,7 +174,7 @@ export const deletionReasons = {
   },
   VolumesExist: {
     meaning: "`DeletionIsBlocked=True`: PersistentVolumes store their data in the cluster; the message lists them",
-    helps: "delete them, or set `cleanupPolicy.allowUninstallWithVolumes`",
+    helps: "delete their Pods and PersistentVolumeClaims, or set `cleanupPolicy.allowUninstallWithVolumes`",
   },
   DependentsUnknown: {
     meaning:

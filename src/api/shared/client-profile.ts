@@ -1,4 +1,4 @@
-import { defineKind, type KubeObject } from "../kube/index.ts";
+import { defineKind, type KubeObject } from "../../kube/index.ts";
 
 /** Secrets for what a driver does without a StorageClass, such as fencing a node. */
 export interface ProfileSecrets {

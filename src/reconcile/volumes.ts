@@ -1,9 +1,9 @@
-import { ClientProfile } from "../../../csi/client-profile.ts";
-import type { BuildContext } from "../../../daemons/pod/context.ts";
-import { isKubeError, type KubeReader, PersistentVolume } from "../../../kube/index.ts";
+import { ClientProfile } from "../api/shared/client-profile.ts";
+import type { BuildContext } from "../daemons/pod/context.ts";
+import { isKubeError, type KubeReader, PersistentVolume } from "../kube/index.ts";
 
 /** How the names of Ceph's CSI drivers end, such as `rook-ceph.rbd.csi.ceph.com`. Each user chooses the prefix. */
-const driverSuffix = ".csi.ceph.com";
+export const driverSuffix = ".csi.ceph.com";
 
 /**
  * The PersistentVolumes with data in a Ceph cluster, from the API server, whichever of Ceph's CSI drivers created them. Their cluster id is

@@ -1,0 +1,54 @@
+import { BlockList, isIP } from "node:net";
+import type { Ceph } from "../../../ceph/ceph.ts";
+import { type ClientSession, clientSessions, quorumStatus, reconnectMs } from "../../../ceph/commands/mon.ts";
+import { isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
+import type { Node } from "../../../kube/index.ts";
+import { driverSuffix } from "../../../reconcile/volumes.ts";
+
+/** What Ceph and Kubernetes show of mounted volumes. */
+export interface Mounts {
+  readonly sessions: readonly ClientSession[];
+  readonly quorumAgeMs: number;
+  readonly nodes: readonly Node[];
+}
+
+/** Why a user has to stay. A mount whose user is gone works until its next login, and then hangs until its node reboots. */
+export type MountHold =
+  /** `places` are the names of nodes, or the addresses of clients on no known node. */
+  | { readonly type: "connected"; readonly places: readonly string[] }
+  /** These nodes have volumes and are not Ready, so their mounts may be cut off from the mons. */
+  | { readonly type: "silentNodes"; readonly places: readonly string[] }
+  /** Mounts may not have reconnected since the last election. */
+  | { readonly type: "youngQuorum"; readonly leftMs: number };
+
+/** Asks every mon of the quorum for its clients. */
+export async function observeMounts(ceph: Ceph, nodes: readonly Node[]): Promise<Mounts> {
+  const { quorum_names: mons } = await quorumStatus(ceph);
+  const sessions = await clientSessions(ceph, mons);
+  // asked last, so that an election during the other questions counts
+  const { quorum_age: age } = await quorumStatus(ceph);
+  return { sessions, quorumAgeMs: age * 1000, nodes };
+}
+
+/** Why a mount may still use the key of a user, such as `client.csi-rbd-node`; undefined if none can. */
+export function mountHold(user: string, { sessions, quorumAgeMs, nodes }: Mounts): MountHold | undefined {
+  const addresses = new Set(sessions.filter((session) => session.user === user).map(({ address }) => address.replace(/^\[|\]$/g, "")));
+  const places = [...addresses].map((address) => nodes.find((node) => hasAddress(node, address))?.metadata.name ?? address);
+  if (places.length > 0) return { type: "connected", places: [...new Set(places)].sort() };
+  const silent = nodes.filter((node) => !isNodeReady(node) && hasCephVolumes(node)).flatMap(({ metadata }) => metadata.name ?? []);
+  if (silent.length > 0) return { type: "silentNodes", places: silent.sort() };
+  return quorumAgeMs < reconnectMs ? { type: "youngQuorum", leftMs: reconnectMs - quorumAgeMs } : undefined;
+}
+
+/** The kubelet names a volume `kubernetes.io/csi/DRIVER^HANDLE`. */
+const hasCephVolumes = ({ status }: Node) => status?.volumesInUse?.some((name) => name.includes(`${driverSuffix}^`)) === true;
+
+/** On its way to a mon's Pod, a node often has an address from the range of its own Pods. */
+function hasAddress({ spec, status }: Node, address: string): boolean {
+  if (status?.addresses?.some((each) => each.address === address) === true) return true;
+  const familyOf = (ip: string) => (isIP(ip) === 6 ? "ipv6" : "ipv4");
+  const ranges = new BlockList();
+  for (const [network = "", length] of (spec?.podCIDRs ?? []).map((range) => range.split("/")))
+    ranges.addSubnet(network, Number(length), familyOf(network));
+  return isIP(address) !== 0 && ranges.check(address, familyOf(address));
+}

@@ -50,7 +50,7 @@ image: dist/main.mjs cluster ## builds the operator's image for the test cluster
 	@test/cluster/operator-image
 
 .PHONY: cluster
-cluster: ## builds the test cluster: Kubernetes, etcd, CoreDNS and the Ceph images (10 minutes the first time)
+cluster: ## builds the test cluster: Kubernetes, etcd, CoreDNS and the Ceph images; KUBERNETES=1.30 chooses the version, also for the other commands
 	@test/cluster/build
 
 # the files that need no cluster use the time in which the others wait for Ceph, and report after them
@@ -71,6 +71,13 @@ e2e-kernel: image ## runs the tests of test/e2e/kernel, on a node with its own k
 	@test/cluster/kernel-node build
 	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
 	  --testPathIgnorePatterns=/node_modules/ --testTimeout=900000 --testPathPatterns=test/e2e/kernel/$(T)
+
+.PHONY: e2e-csi
+e2e-csi: image ## runs the tests of test/e2e/csi, the quick start and mounted volumes, with the real CSI drivers from the folder CSI_IMAGES=…; T=quick-start runs one file
+	@node --disable-warning=ExperimentalWarning test/e2e/csi/check-images.ts
+	@test/cluster/kernel-node build
+	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
+	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns=test/e2e/csi/$(T)
 
 .PHONY: chaos
 chaos: ## runs real faults on the real test cluster, during a roll-out and under a client that writes; MINUTES=30, SEED=7 repeats a sequence

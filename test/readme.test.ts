@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "@jest/globals";
+import { type CommandBlock, commandBlocks } from "./support/command-blocks.ts";
 
 const textOf = (path: string) => readFileSync(new URL(`../${path}`, import.meta.url), "utf8");
 
@@ -7,4 +8,12 @@ test("README.md shows a test that is compiled and run", () => {
   const blocks = [...textOf("README.md").matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(([, code]) => code);
 
   expect(blocks).toEqual([textOf("src/kinds/ceph-cluster/readme.test.ts")]);
+});
+
+test("README.md deploys with commands of the quick start, which the end-to-end tests run", () => {
+  const linesOf = (blocks: readonly CommandBlock[]) => blocks.flatMap(({ commands }) => commands.split("\n"));
+  const short = linesOf(commandBlocks("README.md").filter(({ section }) => section === "Deploy it"));
+
+  expect(short).not.toEqual([]);
+  expect(linesOf(commandBlocks("docs/quick-start.md"))).toEqual(expect.arrayContaining(short));
 });

@@ -20,7 +20,7 @@ try {
   say(await toolbox(["ceph", "status"]));
   say(`Use it:
   export KUBECONFIG=${testCluster.kubeconfig}
-  alias kubectl='${testCluster.hyperkube} kubectl'    # where the machine has none
+  alias kubectl='${testCluster.state}/bin/kubectl'    # where the machine has none
   kubectl -n ${namespace} get cephcluster
   kubectl -n ${namespace} get pods -o wide
   kubectl -n ${namespace} logs deploy/rook-ceph-operator

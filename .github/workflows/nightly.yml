@@ -1,4 +1,4 @@
-# Everything that .ci/run has no time for: all crash plans, in shards, all mutants, and the long end-to-end tests.
+# Everything that .ci/run has no time for: all crash plans, in shards, all mutants, the long end-to-end tests, the CSI drivers, and Kubernetes 1.30.
 name: nightly
 on:
   schedule:
@@ -49,13 +49,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [e2e-all, chaos]
+        target: [e2e-all, chaos, e2e-csi, e2e KUBERNETES=1.30]
     # the end-to-end tests build a Kubernetes of network namespaces and loop devices: root, on Debian
     container:
       image: debian:bookworm
       options: --privileged
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git make gcc libc6-dev python3 fdisk xz-utils
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git make gcc libc6-dev python3 fdisk xz-utils skopeo
       - uses: actions/checkout@v4
         with:
           # a test builds the images of earlier releases
@@ -63,9 +63,13 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version-file: .node-version
-      - uses: actions/setup-go@v5
+      - uses: mamba-org/setup-micromamba@v2
         with:
-          go-version: stable
-          cache: false
+          init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: save the official images of the CSI drivers
+        if: matrix.target == 'e2e-csi'
+        run: |
+          node test/e2e/csi/check-images.ts >save-images.sh || sh -e save-images.sh
+          rm save-images.sh
       - run: make ${{ matrix.target }}

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { Deployment } from "../../../src/kube/kinds.ts";
 import { inlineCommands } from "../../support/inline-commands.ts";
-import { ceph, clusterName, readCephCluster, waitForReady } from "../support/ceph-cluster.ts";
+import { ceph, clusterName, deployToolbox, readCephCluster, waitForReady } from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { getObject, kubectl } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
@@ -44,15 +44,14 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   });
 
   test("README.md: deploy it", async () => {
-    const [build = "", ...blocks] = commandsOf("README.md", "Deploy it");
-    expect(build).toMatch(/^docker build \S+ \S+ \. && docker push \S+\n$/);
-    await testCluster.loadImage(testCluster.operatorImage); // in its place; this machine has no docker
+    const [, install = ""] = commandsOf("README.md", "Deploy it");
+    await testCluster.loadImage(testCluster.operatorImage); // this machine has no docker
+    // csi/quick-start.test.ts has the drivers, and the rest of the section
+    const withoutDrivers = { "npx --no jackdaw manifests": `node '${top}/dist/main.mjs' manifests --no-csi` };
 
-    const printed = [];
-    for (const block of blocks) printed.push(await reader.do(filledIn(block, image)));
+    expect(await reader.do(filledIn(install, { ...image, ...withoutDrivers }))).toMatch(/myfs condition met/);
 
-    expect(printed[0]).toMatch(/health: +HEALTH_/);
-    expect(printed.at(-1)).toMatch(/condition met/);
+    await deployToolbox();
     expect((await ceph<{ num_up_osds: number }>("osd", "stat")).num_up_osds).toBe(6);
   });
 

@@ -34,6 +34,12 @@ export const kernelNode = {
   /** Joins the running test cluster, with empty disks of these sizes, and is Ready. It lacks images that were loaded before. */
   up: (...sizes: string[]): Promise<string[]> => linesOf(["up", ...sizes], 900),
 
+  /** Gives it the images of these tars. */
+  load: (tars: readonly string[]): Promise<unknown> => linesOf(["load", ...tars], 1800),
+
+  /** For a Pod's spec: it runs on this node. */
+  scheduling: { nodeSelector: { "kubernetes.io/hostname": name }, tolerations: [toleration] },
+
   /** Runs a script of bash as root; gives its standard output, and rejects at the first command that fails. */
   run: (text: string, options: RunOptions = {}): Promise<string> =>
     run(script, ["exec", "-i", "bash", "-euo", "pipefail", "-c", text], options),

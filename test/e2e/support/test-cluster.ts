@@ -17,7 +17,7 @@ export const testCluster = {
   state,
   /** Of its admin. */
   kubeconfig: join(state, "admin.kubeconfig"),
-  /** Every Kubernetes binary in one; `hyperkube kubectl …`. */
+  /** Runs any program of Kubernetes: `hyperkube kubectl …`. */
   hyperkube: join(state, "bin/hyperkube"),
   /** One JSON line for each request that the API server answered. */
   auditLog: join(state, "log/audit.log"),

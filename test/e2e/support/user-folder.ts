@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
-import { run } from "./run.ts";
+import { type RunOptions, run } from "./run.ts";
 import { top } from "./test-cluster.ts";
 
 /** A folder outside the repository, in which a user installs and runs the package. */
@@ -29,8 +29,8 @@ export class UserFolder {
   }
 
   /** Runs shell commands; gives what they printed, and rejects if one fails. */
-  do(commands: string): Promise<string> {
-    return run("env", this.argsOf(commands), { seconds: 280 });
+  do(commands: string, options: RunOptions = {}): Promise<string> {
+    return run("env", this.argsOf(commands), { seconds: 280, ...options });
   }
 
   write(name: string, text: string): Promise<void> {

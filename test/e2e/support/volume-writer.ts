@@ -1,0 +1,66 @@
+import { expect } from "@jest/globals";
+import { eventually } from "./eventually.ts";
+import { kernelNode } from "./kernel-node.ts";
+import { applyObjects, execInPod, kubectl } from "./kubectl.ts";
+
+const name = "writer";
+const volumes = ["block", "shared"];
+
+/** Block N of the file `log` in each volume contains N. The Pod prints a number once both volumes have it, and ends at the first error. */
+const script = `n=$(cat /block/next 2>/dev/null || echo 0)
+while :; do
+  for volume in ${volumes.join(" ")}; do echo $n | dd of=/$volume/log bs=4096 seek=$n conv=sync,notrunc,fsync status=none; done
+  echo $n; n=$((n + 1)); echo $n >/block/new; mv /block/new /block/next
+  sleep 2
+done`;
+
+async function acknowledged(): Promise<number> {
+  return Number((await kubectl(["logs", name, "--tail=1"])).trim() || Number.NaN);
+}
+
+/** An application that keeps writing to an RBD and a CephFS volume, on the node with its own kernel. */
+export const volumeWriter = {
+  /** Claims both volumes, of these StorageClasses. */
+  async claim(classes: { readonly block: string; readonly shared: string }): Promise<void> {
+    const claims = Object.entries(classes).map(([volume, storageClassName]) => ({
+      ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: volume, namespace: "default" } },
+      spec: { storageClassName, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+    }));
+    await applyObjects(...claims);
+  },
+
+  /** Mounts the volumes, and goes on where the last Pod stopped. */
+  async start(): Promise<void> {
+    const volumeMounts = volumes.map((volume) => ({ name: volume, mountPath: `/${volume}` }));
+    const spec = {
+      ...{ ...kernelNode.scheduling, restartPolicy: "Never", terminationGracePeriodSeconds: 1 },
+      containers: [{ name, image: "busybox:1.37", command: ["sh", "-ec", script], volumeMounts }],
+      volumes: volumes.map((volume) => ({ name: volume, persistentVolumeClaim: { claimName: volume } })),
+    };
+    const pod = { apiVersion: "v1", kind: "Pod", metadata: { name, namespace: "default" }, spec };
+    await applyObjects(pod);
+    await kubectl(["wait", "--for=condition=Ready", `pod/${name}`, "--timeout=500s"], { seconds: 510 });
+  },
+
+  /** Ends the Pod, and waits until its node has unmounted both volumes. */
+  async stop(): Promise<void> {
+    await kubectl(["delete", "pod", name], { seconds: 200 });
+    const isUnmounted = async () => expect(await kubectl(["get", "volumeattachments", "-o", "name"])).toBe("");
+    await eventually("both volumes are detached", isUnmounted, { seconds: 200, everyMs: 2000 });
+  },
+
+  /** Expects that it still writes, and that Ceph returns every write that it has acknowledged. */
+  async verify(): Promise<void> {
+    const before = await eventually("it has written", async () => {
+      const last = await acknowledged();
+      expect(last).not.toBeNaN();
+      return last;
+    });
+    await eventually("it goes on", async () => expect(await acknowledged()).toBeGreaterThan(before + 1), { seconds: 120, everyMs: 2000 });
+    const written = Array.from({ length: before + 1 }, (_, n) => `${n}\n`).join("");
+    for (const volume of volumes) {
+      const read = `dd if=/${volume}/log bs=4096 count=${before + 1} iflag=direct status=none | tr -d '\\0'`;
+      expect(await execInPod("default", name, ["sh", "-ec", read])).toBe(written);
+    }
+  },
+};

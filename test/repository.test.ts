@@ -34,7 +34,7 @@ describe("what a visitor and a tool read of the repository", () => {
     const [, kubernetes = "no version"] = /k8s\.io\/kubernetes v(\d+\.\d+)/.exec(textOf("test/cluster/kube/go.mod")) ?? [];
 
     expect(textOf("README.md")).toContain(`/badge/license-${license.replace("-", "--")}-`);
-    expect(textOf("README.md")).toContain(`/badge/Kubernetes-${kubernetes}-`);
+    expect(textOf("README.md")).toContain(`_to_${kubernetes}-`);
   });
 
   test(".node-version names a Node that the packages run on", () => {
@@ -128,13 +128,13 @@ describe("the pages", () => {
     const [build = "", deploy = ""] = commandBlocks("README.md")
       .filter(({ section }) => section === "Deploy it")
       .map(({ commands }) => commands);
-    const [, built, pushed] = /^docker build -t (\S+) \. && docker push (\S+)\n$/.exec(build) ?? [];
+    const [, built, pushed] = /^docker build -t (\S+) \. && docker push (\S+)$/m.exec(build) ?? [];
     const dockerfile = textOf("Dockerfile");
     const copied = [...dockerfile.matchAll(/^COPY (?!--from)(?:--\S+ )?(.+) \S+$/gm)].flatMap(([, paths = ""]) => paths.split(" "));
     const ignored = textOf(".dockerignore").split("\n");
 
     expect(pushed).toBe(built);
-    expect(deploy).toContain(`|${built ?? "no image"}|`);
+    expect(deploy).toContain(`--image ${built ?? "no image"} `);
     expect(copied.filter((path) => !isThere(path) || ignored.includes(path))).toEqual([]);
     // with a default value, an image for arm64 would contain libraries for amd64
     expect(dockerfile).toMatch(/^ARG TARGETARCH$/m);
@@ -143,7 +143,7 @@ describe("the pages", () => {
   });
 
   test("replace the image that manifests/operator.yaml names", () => {
-    for (const page of ["README.md", "docs/operating.md"]) {
+    for (const page of ["docs/moving-from-rook.md", "docs/operating.md"]) {
       const [, replaced = "no image"] = /sed 's\|([^|]+)\|REGISTRY/.exec(textOf(page)) ?? [];
       expect(textOf("manifests/operator.yaml")).toContain(`image: ${replaced}\n`);
     }

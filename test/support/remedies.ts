@@ -109,6 +109,12 @@ const osdsAndKeys: readonly Remedy[] = [
   { command: "ceph osd crush move node2 root=default zone=b", after: "ceph osd tree", prints: /zone b\s.*\n.*host node2/ },
   { command: "ceph osd tree down", before: "ceph osd set noup && ceph osd down 1", prints: /osd\.1 +down/ },
   { command: "ceph auth rm osd.1", after: "! ceph auth get osd.1", prints: /failed to find osd\.1/ },
+  {
+    command: "ceph auth rm client.csi-rbd-node",
+    before: "ceph auth get-or-create client.csi-rbd-node",
+    after: "! ceph auth get client.csi-rbd-node",
+    prints: /failed to find client\.csi-rbd-node/,
+  },
   { command: "ceph osd destroy 1 --force", prints: /destroyed osd\.1/ },
   { command: "ceph osd purge 1 --yes-i-really-mean-it", prints: /purged osd\.1/ },
   { command: "ceph auth rotate --key-type=aes256k client.x", before: "ceph auth get-or-create client.x", prints: /\[client\.x\]/ },

@@ -5,6 +5,16 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Deploy it": "test/e2e/long/documented-commands.test.ts",
     "Run it on real Kubernetes": "test/e2e/long/documented-commands.test.ts",
   },
+  "docs/quick-start.md": {
+    "Get Jackdaw": "test/e2e/csi/quick-start.test.ts",
+    "Install the operator": "test/e2e/csi/quick-start.test.ts",
+    "Start Ceph": "test/e2e/csi/quick-start.test.ts",
+    "Claim volumes": "test/e2e/csi/quick-start.test.ts",
+    "Write a file": "test/e2e/csi/quick-start.test.ts",
+    "Read it from a second Pod": "test/e2e/csi/quick-start.test.ts",
+    "Take a snapshot": "test/e2e/csi/quick-start.test.ts",
+    "Remove everything": "test/e2e/csi/quick-start.test.ts",
+  },
   "docs/operating.md": {
     "Change a setting": "test/e2e/long/documented-commands.test.ts",
     "Update Ceph": "test/e2e/long/documented-commands.test.ts",

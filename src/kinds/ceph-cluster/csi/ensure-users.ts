@@ -7,6 +7,7 @@ import type { KeyringEntry } from "../../../ceph/keyring.ts";
 import { explainObstacle } from "../../../daemons/explain-rotation.ts";
 import { keySupport } from "../../../daemons/key-rotation.ts";
 import { Secret } from "../../../kube/index.ts";
+import { gate, nothing } from "../../../reconcile/gate.ts";
 import type { Act } from "../pass/act.ts";
 import type { KeyStatus } from "../pass/key-status.ts";
 import { nodesWithOldKernels } from "../pass/old-kernels.ts";
@@ -76,7 +77,7 @@ async function ensureUser({ context, cluster, nodes }: World, act: Act, user: Cs
   const userKey = await ensureKey(act.ceph, { entity: `client.${plan.name}`, caps: user.caps }, known, plan.type);
   await act.apply(Secret, csiSecret(context, { name: user.secret, userID: plan.name, userKey }, found?.data));
   const mounts = user.mounts && plan.surplus.length > 0 ? await observeMounts(act.ceph, nodes) : undefined;
-  const { held, recheckAfterMs } = await removeUnused(act.ceph, plan.surplus, mounts);
+  const { held, recheckAfterMs } = await removeUnused(act, plan.surplus, { secret: user.secret, mounts });
   return {
     recheckAfterMs,
     remarks: [...(plan.obstacle === undefined ? [] : [explainObstacle("security.cephx.csi", plan.obstacle)]), ...held.map(explainCsi)],
@@ -88,18 +89,25 @@ async function ensureUser({ context, cluster, nodes }: World, act: Act, user: Cs
 
 /** Removes these users, except those that a mount may use. `mounts` is undefined for users with which nothing is mounted. */
 async function removeUnused(
-  ceph: Ceph,
+  act: Act,
   names: readonly string[],
-  mounts: Mounts | undefined,
+  { secret, mounts }: { readonly secret: string; readonly mounts: Mounts | undefined },
 ): Promise<{ readonly held: readonly CsiFact[]; readonly recheckAfterMs: number | undefined }> {
   const held: CsiFact[] = [];
   let recheckAfterMs: number | undefined;
   for (const user of names.map((name) => `client.${name}`)) {
     const hold = mounts && mountHold(user, mounts);
-    if (hold === undefined) {
-      await authRemove(ceph, user);
+    const permit = await gate(act, {
+      what: `remove the Ceph user ${user}`,
+      request: { yes: "security.cephx.csi.keepPriorKeyCountMax does not keep it" },
+      ownership: { yes: `it is an earlier generation of the user in the operator's Secret ${secret}` },
+      dependents: () => Promise.resolve(hold === undefined ? [] : [{ what: "mounts", count: 1, names: [] }]),
+      contents: nothing,
+    });
+    if (permit.state === "permitted") {
+      await authRemove(permit, user);
       recheckAfterMs = 1000;
-    } else {
+    } else if (hold !== undefined) {
       held.push({ type: "userHeld", user, hold });
       if (hold.type === "youngQuorum") recheckAfterMs ??= hold.leftMs;
     }

@@ -29,3 +29,8 @@ export async function configKeySet(ceph: Ceph, key: string, value: string): Prom
 export async function configKeyRemove(ceph: Ceph, key: string): Promise<void> {
   await ceph.command({ prefix: "config-key rm", key });
 }
+
+/** The names of all keys in the mons' store, without their values. */
+export function configKeyNames(ceph: Ceph): Promise<readonly string[]> {
+  return ceph.command({ prefix: "config-key ls" });
+}

@@ -21,7 +21,7 @@ import { ensureProtocols } from "./mon/protocols.ts";
 import { ensureMons, placeMons } from "./mon/step.ts";
 import type { Observed } from "./observe.ts";
 import { requireRelease } from "./osd/rollout/require-release.ts";
-import { checkKeyStore, checkSelection, ensureOsds } from "./osd/step.ts";
+import { checkKeyStore, checkPassphrases, checkSelection, ensureOsds } from "./osd/step.ts";
 import type { Deletion } from "./pass/deletion.ts";
 import type { KeyStatus } from "./pass/key-status.ts";
 import { notYet } from "./pass/outcome.ts";
@@ -88,7 +88,8 @@ export async function reconcileCluster(
   report(checkKeyStore(begun));
   report(checkSelection(begun));
   const isConfigured = config.found?.isSetForOsds === true;
-  const osds = await run("osds", (world) => ensureOsds(world, act, { daemons, mons: placed, mgrsAreDone, isConfigured }));
+  const { found: risks } = await run("passphrases", (world) => checkPassphrases(world, act));
+  const osds = await run("osds", (world) => ensureOsds(world, act, { daemons, mons: placed, mgrsAreDone, isConfigured, risks }));
   const osdRelease = await run("osds", (world) => requireRelease(world, act, { osds: osds.found, versions }), { before: osds });
   const osdsAreDone = isDone(osds) && isDone(osdRelease);
   await run("stretchMode", (world) => ensureStretchMode(world, act, { state: stretch.found, osdsAreDone }));

@@ -25,6 +25,7 @@ export const configHandlers: Readonly<SimHandlers> = {
     if (value === undefined) throw refuse(call, "ENOENT", "");
     return value;
   },
+  "config-key ls": ({ state }) => [...state.configKeys.keys()].sort(),
   "config-key exists": (call) => {
     const key = text(call, "key");
     if (!call.state.configKeys.has(key)) throw refuse(call, "ENOENT", `key '${key}' doesn't exist`);

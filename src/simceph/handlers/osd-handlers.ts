@@ -106,11 +106,13 @@ export function makeOsd(call: SimCall): { osdid: number } {
   const known = [...state.osds.values()].find((each) => each.uuid === uuid);
   const as = { deviceClass: secrets.crush_device_class ?? "hdd", version: call.version };
   const osd = known ?? recreated(call, uuid) ?? newOsd(state, uuid, { id: freeId(call, uuid), ...as });
-  if (secrets.dmcrypt_key !== undefined && known === undefined)
+  if (secrets.dmcrypt_key !== undefined && known === undefined) {
+    state.configKeys.set(passphraseKeyOf(osd), secrets.dmcrypt_key);
     state.entities.set(lockboxOf(osd), {
       key: newKey(call),
-      caps: { mon: `allow command "config-key get" with key="dm-crypt/osd/${uuid}/luks"` },
+      caps: { mon: `allow command "config-key get" with key="${passphraseKeyOf(osd)}"` },
     });
+  }
   if (!state.entities.has(`osd.${osd.id}`)) {
     const caps = { mgr: "allow profile osd", mon: "allow profile osd", osd: "allow *" };
     state.entities.set(`osd.${osd.id}`, { key: secrets.cephx_secret ?? newKey(call), caps });
@@ -118,6 +120,8 @@ export function makeOsd(call: SimCall): { osdid: number } {
   }
   return { osdid: osd.id };
 }
+
+export const passphraseKeyOf = ({ uuid }: Pick<SimOsd, "uuid">): string => `dm-crypt/osd/${uuid}/luks`;
 
 const lockboxOf = ({ uuid }: SimOsd) => `client.osd-lockbox.${uuid}`;
 
@@ -138,6 +142,7 @@ function destroy(call: SimCall): string {
   if (osd === undefined || osd.isDestroyed) return "";
   if (osd.up) throw refuse(call, "EBUSY", `osd.${osd.id} is not \`down\`.`);
   for (const entity of [`osd.${osd.id}`, lockboxOf(osd)]) state.entities.delete(entity);
+  state.configKeys.delete(passphraseKeyOf(osd));
   state.osds.set(osd.id, { ...osd, uuid: "00000000-0000-0000-0000-000000000000", isDestroyed: true });
   changeOsdMap(state, call.now);
   return "";
@@ -205,6 +210,7 @@ function remove(call: SimCall, isInUse: (osd: SimOsd) => boolean): string {
   if (osd === undefined) return "";
   if (isInUse(osd)) throw refuse(call, "EBUSY", `osd.${id} is not \`down\`.`);
   call.state.osds.delete(id);
+  call.state.configKeys.delete(passphraseKeyOf(osd));
   for (const entity of [`osd.${id}`, lockboxOf(osd)]) call.state.entities.delete(entity);
   changeOsdMap(call.state, call.now);
   return "";

@@ -2,7 +2,7 @@ import type { Node, Pod } from "../../kube/index.ts";
 import type { PodBehaviour, PodPlan } from "../../simkube/index.ts";
 import type { FakeCeph } from "../fake-ceph.ts";
 import { releaseName } from "../state/sim-state.ts";
-import { prepareClaim } from "./claim-volumes.ts";
+import { prepareClaim, rotatePassphrase } from "./claim-volumes.ts";
 import { cleanNode } from "./clean-node.ts";
 import { compareKey } from "./compare-key.ts";
 import { startFailure } from "./daemon-start.ts";
@@ -73,6 +73,7 @@ export function cephPods({
       case "rook-ceph-osd-prepare":
       case "rook-ceph-osd-wipe":
       case "rook-ceph-osd-key":
+      case "rook-ceph-osd-key-rotation":
         return { type: "end", afterMs: jobMs, ...osdJobEnd(pod, node, view, maker) };
       case "rook-ceph-cleanup": {
         const monKey = valueIn(view, pod, "rook-ceph-mon", "mon-secret");
@@ -97,6 +98,7 @@ function osdJobEnd(pod: Pod, node: Node, view: CephPodsOptions["view"], maker: O
   // Rook's own Job writes its result to a ConfigMap
   if (request === undefined) return { exitCode: 0, message: "" };
   if (app === "rook-ceph-osd-wipe") return wipeOsd({ pod, node, request }, { disks, view }, clusterOf);
+  if (app === "rook-ceph-osd-key-rotation") return rotatePassphrase(pod, request, { disks, view });
   if (app === "rook-ceph-osd-key")
     return { exitCode: 0, message: compareKey(request, node, disks, clusterOf((JSON.parse(request) as { readonly fsid: string }).fsid)) };
   return {

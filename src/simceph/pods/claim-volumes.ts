@@ -34,6 +34,14 @@ export function passphraseOf(pod: Pod, request: string, surroundings: ClaimSurro
   return vault && (inSecret === undefined || inSecret !== needed) ? `in Vault for ${claims.data}` : inSecret;
 }
 
+/** Simulates how rotate_passphrase.py ends. The passphrase stays the same. */
+export function rotatePassphrase(pod: Pod, request: string, surroundings: ClaimSurroundings): { exitCode: number; message: string } {
+  const { osd, claims, passphraseIn } = JSON.parse(request) as Pick<Wanted, "claims"> & { osd: number; passphraseIn: string };
+  const claim = surroundings.view.claim(pod.metadata.namespace ?? "", claims.data);
+  const opens = claim !== undefined && surroundings.disks.volume(claim).passphrase === passphraseOf(pod, request, surroundings);
+  return opens ? { exitCode: 0, message: "" } : { exitCode: 1, message: `passphraseWrong osd=${osd} place=${passphraseIn}` };
+}
+
 /** The input of a claim's Job in its variable WANTED. */
 interface Wanted {
   readonly fsid: string;

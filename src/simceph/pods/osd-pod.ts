@@ -1,5 +1,6 @@
 import type { Node, Pod } from "../../kube/index.ts";
 import type { PodPlan } from "../../simkube/index.ts";
+import { passphraseKeyOf } from "../handlers/osd-handlers.ts";
 import { clashes, updatesCrushOnStart } from "../state/crush-place.ts";
 import { commitPendingKey } from "../state/sim-keys.ts";
 import type { SimState } from "../state/sim-state.ts";
@@ -83,7 +84,8 @@ function activate(pod: Pod, { disk, content, reached, state }: FoundOsd, surroun
   if (lvm?.metadataDevice !== undefined && !hasMetadata) return `metadataMissing osd=${id} device=${lvm.metadataDevice}`;
   if (disk.passphrase !== undefined && disk.passphrase !== passphraseOf(pod, request, surroundings))
     return `passphraseWrong osd=${id} place=${place ?? ""}`;
-  if (state?.osds.get(id)?.uuid !== uuid) return lvm?.isEncrypted ? `passphraseLost osd=${id} place=${place ?? ""}` : undefined;
+  if (lvm?.isEncrypted && !state?.configKeys.has(passphraseKeyOf(content))) return `passphraseLost osd=${id} place=${place ?? ""}`;
+  if (state?.osds.get(id)?.uuid !== uuid) return undefined;
   for (const name of takesPendingKey ? [`osd.${id}`, `client.osd-lockbox.${uuid}`] : []) {
     const entity = state.entities.get(name);
     if (entity !== undefined) commitPendingKey(entity);

@@ -73,9 +73,7 @@ function filledIn(resource: SimResource, draft: Draft, before: SimObject | undef
     case "ReplicaSet":
       return { ...draft, spec: { replicas: 1, ...fieldsOf(draft["spec"]) } };
     case "Job":
-      return before === undefined
-        ? { ...draft, spec: { backoffLimit: 6, completions: 1, parallelism: 1, ...fieldsOf(draft["spec"]) } }
-        : draft;
+      return before === undefined ? withJobDefaults(draft) : draft;
     case "Namespace":
       return {
         ...draft,
@@ -85,6 +83,15 @@ function filledIn(resource: SimResource, draft: Draft, before: SimObject | undef
     default:
       return draft;
   }
+}
+
+/** A Job without labels, such as that of a CronJob, gets those of its Pods. */
+function withJobDefaults(draft: Draft): Draft {
+  const spec = fieldsOf(draft["spec"]);
+  const { labels } = fieldsOf(fieldsOf(spec["template"])["metadata"]) as Draft["metadata"];
+  const hasLabels = Object.keys(draft.metadata.labels ?? {}).length > 0;
+  const metadata = hasLabels || labels === undefined ? draft.metadata : { ...draft.metadata, labels };
+  return { ...draft, metadata, spec: { backoffLimit: 6, completions: 1, parallelism: 1, ...spec } };
 }
 
 function withServiceDefaults(draft: Draft): Draft {

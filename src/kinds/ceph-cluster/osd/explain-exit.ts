@@ -32,8 +32,11 @@ export function isLabelUnreadable(trouble: Trouble | undefined): boolean {
   return readAnswerLine(osdCodes, trouble?.exit?.message.trim() ?? "")?.code === "labelUnreadable";
 }
 
-const replaceIt = (osd: string) =>
-  `if it is lost, replace the OSD: kubectl annotate deployment rook-ceph-osd-${osd} osd.rook.io/replace=yes-really-replace-osd-${osd}`;
+/** The request to replace an OSD. Unlike a forced purge, it destroys the OSD only when Ceph has its data elsewhere. */
+export const replaceCommand = (osd: number | string): string =>
+  `kubectl annotate deployment rook-ceph-osd-${osd} osd.rook.io/replace=yes-really-replace-osd-${osd}`;
+
+const replaceIt = (osd: string) => `if it is lost, replace the OSD: ${replaceCommand(osd)}`;
 
 type Answer = ScriptAnswer<typeof osdCodes>;
 

@@ -1,7 +1,7 @@
 import type { SpecProblem } from "../../../api/shared/spec-problem.ts";
 import { visible } from "../../../ceph/quote.ts";
 import { nodeRefusal } from "../../../daemons/diagnosis/node-refusal.ts";
-import { sayObjects, sayShortly, sayTime, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
+import { sayObjects, sayShortly, sayTime, sayTrouble, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { timeOfDay } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { sayHold, sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
@@ -18,10 +18,11 @@ import type { OthersKept } from "./devices/others-kept.ts";
 import type { OverriddenField } from "./devices/overridden-selection.ts";
 import type { Preparation } from "./devices/prepare.ts";
 import { mostRequestBytes, prepareJobNames } from "./devices/prepare-job.ts";
-import { explainOsdExit, isLabelUnreadable } from "./explain-exit.ts";
+import { explainOsdExit, isLabelUnreadable, replaceCommand } from "./explain-exit.ts";
 import { isNodeGone } from "./is-node-gone.ts";
 import { sayKey } from "./keys/say-key.ts";
 import type { OsdFindings, RefusedDevice } from "./osd-findings.ts";
+import type { PassphraseRisk } from "./passphrase-risks.ts";
 import type { OsdHold } from "./rollout/hold.ts";
 import { osdTrouble } from "./trouble.ts";
 
@@ -125,6 +126,8 @@ export function sayOsdHold(hold: OsdHold): string {
       if (hold.lost.some(({ trouble }) => isLabelUnreadable(trouble))) return said;
       return `${said}; purge OSDs whose disks are lost (ceph osd purge ID --yes-i-really-mean-it), and delete their Deployments`;
     }
+    case "passphrase":
+      return "it is encrypted, and its new Pod may not get its passphrase";
     case "settling":
       return "PG states are still settling after the last restart";
     case "unclean": {
@@ -320,4 +323,22 @@ export function sayReleaseRefused(release: string, words: string): string {
 /** For a `security.kms` that the operator cannot use. */
 export function sayKeyStore(problems: readonly SpecProblem[]): string {
   return `Starting OSDs: ${sayProblems(problems)}; until then the operator neither creates nor updates OSDs on encrypted volume claims`;
+}
+
+/** The warnings about encrypted OSDs that may not start again. */
+export function explainRisks(risks: readonly PassphraseRisk[], now: number): string[] {
+  const missing = risks.filter((risk) => risk.type === "missing");
+  const failed = risks.filter((risk) => risk.type === "rotationFailed");
+  const daemonsOf = (some: readonly PassphraseRisk[]) => sayObjects(some.map(({ id }) => `osd.${id}`));
+  const places = [...new Set(missing.map(({ place }) => place))];
+  const lost = missing.slice(0, 1).map(({ id }) => {
+    const others = places.length > 1 ? ` (also ${places.length - 1} more)` : "";
+    const help = `restore it, or else keep the Pods running and move the data: ${replaceCommand(id)}`;
+    return `${daemonsOf(missing)} cannot be decrypted after a restart: ${places[0]}${others} is missing; ${help}`;
+  });
+  const rotations = failed.slice(0, 1).map(({ job, trouble }) => {
+    const help = `the operator restarts no OSD that has not started since, until a rotation succeeds or you delete its failed Job`;
+    return `the last rotation of the passphrase failed for ${daemonsOf(failed)}: Job ${job} ${sayTrouble(explainOsdExit(trouble), now)}; ${help}`;
+  });
+  return [...lost, ...rotations];
 }

@@ -19,12 +19,13 @@ import { locateOsds } from "./crush/locate-osds.ts";
 import { outcomeOfOsds } from "./decide-outcome.ts";
 import { overriddenFields } from "./devices/overridden-selection.ts";
 import { remarksOf } from "./devices/prepare.ts";
-import { sayKept, sayKeyStore, sayLooksRejected, sayNotUsed, sayOverridden, tellOverridden, tellRefused } from "./explain.ts";
+import { explainRisks, sayKept, sayKeyStore, sayLooksRejected, sayNotUsed, sayOverridden, tellOverridden, tellRefused } from "./explain.ts";
 import { foundOsds, inspectStorage } from "./inspect.ts";
 import { mayHaveMoved } from "./is-node-gone.ts";
 import { ensureOsdKeys } from "./keys/keys.ts";
 import { maintainOsds } from "./maintain.ts";
 import type { RefusedDevice } from "./osd-findings.ts";
+import { forbidsRestart, type PassphraseRisk, passphraseRisks } from "./passphrase-risks.ts";
 import { sayDiffering, sayPassedOver, sayUnconfirmed } from "./removal/explain.ts";
 import { differsInEncryption, isPassedOver } from "./removal/request.ts";
 import { removeOsds } from "./removal/step.ts";
@@ -48,6 +49,8 @@ interface OsdInputs {
   readonly mgrsAreDone: boolean;
   /** Whether the mons have the spec's options for OSDs. Until then no Job starts: an OSD keeps some options from its creation. */
   readonly isConfigured: boolean;
+  /** Undefined if they could not be determined: then no encrypted OSD restarts. */
+  readonly risks: readonly PassphraseRisk[] | undefined;
 }
 
 /**
@@ -76,7 +79,9 @@ export async function ensureOsds(world: World, act: Act, input: OsdInputs): Prom
   const osds = merge(world, { dump, existing, found }).map((osd) => withSizeOfClaim(osd, claims.sizes));
   const wanted = await withOwnResources(world, act, await locateOsds(world, act, { osds, existing, dump }));
   if (areMany(wanted)) await letOthersRun();
-  const rollout = await rollOutOsds(withoutLockedOut(world, wanted), act, { daemons, wanted, dump, mayChange: mgrsAreDone });
+  const atRisk = input.risks?.filter(forbidsRestart) ?? wanted.filter(({ isEncrypted }) => isEncrypted);
+  const lockedOut = new Set(atRisk.map(({ id }) => `osd.${id}`));
+  const rollout = await rollOutOsds(withoutLockedOut(world, wanted), act, { daemons, wanted, dump, mayChange: mgrsAreDone, lockedOut });
   if (areMany(wanted)) await letOthersRun();
   const rejected = [...claims.rejected, ...(await ensureRotations(world, act, { context, image: image.image, osds: wanted }))];
 
@@ -113,6 +118,12 @@ function withoutLockedOut(world: World, osds: readonly PlacedOsd[]): World {
   if (world.context.spec.security.keyStore.type !== "unusable") return world;
   const locked = osds.filter(({ claims, isEncrypted }) => claims && isEncrypted).map(({ id }) => `osd.${id}`);
   return { ...world, unmanaged: new Set([...world.unmanaged, ...locked]) };
+}
+
+/** Warns of encrypted OSDs that may not start again, while they run and their data can still be moved. */
+export async function checkPassphrases(world: World, act: Act): Promise<StepResult<readonly PassphraseRisk[]>> {
+  const risks = await passphraseRisks(world, act);
+  return { outcome: done, found: risks, warnings: explainRisks(risks, world.now) };
 }
 
 /** Reports a `security.kms` that the operator cannot use, if a device set needs it. */

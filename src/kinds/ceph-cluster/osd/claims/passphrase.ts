@@ -50,3 +50,13 @@ function vaultFiles({ secrets, settings }: Extract<KeyStore, { type: "vault" }>)
     ...(settings.role === undefined ? [] : [{ serviceAccountToken: { path: "jwt", expirationSeconds: 3600 } }]),
   ];
 }
+
+/** The keys of Secrets without which the kubelet starts no Pod that needs the passphrase of a claim. */
+export function neededSecrets(context: BuildContext, dataClaim: string): { readonly name: string; readonly key: string }[] {
+  // an OSD may have its passphrase in a store that the operator cannot use
+  if (context.spec.security.keyStore.type === "unusable") return [];
+  const sources = passphraseAccess(context, dataClaim).volume.projected?.sources ?? [];
+  return sources.flatMap(({ secret }) =>
+    secret?.optional ? [] : (secret?.items ?? []).map(({ key }) => ({ name: secret?.name ?? "", key })),
+  );
+}

@@ -6,6 +6,8 @@ import type { OsdStopRefusal } from "../../storage/ask-to-stop-osds.ts";
 export type OsdHold =
   /** OSDs that got the same change went down with it and did not come back. */
   | { readonly type: "othersLost"; readonly lost: readonly { readonly daemon: string; readonly trouble: Trouble | undefined }[] }
+  /** Its new Pod may not get its passphrase. */
+  | { readonly type: "passphrase" }
   /** Ceph has not updated its PG states since the last change. */
   | { readonly type: "settling" }
   /** The number of PGs by state; `upgradeOSDRequiresHealthyPGs` is set. */

@@ -48,13 +48,18 @@ const mostNamed = 3;
  */
 const replacedWithinMs = 300_000;
 
+interface RolloutInput {
+  readonly daemons: DaemonInputs;
+  readonly wanted: readonly PlacedOsd[];
+  readonly dump: OsdMap;
+  readonly mayChange: boolean;
+  /** The OSDs whose new Pods may not get their passphrases. Nothing in the spec overrides this. */
+  readonly lockedOut: ReadonlySet<string>;
+}
+
 /** Updates the OSDs in batches within one failure domain that Ceph allows to stop together. The first batch is a single OSD. */
-export async function rollOutOsds(
-  world: World,
-  act: Act,
-  input: { daemons: DaemonInputs; wanted: readonly PlacedOsd[]; dump: OsdMap; mayChange: boolean },
-): Promise<Rollout<OsdHold>> {
-  const { daemons, wanted, dump, mayChange } = input;
+export async function rollOutOsds(world: World, act: Act, input: RolloutInput): Promise<Rollout<OsdHold>> {
+  const { daemons, wanted, dump, mayChange, lockedOut } = input;
   const { context, image, plan, rotation } = daemons;
   // before the OSDs that read it, and that start without it, too
   const counts = wanted.length === 0 ? undefined : await rejectionOf(() => act.apply(ConfigMap, osdsPerNode(context, wanted)));
@@ -81,7 +86,7 @@ export async function rollOutOsds(
     ...followed,
     serves: (daemon) => up.has(daemon),
     isAwaited: (daemon) => isIn.has(daemon),
-    isStuck: (daemon) => stuck.has(daemon) || moved.has(daemon),
+    isStuck: (daemon) => (stuck.has(daemon) && !lockedOut.has(daemon)) || moved.has(daemon),
     changeKey: (daemon) => resources.get(daemon) ?? "",
     fieldsOf: (daemon) => ({ ...osdType.fields, resources: fields.get(daemon) ?? osdType.fields.resources }),
     prepare: async (daemon) => {
@@ -89,7 +94,7 @@ export async function rollOutOsds(
       await nextOsdKey(act, daemon, rotation);
       if (lockboxes.has(daemon)) await nextOsdKey(act, `client.osd-lockbox.${lockboxes.get(daemon) ?? ""}`, rotation);
     },
-    choose: (candidates, states) => choose(world, act, { candidates, states, wanted, dump }),
+    choose: (candidates, states) => choose(world, act, { candidates, states, wanted, dump, lockedOut }),
   });
   if (counts === undefined) return rollout;
   return {
@@ -111,11 +116,9 @@ async function nextOsdKey({ ceph }: Act, daemon: string, rotation: Rotation): Pr
   }
 }
 
-interface Choosing {
+interface Choosing extends Pick<RolloutInput, "wanted" | "dump" | "lockedOut"> {
   readonly candidates: readonly string[];
   readonly states: readonly DaemonState[];
-  readonly wanted: readonly PlacedOsd[];
-  readonly dump: OsdMap;
 }
 
 async function choose(world: World, act: Act, asked: Choosing): Promise<StopChoice<OsdHold>> {
@@ -150,9 +153,9 @@ async function choose(world: World, act: Act, asked: Choosing): Promise<StopChoi
   return { ...choice, held: { ...choice.held, why: { type: "until", why: choice.held.why, until } } };
 }
 
-/** OSDs that would get the same change after which others of their kind did not come back, each with the reason. */
-async function findNeverOkToStop(world: World, act: Act, { states, dump }: Choosing): Promise<ReadonlyMap<string, OsdHold>> {
-  const reasons = new Map<string, OsdHold>();
+/** OSDs that would not come back, each with the reason: they lack their passphrases, or others did not come back after the same change. */
+async function findNeverOkToStop(world: World, act: Act, { states, dump, lockedOut }: Choosing): Promise<ReadonlyMap<string, OsdHold>> {
+  const reasons = new Map<string, OsdHold>([...lockedOut].map((daemon) => [daemon, { type: "passphrase" }]));
   for (const alike of groupsOf(states)) {
     const away = alike.filter((each) => isChanged(each) && !each.isBack && each.trouble !== undefined);
     if (away.length < mostLost || isProven(alike)) continue;

@@ -11,12 +11,11 @@ from typing import NoReturn, Optional
 
 from .claim_devices import absent_roles, claim_devices, view_names
 from .compare_key import repair
-from .devices import WANTED, Device, MiB, Refused, coded, device_at, label, log
+from .devices import COPIES, WANTED, Device, MiB, Refused, coded, device_at, label, log, uuids_at
 from .luks import opens, run_tool, unlock
-from .lvm import Lvm, Volume
-from .lvm_osds import own_volumes, slots_of
-from .new_osd import CLAIM_MARK, Cluster, GivesUp, answering, place_device
+from .lvm import Lvm, Volume, own_volumes, slots_of
 from .passphrases import passphrase_of_claim
+from .program import CLAIM_MARK, Cluster, GivesUp, answering, place_device
 
 NUMBER, UUID = WANTED["osd"], WANTED["uuid"]
 LOCKBOX = f"client.osd-lockbox.{UUID}"
@@ -119,6 +118,8 @@ def main() -> None:
     cluster = Cluster()
     parts = on_claims() if "claims" in WANTED else on_volumes(cluster)
     own = label(parts["block"].path)
+    if own is None and UUID in uuids_at(parts["block"], COPIES):
+        raise GivesUp(coded("labelLost", osd=NUMBER, device=WANTED["device"]))
     if own is None or own.get("osd_uuid") != UUID:
         disk_missing()
     if "claims" in WANTED and own.get("osdspec_affinity") != CLAIM_MARK:
@@ -127,7 +128,7 @@ def main() -> None:
     shutil.chown(FOLDER, "ceph", "ceph")
     for name, device in parts.items():
         # osd.sh links `block` itself
-        place_device(f"{FOLDER}/{'device' if name == 'block' else name}", device)
+        place_device(f"{FOLDER}/{'device' if name == 'block' else name}", device.path)
     try:
         if any(osd["osd"] == NUMBER and osd["uuid"] == UUID for osd in cluster.command("osd dump")["osds"]):
             # the old process has ended, so this is the first moment at which no one needs the old key

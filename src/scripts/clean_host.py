@@ -6,16 +6,20 @@
 # with a code and its facts. deletion/explain.ts has the words.
 #
 # The script can be interrupted at any point and run again: what identifies a device is erased last, and so is the key in a mon's folder.
-import glob, json, os, re, shutil, sys
+import errno, fcntl, fnmatch, glob, json, os, re, shutil, sys
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 
-from .devices import ANSWER, MiB, Refused, Unreadable, WANTED, at_once, coded, devices, hold, label, log, own_uuids, read, run, wipe
-from .luks import below, close, opened
-from .lvm import Lvm
-from .lvm_osds import own_volumes
+from .devices import ANSWER, MiB, Refused, Unreadable, WANTED, at_once, coded, devices, entries, label, log, own_uuids, read, run
+from .gate import Evidence, Unproven, closing_view, gate, unless_held, wipe, writing
+from .luks import below, header_of
+from .lvm import Lvm, own_volumes
+from .lvm_osds import remove_group, remove_volume
 from .partitions import divider_of, partitions_of, remove_table
 
 DATA = "/data-dir"
+# the operator starts this program for no other reason
+REQUEST = "cleanupPolicy.confirmation"
 mon_key = read("/etc/ceph-identity/mon-secret")
 # the devices whose owner is unknown, with a code that says why
 unread = {}
@@ -54,10 +58,12 @@ def is_ours(device, found, uuids):
     return found.get("osd_uuid") in uuids or found.get("osd_uuid") in own_uuids(device)
 
 
-def sanitize(device, handle):
-    """Overwrites everything after the label as often as requested; `wipe` does the rest."""
+def sanitize(device):
+    """Overwrites everything after the label of a device that is held, as often as requested; `wipe` does the rest."""
+    if WANTED["method"] != "complete":
+        return
     block = os.urandom if WANTED["dataSource"] == "random" else bytes
-    size = device.size()
+    size, handle = device.size(), device.handle
     for turn in range(WANTED["iteration"]):
         log("overwriting", device.path, turn + 1, "of", WANTED["iteration"])
         position = os.lseek(handle, 4096, os.SEEK_SET)
@@ -69,22 +75,18 @@ def sanitize(device, handle):
 def clean(device, uuids):
     """Returns why the device could not be cleaned, as a line of the answer, or None."""
     try:
-        # another path to it may have been wiped meanwhile
-        if not is_ours(device, label_of(device), uuids):
-            return None
-        handle = hold(device)
-        try:
-            if WANTED["method"] == "complete":
-                sanitize(device, handle)
-            wipe(device)
-        finally:
-            os.close(handle)
+        with writing(device, Evidence(REQUEST, lambda: is_ours(device, label_of(device), uuids), unless_held)) as disk:
+            sanitize(disk)
+            wipe(disk)
         log("wiped", device.path)
         # the view of an encrypted volume claim would keep its volume on the node
         lower = below(device) if device.shown.endswith("-dmcrypt") else None
         if lower:
-            close(device)
-            wipe(lower)
+            with writing(lower, closing_view(lower, Evidence(REQUEST, lambda: header_of(lower) is not None, unless_held))) as disk:
+                wipe(disk)
+        return None
+    except Unproven:
+        # another path to it has been wiped meanwhile
         return None
     except (Refused, OSError) as error:
         return failure_of(device, error)
@@ -135,30 +137,17 @@ def clean_volumes():
     try:
         for volume in own_volumes(lvm):
             path = volume.path
-            if WANTED["method"] == "complete":
-                overwrite(lvm.activate(volume))
             # afterwards only this tag says whose group it is
             if volume.is_cephs() and "cluster_fsid" not in volume.group.tags:
                 lvm.change("vgchange", "--addtag", "ceph.cluster_fsid=" + WANTED["fsid"], volume.group.name)
-            lvm.remove(volume)
+            remove_volume(lvm, volume, Evidence(REQUEST, lambda: lvm.current(volume) in own_volumes(lvm), unless_held), sanitize)
             wiped += [] if volume.is_cephs() else [path]
         for group in [group for group in lvm.groups if group.tags.get("cluster_fsid") == WANTED["fsid"]]:
             path = group.name
-            wiped += [device.path for device in lvm.remove_group(group)]
+            wiped += [device.path for device in remove_group(lvm, group, REQUEST)]
     except (Refused, OSError) as error:
         fail(coded("lvmStays", device=path, words=getattr(error, "strerror", None) or " ".join(error.args)))
     return wiped
-
-
-def overwrite(device):
-    view = opened(device)
-    if view:
-        close(view)
-    handle = hold(device)
-    try:
-        sanitize(device, handle)
-    finally:
-        os.close(handle)
 
 
 def clean_devices():
@@ -187,7 +176,7 @@ def has_fsid(store):
 
 
 def why_kept(folder):
-    """Returns a code for a mon's folder that has to stay, or None if it belongs to this cluster or has no store."""
+    """Returns a code for a mon's folder that has to stay, or None if it belongs to this cluster or has no files."""
     data = folder + "/data"
     key = key_in(data + "/keyring") or key_in(data + "/new/keyring")
     stores = [store for store in (data + "/store.db", data + "/new/store.db") if os.path.exists(store)]
@@ -196,24 +185,49 @@ def why_kept(folder):
         return None
     if key:
         return "foreignMon"
-    return "unknownOwner" if stores else None
+    if stores:
+        return "unknownOwner"
+    return "otherFiles" if any(files for _, _, files in os.walk(folder)) else None
 
 
 def real(path):
     return WANTED["dataDir"] + path[len(DATA):]
 
 
-def remove_mon(folder):
+def is_closed(store):
+    """Raises OSError while a mon has its store open: RocksDB locks this file."""
+    with suppress(FileNotFoundError), open(store + "/LOCK", "r+") as lock:
+        try:
+            fcntl.lockf(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except OSError:
+            raise OSError(errno.EBUSY, "a mon still uses it", store)
+    return True
+
+
+def remove_path(path, evidence, before=lambda path: None):
+    """Removes a file, or a folder with all that it contains, and returns whether the gate allowed it."""
+    try:
+        gate("remove " + real(path), evidence)
+    except Unproven:
+        return False
+    before(path)
+    unlink(path)
+    return True
+
+
+def unlink(path):
+    shutil.rmtree(path) if os.path.isdir(path) and not os.path.islink(path) else os.unlink(path)
+
+
+def empty_mon(folder):
     # the key, which proves that the folder belongs to this cluster, goes last
     data = folder + "/data"
     if os.path.isdir(data) and key_in(data + "/keyring") != mon_key:
         with open(data + "/keyring", "w", opener=lambda path, flags: os.open(path, flags, 0o600)) as f:
             f.write("[mon.]\n\tkey = %s\n" % mon_key)
     for path in glob.glob(glob.escape(data) + "/*"):
-        if os.path.basename(path) == "keyring":
-            continue
-        shutil.rmtree(path) if os.path.isdir(path) and not os.path.islink(path) else os.unlink(path)
-    shutil.rmtree(folder)
+        if os.path.basename(path) != "keyring":
+            unlink(path)
 
 
 def clean_folders():
@@ -222,16 +236,15 @@ def clean_folders():
         if os.path.islink(folder) or not os.path.isdir(folder):
             continue
         why = why_kept(folder)
-        if why:
-            kept.append([real(folder), why])
-        else:
-            remove_mon(folder)
+        if remove_path(folder, Evidence(REQUEST, lambda: why is None, lambda: is_closed(folder + "/data/store.db")), empty_mon):
             removed.append(real(folder))
+        else:
+            kept.append([real(folder), why])
     # only what Ceph and its operators create there: dataDirHostPath and namespace together may name any folder on the node
     own = DATA + "/" + WANTED["namespace"]
-    names = ["log", "crash", "*.config", "*.keyring", WANTED["fsid"] + "_*"]
-    for path in sorted(path for name in names for path in glob.glob(glob.escape(own) + "/" + name)):
-        shutil.rmtree(path) if os.path.isdir(path) and not os.path.islink(path) else os.unlink(path)
+    patterns = ["log", "crash", "[!.]*.config", "[!.]*.keyring", WANTED["fsid"] + "_*"]
+    for name in entries(own):
+        remove_path(own + "/" + name, Evidence(REQUEST, lambda: any(fnmatch.fnmatchcase(name, each) for each in patterns), lambda: True))
     if os.path.isdir(own) and not os.path.islink(own):
         if os.listdir(own):
             kept.append([real(own), "otherFiles"])
@@ -239,8 +252,7 @@ def clean_folders():
             os.rmdir(own)
             removed.append(real(own))
     # sockets of all clusters that share this folder
-    if os.listdir(DATA) == ["exporter"]:
-        shutil.rmtree(DATA + "/exporter")
+    if remove_path(DATA + "/exporter", Evidence(REQUEST, lambda: "exporter" in entries(DATA), lambda: len(entries(DATA)) == 1)):
         removed.append(real(DATA + "/exporter"))
     return removed, kept
 
@@ -253,7 +265,7 @@ def main():
     wiped, failures = clean_devices()
     if failures:
         fail(*failures)
-    emptied = [disk.path for disk, is_empty in zip(disks, on_each(disks, remove_table)) if is_empty]
+    emptied = [disk.path for disk, is_empty in zip(disks, on_each(disks, lambda disk: remove_table(disk, WANTED["fsid"], REQUEST))) if is_empty]
     divided = [[disk.path, "otherData"] for disk in disks if disk.path not in emptied]
     try:
         removed, kept = clean_folders()

@@ -1,7 +1,7 @@
 # Functions for all programs that inspect a node's block devices.
 #
 # Environment: WANTED (JSON) with at least fsid and node.
-import errno, fcntl, glob, json, os, re, stat, subprocess, uuid
+import errno, glob, json, os, re, stat, subprocess, uuid
 from concurrent.futures import ThreadPoolExecutor
 
 WANTED = json.loads(os.environ["WANTED"])
@@ -214,6 +214,19 @@ def label(path):
     return own
 
 
+def uuids_at(device, starts):
+    """The uuids of OSDs in the labels at these bytes of a device. Unlike `label`, it also reads a copy whose original is lost."""
+    found = set()
+    for start in starts:
+        if start < device.size():
+            copy = run("dd", "if=" + device.path, "bs=4096", "skip=%d" % (start // 4096), "count=1", "status=none", seconds=PATIENCE)
+            if copy.returncode != 0:
+                raise OSError(copy.stderr.strip().split(": ")[-1])
+            uuids = re.match(LABEL.decode() + r"\n([0-9a-f-]{36})\n", copy.stdout)
+            found.update(uuids.groups() if uuids else ())
+    return found
+
+
 def missed_signature(path: str):
     """
     A signature that the image's blkid is too old to know, as a code and its argument, or None. The node's udev has a newer blkid; for nodes
@@ -273,19 +286,6 @@ def labels(found, unread=None):
     return [own for own, _ in read]
 
 
-def hold(device):
-    """Opens and locks the device exclusively, like a mount or another OSD; the kernel refuses this while the device is in use."""
-    handle = None
-    try:
-        handle = os.open(device.path, os.O_RDWR | os.O_EXCL | os.O_CLOEXEC)
-        fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except OSError as e:
-        if handle is not None:
-            os.close(handle)
-        raise Refused("inUse") if e.errno in (errno.EBUSY, errno.EWOULDBLOCK) else Refused("unopenable", e.strerror)
-    return handle
-
-
 def own_uuids(device):
     """
     The uuids that this cluster's OSDs get on a device, in order. A disk that replaces another one under the same name gets others. The last
@@ -294,29 +294,3 @@ def own_uuids(device):
     name, serial = "%s/%s" % (WANTED["node"], device.name), device.serial()
     names = ["%s/%s" % (name, serial), name] if serial else [name]
     return [str(uuid.uuid5(uuid.UUID(WANTED["fsid"]), "%s/%d" % (each, attempt))) for each in names for attempt in range(1000)]
-
-
-def erase(device, start, end, mark=""):
-    """
-    Writes zeros from `start` to `end`, in its own process, because a disk may hang. Without the page cache (`direct`): otherwise this process
-    would have to wait for the disk when it closes the device. The same write puts `mark` at `start`.
-    """
-    where = ["bs=%d" % (end - start), "count=1", "seek=%d" % start, "iflag=fullblock", "oflag=direct,seek_bytes", "conv=notrunc,nocreat,fsync"]
-    source, text = ([], mark.ljust(end - start, "\0")) if mark else (["if=/dev/zero"], None)
-    done = run("dd", *source, "of=" + device.path, *where, "status=none", input=text, seconds=PATIENCE)
-    if done.returncode != 0:
-        raise OSError(errno.EIO, done.stderr.strip().split(": ")[-1])
-
-
-def wipe(device, mark=""):
-    """
-    Erases everything that identifies a BlueStore, a file system or a partition table. The label at the very beginning goes last, so that an
-    interrupted wipe remains visible; `mark` takes its place. The caller holds the device.
-    """
-    size = device.size()
-    # a partition table keeps a copy at the end
-    for start in [*reversed(COPIES), size - MiB]:
-        if MiB <= start < size:
-            erase(device, start, min(start + MiB, size))
-    erase(device, 4096, min(10 * MiB, size))
-    erase(device, 0, min(4096, size), mark)

@@ -55,11 +55,6 @@ def header_of(device: Device) -> Optional[dict[str, str]]:
     return values if values.get("TYPE") == "crypto_LUKS" else None
 
 
-def encrypt(device: Device, passphrase: str, *options: str) -> None:
-    command = ["cryptsetup", "luksFormat", "--batch-mode", "--type", "luks2", "--key-size", "512", "--key-file", "-"]
-    run_tool(*command, *derivation_of(passphrase), *options, device.path, given=passphrase)
-
-
 def opens(device: Device, passphrase: str, *options: str) -> bool:
     """Whether the passphrase fits. Raises OSError if the Pod lacks the memory to find out: ceph-volume's headers use Argon2."""
     command = ["cryptsetup", "open", "--test-passphrase", "--key-file", "-", *options, device.path]

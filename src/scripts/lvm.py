@@ -6,8 +6,8 @@ import re
 from dataclasses import dataclass
 from typing import Optional
 
-from .devices import PATIENCE, Device, Refused, at_once, devices, entries, erase, hold, log, number_of, read, run, wipe
-from .luks import by_kernel_name, close, opened, run_tool
+from .devices import PATIENCE, WANTED, Device, Refused, at_once, devices, entries, log, number_of, read, run
+from .luks import by_kernel_name, run_tool
 
 # LVM does itself what the node's udev would do, and keeps no files in a Pod
 CONFIG = "activation{udev_sync=0 udev_rules=0} devices{obtain_device_list_from_udev=0} backup{backup=0 archive=0}"
@@ -138,11 +138,6 @@ class Lvm:
             self.change("lvchange", "--activate", "y", volume.path)
         return by_kernel_name("dm-" + str(self.current(volume).number).split(":")[1])
 
-    def create_group(self, name: str, device: Device, tags: dict[str, str]) -> Group:
-        self.members.append(device)
-        self.change("vgcreate", "--yes", *tag_options("--addtag", tags), name, device.path)
-        return next(group for group in self.groups if group.name == name)
-
     def create_volume(self, group: Group, name: str, extents: int, tags: dict[str, str]) -> Volume:
         options = ["--yes", "--zero", "n", "--wipesignatures", "n", "--extents", str(extents), *tag_options("--addtag", tags)]
         self.change("lvcreate", *options, "--name", name, group.name)
@@ -155,44 +150,17 @@ class Lvm:
         if gone or new:
             self.change("lvchange", *tag_options("--deltag", gone), *tag_options("--addtag", new), volume.path)
 
-    def erase(self, volume: Volume) -> None:
-        """Closes a volume, and wipes its OSD or its LUKS header. Raises OSError or Refused while it is in use."""
-        device = self.activate(volume)
-        view = opened(device)
-        if view is not None:
-            close(view)
-        handle = hold(device)
-        try:
-            wipe(device)
-        finally:
-            os.close(handle)
 
-    def remove(self, volume: Volume) -> None:
-        """Erases a volume and removes it. A user's volume stays, without Ceph's tags."""
-        self.erase(volume)
-        if volume.is_cephs():
-            self.change("lvremove", "--yes", volume.path)
-        else:
-            self.retag(volume, {})
+def own_volumes(lvm: Lvm, osd_uuid: Optional[str] = None) -> list[Volume]:
+    """This cluster's volumes, or those of one OSD; block volumes come last."""
+    own = [each for each in lvm.volumes if each.tags.get("cluster_fsid") == WANTED["fsid"]]
+    return sorted((each for each in own if osd_uuid in (None, each.tags.get("osd_fsid"))), key=is_block)
 
-    def retire_group(self, group: Group, mark: str) -> None:
-        """Replaces a group and its erased volumes with a mark on each device, in one write: an empty group would get new OSDs."""
-        for volume in self.volumes_in(group):
-            self.run("lvchange", "--activate", "n", volume.path)
-        for device in group.members:
-            erase(device, 0, 4096, mark)
-        self.members = [device for device in self.members if device not in group.members]
-        self.read()
-        for device in group.members:
-            wipe(device, mark)
 
-    def remove_group(self, group: Group) -> list[Device]:
-        """Removes a group for OSDs that has no volumes left, and returns the devices that are empty now."""
-        if not group.is_cephs() or self.volumes_in(group):
-            return []
-        # with its label, a device loses its group in one write
-        for device in group.members:
-            wipe(device)
-        self.members = [device for device in self.members if device not in group.members]
-        self.read()
-        return group.members
+def is_block(volume: Volume) -> bool:
+    return volume.tags.get("type") == "block"
+
+
+def slots_of(group: Group, otherwise: int) -> int:
+    """The number of OSDs into which a group is divided. ceph-volume does not record it."""
+    return int(group.tags.get("osds", otherwise))

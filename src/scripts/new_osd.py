@@ -1,27 +1,32 @@
-"""What the Jobs for a node's devices and for a volume claim share: an OSD's id and store, the time limit, and the answer."""
+"""What the Jobs for a node's devices and for a volume claim share: an OSD's device, id and store, the time limit, and the answer."""
 
 import base64
-import errno
 import json
 import os
 import re
 import shutil
-import stat
 import struct
 import time
-from collections.abc import Container, Iterable
-from typing import Any, Callable, Optional, TypeVar
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from typing import Callable, Optional, TypeVar
+from uuid import UUID
 
-from .devices import ANSWER, WANTED, Device, Refused, ceph_json, coded, last_error, log, run
+from .devices import COPIES, PATIENCE, WANTED, Device, Refused, last_error, log, read, run, uuids_at
+from .gate import Evidence, Unproven, Writable, erase, gate, hold, wipe, writing
+from .partitions import possible_labels
+from .program import Cluster, Json, Unreachable, place_device
 
 SECONDS = 1500  # after 1,800 s, which include pulling the image, Kubernetes ends the Job (see prepare-job.ts), and its findings are lost
 LEAST_SECONDS = 60  # with less time left, the script starts nothing on another device
 MKFS_SECONDS = 600
 ROOM = 4000  # bytes; the kubelet truncates an answer after 4,096 bytes
-# in the label of an OSD on a volume claim, whose volume a node's Job may see as a disk
-CLAIM_MARK = "volume-claim"
+# the earlier epochs of the OSD map in which `has_run` looks; the mons keep at least 500
+EPOCH_AGES = (1, 2, 4, 8, 16, 32, 64, 128, 256, 499)
+# the request for all that the creation of an OSD overwrites
+SPEC = "spec.storage"
+TiB = 1024**4
 
-Json = Any
 Result = TypeVar("Result")
 
 clock = time.monotonic
@@ -32,37 +37,81 @@ def seconds_left() -> float:
     return STARTED + SECONDS - clock()
 
 
-class Unreachable(Exception):
-    """Ceph does not answer: this is not the device's fault."""
+def has_run(cluster: Cluster, osd: Json) -> bool:
+    """
+    Whether an OSD of Ceph's map may have data. The state `new` proves nothing: an OSD keeps it if it first starts under `noin`. One that
+    took the id of a destroyed OSD has that one's `up_from`; it has not run if the id has had another uuid since that epoch.
+    """
+    if osd.get("up_from", 0) == 0:
+        return False
+    now = cluster.command("osd dump").get("epoch", 0)
+    for age in EPOCH_AGES:
+        try:
+            before = cluster.command("osd dump", epoch=now - age)["osds"] if now - age >= osd["up_from"] else []
+        except Refused:
+            # the mons no longer have that epoch
+            break
+        if any(each["osd"] == osd["osd"] and each["uuid"] != osd["uuid"] for each in before):
+            return False
+    return True
 
 
-class Cluster:
-    """Mon commands through librados: starting the ceph CLI takes 0.2 s each time."""
-
-    def __init__(self) -> None:
-        import rados
-
-        conf = {"keyring": "/etc/ceph/admin-keyring-store/keyring", "rados_mon_op_timeout": "60"}
-        self.rados = rados.Rados(name="client.admin", conffile="/etc/ceph/ceph.conf", conf=conf)
-        self.rados.connect(timeout=60)
-
-    def text(self, prefix: str, data: bytes = b"", **arguments: object) -> bytes:
-        """Ceph's answer as it is. Raises Unreachable and Refused."""
-        code, out, words = self.rados.mon_command(json.dumps(dict(arguments, prefix=prefix)), data)
-        if abs(code) == errno.ETIMEDOUT:
-            raise Unreachable(coded("cephSilent", command=prefix))
-        if code:
-            raise Refused("cephRefused", prefix, errno.errorcode.get(abs(code), str(code)), words)
-        return bytes(out)
-
-    def command(self, prefix: str, data: bytes = b"", **arguments: object) -> Json:
-        out = self.text(prefix, data, format="json", **arguments)
-        return ceph_json(out) if out else None
+def label_uuids(device: Device) -> set[str]:
+    """The uuids of the OSDs that have left a label, a copy of it or a superblock: some remain if only the start of a device is lost."""
+    found: set[str] = uuids_at(device, (0, *COPIES, *possible_labels(device)))
+    # Metadata devices, and OSDs from before Ceph 19.2.1, have no copies. bluefs_super_t: 6 bytes of version and length, and two uuids.
+    block = bytes.fromhex(run("od", "-An", "-v", "-tx1", "-j", "4096", "-N", "38", device.path, seconds=PATIENCE).stdout)
+    is_superblock = len(block) == 38 and 0 < block[1] <= block[0] < 16 and 32 < int.from_bytes(block[2:6], "little") < 4096
+    return found | {str(UUID(bytes=block[22:]))} if is_superblock else found
 
 
-def has_run(osd: Json) -> bool:
-    """Whether an OSD of Ceph's map may have data. One that took the id of a destroyed OSD keeps that one's `up_from`."""
-    return osd.get("up_from", 0) > 0 and "new" not in osd.get("state", [])
+def has_remains(device: Device, cluster: Cluster, taken: Mapping[str, set[str]]) -> bool:
+    """
+    Whether a device that is empty, or has an unfinished OSD, still has an OSD's label: `ceph-osd --mkfs` would read it and may fail. Raises
+    Refused if Ceph has that OSD, and may need its data. `taken` has the serial numbers of the disks of this node's OSDs, by uuid.
+    """
+    uuids = label_uuids(device)
+    for osd in cluster.command("osd dump")["osds"] if uuids else []:
+        if osd["uuid"] in uuids and has_run(cluster, osd) and not is_elsewhere(osd, device, taken):
+            # earlier releases gave a new disk the uuid of the one that had its name before: the OSD may not need this one
+            if osd["uuid"] in taken or (osd["up"] and not is_in_use(device)):
+                raise Refused("otherDisk", str(osd["osd"]))
+            raise Refused("halfWiped", str(osd["osd"]))
+    return bool(uuids)
+
+
+def is_in_use(device: Device) -> bool:
+    """Whether a process of this node uses the device, for example the OSD whose label was overwritten while it runs."""
+    try:
+        os.close(hold(device))
+    except Refused as why:
+        if why.answer != ["inUse"]:
+            raise
+        return True
+    return False
+
+
+def is_elsewhere(osd: Json, device: Device, taken: Mapping[str, set[str]]) -> bool:
+    """Whether an OSD certainly runs on another disk. One on another node may not: two nodes can reach the same disk, as can two names."""
+    return bool(osd["up"]) and taken.get(osd["uuid"], {""}).isdisjoint({"", device.serial()})
+
+
+@contextmanager
+def taking(device: Device, is_empty: Callable[[], bool], cluster: Cluster, taken: Mapping[str, set[str]]) -> Iterator[Writable]:
+    """Holds a node's device for new OSDs, without the remains of earlier ones. Raises Refused."""
+    remains = []
+
+    def is_unused() -> bool:
+        remains.append(has_remains(device, cluster, taken))
+        return True
+
+    with writing(device, Evidence(SPEC, is_empty, is_unused)) as disk:
+        if any(remains):
+            log(device.path, "will be wiped: it has the remains of an OSD that no longer exists, never ran, or runs on another disk")
+            for start in possible_labels(disk):
+                erase(disk, start, start + 4096)
+            wipe(disk)
+        yield disk
 
 
 def make_key() -> str:
@@ -77,12 +126,18 @@ def secrets_of(key: str, device_class: Optional[str]) -> dict[str, str]:
 def release(cluster: Cluster, uuids: Container[str]) -> list[Json]:
     """Takes back the ids of those OSDs that were interrupted before they ever ran, and returns Ceph's other OSDs."""
     osds = cluster.command("osd dump")["osds"]
-    begun = [osd for osd in osds if osd["uuid"] in uuids and not has_run(osd)]
-    for osd in begun:
-        # an id that waited for a new disk waits again
-        prefix = "osd destroy-actual" if osd["osd"] in WANTED.get("reuse", []) else "osd purge-new"
-        cluster.command(prefix, id=osd["osd"], yes_i_really_mean_it=True)
-    return [osd for osd in osds if osd not in begun]
+    return [osd for osd in osds if not takes_back(cluster, osd, uuids)]
+
+
+def takes_back(cluster: Cluster, osd: Json, uuids: Container[str]) -> bool:
+    try:
+        gate(f"take back the id {osd['osd']}", Evidence(SPEC, lambda: osd["uuid"] in uuids, lambda: not has_run(cluster, osd)))
+    except Unproven:
+        return False
+    # an id that has had another OSD waits for a new disk again
+    prefix = "osd destroy-actual" if osd.get("up_from") or osd["osd"] in WANTED.get("reuse", []) else "osd purge-new"
+    cluster.command(prefix, id=osd["osd"], yes_i_really_mean_it=True)
+    return True
 
 
 def begin(uuids: list[str], cluster: Cluster, taken: Container[str]) -> tuple[str, set[int]]:
@@ -95,19 +150,51 @@ def begin(uuids: list[str], cluster: Cluster, taken: Container[str]) -> tuple[st
     return min(free, key=own.index), {osd["osd"] for osd in others}
 
 
-def new_osd(cluster: Cluster, ids: Iterable[int], uuid: str, secrets: dict[str, str]) -> int:
+def detected_class(device: Device) -> str:
+    """The class that Ceph gives a new OSD on this device."""
+    return "hdd" if read((os.path.dirname(device.sys) if device.is_partition() else device.sys) + "/queue/rotational") == "1" else "ssd"
+
+
+def waiting_places(cluster: Cluster, device_class: Optional[str], devices: Sequence[Device]) -> dict[int, Json]:
+    """The ids that wait for a new disk (`reuse`), with their entries in CRUSH. Those that fit by class, and then by weight, come first."""
+    if "reuse" not in WANTED:
+        return {}
+    tree = cluster.command("osd tree")
+    waiting = [each for each in tree["nodes"] + tree["stray"] if each["id"] in WANTED["reuse"] and each["status"] == "destroyed"]
+    wanted, size = device_class or detected_class(devices[0]), sum(device.size() for device in devices) / TiB
+    waiting.sort(key=lambda each: (each.get("device_class") != wanted, abs(each["crush_weight"] - size), each["id"]))
+    return {each["id"]: each for each in waiting}
+
+
+def adapt_place(cluster: Cluster, place: Json, device_class: Optional[str], devices: Sequence[Device]) -> None:
+    """Ceph gives a new OSD the class and the weight that its id had. A disk that is too small would fill up, and stop all writes."""
+    name, had, weight = place["name"], place.get("device_class"), place["crush_weight"]
+    size = sum(device.size() for device in devices) / TiB
+    # a disk like the old one keeps its class, because a user may have corrected what Ceph detects
+    is_other_kind = had in ("hdd", "ssd") and not 0.9 * size <= weight <= 1.1 * size
+    wanted = device_class or (detected_class(devices[0]) if is_other_kind else had)
+    if wanted != had:
+        cluster.text("osd crush rm-device-class", ids=[name])
+        cluster.text("osd crush set-device-class", b"", **{"class": wanted, "ids": [name]})
+    # Ceph rounds weights
+    if weight > 1.02 * size:
+        # Ceph does not accept an integer as a fraction
+        cluster.text("osd crush reweight", name=name, weight=size + 1e-9)
+
+
+def new_osd(cluster: Cluster, ids: Iterable[int], uuid: str, secrets: dict[str, str], devices: Sequence[Device]) -> int:
     """
     Returns the id that Ceph assigns to the OSD: one that waits for a new disk (`reuse`), or else the lowest free one. Ceph refuses that if
     the user of an incompletely removed OSD still has it. Then the script requests the next id, as it does if another node's Job was faster.
-    `ids` are in use.
+    `ids` are in use. The first of `devices` gets the data.
     """
-    taken = set(ids)
-    destroyed = [osd["osd"] for osd in cluster.command("osd dump")["osds"] if "destroyed" in osd["state"]] if "reuse" in WANTED else []
-    waiting = [number for number in WANTED.get("reuse", []) if number in destroyed]
+    taken, device_class = set(ids), secrets.get("crush_device_class")
+    places = waiting_places(cluster, device_class, devices)
+    waiting = list(places)
     asked = {"id": waiting.pop(0)} if waiting else {}
     for _ in range(100):
         try:
-            return int(cluster.command("osd new", json.dumps(secrets).encode(), uuid=uuid, **asked)["osdid"])
+            given = int(cluster.command("osd new", json.dumps(secrets).encode(), uuid=uuid, **asked)["osdid"])
         except Refused as why:
             number = re.search(r"\b(?:entity osd\.|id )(\d+) (?:exists|already in use)\b", why.answer[-1])
             if number is None:
@@ -115,6 +202,10 @@ def new_osd(cluster: Cluster, ids: Iterable[int], uuid: str, secrets: dict[str, 
             log("Ceph refuses osd new:", why.answer[-1])
             taken.add(int(number.group(1)))
             asked = {"id": waiting.pop(0) if waiting else next(number for number in range(len(taken) + 1) if number not in taken)}
+            continue
+        if given in places:
+            adapt_place(cluster, places[given], device_class, devices)
+        return given
     raise Refused("unmade", "Ceph still has the users of more than 100 removed OSDs")
 
 
@@ -140,15 +231,7 @@ def mkfs(number: int, uuid: str, data: str, key: str, *flags: str) -> None:
         raise Refused("mkfsFailed", str(made.returncode), last_error(made.stderr))
 
 
-def place_device(path: str, device: Device) -> None:
-    """Makes a device available to Ceph's user by a node of its own, whose owner no udev changes."""
-    if os.path.lexists(path):
-        os.unlink(path)
-    os.mknod(path, stat.S_IFBLK | 0o600, os.stat(device.path).st_rdev)
-    shutil.chown(path, "ceph", "ceph")
-
-
-def create_store(number: int, uuid: str, key: str, parts: dict[str, Device], *flags: str) -> None:
+def create_store(number: int, uuid: str, key: str, parts: dict[str, Writable], *flags: str) -> None:
     """Writes a new OSD to its devices: `block`, and maybe `block.db` and `block.wal`. Raises Refused."""
     data = f"/var/lib/ceph/osd/ceph-{number}"
     shutil.rmtree(data, ignore_errors=True)
@@ -156,7 +239,7 @@ def create_store(number: int, uuid: str, key: str, parts: dict[str, Device], *fl
     shutil.chown("/var/lib/ceph/osd", "ceph", "ceph")
     shutil.chown(data, "ceph", "ceph")
     for name, device in parts.items():
-        place_device(f"{data}/{name}", device)
+        place_device(f"{data}/{name}", device.target)
     with open(data + "/keyring", "w") as f:
         os.fchmod(f.fileno(), 0o600)
         f.write(f"[osd.{number}]\n\tkey = {key}\n")
@@ -207,25 +290,3 @@ def fitted(osds: list[Json], refused: list[list[str]], volumes: dict[int, Json])
         if len(told(osds, refused, more, volumes)) > ROOM:
             volumes = {**volumes, number: volumes[number][:1]}
     return told(osds, refused, more, volumes)
-
-
-def answer(text: str) -> None:
-    log(text)
-    with open(ANSWER, "w") as f:
-        f.write(text)
-
-
-class GivesUp(Exception):
-    """The program cannot go on; the argument is a line from `coded`."""
-
-
-def answering(main: Callable[[], None]) -> None:
-    """Runs a program. If it fails, its answer says why: the operator reports that and retries."""
-    try:
-        main()
-    except (Unreachable, GivesUp) as why:
-        answer(str(why))
-        raise SystemExit(1) from None
-    except Exception as e:
-        answer(f"{type(e).__name__}: {e}")
-        raise

@@ -4,9 +4,8 @@
 # and any later Job can continue the work of an interrupted one.
 import errno, glob, os, re, stat, time, uuid
 
-from .devices import (
-    COPIES, DEV, Device, GiB, LABEL, MiB, PATIENCE, UDEV, Unreadable, WANTED, erase, hold, label, missed_signature, read, run,
-)
+from .devices import COPIES, DEV, Device, GiB, LABEL, MiB, PATIENCE, UDEV, Unreadable, WANTED, label, missed_signature, read, run
+from .gate import Evidence, Unproven, erase, writing
 
 MINIMUM = 5 * GiB  # of an OSD: ceph-volume's own lower limit
 
@@ -76,11 +75,11 @@ def possible_labels(disk):
 
 
 def write_table(disk, count):
-    """Writes a table with equal partitions to an empty disk. The caller holds the disk."""
+    """Writes a table with equal partitions to an empty disk, which is Writable and held."""
     size, owner = share_of(disk, count) // MiB, uuid.UUID(WANTED["fsid"]).hex
     rows = ["start=%dMiB, size=%dMiB, name=%s-%d\n" % (1 + index * size, size, owner, index + 1) for index in range(count)]
     # sfdisk's own check for other users would fail, because the caller holds the disk
-    run_checked("sfdisk", "--quiet", "--no-reread", "--no-tell-kernel", disk.path, input="label: gpt\n" + "".join(rows))
+    run_checked("sfdisk", "--quiet", "--no-reread", "--no-tell-kernel", disk.target, input="label: gpt\n" + "".join(rows))
 
 
 def wait_for_udev():
@@ -122,23 +121,23 @@ def is_blank(partition):
         return False
 
 
-def remove_table(disk):
-    """Makes a divided disk empty again if all its partitions are empty, and returns whether it did. Raises Refused if one is in use."""
+def remove_table(disk, owner, asked_by):
+    """
+    Makes a disk that the cluster `owner` divided empty again if all its partitions are empty, and returns whether it did. Raises Refused if
+    one is in use: the kernel then lets no one hold the disk.
+    """
+    def is_unused():
+        wait_for_udev()
+        return True
+
     partitions = partitions_of(disk)
-    if not all(map(is_blank, partitions)):
-        return False
-    wait_for_udev()
-    # the kernel refuses this while a process holds one of the partitions
-    handle = hold(disk)
     try:
-        # another process may have written to a partition meanwhile
-        if not all(map(is_blank, partitions)):
-            return False
-        run_checked("partx", "--delete", disk.path)
-        for path in filter(os.path.exists, (partition.path for partition in partitions)):
-            os.unlink(path)
-        erase(disk, disk.size() - MiB, disk.size())
-        erase(disk, 0, MiB)
-    finally:
-        os.close(handle)
+        with writing(disk, Evidence(asked_by, lambda: divider_of(disk) == owner and all(map(is_blank, partitions)), is_unused)) as held:
+            run_checked("partx", "--delete", held.target)
+            for path in filter(os.path.exists, (partition.path for partition in partitions)):
+                os.unlink(path)
+            erase(held, disk.size() - MiB, disk.size())
+            erase(held, 0, MiB)
+    except Unproven:
+        return False
     return True

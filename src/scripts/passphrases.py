@@ -14,14 +14,23 @@ from urllib.parse import quote, urlsplit
 
 from .devices import PATIENCE, WANTED, Device, coded, read
 from .luks import new_passphrase, opens
-from .new_osd import GivesUp, Json
+from .program import GivesUp, Json
 
 # what the Pod mounts: passphrase, or token, jwt, ca.crt, client.crt and client.key
 FILES = "/etc/osd-encryption"
+# ssl.VERIFY_X509_PARTIAL_CHAIN, which Python 3.9 lacks
+PARTIAL_CHAIN = 0x80000
 
 
 def entry_name() -> str:
     return f"rook-ceph-osd-encryption-key-{WANTED['claims']['data']}"
+
+
+def tls_context(authorities: Optional[str]) -> ssl.SSLContext:
+    """Like Go's clients, it also trusts an intermediate CA without its root."""
+    context = ssl.create_default_context(cafile=authorities)
+    context.verify_flags = ssl.VerifyFlags(context.verify_flags | PARTIAL_CHAIN)
+    return context
 
 
 def request(method: str, url: str, headers: dict[str, str], body: Json, tls: ssl.SSLContext, server: str = "") -> tuple[int, Json]:
@@ -42,12 +51,16 @@ def request(method: str, url: str, headers: dict[str, str], body: Json, tls: ssl
         connection.close()
 
 
+def is_denied(why: GivesUp) -> bool:
+    return " words=HTTP 40" in str(why)
+
+
 class Vault:
     """One entry in a key-value engine of version 1 or 2. Every method raises GivesUp if Vault refuses or does not answer."""
 
     def __init__(self) -> None:
         self.settings = settings = WANTED["vault"]
-        self.tls = ssl.create_default_context(cafile=f"{FILES}/ca.crt" if os.path.exists(f"{FILES}/ca.crt") else None)
+        self.tls = tls_context(f"{FILES}/ca.crt" if os.path.exists(f"{FILES}/ca.crt") else None)
         if os.path.exists(f"{FILES}/client.crt"):
             self.tls.load_cert_chain(f"{FILES}/client.crt", f"{FILES}/client.key")
         if settings.get("skipsVerification"):
@@ -59,8 +72,11 @@ class Vault:
             token = self.ask("POST", f"auth/{settings['authPath']}/login", login)["auth"]["client_token"]
         self.headers["X-Vault-Token"] = token
         self.engine = settings["engine"]
-        self.is_versioned = (settings.get("version") or self.version_of_engine()) == "2"
         self.revision = 0
+        # whether Vault refuses a write after another one, and whether the entry has the form of version 2
+        self.is_conditional = self.is_versioned = self.version_of_engine() == "2"
+        if settings.get("version") == "2" and not self.is_conditional:
+            self.choose_form()
 
     def ask(self, method: str, path: str, body: Json = None) -> Json:
         address, server = self.settings["address"], self.settings.get("serverName", "")
@@ -75,8 +91,26 @@ class Vault:
         raise GivesUp(coded("vaultFailed", address=address, path=path, words=words))
 
     def version_of_engine(self) -> str:
-        """Any token with a right in the engine may ask this."""
-        return str((self.ask("GET", f"sys/internal/ui/mounts/{self.engine}")["data"].get("options") or {}).get("version", "1"))
+        """Any token with a right in the engine may ask this. As in Rook, Vault's answer counts, and VAULT_BACKEND only without one."""
+        try:
+            return str((self.ask("GET", f"sys/internal/ui/mounts/{self.engine}")["data"].get("options") or {}).get("version", "1"))
+        except GivesUp as why:
+            if "version" not in self.settings or not is_denied(why):
+                raise
+            return str(self.settings["version"])
+
+    def choose_form(self) -> None:
+        """An earlier release believed VAULT_BACKEND, and wrote entries in the form of version 2 to an engine of version 1."""
+        allowed = []
+        for self.is_versioned in (False, True):
+            try:
+                if self.read() is not None:
+                    return
+                allowed.append(self.is_versioned)
+            except GivesUp as why:
+                if not is_denied(why):
+                    raise
+        self.is_versioned = allowed == [True]
 
     def path(self, area: str = "data") -> str:
         return f"{self.engine}/{area}/{entry_name()}" if self.is_versioned else f"{self.engine}/{entry_name()}"
@@ -93,7 +127,7 @@ class Vault:
         self.ask("POST", self.path(), {"options": {"cas": self.revision}, "data": entry} if self.is_versioned else entry)
 
     def delete(self) -> None:
-        self.ask("DELETE", self.path("metadata"))
+        self.ask("DELETE", self.path("metadata" if self.is_conditional else "data"))
 
 
 def mounted_passphrase() -> Optional[str]:

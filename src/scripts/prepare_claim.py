@@ -6,34 +6,23 @@ the roles of the OSD's volumes, and `encrypted` if they are.
 """
 
 import uuid
+from contextlib import ExitStack
 from functools import partial
 from typing import Optional
 
 from .claim_devices import absent_roles, claim_devices, view_names
-from .devices import WANTED, Device, GiB, Refused, label, log, signature, wipe
-from .luks import close, encrypt, header_of, opens, unlock
-from .new_osd import (
-    CLAIM_MARK,
-    Cluster,
-    Json,
-    answer,
-    answering,
-    attempt,
-    begin,
-    create_store,
-    fitted,
-    has_run,
-    make_key,
-    new_osd,
-    secrets_of,
-)
+from .devices import WANTED, Device, GiB, Refused, label, log, signature
+from .gate import Evidence, encrypt, wipe, writing
+from .luks import close, header_of, opens, unlock
+from .new_osd import SPEC, attempt, begin, create_store, fitted, has_remains, has_run, make_key, new_osd, secrets_of
 from .partitions import MINIMUM
 from .passphrases import entry_name, passphrase_of_claim
+from .program import CLAIM_MARK, Cluster, Json, answer, answering
 
 
-def claim_uuids() -> list[str]:
+def claim_uuids(is_encrypted: bool = WANTED["isEncrypted"]) -> list[str]:
     """An interrupted Job gets the same uuid again. A volume that is encrypted later gets another one."""
-    name = f"{WANTED['claimUid']}/{WANTED['isEncrypted']}"
+    name = f"{WANTED['claimUid']}/{is_encrypted}"
     return [str(uuid.uuid5(uuid.UUID(WANTED["fsid"]), f"{name}/{number}")) for number in range(100)]
 
 
@@ -73,27 +62,42 @@ def volumes_of(own: Json, parts: dict[str, Device], passphrase: Optional[str], v
     return [device for name, device in parts.items() if (label(views.get(name, device).path) or {}).get("osd_uuid") == own["osd_uuid"]]
 
 
+def as_free(name: str, device: Device, views: dict[str, Device], cluster: Cluster) -> Evidence:
+    """For a volume without an OSD, and without the remains of one that Ceph has. Closes its view, in which `content_of` found nothing."""
+    is_encrypted = name in views
+
+    def is_unused() -> bool:
+        # an encrypted volume shows no label once its header is lost
+        own = {*claim_uuids(False), *claim_uuids(True)}
+        for osd in cluster.command("osd dump")["osds"]:
+            if osd["uuid"] in own and has_run(cluster, osd):
+                raise Refused("halfWiped", str(osd["osd"]))
+        has_remains(views.get(name, device), cluster, {})
+        if is_encrypted:
+            close(views.pop(name))
+        return True
+
+    return Evidence(SPEC, lambda: is_encrypted or content_of(name, device, {}, None) is None, is_unused)
+
+
 def create(parts: dict[str, Device], views: dict[str, Device], passphrase: Optional[str]) -> list[Json]:
-    cluster, uuids = Cluster(), claim_uuids()
-    for osd in cluster.command("osd dump")["osds"]:
-        if osd["uuid"] in uuids and has_run(osd):
-            raise Refused("halfWiped", str(osd["osd"]))
     if WANTED["isEncrypted"] and passphrase is None:
         raise Refused("locked", entry_name())
-    value, ids = begin(uuids, cluster, ())
-    for name in list(views):
-        close(views.pop(name))
-    for name, device in parts.items():
-        wipe(device)
-        if WANTED["isEncrypted"] and passphrase is not None:
-            # cryptsetup takes 47 characters
-            claim = f"pvc_name={WANTED['claims']['data']}"[:47]
-            encrypt(device, passphrase, "--subsystem", f"ceph_fsid={WANTED['fsid']}", "--label", claim)
-            views[name] = unlock(device, view_names()[name], passphrase)
+    cluster = Cluster()
+    with ExitStack() as stack:
+        volumes = {name: stack.enter_context(writing(device, as_free(name, device, views, cluster))) for name, device in parts.items()}
+        value, ids = begin(claim_uuids(), cluster, ())
+        for volume in volumes.values():
+            wipe(volume)
+    if WANTED["isEncrypted"] and passphrase is not None:
+        # cryptsetup takes 47 characters
+        options = ["--subsystem", f"ceph_fsid={WANTED['fsid']}", "--label", f"pvc_name={WANTED['claims']['data']}"[:47]]
+        for name, volume in volumes.items():
+            views[name] = volumes[name] = encrypt(volume, view_names()[name], passphrase, *options)
     key = make_key()
-    number = new_osd(cluster, ids, value, secrets_of(key, WANTED["deviceClass"]))
+    number = new_osd(cluster, ids, value, secrets_of(key, WANTED["deviceClass"]), list(parts.values()))
     log(f"creating osd.{number} on {WANTED['claims']['data']} (uuid {value})")
-    create_store(number, value, key, {**parts, **views}, "--osdspec-affinity", CLAIM_MARK)
+    create_store(number, value, key, volumes, "--osdspec-affinity", CLAIM_MARK)
     return [number, value, form_of(list(parts.values()), views), WANTED["deviceClass"]]
 
 

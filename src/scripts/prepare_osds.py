@@ -10,19 +10,19 @@
 # exclusively (O_EXCL) while it inspects it and creates the OSD, so that no other process can start to use it in between. The only exception
 # is another cluster's OSD if the spec allows to wipe it.
 import glob, os, re
+from contextlib import suppress
 
 from .devices import (
-    COPIES, DEV, Device, GiB, LABEL, PATIENCE, Refused, WANTED, at_once, device_at, devices, entries, erase, hold, label, labels, log,
-    own_uuids, read, retired_id, run, signature, wipe,
+    DEV, Device, GiB, Refused, WANTED, at_once, device_at, devices, entries, label, labels, log, own_uuids, read, retired_id, signature,
 )
+from .gate import Evidence, Unproven, unless_held, wipe, writing
 from .lvm import Lvm
 from .lvm_osds import add_osds, clear_unfinished, finished_osds, missing_osds, remove_foreign
-from .new_osd import (
-    CLAIM_MARK, Cluster, answer, answering, attempt, begin, create_store, fitted, has_run, make_key, new_osd, secrets_of,
-)
+from .new_osd import attempt, begin, create_store, fitted, make_key, new_osd, secrets_of, taking
 from .partitions import (
-    MINIMUM, divider_of, is_part_of, is_whole_disk, partitions_of, possible_labels, remove_table, share_of, wait_for_udev, write_table,
+    MINIMUM, divider_of, is_part_of, is_whole_disk, partitions_of, remove_table, share_of, wait_for_udev, write_table,
 )
+from .program import CLAIM_MARK, Cluster, answer, answering
 
 ONLY_BY_NAME = ("loop", "lvm")  # the operator uses these only if devices names them
 
@@ -123,71 +123,20 @@ def inspect(device, mounted, asked_by_name, least=MINIMUM):
     return None
 
 
-def label_uuids(device):
-    """The uuids of OSDs in BlueStore's label and its copies, which remain if only the start of the device was wiped."""
-    found = set()
-    for start in (0, *COPIES, *possible_labels(device)):
-        if start < device.size():
-            copy = run("dd", "if=" + device.path, "bs=4096", "skip=%d" % (start // 4096), "count=1", "status=none", seconds=PATIENCE)
-            if copy.returncode != 0:
-                raise OSError(copy.stderr.strip().split(": ")[-1])
-            uuids = re.match(LABEL.decode() + r"\n([0-9a-f-]{36})\n", copy.stdout)
-            found.update(uuids.groups() if uuids else ())
-    return found
-
-
-def has_remains(device, cluster, taken):
-    """
-    Whether a device that is empty, or has an unfinished OSD, still has an OSD's label: `ceph-osd --mkfs` would read it and may fail. Raises
-    Refused if Ceph has that OSD, and may need its data.
-    """
-    uuids = label_uuids(device)
-    for osd in cluster.command("osd dump")["osds"] if uuids else []:
-        # an OSD that was never up has no data
-        if osd["uuid"] in uuids and has_run(osd) and not is_elsewhere(osd, device, taken):
-            # earlier releases gave a new disk the uuid of the one that had its name before: the OSD may not need this one
-            if osd["uuid"] in taken or (osd["up"] and not is_in_use(device)):
-                raise Refused("otherDisk", str(osd["osd"]))
-            raise Refused("halfWiped", str(osd["osd"]))
-    return bool(uuids)
-
-
-def is_in_use(device):
-    """Whether a process of this node uses the device, for example the OSD whose label was overwritten while it runs."""
-    try:
-        os.close(hold(device))
-    except Refused as why:
-        if why.answer != ["inUse"]:
-            raise
-        return True
-    return False
-
-
-def is_elsewhere(osd, device, taken):
-    """Whether an OSD certainly runs on another disk. One on another node may not: two nodes can reach the same disk, as can two names."""
-    return bool(osd["up"]) and taken.get(osd["uuid"], {""}).isdisjoint({"", device.serial()})
-
-
-def may_wipe(fsid):
+def request_to_wipe(fsid):
+    """The field that allows to wipe the OSDs of another cluster; None if it is not set, or if that cluster is known to exist."""
     keep = WANTED.get("wipeOthersBut")
-    return keep is not None and fsid not in keep
+    return "cleanupPolicy.wipeDevicesFromOtherClusters" if keep is not None and fsid not in keep else None
 
 
-def make_room(device, foreign, asked_by_name):
-    """
-    Wipes another cluster's OSD if the spec allows it (cleanupPolicy.wipeDevicesFromOtherClusters) and the cluster is not known to exist.
-    Raises Refused.
-    """
+def make_room(device, fsid, asked_by_name):
+    """Wipes the OSD of another cluster if the spec allows it, and would use the device afterwards. Raises Refused if it is in use."""
     kind = device.kind()
     may_use = kind in ("disk", "part") or (kind in ONLY_BY_NAME and asked_by_name)
-    if not may_wipe(foreign.fsid) or not may_use:
-        raise foreign
-    handle = hold(device)
-    try:
-        log(device.path, "will be wiped: it contains an OSD of cluster", foreign.fsid)
-        wipe(device)
-    finally:
-        os.close(handle)
+    evidence = Evidence(request_to_wipe(fsid) if may_use else None, lambda: (label(device.path) or {}).get("ceph_fsid") == fsid, unless_held)
+    with suppress(Unproven), writing(device, evidence) as disk:
+        log(device.path, "will be wiped: it contains an OSD of cluster", fsid)
+        wipe(disk)
 
 
 def matches(text: str) -> bool:
@@ -251,7 +200,7 @@ def selected():
 def make(device, entry, cluster, taken):
     value, ids = begin(own_uuids(device), cluster, taken)
     key, device_class = make_key(), entry.get("deviceClass") or WANTED.get("deviceClass")
-    number = new_osd(cluster, ids, value, secrets_of(key, device_class))
+    number = new_osd(cluster, ids, value, secrets_of(key, device_class), [device])
     log("creating osd.%d on %s (uuid %s)" % (number, device.path, value))
     create_store(number, value, key, {"block": device})
     return [number, value, device.shown, device_class or ""]
@@ -331,7 +280,7 @@ def examine(device, by_name):
         try:
             return osd_on(device, inspect(device, mounts(), by_name))
         except Foreign as foreign:
-            make_room(device, foreign, by_name)
+            make_room(device, foreign.fsid, by_name)
             return osd_on(device, inspect(device, mounts(), by_name))
     return attempt("unreadable", work)
 
@@ -343,13 +292,13 @@ def examine_all(chosen, by_name):
 
     def inside(disk, entry):
         owner = divider_of(disk)
-        if owner is None or not (owner == WANTED["fsid"] or may_wipe(owner)):
+        if owner is None or not (owner == WANTED["fsid"] or request_to_wipe(owner)):
             return None
         own_entries = {device.number: own for device, own in chosen if is_part_of(device, disk)}
         parts = examined([(part, own_entries.get(part.number, entry)) for part in partitions_of(disk)])
         if owner == WANTED["fsid"]:
             return parts
-        return examined([(disk, entry)]) if remove_table(disk) else None
+        return examined([(disk, entry)]) if remove_table(disk, owner, request_to_wipe(owner)) else None
 
     found = examined(chosen)
     for disk, entry, _, _ in [each for each in found if each[3] and each[3][0] in ("partitions", "partitionTable")]:
@@ -392,27 +341,24 @@ def use(device, entry, by_name, cluster, findings, volumes):
         findings.check_disk_of(device)
         count = osds_for(device, entry)
         findings.check_room(count, bool(layout_of(entry)))
-        remains = has_remains(device, cluster, findings.disks)
-        handle = hold(device)
         try:
-            # another path to the same disk may have become an OSD meanwhile
+            # mkfs opens the device exclusively itself, so it runs after this block
+            with taking(device, lambda: not inspect(device, mounts(), by_name), cluster, findings.disks) as disk:
+                if count > 1 and not layout_of(entry):
+                    log("dividing", device.path, "into", count, "partitions")
+                    write_table(disk, count)
+        except Unproven:
+            # another path to the same disk has become an OSD meanwhile
             osd = osd_on(device, inspect(device, mounts(), by_name))
-            if remains and not osd:
-                log(device.path, "will be wiped completely: it contains the remains of an OSD that no longer exists, never ran, or runs on another disk")
-                for start in possible_labels(device):
-                    erase(device, start, start + 4096)
-                wipe(device)
-            if count > 1 and not osd and not layout_of(entry):
-                log("dividing", device.path, "into", count, "partitions")
-                write_table(device, count)
-        finally:
-            # mkfs opens the device exclusively itself: release it only now
-            os.close(handle)
-        if layout_of(entry) and not osd:
-            volumes.use(device, entry, count, cluster)
+            if not osd:
+                raise
+            findings.add(device, osd)
             return
-        if osd or count == 1:
-            findings.add(device, osd or make(device, entry, cluster, findings.disks))
+        if layout_of(entry):
+            volumes.use(disk, entry, count, cluster)
+            return
+        if count == 1:
+            findings.add(device, make(disk, entry, cluster, findings.disks))
             return
         wait_for_udev()
         for partition in partitions_of(device):
@@ -429,7 +375,7 @@ def new_ones_first(empty, cluster):
     others would never have their turn.
     """
     dump, _ = attempt("unmade", lambda: cluster.command("osd dump"))
-    begun = {o["uuid"] for o in (dump or {"osds": []})["osds"] if not has_run(o)}
+    begun = {o["uuid"] for o in (dump or {"osds": []})["osds"] if not o.get("up_from") or "new" in o.get("state", [])}
     return sorted(empty, key=lambda each: not begun.isdisjoint(own_uuids(each[0])))
 
 
@@ -449,10 +395,11 @@ class Volumes:
         for osd in finished_osds(self.lvm):
             below = [device for device, _ in self.pairs if device.number in osd.numbers]
             self.findings.add_on_volume(below[0] if below else osd.device, osd)
-        for device in [*(device for device, _ in self.pairs), *self.metadata.values()]:
+        chosen = [*(device for device, _ in self.pairs), *self.metadata.values()]
+        for device in chosen:
             owner = self.lvm.owner_of(device)
-            if owner and owner != WANTED["fsid"] and may_wipe(owner):
-                attempt("unmade", lambda: remove_foreign(self.lvm, device))
+            if owner and owner != WANTED["fsid"] and request_to_wipe(owner):
+                attempt("unmade", lambda: remove_foreign(self.lvm, device, request_to_wipe(owner), [each.number for each in chosen]))
                 wait_for_udev()
         return [(device, entry) for device, entry in pairs if isinstance(device, str) or not self.takes(device, entry)]
 
@@ -484,7 +431,7 @@ class Volumes:
         """Creates the OSDs of a device that is empty or begun. Raises Refused."""
         layout, metadata = layout_of(entry), metadata_device_of(entry)
         if layout.get("metadataDevice"):
-            self.check_metadata(metadata, layout["metadataDevice"], cluster)
+            metadata = self.take_metadata(metadata, layout["metadataDevice"], cluster)
         sharing = sum(count_of(own) for other, own in self.pairs if metadata and self.shares(other, own, metadata))
         device_class = entry.get("deviceClass") or WANTED.get("deviceClass") or ""
         wanted = {**layout, "count": count, "sharing": sharing, "deviceClass": device_class}
@@ -496,19 +443,19 @@ class Volumes:
         is_raw = device.name in self.findings.names and self.lvm.owner_of(device) is None
         return own and own.number == metadata.number and device.number not in self.metadata and not is_refused and not is_raw
 
-    def check_metadata(self, metadata, name, cluster):
+    def take_metadata(self, metadata, name, cluster):
+        """Returns the metadata device, which has passed the gate unless it is this cluster's already. Raises Refused."""
         if metadata is None:
             raise Refused("metadataAbsent", name)
         self.lvm.check()
         owner = self.lvm.owner_of(metadata)
         if owner == WANTED["fsid"]:
-            return
+            return metadata
         try:
-            if owner or inspect(metadata, mounts(), True, least=GiB):
-                raise Refused("metadataInUse", name, "an OSD")
-            has_remains(metadata, cluster, self.findings.disks)
+            with taking(metadata, lambda: not owner and not inspect(metadata, mounts(), True, least=GiB), cluster, self.findings.disks) as disk:
+                return disk
         except Refused as why:
-            raise why if why.answer[0] == "metadataInUse" else Refused("metadataInUse", name, " ".join(why.answer))
+            raise Refused("metadataInUse", name, "an OSD" if isinstance(why, Unproven) else " ".join(why.answer))
 
 
 def main():

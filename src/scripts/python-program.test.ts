@@ -12,8 +12,10 @@ const python = (program: string, env = {}) =>
 
 describe("a Python program", () => {
   test.each<[PythonModule, string[]]>([
-    ["prepare_osds", ["prepare_osds", "devices", "lvm", "lvm_osds", "new_osd", "partitions", "luks"]],
-    ["clean_host", ["clean_host", "devices", "luks", "lvm", "lvm_osds", "partitions", "new_osd"]],
+    ["prepare_osds", ["prepare_osds", "devices", "gate", "lvm", "lvm_osds", "new_osd", "partitions", "program", "luks"]],
+    ["clean_host", ["clean_host", "devices", "gate", "luks", "lvm", "lvm_osds", "partitions", "new_osd", "program"]],
+    // a change of these restarts OSDs
+    ["activate_osd", ["activate_osd", "claim_devices", "compare_key", "devices", "luks", "lvm", "passphrases", "program"]],
     ["compare_key", ["compare_key", "devices"]],
     ["run_command", ["run_command", "client_commands", "send_http", "nfs_objects", "rbd_mirror", "two_step_rule"]],
   ])("%s contains only the modules that it imports", (main, contained) => {

@@ -4,6 +4,7 @@ import cleanHost from "./clean_host.py";
 import clientCommands from "./client_commands.py";
 import compareKey from "./compare_key.py";
 import devices from "./devices.py";
+import gate from "./gate.py";
 import loader from "./loader.py";
 import luks from "./luks.py";
 import lvm from "./lvm.py";
@@ -14,6 +15,7 @@ import partitions from "./partitions.py";
 import passphrases from "./passphrases.py";
 import prepareClaim from "./prepare_claim.py";
 import prepareOsds from "./prepare_osds.py";
+import program from "./program.py";
 import rbdMirror from "./rbd_mirror.py";
 import rotatePassphrase from "./rotate_passphrase.py";
 import runCommand from "./run_command.py";
@@ -28,6 +30,7 @@ const modules = {
   client_commands: clientCommands,
   compare_key: compareKey,
   devices,
+  gate,
   luks,
   lvm,
   lvm_osds: lvmOsds,
@@ -37,6 +40,7 @@ const modules = {
   passphrases,
   prepare_claim: prepareClaim,
   prepare_osds: prepareOsds,
+  program,
   rbd_mirror: rbdMirror,
   rotate_passphrase: rotatePassphrase,
   run_command: runCommand,
@@ -69,15 +73,15 @@ export function pythonProgram<More extends string = never>(
     for (const [imported] of source.matchAll(/(?<=^ *from \.)\w+(?= import )/gm)) needed.add(imported);
     entries.push(`"${name}": ${pythonString(source)},\n`);
   }
-  const program = `${loader}\n\nrun_module("${main}", {\n${entries.join("")}})\n`;
+  const text = `${loader}\n\nrun_module("${main}", {\n${entries.join("")}})\n`;
   // V8 keeps two bytes for each character of a text that was made from one with other characters than ASCII
-  return Buffer.from(program).toString();
+  return Buffer.from(text).toString();
 }
 
 /** Returns `pythonProgram(main)`, which is put together at the first call: most clusters need few programs. */
 export function lazyProgram(main: PythonModule): () => string {
-  let program: string | undefined;
-  return () => (program ??= pythonProgram(main));
+  let text: string | undefined;
+  return () => (text ??= pythonProgram(main));
 }
 
 /** A literal that keeps its lines, so that the program is readable in a Pod's YAML. */

@@ -2,23 +2,46 @@
 Closes and wipes the devices of an OSD that Ceph has destroyed. It can be interrupted at any point and run again.
 
 Environment: WANTED (JSON, see removal/wipe-job.ts), CEPH_ARGS and /etc/ceph. With `retires`, the disk gets a mark that keeps new OSDs
-off it. A disk that is gone or cannot be written is no failure: that is why disks are replaced.
+off it. A disk that is gone or cannot be written is no failure: that is why disks are replaced. The answer names the devices:
+{"wiped": [name], "left": [name]}.
 """
 
-import os
-from functools import partial
+import json
+from contextlib import suppress
+from functools import cache, partial
 from typing import Callable
 
 from .claim_devices import claim_devices, view_names
-from .devices import RETIRED, WANTED, Device, Refused, coded, devices, hold, label, labels, log, wipe
-from .luks import below, close, lock_node, mappings, opened
-from .lvm import Lvm, Volume
-from .lvm_osds import is_block, own_volumes
-from .new_osd import Cluster, GivesUp, answering
+from .devices import RETIRED, WANTED, Device, Refused, coded, devices, label, labels, log, signature, uuids_at
+from .gate import Evidence, Unproven, closing_view, gate, wipe, writing
+from .luks import below, close, header_of, lock_node, mappings, opened
+from .lvm import Lvm, Volume, is_block, own_volumes
+from .lvm_osds import erase_volume, remove_group, remove_volume
 from .passphrases import Vault
+from .program import Cluster, GivesUp, answer, answering
 
 NUMBER, UUID = WANTED["osd"], WANTED["uuid"]
 MARK = f"{RETIRED}{NUMBER}\n" if WANTED["retires"] else ""
+REQUEST = f"the removal of osd.{NUMBER}"
+
+# the answer: the names of the devices that this run has wiped, and of those that it had to leave
+wiped: list[str] = []
+left: list[str] = []
+
+
+@cache
+def connection() -> Cluster:
+    return Cluster()
+
+
+def is_destroyed() -> bool:
+    """Raises GivesUp unless Ceph has had the OSD, and has given it up. Mons that have lost their store know no OSD either."""
+    dump = connection().command("osd dump")
+    if any(osd["uuid"] == UUID and "destroyed" not in osd["state"] for osd in dump["osds"]):
+        raise GivesUp(coded("notDestroyed", osd=NUMBER))
+    if NUMBER >= dump["max_osd"]:
+        raise GivesUp(coded("neverKnown", osd=NUMBER))
+    return True
 
 
 def unless_broken(name: str, work: Callable[[], None]) -> None:
@@ -28,35 +51,35 @@ def unless_broken(name: str, work: Callable[[], None]) -> None:
         if "inUse" in why.args or "busy" in str(why):
             raise GivesUp(coded("stillInUse", device=name)) from None
         log(name, "could not be wiped:", why)
+        left.append(name)
 
 
-def wipe_device(device: Device, is_marked: bool = False) -> None:
-    view = opened(device)
-    if view is not None:
-        close(view)
-    handle = hold(device)
-    try:
-        wipe(device, MARK if is_marked else "")
-    finally:
-        os.close(handle)
-    log("wiped", device.shown)
+def wipe_device(device: Device, is_ours: Callable[[], bool], is_marked: bool = False) -> None:
+    with writing(device, closing_view(device, Evidence(REQUEST, is_ours, is_destroyed))) as disk:
+        wipe(disk, MARK if is_marked else "")
+    wiped.append(device.shown)
+
+
+def has_label(device: Device) -> bool:
+    return bool(uuids_at(device, [0]) == {UUID})
 
 
 def wipe_volume(lvm: Lvm, volume: Volume) -> None:
     """The space on a metadata device stays in its group, for the next OSD. A disk with other OSDs keeps the retired volume, as its mark."""
-    group = volume.group
-    if not (is_block(volume) and WANTED["retires"]):
-        if volume.is_cephs() and "cluster_fsid" not in group.tags:
-            slots = ["--addtag", f"ceph.osds={len(lvm.volumes_in(group))}"] if is_block(volume) else []
-            lvm.change("vgchange", "--addtag", f"ceph.cluster_fsid={WANTED['fsid']}", *slots, group.name)
-        lvm.remove(volume)
-        if is_block(volume):
-            lvm.remove_group(group)
-        return
-    lvm.erase(volume)
-    lvm.retag(volume, {"cluster_fsid": WANTED["fsid"], "retired": str(NUMBER)})
-    if all(each.is_cephs() and "retired" in each.tags for each in lvm.volumes_in(group)):
-        lvm.retire_group(group, MARK)
+    group, has_data = volume.group, is_block(volume)
+    evidence = Evidence(REQUEST, lambda: lvm.current(volume).tags.get("osd_fsid") == UUID, is_destroyed)
+    # Once the volume is gone, only these tags say whose group it is, and that the other OSDs must not grow into its space.
+    if volume.is_cephs() and "cluster_fsid" not in group.tags:
+        slots = ["--addtag", f"ceph.osds={len(lvm.volumes_in(group))}"] if has_data else []
+        lvm.change("vgchange", "--addtag", f"ceph.cluster_fsid={WANTED['fsid']}", *slots, group.name)
+    if has_data and WANTED["retires"]:
+        erase_volume(lvm, volume, evidence)
+        lvm.retag(volume, {"cluster_fsid": WANTED["fsid"], "retired": str(NUMBER)})
+    else:
+        remove_volume(lvm, volume, evidence)
+    wiped.append(volume.path)
+    if has_data:
+        remove_group(lvm, group, REQUEST, MARK)
 
 
 def wipe_volumes() -> None:
@@ -80,8 +103,19 @@ def wipe_view(view: Device) -> None:
     except (Refused, OSError):
         own, device = None, None
     close(view)
-    if own and device and own.get("osd_uuid") == UUID:
-        wipe_device(device)
+    if own and device:
+        wipe_device(device, lambda: own.get("osd_uuid") == UUID)
+
+
+def has_nothing_else(volume: Device) -> bool:
+    """Whether the volume of a claim has this OSD, a LUKS header that names no other cluster, or nothing. A user may have swapped it."""
+    header, ours = header_of(volume), f"ceph_fsid={WANTED['fsid']}"
+    if header is not None:
+        return header.get("SUBSYSTEM", ours) == ours
+    if uuids_at(volume, [0]):
+        return has_label(volume)
+    # udev may still list the header that `wipe_view` has just erased
+    return signature(volume.path) in (None, ("udevSignature", "crypto_LUKS"))
 
 
 def wipe_claims() -> None:
@@ -89,14 +123,18 @@ def wipe_claims() -> None:
         if name in mappings():
             unless_broken(name, partial(wipe_view, mappings()[name]))
     for device in claim_devices().values():
-        unless_broken(device.shown, partial(wipe_device, device))
+        unless_broken(device.shown, partial(wipe_device, device, partial(has_nothing_else, device)))
     if "vault" in WANTED:
-        Vault().delete()
+        # a volume that stays as it is may need the passphrase
+        are_wiped = all(device.shown in wiped for device in claim_devices().values())
+        with suppress(Unproven):
+            gate("delete the passphrase in Vault", Evidence(REQUEST, lambda: are_wiped, is_destroyed))
+            Vault().delete()
 
 
 def main() -> None:
-    if any(osd["uuid"] == UUID and "destroyed" not in osd["state"] for osd in Cluster().command("osd dump")["osds"]):
-        raise GivesUp(coded("notDestroyed", osd=NUMBER))
+    # before anything is closed or tagged
+    is_destroyed()
     if "claims" in WANTED:
         wipe_claims()
     else:
@@ -104,7 +142,8 @@ def main() -> None:
     free = [device for device in devices() if not device.is_served() and not device.holders()]
     for device, own in zip(free, labels(free)):
         if own and own.get("osd_uuid") == UUID:
-            unless_broken(device.shown, partial(wipe_device, device, "whoami" in own))
+            unless_broken(device.shown, partial(wipe_device, device, partial(has_label, device), "whoami" in own))
+    answer(json.dumps({"wiped": wiped, "left": left}))
 
 
 if __name__ == "__main__":

@@ -218,7 +218,7 @@ describe("OSDs of the simulated Ceph", () => {
   test("an OSD that is out and down can be destroyed and purged, and its id is reused", async () => {
     await startAll();
     await expect(osds.osdSafeToDestroy(ceph, [1])).rejects.toMatchObject({ code: "EBUSY" });
-    await expect(osds.purgeOsd(ceph, 1)).rejects.toMatchObject({ code: "EBUSY" });
+    await expect(osds.purgeOsd(permitted(ceph), 1)).rejects.toMatchObject({ code: "EBUSY" });
     await osds.markOsdsOut(ceph, [1]);
     pods.remove("osd", "1");
     // three copies on two OSDs
@@ -226,7 +226,7 @@ describe("OSDs of the simulated Ceph", () => {
     await ceph.command({ prefix: "osd pool set", pool: ".mgr", var: "size", val: "2" });
 
     expect(await osds.osdSafeToDestroy(ceph, [1])).toMatchObject({ safe_to_destroy: [1] });
-    await osds.purgeOsd(ceph, 1);
+    await osds.purgeOsd(permitted(ceph), 1);
 
     expect((await osds.osdDump(ceph)).osds.map(({ osd }) => osd)).toEqual([0, 2]);
     expect(await authGet(ceph, "osd.1")).toBeUndefined();

@@ -20,7 +20,7 @@ def label(path):
         block = f.read(4096)
     return json.loads(block[90:].split(b"\\n")[0]) if block.startswith(LABEL) else None
 class Cluster:
-    def command(self, prefix):
+    def command(self, prefix, **_):
         return {"osds": WANTED.get("known", [])}
 def make(device, entry, cluster, taken):
     own = {"ceph_fsid": WANTED["fsid"], "osd_uuid": "%08d-0000-4000-8000-000000000000" % len(taken), "whoami": len(taken)}

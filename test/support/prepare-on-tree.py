@@ -74,4 +74,4 @@ def make(device, entry, cluster, taken):
         raise OSError(why)
     assert not label_uuids(device), "the remains of an OSD are still on " + device.name
     value, _ = begin(own_uuids(device), cluster, taken)
-    return [new_osd(cluster, ON.get("osds", []), "", {}), value, device.shown, ""]
+    return [new_osd(cluster, ON.get("osds", []), "", {}, [device]), value, device.shown, ""]

@@ -116,7 +116,6 @@ const osdsAndKeys: readonly Remedy[] = [
     prints: /failed to find client\.csi-rbd-node/,
   },
   { command: "ceph osd destroy 1 --force", prints: /destroyed osd\.1/ },
-  { command: "ceph osd purge 1 --yes-i-really-mean-it", prints: /purged osd\.1/ },
   { command: "ceph auth rotate --key-type=aes256k client.x", before: "ceph auth get-or-create client.x", prints: /\[client\.x\]/ },
   { command: "ceph auth rotate osd.0", prints: /\[osd\.0\]/ },
 ];

@@ -43,7 +43,7 @@ describe("commands are sent in Ceph's format", () => {
     ["mon rm", (c) => removeMon(c, "b"), { prefix: "mon rm", name: "b" }],
     ["osd dump", osd.osdDump, { prefix: "osd dump" }],
     ["osd tree", osd.osdTree, { prefix: "osd tree" }],
-    ["osd purge", (c) => osd.purgeOsd(c, 1), { prefix: "osd purge-actual", id: 1, yes_i_really_mean_it: true }],
+    ["osd purge", (c) => osd.purgeOsd(permitted(c), 1), { prefix: "osd purge-actual", id: 1, yes_i_really_mean_it: true }],
     ["osd out", (c) => osd.markOsdsOut(c, [1, 2]), { prefix: "osd out", ids: ["1", "2"] }],
     ["osd df", osd.osdUse, { prefix: "osd df" }, { target: "mgr" }],
     ["osd crush reweight", (c) => reweightOsd(c, 1, 1.5), { prefix: "osd crush reweight", name: "osd.1", weight: 1.5 }],

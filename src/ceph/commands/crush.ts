@@ -108,6 +108,11 @@ export async function removeBucket(ceph: Ceph, name: string): Promise<void> {
   await ceph.command({ prefix: "osd crush rm", name });
 }
 
+/** Moves a bucket with all below it to a location such as `["root=default", "zone=b"]`, whose missing buckets Ceph creates. */
+export async function moveBucket(ceph: Ceph, name: string, location: readonly string[]): Promise<void> {
+  await ceph.command({ prefix: "osd crush move", name, args: location });
+}
+
 /** Changes an OSD's share of the data. Ceph moves data accordingly. */
 export async function reweightOsd(ceph: Ceph, osd: number, weight: number): Promise<void> {
   // Ceph rejects an integer, which JSON cannot write as a float; it stores weights in steps of 2^-16

@@ -1,5 +1,6 @@
 import type { Ceph, CephCommandOptions } from "../ceph.ts";
 import { CephError, isCephError } from "../ceph-error.ts";
+import type { Permit } from "../permit.ts";
 import { parseStamp } from "../stamp.ts";
 import type { AddressVector } from "./mon.ts";
 import type { PoolDetail } from "./pool.ts";
@@ -20,6 +21,8 @@ export interface OsdMap {
   readonly require_min_compat_client: string;
   readonly pools: readonly PoolDetail[];
   readonly osds: readonly OsdMapEntry[];
+  /** One more than the highest id that an OSD has ever had. */
+  readonly max_osd: number;
   /** Flags of buckets and single OSDs, by name: `{"node2": ["noout"]}`. */
   readonly crush_node_flags: Readonly<Record<string, readonly string[]>>;
 }
@@ -65,6 +68,9 @@ export interface OsdTree {
 export function osdDump(ceph: Ceph, options?: CephCommandOptions): Promise<OsdMap> {
   return ceph.command({ prefix: "osd dump" }, options);
 }
+
+/** Whether any OSD has had this id. If not, a disk with such an OSD is from before the mons lost their store, and no one has removed it. */
+export const hasHadOsd = ({ max_osd }: OsdMap, id: number): boolean => id < max_osd;
 
 /**
  * When an epoch of the OSD map was created, in milliseconds since 1970; undefined if the mons no longer have it. They keep at least 500
@@ -151,10 +157,9 @@ export async function markOsdsIn(ceph: Ceph, ids: readonly number[]): Promise<vo
 
 /**
  * Removes an OSD's keys and its passphrase permanently, and keeps its id and its place in CRUSH for a new disk. Requires that the OSD is down.
- * The caller must ensure that this is safe.
  */
-export async function destroyOsd(ceph: Ceph, id: number): Promise<void> {
-  await ceph.command({ prefix: "osd destroy-actual", id, yes_i_really_mean_it: true });
+export async function destroyOsd(permit: Permit, id: number): Promise<void> {
+  await permit.command({ prefix: "osd destroy-actual", id, yes_i_really_mean_it: true });
 }
 
 /** `affinity` is from 0 to 1. */
@@ -163,12 +168,10 @@ export async function setPrimaryAffinity(ceph: Ceph, id: number, affinity: numbe
   await ceph.command({ prefix: "osd primary-affinity", id, weight: Number.isInteger(affinity) ? affinity + 1e-6 : affinity });
 }
 
-/**
- * Removes an OSD's id, key and CRUSH entry permanently. Requires that the OSD is down. The caller must ensure that this is safe.
- */
-export async function purgeOsd(ceph: Ceph, id: number): Promise<void> {
+/** Removes an OSD's id, key and CRUSH entry permanently. Requires that the OSD is down. */
+export async function purgeOsd(permit: Permit, id: number): Promise<void> {
   // what the mgr sends for `osd purge`: the mons take that name for the beginning of their own command, and do not pass it on
-  await ceph.command({ prefix: "osd purge-actual", id, yes_i_really_mean_it: true });
+  await permit.command({ prefix: "osd purge-actual", id, yes_i_really_mean_it: true });
 }
 
 /**

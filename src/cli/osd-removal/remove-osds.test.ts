@@ -40,7 +40,7 @@ describe("rook ceph osd remove", () => {
     await stop();
 
     expect(await removeOsds(tools, { ids: [1], force: false, identity })).toBe(true);
-    expect(said).toEqual(["purged osd.1", `deleted Deployment ${name}`]);
+    expect(said).toEqual([expect.stringMatching(/^The operator will purge osd.1: /), "purged osd.1", `deleted Deployment ${name}`]);
     await world.settle();
     expect(await ids()).not.toContain(1);
     expect(await world.names(Deployment)).not.toContain(name);
@@ -69,6 +69,26 @@ describe("rook ceph osd remove", () => {
 
     expect(await removed).toBe(true);
     expect(said.filter((line) => line.includes("not safe to destroy"))).toHaveLength(2);
+  });
+
+  test.each([
+    ["whose id another OSD has taken", { uuid: "another" }, "the id 1 belongs to another OSD now"],
+    ["that has started again", { up: 1 }, "OSDs that are up: [osd.1]"],
+  ])("does not even force the purge of an OSD %s meanwhile", async (_, change, why) => {
+    await stop();
+    let dumps = 0;
+    const ceph: RemovalTools["ceph"] = {
+      ...tools.ceph,
+      command: async (command, options) => {
+        if (command.prefix !== "osd dump" || (dumps += 1) === 1) return tools.ceph.command(command, options);
+        const dump = await osdDump(tools.ceph);
+        return { ...dump, osds: dump.osds.map((osd) => ({ ...osd, ...change })) } as never;
+      },
+    };
+
+    expect(await removeOsds({ ...tools, ceph }, { ids: [1], force: true, identity })).toBe(false);
+    expect(refused).toEqual([expect.stringContaining(why)]);
+    expect(await ids()).toContain(1);
   });
 
   test("deletes the Deployment of an OSD that Ceph no longer has", async () => {

@@ -1,8 +1,9 @@
 import type { Ceph } from "../../ceph/ceph.ts";
-import { isCephError } from "../../ceph/ceph-error.ts";
 import { removeBucket } from "../../ceph/commands/crush.ts";
-import { markOsdsOut, osdDump, osdSafeToDestroy, osdTree, purgeOsd } from "../../ceph/commands/osd.ts";
+import { markOsdsOut, osdDump, osdTree, purgeOsd } from "../../ceph/commands/osd.ts";
 import { type Clock, Deployment, type Kube } from "../../kube/index.ts";
+import type { Permission, Refusal } from "../../reconcile/gate.ts";
+import { gateOsd, isWaitingForData } from "../../reconcile/gate-osd.ts";
 import type { RemovalOptions } from "./read-options.ts";
 
 /** Milliseconds between two questions to Ceph whether an OSD is safe to destroy. */
@@ -46,8 +47,12 @@ async function removeOsd(
   else {
     const host = (await osdTree(ceph)).nodes.find(({ type, children }) => type === "host" && children?.join() === String(id));
     await markOsdsOut(ceph, [id]);
-    if (!force) await untilSafe(tools, id);
-    await purgeOsd(ceph, id);
+    const permit = await untilSafe(tools, { id, uuid: found.uuid }, force);
+    if (permit.state !== "permitted") {
+      refuse(permit.message);
+      return false;
+    }
+    await purgeOsd(permit, id);
     say(`purged osd.${id}`);
     // Ceph keeps the host of its last OSD otherwise
     if (host !== undefined) await removeBucket(ceph, host.name);
@@ -56,20 +61,18 @@ async function removeOsd(
   return true;
 }
 
-/** Waits until Ceph confirms that no data depends on the OSD. */
-async function untilSafe({ ceph, clock, signal, say }: RemovalTools, id: number): Promise<void> {
-  for (let why = await whyUnsafe(ceph, id); why !== undefined; why = await whyUnsafe(ceph, id)) {
-    say(`osd.${id} is not safe to destroy yet: ${why}; asking again in ${againMs / 1000} s`);
+/** Waits until Ceph confirms that no data depends on the OSD. Meanwhile it may start again, or its id may pass to another OSD. */
+async function untilSafe(
+  { ceph, clock, signal, say }: RemovalTools,
+  osd: { readonly id: number; readonly uuid: string },
+  isForced: boolean,
+): Promise<Permission | Refusal> {
+  const evidence = { what: `purge osd.${osd.id}`, request: { yes: "--osd-ids names it" }, osd, isForced, wayOut: "stop them first" };
+  for (;;) {
+    const dump = await osdDump(ceph);
+    const permit = await gateOsd({ ceph, record: ({ message }) => say(message) }, { ...evidence, dump, target: "id" });
+    if (permit.state === "permitted" || !isWaitingForData(permit)) return permit;
+    say(`osd.${osd.id} is not safe to destroy yet: Ceph has not copied all its data; asking again in ${againMs / 1000} s`);
     await clock.sleep(againMs, signal);
-  }
-}
-
-/** Why Ceph still needs the OSD, in its own words; undefined if it does not. */
-async function whyUnsafe(ceph: Ceph, id: number): Promise<string | undefined> {
-  try {
-    return (await osdSafeToDestroy(ceph, [id])).safe_to_destroy.includes(id) ? undefined : "Ceph is still copying its data";
-  } catch (error) {
-    if (isCephError(error, "EBUSY", "EAGAIN")) return error.words;
-    throw error;
   }
 }

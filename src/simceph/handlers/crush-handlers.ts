@@ -20,6 +20,15 @@ export const crushHandlers: Readonly<SimHandlers> = {
     if (!args.every(isPlace) || clashes(call.state, osd, parsePlace(args.join(" ")))) throw refuse(call, "EINVAL", "(22) Invalid argument");
     return "";
   },
+  // only hosts move here
+  "osd crush move": (call) => {
+    const [name, place] = [text(call, "name"), parsePlace(list(call, "args").join(" "))];
+    const osds = [...call.state.osds.values()].filter(({ location }) => location.some((each) => each.join("=") === `host=${name}`));
+    if (osds.length === 0) throw refuse(call, "ENOENT", `item ${name} does not exist`);
+    for (const osd of osds) osd.location = [...place.slice(0, 1), ["host", name], ...place.slice(1)];
+    changeOsdMap(call.state, call.now);
+    return "";
+  },
   "osd crush rm-device-class": (call) => setClass(call, ""),
   "osd crush set-device-class": (call) => setClass(call, text(call, "class")),
   "osd crush reweight": (call) => {

@@ -34,6 +34,7 @@ export function newOsd(state: SimState, uuid: string, as: { id: number; deviceCl
     ...as,
   };
   state.osds.set(osd.id, osd);
+  state.maxOsd = Math.max(state.maxOsd, osd.id + 1);
   return osd;
 }
 
@@ -50,7 +51,7 @@ export function osdMap(state: SimState): unknown {
     backfillfull_ratio: state.osdRatios.backfillfull,
     nearfull_ratio: state.osdRatios.nearfull,
     pool_max: state.poolMax,
-    max_osd: Math.max(-1, ...state.osds.keys()) + 1,
+    max_osd: state.maxOsd,
     require_min_compat_client: "luminous",
     min_compat_client: "jewel",
     require_osd_release: state.requireOsdRelease,

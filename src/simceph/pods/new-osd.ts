@@ -38,11 +38,14 @@ export function createOsd(
   { fsid, node, disk, uuid, reuse = [], more, ...asked }: NewOsd,
 ): string[] | undefined {
   const deviceClass = asked.deviceClass || disk.deviceClass;
-  const waiting = reuse.find((id) => clusterOf(fsid)?.osds.get(id)?.isDestroyed);
+  const places = reuse.flatMap((id) => clusterOf(fsid)?.osds.get(id) ?? []).filter(({ isDestroyed }) => isDestroyed);
+  const waiting = (places.find((each) => each.deviceClass === (deviceClass || "hdd")) ?? places[0])?.id;
   const options = { fsid, ...(deviceClass ? { deviceClass } : {}), ...(more.lvm?.isEncrypted && { hasLockbox: true }) };
   try {
     const id = waiting === undefined ? idFor(uuid, osdNew, options) : osdNew(uuid, { ...options, id: waiting });
     disks.write(node, disk, { type: "osd", fsid, uuid, id, usesGiB: disk.sizeGiB, ...more });
+    const osd = clusterOf(fsid)?.osds.get(id);
+    if (osd !== undefined && asked.deviceClass) osd.deviceClass = asked.deviceClass;
     const key = clusterOf(fsid)?.entities.get(`osd.${id}`)?.key;
     if (key !== undefined) disk.osdKey = key;
     return undefined;

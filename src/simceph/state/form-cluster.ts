@@ -56,6 +56,7 @@ export function formCluster(identity: CephIdentity, from: Observation): SimState
     dashboard: undefined,
     dashboardUsers: new Map(),
     osdEpoch: 1,
+    maxOsd: 0,
     osdsChangedAt: now,
     osdEpochs: new Map([[1, now]]),
     osds: new Map(),

@@ -49,6 +49,8 @@ export interface SimState {
   /** Passwords by user. */
   readonly dashboardUsers: Map<string, string>;
   osdEpoch: number;
+  /** One more than the highest id of any OSD so far. */
+  maxOsd: number;
   osdsChangedAt: number;
   /** The creation time of each epoch of the OSD map. */
   readonly osdEpochs: Map<number, number>;

@@ -1,6 +1,7 @@
 import { msgr1Port } from "../../../src/ceph/mon-host.ts";
 import { createDetermined } from "../../../src/crashtest/index.ts";
 import { CustomResourceDefinition } from "../../../src/kube/kinds.ts";
+import { passphraseKeyOf } from "../../../src/simceph/handlers/osd-handlers.ts";
 import { createSimCluster } from "../../../src/simceph/sim-cluster.ts";
 import type { SimState } from "../../../src/simceph/state/sim-state.ts";
 import { idOf, resourceId } from "../../../src/simkube/api/store-core.ts";
@@ -65,8 +66,11 @@ function withLaterFields(state: SimState): SimState {
     );
     return [name, { ...filesystem, groups }] as const;
   });
+  const encrypted = [...state.osds.values()].filter(({ uuid }) => state.entities.has(`client.osd-lockbox.${uuid}`));
+  const passphrases = encrypted.map((osd) => [passphraseKeyOf(osd), "passphrase"] as const);
   return {
-    ...filled({ brokenModules: new Map(), oldClients: new Set() }, state),
+    ...filled({ brokenModules: new Map(), oldClients: new Set(), maxOsd: Math.max(-1, ...state.osds.keys()) + 1 }, state),
+    configKeys: new Map([...passphrases, ...state.configKeys]),
     seen: "",
     mons: state.mons.map((mon) => filled({ port: msgr1Port }, mon)),
     osds: new Map([...state.osds].map(([id, osd]) => [id, filled(disk, osd)])),

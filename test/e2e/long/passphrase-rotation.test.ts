@@ -20,7 +20,7 @@ def run_tool(*command, given=None):
         point()
     return out
 class Store:
-    value = new_passphrase()
+    value, is_conditional = new_passphrase(), True
     def read(self):
         return self.value
     def write(self, value):

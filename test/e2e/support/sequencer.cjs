@@ -10,7 +10,17 @@ const inARow = ["three-nodes", "drain", "filesystem"];
 const last = ["rights", "unused-rights"];
 const alone = [
   ...["chart-forms", "chart-objects", "chart-releases", "chart-values", "embedded", "package", "partitions", "release", "two-step-rule"],
-  ...["ceph-alone", "chart-surroundings", "late-answer", "manifests", "mirroring-alone", "radosgw-admin", "rgw-alone", "zones-and-topics-alone"],
+  ...[
+    "ceph-alone",
+    "chart-surroundings",
+    "claims-alone",
+    "late-answer",
+    "manifests",
+    "mirroring-alone",
+    "radosgw-admin",
+    "rgw-alone",
+    "zones-and-topics-alone",
+  ],
 ];
 
 const nameOf = (test) => path.basename(test.path, ".test.ts");

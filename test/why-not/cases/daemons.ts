@@ -46,7 +46,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a mon's folder belongs to another cluster",
     reason: "StartingMons",
     message:
-      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1: the mon store in dataDirHostPath on node node2 belongs to another cluster; remove its folder mon-<mon> if that cluster no longer exists; or use another dataDirHostPath for this CephCluster; it will be replaced at <time> unless it comes back",
+      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1: the mon store in dataDirHostPath on node node2 belongs to another cluster; remove its folder mon-<mon> only if nobody needs that cluster's data; to get that cluster back, restore its Secret rook-ceph-mon; or use another dataDirHostPath for this CephCluster; it will be replaced at <time> unless it comes back",
     plant: (world) =>
       failAs(world, monB, {
         type: "crash",
@@ -145,7 +145,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a missing disk of an OSD",
     reason: "StartingOSDs",
     message:
-      "Starting OSDs: 2 of 3 up; <osd> on <node> is crash-looping (since <time>): exit code 1: no device on node <node> contains OSD <id> (uuid <uuid>); it was <device>; reattach the disk; if its data is permanently lost, purge the OSD (ceph osd purge ID --yes-i-really-mean-it) and delete its Deployment",
+      "Starting OSDs: 2 of 3 up; <osd> on <node> is crash-looping (since <time>): exit code 1: no device on node <node> contains OSD <id> (uuid <uuid>); it was <device>; reattach the disk; if it is lost, remove the OSD: kubectl annotate deployment rook-ceph-osd-<id> osd.rook.io/remove=yes-really-remove-osd-<id>",
     plant: (world) => setDisks(world, "node2", ""),
     values: { osd: "osd.1", node: "node2" },
   },
@@ -162,7 +162,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a purged OSD whose Pod restarts",
     reason: "StartingOSDs",
     message:
-      "Starting OSDs: 2 of 3 up; <osd> on <node> is crash-looping (since <time>): <osd> was purged: the OSD on this disk is no longer Ceph's <osd>; delete its Deployment, and wipe its device (wipefs --all) to create a new OSD on it",
+      "Starting OSDs: 2 of 3 up; <osd> on <node> is crash-looping (since <time>): the OSD on this disk is not Ceph's <osd>: it was purged, or the mons have lost it; if you have purged it, delete its Deployment, and wipe its device (wipefs --all) to create a new OSD on it; otherwise keep the disk",
     plant: (world) => {
       const ceph = world.sim.ceph.state();
       ceph?.osds.delete(1);

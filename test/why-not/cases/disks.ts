@@ -195,7 +195,7 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "an OSD of another cluster",
       reason: "DevicesRefused",
-      message: "<node> <device> contains an OSD of another cluster (fsid <fsid>); wipe the device if that cluster no longer exists",
+      message: "<node> <device> contains an OSD of another cluster (fsid <fsid>); wipe the device only if nobody needs that cluster's data",
     },
     "sdc=!osd-of-6f6f6f6f-0000-4000-8000-000000000000",
     { fsid: "6f6f6f6f-0000-4000-8000-000000000000" },
@@ -214,7 +214,7 @@ export const diskCases: readonly WhyNotCase[] = [
       cause: "an OSD that Ceph knows, on a disk whose start was wiped",
       reason: "DevicesRefused",
       message:
-        "<node> <device> contains OSD <id>, which Ceph knows, although the start of the device was wiped; if its data is not needed, purge the OSD (ceph osd purge <id> --yes-i-really-mean-it) and delete its Deployment",
+        "<node> <device> contains OSD <id>, which Ceph knows, although the start of the device was wiped; keep it, and try ceph-bluestore-tool repair; or run ceph osd purge <id>, which Ceph refuses while it needs the data, and delete the OSD's Deployment",
     },
     "sdc=!half-wiped",
     { id: "7" },

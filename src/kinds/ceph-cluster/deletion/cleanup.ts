@@ -80,7 +80,7 @@ export async function cleanup(world: World, act: Act, permit: Permission): Promi
 async function removeAllClaims(world: World, act: Act, permit: Permission, deployments: readonly Deployment[]): Promise<void> {
   const { namespace, spec } = world.context;
   const ofOsds = deployments.flatMap((each) => claimNamesOf(each) ?? []);
-  for (const claims of ofOsds) await permit.run(() => removeClaims(act, namespace, claims));
+  for (const claims of ofOsds) await removeClaims(act, permit, namespace, claims);
   // a mon's claim has the name of its Deployment; any other claim there is a user's
   const mons = deployments.filter(({ metadata, spec }) =>
     spec?.template.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === metadata.name),
@@ -99,7 +99,7 @@ async function removeAllClaims(world: World, act: Act, permit: Permission, deplo
       contents: nothing,
     });
     if (own.state !== "permitted") leaveOrWait(act, own);
-    else await own.run(() => (mon === undefined ? removeClaims(act, namespace, { data: name }) : removeClaim(act, { namespace, name })));
+    else await (mon === undefined ? removeClaims(act, own, namespace, { data: name }) : removeClaim(act, own, { namespace, name }));
   }
 }
 

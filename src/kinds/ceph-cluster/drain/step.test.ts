@@ -3,6 +3,7 @@ import { cordon, drainNode } from "../../../../test/support/drain-node.ts";
 import { createSettledWorld, createTestWorld, type TestWorld, type TestWorldOptions } from "../../../../test/support/test-world.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { purgeOsd } from "../../../ceph/commands/osd.ts";
+import { permitted } from "../../../ceph/permit.ts";
 import { Deployment, Node, Pod, PodDisruptionBudget } from "../../../kube/kinds.ts";
 import { powerAnnotation } from "../../../simkube/controllers/nodes.ts";
 import { typedStore } from "../../../simkube/controllers/sim-kinds.ts";
@@ -195,7 +196,7 @@ describe("draining nodes", () => {
     await live(world, 60);
     const [lost] = await world.kube.list(Deployment, { labels: { app: "rook-ceph-osd", "topology-location-host": "node4" } });
     const id = lost?.metadata.labels?.["ceph-osd-id"] ?? "";
-    await purgeOsd(world.ceph.admin(), Number(id));
+    await purgeOsd(permitted(world.ceph.admin()), Number(id));
     await live(world, 90);
     expect(await allowed(world, "rook-ceph-osd")).toBe(2);
 

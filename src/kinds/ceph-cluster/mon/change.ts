@@ -79,7 +79,7 @@ async function removeClaimOf(act: Act, namespace: string, id: string): Promise<v
     ownership: await ownsClaim(act, claim),
     contents: nothing,
   });
-  if (permit.state === "permitted") await permit.run(() => removeClaim(act, key));
+  if (permit.state === "permitted") await removeClaim(act, permit, key);
   else leaveOrWait(act, permit);
 }
 

@@ -12,17 +12,20 @@ export const monCodes = {
 /** A mon's trouble with words for the answer of its start script. */
 export const explainMonExit = (trouble: Trouble): Trouble => explainExit(trouble, monCodes, sayAnswer);
 
+/** A CephCluster that was deleted by mistake no longer exists either, and its OSDs are useless without the mons' maps. */
+const onlyIfGivenUp = "only if nobody needs that cluster's data; to get that cluster back, restore its Secret rook-ceph-mon";
+
 function sayAnswer(answer: ScriptAnswer<typeof monCodes>): ExitWords {
   switch (answer.code) {
     case "foreignStore":
       return answer.claim === ""
         ? {
             what: `the mon store in dataDirHostPath on node ${answer.node} belongs to another cluster`,
-            help: `remove its folder mon-${answer.mon} if that cluster no longer exists; or use another dataDirHostPath for this CephCluster`,
+            help: `remove its folder mon-${answer.mon} ${onlyIfGivenUp}; or use another dataDirHostPath for this CephCluster`,
           }
         : {
             what: `volume claim ${answer.claim} contains the mon store of another cluster`,
-            help: "delete the claim if that cluster no longer exists",
+            help: `delete the claim ${onlyIfGivenUp}`,
           };
     case "lostStore": {
       const [place, store] =

@@ -13,7 +13,8 @@ absent_roles = lambda: []
 claim_devices = lambda: {"block": types.SimpleNamespace(path="/mnt/data")}
 passphrase_of_claim = lambda locked: "passphrase"
 unlock = lambda device, *_: device
-label = lambda path: {"osd_uuid": "uuid", **SCENE.get("label", {})}
+label = lambda path: None if "copies" in SCENE else {"osd_uuid": "uuid", **SCENE.get("label", {})}
+uuids_at = lambda *_: SCENE["copies"]
 Cluster = lambda: types.SimpleNamespace(command=lambda prefix: {"osds": []})
 def run(*command, **_):
     if command[1] == "set-label-key":
@@ -23,12 +24,14 @@ def run(*command, **_):
 
 interface Scene {
   readonly label?: object;
+  /** The uuids in the copies of a label that is lost. */
+  readonly copies?: readonly string[];
   /** The exit codes of programs; negative after a signal. */
   readonly exits?: Readonly<Record<string, number>>;
 }
 
 function activate(scene: Scene): { readonly status: number | null; readonly stdout: string } {
-  const wanted = { osd: 3, uuid: "uuid", claims: { data: "claim" }, isEncrypted: true, passphraseIn: "Secret" };
+  const wanted = { osd: 3, uuid: "uuid", device: "claim", claims: { data: "claim" }, isEncrypted: true, passphraseIn: "Secret" };
   const env = { ...process.env, SCENE: JSON.stringify(scene), WANTED: JSON.stringify(wanted) };
   const withoutRados = 'import sys; sys.modules["rados"] = sys\n';
   const program = withoutRados + pythonScene("activate_osd", { standIns, run: "answering(main)" });
@@ -42,6 +45,11 @@ withPython("the activation of an OSD on Rook's claims", () => {
   test("notes in its label that it is on a claim, once", () => {
     expect(activate({})).toEqual({ status: 0, stdout: "set-label-key --dev /mnt/data -k osdspec_affinity -v volume-claim\n" });
     expect(activate({ label: { osdspec_affinity: "volume-claim" } })).toEqual({ status: 0, stdout: "" });
+  });
+
+  test("tells a label that can be repaired from a missing disk", () => {
+    expect(activate({ copies: ["uuid"] }).stdout).toBe("labelLost osd=3 device=claim\n");
+    expect(activate({ copies: [] }).stdout).toMatch(/^diskMissing /);
   });
 
   test("goes on if the label cannot be written", () => {

@@ -20,7 +20,9 @@ function withRemovals(outcome: Outcome, { world, removals }: OsdFindings): Outco
   const { underWay, queued } = removals;
   if (underWay.length === 0 && (queued.length === 0 || outcome.state !== "done")) return outcome;
   const rest = "message" in outcome ? `; ${outcome.message}` : "";
-  const isSlow = underWay.every(({ stage }) => stage.type === "draining" || ("trouble" in stage && stage.trouble !== undefined));
+  const isSlow = underWay.every(
+    ({ stage }) => ["draining", "refused"].includes(stage.type) || ("trouble" in stage && stage.trouble !== undefined),
+  );
   return waiting("RemovingOSDs", `${sayRemovals(world, removals)}${rest}`, isSlow ? 10_000 : 1000);
 }
 

@@ -2,7 +2,7 @@ import { visible } from "../../../ceph/quote.ts";
 import { type ExitWords, explainExit } from "../../../daemons/diagnosis/explain-exit.ts";
 import { type AnswerCodes, readAnswerLine, type ScriptAnswer } from "../../../daemons/diagnosis/script-answer.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
-import { helpWithLabel } from "./devices/device-refusal.ts";
+import { helpWithLabel, helpWithLostStore } from "./devices/device-refusal.ts";
 
 /** The answers of osd.sh and of the Python programs for OSDs when they give up. */
 export const osdCodes = {
@@ -10,6 +10,8 @@ export const osdCodes = {
   diskMissing: ["node", "osd", "uuid", "device"],
   /** No readable device contains the OSD, but `device` may. */
   labelUnreadable: ["node", "osd", "device", "words"],
+  /** The first block is lost, and a copy of the label is there. */
+  labelLost: ["osd", "device"],
   cephSilent: ["command"],
   cephRefused: ["command", "errno", "words"],
   labelNotWritten: ["status"],
@@ -21,6 +23,7 @@ export const osdCodes = {
   secretRefused: ["secret", "words"],
   notOpened: ["osd"],
   notDestroyed: ["osd"],
+  neverKnown: ["osd"],
   stillInUse: ["device"],
 } as const satisfies AnswerCodes;
 
@@ -32,11 +35,11 @@ export function isLabelUnreadable(trouble: Trouble | undefined): boolean {
   return readAnswerLine(osdCodes, trouble?.exit?.message.trim() ?? "")?.code === "labelUnreadable";
 }
 
-/** The request to replace an OSD. Unlike a forced purge, it destroys the OSD only when Ceph has its data elsewhere. */
-export const replaceCommand = (osd: number | string): string =>
-  `kubectl annotate deployment rook-ceph-osd-${osd} osd.rook.io/replace=yes-really-replace-osd-${osd}`;
+/** The request to replace or remove an OSD. Unlike a forced purge, it destroys the OSD only when Ceph has its data elsewhere. */
+export const requestCommand = (goal: "replace" | "remove", osd: number | string): string =>
+  `kubectl annotate deployment rook-ceph-osd-${osd} osd.rook.io/${goal}=yes-really-${goal}-osd-${osd}`;
 
-const replaceIt = (osd: string) => `if it is lost, replace the OSD: ${replaceCommand(osd)}`;
+const replaceIt = (osd: string) => `if it is lost, replace the OSD: ${requestCommand("replace", osd)}`;
 
 type Answer = ScriptAnswer<typeof osdCodes>;
 
@@ -74,6 +77,13 @@ function sayOfVolumes(answer: OfVolumes): ExitWords {
         what: `Ceph still has OSD ${answer.osd}, so nothing was wiped`,
         help: "delete the Job; the operator starts it at the right time",
       };
+    case "neverKnown":
+      return { what: `Ceph's maps have never had OSD ${answer.osd}, so nothing was wiped`, help: helpWithLostStore };
+    case "labelLost":
+      return {
+        what: `${visible(answer.device)} contains OSD ${answer.osd}, but has lost the label in its first block`,
+        help: `keep it: ceph-bluestore-tool repair restores the label from its copies; or replace the OSD: ${requestCommand("replace", answer.osd)}`,
+      };
     case "stillInUse":
       return { what: `${visible(answer.device)} is in use by another process of the node`, help: "stop what uses it" };
   }
@@ -85,7 +95,7 @@ function sayAnswer(answer: Answer): ExitWords {
       const was = answer.device === "" ? "" : `; it was ${visible(answer.device)}`;
       return {
         what: `no device on node ${answer.node} contains OSD ${answer.osd} (uuid ${answer.uuid})${was}`,
-        help: "reattach the disk; if its data is permanently lost, purge the OSD (ceph osd purge ID --yes-i-really-mean-it) and delete its Deployment",
+        help: `reattach the disk; if it is lost, remove the OSD: ${requestCommand("remove", answer.osd)}`,
       };
     }
     case "labelUnreadable":
@@ -111,6 +121,8 @@ function sayAnswer(answer: Answer): ExitWords {
     case "secretRefused":
     case "notOpened":
     case "notDestroyed":
+    case "neverKnown":
+    case "labelLost":
     case "stillInUse":
       return sayOfVolumes(answer);
   }

@@ -1,3 +1,4 @@
+import { layoutOf } from "../../../api/ceph-cluster/osd-settings.ts";
 import type { SpecProblem } from "../../../api/shared/spec-problem.ts";
 import { visible } from "../../../ceph/quote.ts";
 import { nodeRefusal } from "../../../daemons/diagnosis/node-refusal.ts";
@@ -11,14 +12,16 @@ import { names } from "../pass/names.ts";
 import type { ClusterEvent } from "../pass/reasons.ts";
 import type { World } from "../pass/world.ts";
 import { placementOf } from "../pods/placement.ts";
+import type { PlacedOsd } from "../storage/placed-osd.ts";
 import { type DeviceSelection, selectionOf, selectsAnything } from "../storage/storage-nodes.ts";
 import { whyNotStop } from "../storage/why-not-stop.ts";
-import { explainRefusal } from "./devices/device-refusal.ts";
+import type { MisplacedHost, OverweightOsd } from "./crush/misplaced.ts";
+import { explainRefusal, explainRefusalOfClaim } from "./devices/device-refusal.ts";
 import type { OthersKept } from "./devices/others-kept.ts";
 import type { OverriddenField } from "./devices/overridden-selection.ts";
 import type { Preparation } from "./devices/prepare.ts";
 import { mostRequestBytes, prepareJobNames } from "./devices/prepare-job.ts";
-import { explainOsdExit, isLabelUnreadable, replaceCommand } from "./explain-exit.ts";
+import { explainOsdExit, isLabelUnreadable, requestCommand } from "./explain-exit.ts";
 import { isNodeGone } from "./is-node-gone.ts";
 import { sayKey } from "./keys/say-key.ts";
 import type { OsdFindings, RefusedDevice } from "./osd-findings.ts";
@@ -124,7 +127,7 @@ export function sayOsdHold(hold: OsdHold): string {
       );
       const said = `OSDs updated earlier did not come back: ${named.join(", ")}; fix these errors, or revert the spec change`;
       if (hold.lost.some(({ trouble }) => isLabelUnreadable(trouble))) return said;
-      return `${said}; purge OSDs whose disks are lost (ceph osd purge ID --yes-i-really-mean-it), and delete their Deployments`;
+      return `${said}; remove OSDs whose disks are lost: ${requestCommand("remove", "ID")}`;
     }
     case "passphrase":
       return "it is encrypted, and its new Pod may not get its passphrase";
@@ -153,15 +156,17 @@ export function sayRemoved(id: number, hostname: string): string {
   return `Removed osd.${id} of node ${hostname}: it was down, and Ceph had copied its data`;
 }
 
+const explainDevice = ({ refusal, isClaim }: RefusedDevice) => (isClaim ? explainRefusalOfClaim(refusal) : explainRefusal(refusal));
+
 function sayDevice(refused: RefusedDevice): string {
-  const { what, help, isOwn } = explainRefusal(refused.refusal);
+  const { what, help, isOwn } = explainDevice(refused);
   return `${nameOf(refused)} ${isOwn ? `${what}; ${help}` : what}`;
 }
 
 /** `node1 /dev/sdb` */
 function nameOf({ hostname, device, refusal }: RefusedDevice): string {
   if (refusal.code === "untold") return `${hostname} ${refusal.count} more devices`;
-  return `${hostname} ${refusal.code === "removed" && device === "" ? `the device of osd.${refusal.id}` : visible(device)}`;
+  return `${hostname} ${"id" in refusal && device === "" ? `the device of osd.${refusal.id}` : visible(device)}`;
 }
 
 /** The remark about devices that are not used; empty without such devices. */
@@ -213,19 +218,21 @@ function sayDown({ world, wanted, running, dump, keys }: OsdFindings): { told: R
     const told = trouble && key ? sayKey(trouble, key, osd.id) : trouble;
     return told === undefined ? [] : [{ id: osd.id, object: `osd.${osd.id} on ${osd.hostname}`, trouble: told }];
   });
-  const sentences = lost
-    .slice(0, 3)
-    .map(
-      ({ id, hostname }) =>
-        `osd.${id}'s node ${hostname} is gone: bring it back with its disks, or move them to another storage node; if the disks are lost, purge the OSD (ceph osd purge ${id} --yes-i-really-mean-it) and delete its Deployment`,
-    );
+  const sentences = lost.slice(0, 3).map(explainLostNode);
   const told = new Set([...lost, ...troubled].map(({ id }) => `osd.${id}`));
   return { told, sentences: [...sentences, ...sayTroubles(troubled, world.now)] };
 }
 
+function explainLostNode({ id, hostname, claims }: PlacedOsd): string {
+  const help = claims
+    ? `if another node can attach the volumes of its claims, delete Deployment ${names.osd(id)}, and the OSD starts there; if they are lost, replace the OSD: ${requestCommand("replace", id)}`
+    : `bring it back with its disks, or move them to another storage node; if the disks are lost, remove the OSD: ${requestCommand("remove", id)}`;
+  return `osd.${id}'s node ${hostname} is gone: ${help}`;
+}
+
 function sayRefused(refused: readonly RefusedDevice[]): string[] {
   const troubled = refused.map((device): Troubled => {
-    const { what, help } = explainRefusal(device.refusal);
+    const { what, help } = explainDevice(device);
     return { object: nameOf(device), trouble: { what, since: undefined, help } };
   });
   return sayTroubles(troubled, 0, 5);
@@ -333,7 +340,7 @@ export function explainRisks(risks: readonly PassphraseRisk[], now: number): str
   const places = [...new Set(missing.map(({ place }) => place))];
   const lost = missing.slice(0, 1).map(({ id }) => {
     const others = places.length > 1 ? ` (also ${places.length - 1} more)` : "";
-    const help = `restore it, or else keep the Pods running and move the data: ${replaceCommand(id)}`;
+    const help = `restore it, or else keep the Pods running and move the data: ${requestCommand("replace", id)}`;
     return `${daemonsOf(missing)} cannot be decrypted after a restart: ${places[0]}${others} is missing; ${help}`;
   });
   const rotations = failed.slice(0, 1).map(({ job, trouble }) => {
@@ -341,4 +348,41 @@ export function explainRisks(risks: readonly PassphraseRisk[], now: number): str
     return `the last rotation of the passphrase failed for ${daemonsOf(failed)}: Job ${job} ${sayTrouble(explainOsdExit(trouble), now)}; ${help}`;
   });
   return [...lost, ...rotations];
+}
+
+/** The warnings about OSDs that CRUSH gives the wrong data. */
+export function explainPlaces(misplaced: readonly MisplacedHost[], overweight: readonly OverweightOsd[]): string[] {
+  const others = ({ length }: readonly unknown[]) => (length > 1 ? ` (also ${length - 1} more OSDs)` : "");
+  return [
+    ...misplaced.slice(0, 1).map(({ id, host, bucket, location }) => {
+      const help = `run ceph osd crush move ${host} ${location.join(" ")}`;
+      return `CRUSH has osd.${id} in ${bucket}, unlike its volumes${others(misplaced)}, so copies of the same data may fail together; ${help}`;
+    }),
+    ...overweight.slice(0, 1).map(({ id, weight, size }) => {
+      const help = `run ceph osd crush reweight osd.${id} ${size.toFixed(4)}`;
+      return `osd.${id} has the CRUSH weight ${weight.toFixed(4)}, which is too much for its size${others(overweight)}, so it fills up first; ${help}`;
+    }),
+  ];
+}
+
+/** The remarks about settings that do not reach the OSDs of device sets. */
+export function explainSets({ context: { spec } }: World, osds: readonly PlacedOsd[]): string[] {
+  const { deviceSets, config } = spec.storage;
+  const plain = layoutOf([config])?.isEncrypted ? deviceSets.filter(({ isEncrypted }) => !isEncrypted).map(({ name }) => name) : [];
+  const pinned = osds.filter(
+    ({ claims }) => claims?.isPortable === false && deviceSets.some(({ name, isPortable }) => isPortable && name === claims.set),
+  );
+  return [
+    plain.length === 0 ? [] : `storage.config.encryptedDevice does not encrypt device set ${sayObjects(plain)}: set encrypted in the set`,
+    pinned.length === 0
+      ? []
+      : `portable applies only to new OSDs: to make ${sayObjects(pinned.map(({ id }) => `osd.${id}`))} portable, delete one Deployment at a time, and wait while Ceph moves data`,
+  ].flat();
+}
+
+/** The warning about disks whose OSDs the mons have lost. The cluster may be Ready without them. */
+export function explainLostStore(refused: readonly RefusedDevice[]): string[] {
+  const lost = refused.filter(({ refusal }) => refusal.code === "neverKnown");
+  const what = `Ceph's maps lack the OSDs of this cluster on ${sayObjects(lost.map(nameOf))}`;
+  return lost.length === 0 ? [] : [`${what}: the mons have lost their store; do not wipe these devices`];
 }

@@ -1,4 +1,4 @@
-import { type OsdMap, osdDump, osdTree } from "../../../ceph/commands/osd.ts";
+import { hasHadOsd, type OsdMap, osdDump, osdTree } from "../../../ceph/commands/osd.ts";
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { mapSomeAtOnce } from "../../../daemons/in-portions.ts";
 import { withOsdId } from "../../../daemons/lookups.ts";
@@ -93,7 +93,19 @@ export async function foundOsds(act: Act, { looks, claims }: Inspection, { dump,
     ...found.map(({ node, findings }) => placed(node, findings, { dump, classes })),
     ...claims.looks.map((look) => onClaim(look, dump)),
   ];
-  return { found: all.flatMap((each) => each.found), refused: all.flatMap((each) => each.refused) };
+  return {
+    found: all.flatMap((each) => each.found),
+    refused: withLostOsds(
+      all.flatMap((each) => each.refused),
+      dump,
+    ),
+  };
+}
+
+/** If the maps have never had one of the OSDs that they lack, they may have lost all of them: new OSDs take the lowest ids. */
+function withLostOsds(refused: readonly RefusedDevice[], dump: OsdMap): readonly RefusedDevice[] {
+  if (refused.every(({ refusal }) => refusal.code !== "removed" || hasHadOsd(dump, Number(refusal.id)))) return refused;
+  return refused.map((each) => (each.refusal.code === "removed" ? { ...each, refusal: { ...each.refusal, code: "neverKnown" } } : each));
 }
 
 /** The whole uuid of an OSD in a Job's answer; undefined if Ceph does not have that OSD. */
@@ -106,9 +118,9 @@ function onClaim({ name, preparation, osd }: ClaimLook, dump: OsdMap): Inspected
   const uuid = osd && uuidOf(dump, osd);
   if (osd && uuid) return { found: [{ ...osd, uuid }], refused: [] };
   const refusals = osd ? [{ device: "data", refusal: { code: "removed", id: String(osd.id) } } as const] : (findings?.refused ?? []);
-  const refused = refusals.map(({ device, refusal }) => {
+  const refused = refusals.map(({ device, refusal }): RefusedDevice => {
     const claim = device === "data" ? name : `for the ${device} of ${name}`;
-    return { hostname: "PersistentVolumeClaim", device: claim, refusal, named: true, foundAt: findings?.at ?? 0 };
+    return { hostname: "PersistentVolumeClaim", device: claim, refusal, isClaim: true, named: true, foundAt: findings?.at ?? 0 };
   });
   return { found: [], refused };
 }

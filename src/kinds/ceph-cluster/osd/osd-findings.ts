@@ -19,6 +19,7 @@ export interface RefusedDevice {
   /** Empty if the Job's answer had no room for its name. */
   readonly device: string;
   readonly refusal: DeviceRefusal;
+  readonly isClaim?: true;
   /** The spec names it, so the spec is not fulfilled without it. */
   readonly named: boolean;
   /** When its node was inspected, in milliseconds since 1970. */

@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../../test/support/test-world.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { markOsdsOut, osdDump, purgeOsd } from "../../../ceph/commands/osd.ts";
+import { permitted } from "../../../ceph/permit.ts";
 import { Deployment, Node } from "../../../kube/kinds.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
@@ -78,9 +79,16 @@ describe("an OSD that is down and out", () => {
     expect(await pass(2 * hour)).toEqual(stays);
   });
 
+  test("keeps its Deployment if Ceph's maps have never had it", async () => {
+    await stop();
+    await purgeOsd(permitted(world.ceph.admin()), 1);
+    Object.assign(world.ceph.state() ?? {}, { maxOsd: 1 });
+    expect(await pass(0)).toEqual({ osds: [0, 2, 3], hasDeployment: true });
+  });
+
   test("loses its Deployment if an earlier pass has only removed it from Ceph", async () => {
     await stop();
-    await purgeOsd(world.ceph.admin(), 1);
+    await purgeOsd(permitted(world.ceph.admin()), 1);
     expect(await pass(0)).toEqual({ osds: [0, 2, 3], hasDeployment: false });
   });
 });

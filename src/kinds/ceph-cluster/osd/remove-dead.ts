@@ -1,9 +1,9 @@
-import { isCephError } from "../../../ceph/ceph-error.ts";
 import { removeBucket } from "../../../ceph/commands/crush.ts";
-import { type OsdMap, osdSafeToDestroy, osdTree, purgeOsd } from "../../../ceph/commands/osd.ts";
+import { hasHadOsd, type OsdMap, osdTree, purgeOsd } from "../../../ceph/commands/osd.ts";
 import { withOsdId } from "../../../daemons/lookups.ts";
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
 import { Deployment } from "../../../kube/index.ts";
+import { gateOsd } from "../../../reconcile/gate-osd.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
@@ -54,10 +54,13 @@ async function isGone(
   { dump, newest }: { readonly dump: OsdMap; readonly newest: number },
 ): Promise<boolean> {
   // an earlier pass was interrupted after it had removed the OSD from Ceph
-  if (withOsdId(dump.osds, osd.id).length === 0) return true;
+  if (withOsdId(dump.osds, osd.id).length === 0) return hasHadOsd(dump, osd.id);
   const epoch = lostAt(world, osd, dump);
-  if (epoch === undefined || epoch > newest || !(await isSafeToDestroy(act, osd.id))) return false;
-  await purgeOsd(act.ceph, osd.id);
+  if (epoch === undefined || epoch > newest) return false;
+  const request = { yes: "removeOSDsIfOutAndSafeToRemove is set" };
+  const permit = await gateOsd(act, { what: `purge osd.${osd.id}`, request, osd, dump, target: "id" });
+  if (permit.state !== "permitted") return false;
+  await purgeOsd(permit, osd.id);
   act.tell({ type: "Warning", reason: "OSDRemoved", message: sayRemoved(osd.id, osd.hostname) });
   return true;
 }
@@ -66,16 +69,6 @@ async function isGone(
 function mayComeBack({ nodes }: World, hostname: string): boolean {
   const node = nodes.find((each) => hostnameOf(each) === hostname);
   return node !== undefined && (node.spec?.unschedulable === true || !isNodeReady(node));
-}
-
-/** Whether Ceph says that all data of the OSD has its copies elsewhere. */
-export async function isSafeToDestroy({ ceph }: Act, id: number): Promise<boolean> {
-  try {
-    return (await osdSafeToDestroy(ceph, [id])).safe_to_destroy.includes(id);
-  } catch (error) {
-    if (isCephError(error, "EBUSY", "EAGAIN")) return false;
-    throw error;
-  }
 }
 
 /** Removes an OSD's host from CRUSH if it has no other OSD, which Ceph does not do. */

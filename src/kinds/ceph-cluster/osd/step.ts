@@ -16,10 +16,23 @@ import { osdOfDeployment, type PlacedOsd } from "../storage/placed-osd.ts";
 import { storageNodes } from "../storage/storage-nodes.ts";
 import { ensureRotations } from "./claims/rotation.ts";
 import { locateOsds } from "./crush/locate-osds.ts";
+import { overweightOsds, placePortableHosts } from "./crush/misplaced.ts";
 import { outcomeOfOsds } from "./decide-outcome.ts";
 import { overriddenFields } from "./devices/overridden-selection.ts";
 import { remarksOf } from "./devices/prepare.ts";
-import { explainRisks, sayKept, sayKeyStore, sayLooksRejected, sayNotUsed, sayOverridden, tellOverridden, tellRefused } from "./explain.ts";
+import {
+  explainLostStore,
+  explainPlaces,
+  explainRisks,
+  explainSets,
+  sayKept,
+  sayKeyStore,
+  sayLooksRejected,
+  sayNotUsed,
+  sayOverridden,
+  tellOverridden,
+  tellRefused,
+} from "./explain.ts";
 import { foundOsds, inspectStorage } from "./inspect.ts";
 import { mayHaveMoved } from "./is-node-gone.ts";
 import { ensureOsdKeys } from "./keys/keys.ts";
@@ -78,6 +91,7 @@ export async function ensureOsds(world: World, act: Act, input: OsdInputs): Prom
   const { found, refused } = await foundOsds(act, inspected, { dump, existing, isStaying });
   const osds = merge(world, { dump, existing, found }).map((osd) => withSizeOfClaim(osd, claims.sizes));
   const wanted = await withOwnResources(world, act, await locateOsds(world, act, { osds, existing, dump }));
+  const misplaced = await placePortableHosts(act, { wanted, existing, dump });
   if (areMany(wanted)) await letOthersRun();
   const atRisk = input.risks?.filter(forbidsRestart) ?? wanted.filter(({ isEncrypted }) => isEncrypted);
   const lockedOut = new Set(atRisk.map(({ id }) => `osd.${id}`));
@@ -101,10 +115,11 @@ export async function ensureOsds(world: World, act: Act, input: OsdInputs): Prom
     outcome,
     found: { wanted: wanted.length, up: running.length, dump, isUpdated },
     notes: refused.filter((device) => isNews(world, device, wanted.length)).map(tellRefused),
+    warnings: [...explainLostStore(refused), ...explainPlaces(misplaced, await overweightOsds(world, act))],
     remarks: [
       ...[...sayUnconfirmed(removals.unconfirmed), ...sayDiffering(differing), ...sayPassedOver(passedOver)],
       ...[...looks.flatMap(({ preparation }) => remarksOf(preparation)), ...sayLooksRejected(inspected.rejected)],
-      ...[...sayNotUsed(refused), ...sayKept(kept), ...sayRatios(world, dump)],
+      ...[...sayNotUsed(refused), ...sayKept(kept), ...explainSets(world, existing), ...sayRatios(world, dump)],
     ],
   };
 }

@@ -1,19 +1,27 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { daemonTrouble, type Seen } from "../../../daemons/diagnosis/daemon-trouble.ts";
+import type { SettingFields } from "../../../daemons/diagnosis/setting-fields.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { labelled, withOsdId } from "../../../daemons/lookups.ts";
 import { isReady, readySince } from "../../../daemons/pod/pods.ts";
 import { apps, names } from "../pass/names.ts";
-import { osdType } from "../pods/daemon-types.ts";
+import { osdType, setPlacementField } from "../pods/daemon-types.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
 import { explainOsdExit } from "./explain-exit.ts";
 
 /** Milliseconds for an OSD to come up after its container starts. */
 const patienceMs = 15_000;
 
+/** The fields of the spec that configure an OSD's Pod. */
+export const fieldsOfOsd = ({ own, claims }: PlacedOsd): SettingFields => ({
+  resources: own?.field ?? osdType.fields.resources,
+  placement: claims ? setPlacementField : osdType.fields.placement,
+});
+
 /** Why an OSD is not up and in; undefined if nothing is wrong (yet). */
-export function osdTrouble(seen: Seen, { id }: PlacedOsd, { osds, flags_set: flags }: OsdMap): Trouble | undefined {
-  const trouble = daemonTrouble(seen, names.osd(id), osdType.fields);
+export function osdTrouble(seen: Seen, osd: PlacedOsd, { osds, flags_set: flags }: OsdMap): Trouble | undefined {
+  const { id } = osd;
+  const trouble = daemonTrouble(seen, names.osd(id), fieldsOfOsd(osd));
   if (trouble !== undefined) return explainOsdExit(trouble);
   const state = withOsdId(osds, id)[0];
   if (state?.up === 1 && state.in === 0)

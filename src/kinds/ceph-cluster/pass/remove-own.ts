@@ -1,4 +1,5 @@
 import { isOwnedBy, type Kind, type KubeObject, type ObjectKey, PersistentVolumeClaim } from "../../../kube/index.ts";
+import type { Permission } from "../../../reconcile/gate.ts";
 import type { Act } from "./act.ts";
 import type { World } from "./world.ts";
 
@@ -10,7 +11,7 @@ export async function removeOwn<T extends KubeObject>({ context }: World, act: A
 }
 
 /** Deletes a volume claim and its data. Kubernetes keeps it until the Pod that uses it is gone. */
-export async function removeClaim({ live, kube }: Act, key: ObjectKey): Promise<void> {
+export async function removeClaim({ live, kube }: Act, permit: Permission, key: ObjectKey): Promise<void> {
   const { uid, deletionTimestamp } = (await live.get(PersistentVolumeClaim, key))?.metadata ?? {};
-  if (uid !== undefined && deletionTimestamp === undefined) await kube.delete(PersistentVolumeClaim, key, { uid });
+  if (uid !== undefined && deletionTimestamp === undefined) await permit.run(() => kube.delete(PersistentVolumeClaim, key, { uid }));
 }

@@ -47,6 +47,9 @@ export const updatedTypes: readonly DaemonType[] = [monType, mgrType, osdType];
 
 /** Settings of Pods that are not Ceph daemons: Jobs and crash collectors. */
 export const prepareFields: Readonly<SettingFields> = fieldsOf("prepareosd");
+/** A set's placements replace `placement.osd` and `placement.prepareosd`. */
+export const setPlacementField = "storage.storageClassDeviceSets[].placement";
+export const claimJobFields: Readonly<SettingFields> = { ...prepareFields, placement: "storage.storageClassDeviceSets[].preparePlacement" };
 export const versionFields: Readonly<SettingFields> = { resources: "resources.cmd-reporter", placement: "placement.mon" };
 export const cleanupFields: Readonly<SettingFields> = { resources: "resources.cleanup", placement: "placement.all" };
 export const collectorFields: Readonly<SettingFields> = { resources: "resources.crashcollector", placement: "placement.all" };

@@ -1,5 +1,6 @@
 import { type ClaimRole, claimRoles } from "../../../api/ceph-cluster/device-sets.ts";
 import { type Deployment, PersistentVolumeClaim, Secret } from "../../../kube/index.ts";
+import type { Permission } from "../../../reconcile/gate.ts";
 import type { Act } from "../pass/act.ts";
 import { removeClaim } from "../pass/remove-own.ts";
 
@@ -53,11 +54,11 @@ export function inOrderOfRoles(names: ClaimNames): ClaimNames {
 }
 
 /** Deletes an OSD's claims with their data, and its passphrase. */
-export async function removeClaims(act: Act, namespace: string, names: ClaimNames): Promise<void> {
-  for (const name of Object.values(names)) await removeClaim(act, { namespace, name });
+export async function removeClaims(act: Act, permit: Permission, namespace: string, names: ClaimNames): Promise<void> {
+  for (const name of Object.values(names)) await removeClaim(act, permit, { namespace, name });
   const key = { namespace, name: passphraseName(names.data) };
   const uid = (await act.live.get(Secret, key))?.metadata.uid;
-  if (uid !== undefined) await act.kube.delete(Secret, key, { uid });
+  if (uid !== undefined) await permit.run(() => act.kube.delete(Secret, key, { uid }));
 }
 
 /** Whether one of these claims still exists: Kubernetes keeps a deleted claim until no Pod uses it. */

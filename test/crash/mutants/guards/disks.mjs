@@ -1,4 +1,8 @@
-/** The guards before a write to a disk or a host. */
+/** Mutants of one file. Each row has a name, a part of the name of the test that catches it, and the change. */
+const inFile = (file, test, rows) =>
+  rows.map(([name, named, find, put]) => ({ name, what: `breaks "${named}"`, file, find, put, test, named }));
+
+/** The guards before a write to a disk or a host, the end of an OSD, and the loss of a passphrase. */
 export const mutants = [
   {
     name: "wipes-the-osd-of-another-cluster",
@@ -9,4 +13,172 @@ export const mutants = [
     test: "src/kinds/ceph-cluster/deletion/clean-host.test.ts",
     named: "OSD of another cluster",
   },
+  ...inFile("src/scripts/gate.py", "src/scripts/gate.test.ts", [
+    ["py-gate-asks-nobody", "needs a request", "if not evidence.asked_by:", "if False:"],
+    ["py-gate-skips-the-owner", "needs the owner before", '("request")\n    if not evidence.is_ours():', '("request")\n    if False:'],
+    [
+      "py-gate-reads-the-owner-once",
+      "needs the owner again",
+      "until now\n        if not evidence.is_ours():",
+      "until now\n        if False:",
+    ],
+    [
+      "py-gate-skips-dependents",
+      "needs that nothing depends on it",
+      "if not evidence.is_unused():\n        raise",
+      "if False:\n        raise",
+    ],
+    [
+      "py-gate-closes-any-view",
+      "keeps that condition for an encrypted device",
+      "if not evidence.is_unused():\n            return False",
+      "if False:\n            return False",
+    ],
+    [
+      "py-gate-holds-nothing",
+      "refuses a device that another process holds",
+      "handle = hold(device)",
+      "handle = os.open(device.path, os.O_RDWR)",
+    ],
+    ["py-gate-can-be-bypassed", "is the only way to a write", '"of=" + device.target', '"of=" + device.path'],
+  ]),
+  ...inFile("src/scripts/new_osd.py", "src/scripts/gate.test.ts", [
+    [
+      "trusts-the-state-new",
+      "spares an OSD that first started under noin",
+      'if osd.get("up_from", 0) == 0:',
+      'if "new" in osd["state"] or osd.get("up_from", 0) == 0:',
+    ],
+    [
+      "takes-a-lost-epoch-for-proof",
+      "spares an OSD whose past the mons no longer have",
+      "that epoch\n            break",
+      "that epoch\n            return False",
+    ],
+    [
+      "looks-before-the-last-start",
+      "spares an OSD whose id had another uuid only before",
+      'if now - age >= osd["up_from"] else',
+      "if True else",
+    ],
+    ["reads-no-copy-of-the-label", "spares an OSD of Rook that has lost its first block", "(0, *COPIES, *possible_labels(device))", "(0,)"],
+    ["reads-no-superblock", "spares such an OSD without copies", "if is_superblock else found", "if False else found"],
+    ["takes-a-disk-with-remains", "on a node spares an OSD that first started", "has_remains(device, cluster, taken))", "False)"],
+    ["purges-the-osd-of-another-device", "leaves the unfinished OSD of another device", 'lambda: osd["uuid"] in uuids,', "lambda: True,"],
+    ["purges-an-osd-that-has-run", "purges no OSD whose uuid an empty disk would get", "lambda: not has_run(cluster, osd)", "lambda: True"],
+  ]),
+  ...inFile("src/scripts/prepare_claim.py", "src/scripts/gate.test.ts", [
+    [
+      "reads-no-copy-in-the-view",
+      "spares such an OSD inside an encrypted volume",
+      "has_remains(views.get(name, device),",
+      "has_remains(device,",
+    ],
+    [
+      "forgets-the-other-encryption",
+      "spares an OSD that has lost its LUKS header",
+      "{*claim_uuids(False), *claim_uuids(True)}",
+      "claim_uuids()",
+    ],
+    [
+      "takes-a-claim-unseen",
+      "spares a volume that has got an OSD meanwhile",
+      "is_encrypted or content_of(name, device, {}, None) is None",
+      "True",
+    ],
+  ]),
+  ...inFile("src/scripts/prepare_osds.py", "src/scripts/gate.test.ts", [
+    [
+      "takes-a-disk-unseen",
+      "spares a disk that has got another OSD meanwhile",
+      "lambda: not inspect(device, mounts(), by_name)",
+      "lambda: True",
+    ],
+    [
+      "wipes-other-clusters-unasked",
+      "spares it without a request",
+      'keep = WANTED.get("wipeOthersBut")',
+      'keep = WANTED.get("wipeOthersBut", [])',
+    ],
+    ["wipes-a-cluster-that-exists", "spares it while that cluster exists", " and fsid not in keep", ""],
+    ["wipes-a-disk-of-a-new-owner", "spares a disk that has changed its owner", '.get("ceph_fsid") == fsid', " is not None"],
+    ["wipes-a-disk-that-it-would-not-use", "spares a loop device that the spec does not name", "if may_use else None", "if True else None"],
+    [
+      "takes-a-metadata-device-with-an-osd",
+      "spares a metadata device with an OSD",
+      " and not inspect(metadata, mounts(), True, least=GiB)",
+      "",
+    ],
+    ["takes-a-foreign-metadata-device", "spares a metadata device of another cluster", "lambda: not owner and ", "lambda: "],
+  ]),
+  ...inFile("src/scripts/partitions.py", "src/scripts/gate.test.ts", [
+    ["removes-a-foreign-table", "keeps the table of a disk that another cluster", "divider_of(disk) == owner and ", ""],
+    ["removes-a-table-with-data", "keeps the table of a disk with data", " and all(map(is_blank, partitions))", ""],
+  ]),
+  ...inFile("src/scripts/lvm_osds.py", "src/scripts/gate.test.ts", [
+    ["clears-an-osd-that-has-run", "of an unfinished OSD that has run stays", 'osd["uuid"] == value and has_run(cluster, osd)', "False"],
+    ["clears-a-finished-osd", "of a finished OSD never counts", "lambda: value in unfinished_osds(lvm)", "lambda: True"],
+    ["wipes-unselected-members", "has a disk that is not selected", "asked_by if is_selected else None", "asked_by"],
+    ["wipes-own-volumes-as-foreign", "of this cluster is never foreign", 'not in (None, WANTED["fsid"])', "is not None"],
+    ["wipes-a-group-with-volumes", "logical volume keeps its group", ' and "retired" in each.tags for', " for"],
+    ["wipes-the-mark-of-a-group", "keeps its group without a mark", "all(mark and ", "all("],
+    ["wipes-a-users-group", "group behind", "Evidence(asked_by, group.is_cephs,", "Evidence(asked_by, lambda: True,"],
+  ]),
+  ...inFile("src/scripts/wipe_osd.py", "src/scripts/gate.test.ts", [
+    ["wipes-an-osd-that-ceph-has", "spares an OSD that Ceph has", 'raise GivesUp(coded("notDestroyed", osd=NUMBER))', "pass"],
+    ["wipes-after-a-lost-store", "spares an OSD that Ceph never had", 'NUMBER >= dump["max_osd"]', "False"],
+    [
+      "asks-ceph-only-once",
+      "whose OSD has come back meanwhile",
+      "Evidence(REQUEST, is_ours, is_destroyed)",
+      "Evidence(REQUEST, is_ours, lambda: True)",
+    ],
+    ["wipes-any-label", "spares a claim with another OSD", "uuids_at(device, [0]) == {UUID}", "uuids_at(device, [0])"],
+    ["wipes-any-header", "spares a claim that another cluster has encrypted", 'header.get("SUBSYSTEM", ours) == ours', "True"],
+    ["wipes-any-signature", "spares a claim with a signature", "return signature(volume.path) in", "return None in"],
+    ["wipes-below-any-view", "spares the volume below the view", 'lambda: own.get("osd_uuid") == UUID', "lambda: True"],
+    ["wipes-any-volume", "spares the volume of another OSD", 'lvm.current(volume).tags.get("osd_fsid") == UUID', "True"],
+    ["deletes-a-needed-passphrase", "spares a claim with another OSD", "lambda: are_wiped", "lambda: True"],
+  ]),
+  ...inFile("src/scripts/clean_host.py", "src/scripts/gate.test.ts", [
+    ["cleans-a-disk-unseen", "spares a disk of another cluster", "lambda: is_ours(device, label_of(device), uuids)", "lambda: True"],
+    ["removes-an-open-store", "keeps the store of a mon that runs", 'is_closed(folder + "/data/store.db")', "True"],
+    ["removes-any-mon-folder", "folder with the name of a mon", "lambda: why is None", "lambda: True"],
+    ["removes-any-file", "sockets of other clusters", "fnmatch.fnmatchcase(name, each)", "True"],
+    ["removes-shared-sockets", "sockets of other clusters", "len(entries(DATA)) == 1", "True"],
+  ]),
+  ...inFile("src/scripts/rotate_passphrase.py", "src/scripts/rotate-passphrase.test.ts", [
+    [
+      "kills-a-slot-before-its-write",
+      "arrives after its read",
+      "store_only(store, devices, old)",
+      "kill_slot(devices[0], other_slot(devices[0], old), old, lambda: True)",
+    ],
+    ["waits-for-no-late-write", "without conditional writes", "time.sleep(LATE_WRITE_SECONDS)", "pass"],
+    ["kills-a-slot-unread", "if the store loses its write", "if store.read() != passphrase:", "if False:"],
+    ["kills-a-users-slot", "never kills a user", "lambda: slot in SLOTS", "lambda: True"],
+  ]),
+  ...inFile("src/reconcile/gate-osd.ts", "src/reconcile/gate-osd.test.ts", [
+    ["destroys-what-the-maps-never-had", "that the maps never had", "!hasHadOsd(dump, osd.id)", "false"],
+    ["purges-the-next-osd-of-an-id", "spares another one with its id", 'target === "id" && holder !== own', "false"],
+    ["purges-an-osd-that-is-up", "spares one that is up", "own?.up === 1", "false"],
+    ["frees-the-devices-of-a-living-osd", "spares the devices of one that Ceph has", 'own !== undefined && target === "remains"', "false"],
+    ["purges-an-osd-with-data", "waits while Ceph needs its data", "(await isSafeToDestroy(act, osd.id))", "true"],
+  ]),
+  ...inFile("src/kinds/ceph-cluster/osd/removal/step.ts", "src/kinds/ceph-cluster/osd/removal/removal.test.ts", [
+    ["destroys-after-a-withdrawal", "withdrawn just before", "request: Proof = (await isAsSeen(act, subject))", "request: Proof = true"],
+    [
+      "deletes-the-claims-of-another-osd",
+      "keeps claims that another",
+      "if (osd.claims === undefined) return [];",
+      "if (osd.id >= 0) return [];",
+    ],
+  ]),
+  ...inFile("src/kinds/ceph-cluster/osd/inspect.ts", "src/kinds/ceph-cluster/osd/lost-store.test.ts", [
+    ["advises-wiping-after-a-lost-store", "no disk is left", "hasHadOsd(dump, Number(refusal.id))", "true"],
+  ]),
+  ...inFile("src/kinds/ceph-cluster/osd/passphrase-risks.ts", "src/kinds/ceph-cluster/osd/passphrase-risks.test.ts", [
+    ["restarts-without-a-secret", "whose Secret is lost", 'risk.type !== "rotationFailed" || ', 'risk.type === "rotationFailed" && '],
+    ["restarts-after-a-failed-rotation", "whose rotation has failed", "createdAt(pod) > failedAt", "true"],
+  ]),
 ];

@@ -142,6 +142,53 @@ describe("a device set", () => {
     );
   });
 
+  test("whose node is gone is told to delete the Deployment, after which its OSD starts elsewhere", async () => {
+    const world = await osdWorld([...nodes, ""], withSet());
+    const [mon] = await world.kube.list(Pod, { namespace, labels: { app: "rook-ceph-mon" } });
+    const { id, hostname = "" } = (await placedOsds(world)).find((osd) => osd.hostname !== mon?.spec?.nodeName) ?? {};
+    await world.kube.delete(Node, { name: hostname });
+    await world.clock.advance(120_000);
+    await world.settle();
+    expect(await readiness(world)).toContain(`can attach the volumes of its claims, delete Deployment rook-ceph-osd-${id}`);
+
+    await world.kube.delete(Deployment, { namespace, name: `rook-ceph-osd-${id}` });
+    await world.settle();
+    expect(await readiness(world)).toMatch(isReady);
+  });
+
+  test("is told to delete the claim of a purged OSD, and leaves one alone that has lost its id label", async () => {
+    const world = await start();
+    const [key, name = ""] = [{ namespace, name: "rook-ceph-osd-2" }, (await placedOsds(world))[2]?.claims?.names.data];
+    await world.kube.mergePatch(Deployment, key, { spec: { replicas: 0 } });
+    await world.clock.advance(60_000);
+    await world.ceph.admin().command({ prefix: "osd purge-actual", id: 2, yes_i_really_mean_it: true });
+    await world.kube.delete(Deployment, key);
+    await world.settle();
+    expect(await readiness(world)).toMatch(new RegExp(`${name} contains OSD 2.*if you have removed that OSD, delete the claim`));
+
+    const labels = { "ceph.rook.io/DeviceSetPVCId": null };
+    await world.kube.mergePatch(PersistentVolumeClaim, { namespace, name }, { metadata: { labels } });
+    await patchSpec(world, { storage: withSet({ tuneDeviceClass: false }) });
+    expect(await readiness(world)).toMatch(isReady);
+    expect(await claims(world)).toHaveLength(4);
+  });
+
+  test("that cannot be scheduled is told its own placement", async () => {
+    const nodeSelectorTerms = [{ matchExpressions: [{ key: "absent", operator: "Exists" }] }];
+    const placement = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+
+    expect(await readiness(await start({ count: 1, placement }))).toContain("storage.storageClassDeviceSets[].preparePlacement");
+  });
+
+  test("is told of settings that do not reach its OSDs", async () => {
+    const world = await start({ count: 1 });
+    await patchSpec(world, { storage: { ...withSet({ count: 1, portable: true }), config: { encryptedDevice: "true" } } });
+
+    expect(await readiness(world)).toMatch(
+      /encryptedDevice does not encrypt device set set1.*portable applies only to new OSDs: to make osd.0/,
+    );
+  });
+
   test("that becomes invalid gets no claim, and restarts no OSD", async () => {
     const world = await start({ tuneDeviceClass: true });
     const before = await podSpecs(world);

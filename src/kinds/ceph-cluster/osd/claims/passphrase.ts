@@ -51,8 +51,13 @@ function vaultFiles({ secrets, settings }: Extract<KeyStore, { type: "vault" }>)
   ];
 }
 
+interface SecretKey {
+  readonly name: string;
+  readonly key: string;
+}
+
 /** The keys of Secrets without which the kubelet starts no Pod that needs the passphrase of a claim. */
-export function neededSecrets(context: BuildContext, dataClaim: string): { readonly name: string; readonly key: string }[] {
+export function neededSecrets(context: BuildContext, dataClaim: string): SecretKey[] {
   // an OSD may have its passphrase in a store that the operator cannot use
   if (context.spec.security.keyStore.type === "unusable") return [];
   const sources = passphraseAccess(context, dataClaim).volume.projected?.sources ?? [];

@@ -35,7 +35,8 @@ export function slotsOf(fsid: string, set: DeviceSet, all: readonly PersistentVo
   });
   const placed = new Set(slots.flatMap(({ osd }) => osd ?? []));
   const missing = set.count - slots.length - (ofSet.length - placed.size);
-  const isFree = (index: number) => !byIndex.has(index) && !set.templates.some((each) => users.has(claimNameOf(fsid, set, each, index)));
+  const taken = new Set([...users.keys(), ...all.map(({ metadata }) => metadata.name)]);
+  const isFree = (index: number) => !byIndex.has(index) && !set.templates.some((each) => taken.has(claimNameOf(fsid, set, each, index)));
   const added: Slot[] = [];
   for (let index = 0; added.length < missing; index += 1) if (isFree(index)) added.push({ set, index, claims: {}, osd: undefined });
   return [...slots, ...added].sort((a, b) => a.index - b.index);

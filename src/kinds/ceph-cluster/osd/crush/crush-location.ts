@@ -106,7 +106,7 @@ function hostBuckets(nodes: readonly Node[], existing: CrushView["existing"]): (
 }
 
 /** `[["root", "default"], ["host", "node1"]]` from `root=default host=node1`. */
-function bucketsOf(crushLocation: string): Bucket[] {
+export function bucketsOf(crushLocation: string): Bucket[] {
   return crushLocation.split(/\s+/).flatMap((part) => {
     const [type, name] = part.split("=");
     return type && name ? [[type, name] as const] : [];

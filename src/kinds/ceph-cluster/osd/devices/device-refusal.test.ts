@@ -3,7 +3,7 @@ import { describe, expect, test } from "@jest/globals";
 import { readAnswer } from "../../../../daemons/diagnosis/script-answer.ts";
 import { explainRefusal, refusalCodes } from "./device-refusal.ts";
 
-const scripts = ["devices", "lvm_osds", "new_osd", "prepare_claim", "prepare_osds"]
+const scripts = ["devices", "gate", "program", "lvm_osds", "new_osd", "prepare_claim", "prepare_osds"]
   .map((name) => readFileSync(new URL(`../../../../scripts/${name}.py`, import.meta.url), "utf8"))
   .join("\n");
 
@@ -16,15 +16,22 @@ describe("why a device is not used", () => {
   test("every code in the scripts is known, and the only others are the operator's", () => {
     expect([...new Set(answered)].sort()).toEqual(
       Object.keys(refusalCodes)
-        .filter((code) => code !== "removed" && code !== "untold")
+        .filter((code) => !["removed", "neverKnown", "untold"].includes(code))
         .sort(),
     );
   });
 
   test.each([
     ["absent", [], "does not exist on this node", "attach it, or correct its name"],
-    ["foreign", ["f-1"], "contains an OSD of another cluster (fsid f-1)", "wipe the device if that cluster no longer exists"],
-    ["removed", ["3"], "contains OSD 3, which was removed from this cluster", "wipe the device to use it again"],
+    ["foreign", ["f-1"], "contains an OSD of another cluster (fsid f-1)", "wipe the device only if nobody needs that cluster's data"],
+    ["removed", ["3"], "contains OSD 3, which this cluster no longer has", "if you have removed that OSD, wipe the device to use it again"],
+    [
+      "udevSignature",
+      ["mpath_member"],
+      "has a signature of mpath_member, according to the node's udev",
+      expect.stringMatching(/^do not wipe/),
+    ],
+    ["metadataInUse", ["sdc", "an OSD"], "has the metadataDevice sdc, which is not empty (an OSD)", "choose another"],
     ["loop", [], "is a loop device that devices does not name", "name it in devices, for tests only"],
     ["type", ["crypt"], "is a device of type crypt", "use a whole disk or a partition instead"],
     ["mounted", ["/data"], "is mounted at /data", "unmount it permanently, and wipe it if nothing on it is needed"],

@@ -2,7 +2,7 @@ import { remedyFor } from "../../../../daemons/diagnosis/last-words.ts";
 import type { AnswerCodes, ScriptAnswer } from "../../../../daemons/diagnosis/script-answer.ts";
 import { sayTrouble, type Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 
-/** The codes of prepare_osds.py and their arguments, except for `removed` and `untold`, which the operator adds. */
+/** The codes of prepare_osds.py and their arguments, except for `removed`, `neverKnown` and `untold`, which the operator adds. */
 export const refusalCodes = {
   absent: [],
   foreign: ["fsid"],
@@ -41,6 +41,7 @@ export const refusalCodes = {
   cephRefused: ["command", "errno", "words"],
   unmade: ["words"],
   unreached: [],
+  unproven: ["part"],
   ofClaim: ["id"],
   locked: ["secret"],
   retired: ["id"],
@@ -50,12 +51,13 @@ export const refusalCodes = {
   metadataInUse: ["device", "words"],
   metadataFull: ["device", "mib"],
   removed: ["id"],
+  neverKnown: ["id"],
   untold: ["count"],
 } as const satisfies AnswerCodes;
 
 /**
- * Why a device is not used, as the script reports it. `removed`: it contains an OSD that Ceph no longer knows. `untold`: this many devices
- * did not fit in the answer.
+ * Why a device is not used, as the script reports it. `removed`: it contains an OSD that Ceph no longer knows. `neverKnown`: the same in a
+ * cluster whose maps are younger than its OSDs. `untold`: this many devices did not fit in the answer.
  */
 export type DeviceRefusal = ScriptAnswer<typeof refusalCodes>;
 
@@ -77,11 +79,26 @@ const sayError = (what: string, error: string, help: string): ExplainedRefusal =
 /** The remedy for a label that could not be read because of this error. The OSD may be healthy. */
 export const helpWithLabel = (error: string): string => `keep the disk as it is; ${remedyFor(error) ?? "check the node's kernel log"}`;
 
+/** The remedy for an OSD with the cluster's fsid that its maps have never had. */
+export const helpWithLostStore =
+  "the mons have lost their store, and the device may have the only copy of its data: keep it, and restore the mons' folders or claims, or rebuild their store from the OSDs";
+
 /** Devices that would be OSDs if no error had occurred. */
-type Failure = Extract<
-  DeviceRefusal,
-  { code: "silent" | "unreadable" | "labelUnreadable" | "mkfsFailed" | "mkfsSilent" | "cephRefused" | "unmade" | "unreached" }
->;
+const failureCodes = [
+  "silent",
+  "unreadable",
+  "labelUnreadable",
+  "mkfsFailed",
+  "mkfsSilent",
+  "cephRefused",
+  "unmade",
+  "unreached",
+  "unproven",
+] as const;
+
+type Failure = Extract<DeviceRefusal, { code: (typeof failureCodes)[number] }>;
+
+const isFailure = (refusal: DeviceRefusal): refusal is Failure => failureCodes.some((code) => code === refusal.code);
 
 function explainFailure(failure: Failure): ExplainedRefusal {
   switch (failure.code) {
@@ -109,6 +126,11 @@ function explainFailure(failure: Failure): ExplainedRefusal {
       );
     case "unmade":
       return sayError("could not be set up as an OSD", failure.words, "check the log of the Job's Pod");
+    case "unproven":
+      return say(
+        "has changed while the Job inspected it, so the Job wrote nothing to it",
+        "the operator inspects it again within 10 minutes",
+      );
     case "unreached":
       return say(
         "could not be set up in time, because other devices took too long",
@@ -135,6 +157,14 @@ type Content = Extract<
   }
 >;
 
+/** Signatures of devices that look unused, and are not. */
+const helpWithSignature = (name: string) =>
+  name === "mpath_member"
+    ? "do not wipe it: it is a path of a multipath device; use that device (multipath -ll) instead"
+    : name === "crypto_LUKS"
+      ? `it may be the volume of an encrypted OSD; ${wipe}, and no PersistentVolume uses it`
+      : wipe;
+
 function explainContent(content: Content): ExplainedRefusal {
   switch (content.code) {
     case "partitions":
@@ -157,13 +187,15 @@ function explainContent(content: Content): ExplainedRefusal {
     case "fileSystem":
       return say(`has ${/^[aeioux]/.test(content.name) ? "an" : "a"} ${content.name} file system`, wipe);
     case "signature":
-      return say(`has a signature of ${content.name}`, wipe);
+      return say(`has a signature of ${content.name}`, helpWithSignature(content.name));
     case "signatureFields":
       return say(`has a signature (${content.names})`, wipe);
     case "udevSignature":
       return say(
         `has a signature of ${content.name}, according to the node's udev`,
-        `${wipe}; if it is already wiped, run udevadm trigger on the node`,
+        content.name === "mpath_member"
+          ? helpWithSignature(content.name)
+          : `${helpWithSignature(content.name)}; if it is already wiped, run udevadm trigger on the node`,
       );
     case "partitionTable":
       return say(`has a partition table (${content.name})`, wipe);
@@ -171,22 +203,27 @@ function explainContent(content: Content): ExplainedRefusal {
 }
 
 /** Devices that belong to an OSD, or did so. */
-type OsdPart = Extract<DeviceRefusal, { code: "foreign" | "removed" | "unfinished" | "companion" | "halfWiped" | "otherDisk" }>;
+type OsdPart = Extract<
+  DeviceRefusal,
+  { code: "foreign" | "removed" | "neverKnown" | "unfinished" | "companion" | "halfWiped" | "otherDisk" }
+>;
 
 function explainOsdParts(part: OsdPart): ExplainedRefusal {
   switch (part.code) {
     case "foreign":
       return {
         what: `contains an OSD of another cluster (fsid ${part.fsid})`,
-        help: "wipe the device if that cluster no longer exists",
+        help: "wipe the device only if nobody needs that cluster's data",
         isOwn: true,
       };
     case "removed":
       return {
-        what: `contains OSD ${part.id}, which was removed from this cluster`,
-        help: "wipe the device to use it again",
+        what: `contains OSD ${part.id}, which this cluster no longer has`,
+        help: "if you have removed that OSD, wipe the device to use it again",
         isOwn: true,
       };
+    case "neverKnown":
+      return { what: `contains OSD ${part.id} of this cluster, which is missing in Ceph's maps`, help: helpWithLostStore, isOwn: true };
     case "unfinished":
       return say("has a BlueStore label without a cluster fsid, left by an OSD whose creation was interrupted", wipe);
     case "companion":
@@ -197,7 +234,7 @@ function explainOsdParts(part: OsdPart): ExplainedRefusal {
     case "halfWiped":
       return {
         what: `contains OSD ${part.id}, which Ceph knows, although the start of the device was wiped`,
-        help: `if its data is not needed, purge the OSD (ceph osd purge ${part.id} --yes-i-really-mean-it) and delete its Deployment`,
+        help: `keep it, and try ceph-bluestore-tool repair; or run ceph osd purge ${part.id}, which Ceph refuses while it needs the data, and delete the OSD's Deployment`,
         isOwn: true,
       };
     case "otherDisk":
@@ -248,7 +285,10 @@ function explainLayout(refusal: OfLayout): Omit<ExplainedRefusal, "isOwn"> {
     case "metadataInUse":
       return say(
         `has the metadataDevice ${refusal.device}, which is not empty (${refusal.words})`,
-        "choose another, or wipe that if nothing on it is needed",
+        // any other content may belong to an OSD
+        /^(?:fileSystem|partitionTable) /.test(refusal.words)
+          ? "choose another, or wipe that if nothing on it is needed"
+          : "choose another",
       );
     case "metadataFull":
       return say(
@@ -261,17 +301,9 @@ function explainLayout(refusal: OfLayout): Omit<ExplainedRefusal, "isOwn"> {
 /** The text for a refusal, for example `has an ext4 file system`. */
 export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
   if (isOfLayout(refusal)) return { ...explainLayout(refusal), isOwn: true };
+  // a user who selects devices by a filter wants these too and needs the remedy
+  if (isFailure(refusal)) return { ...explainFailure(refusal), isOwn: true };
   switch (refusal.code) {
-    case "silent":
-    case "unreadable":
-    case "labelUnreadable":
-    case "mkfsFailed":
-    case "mkfsSilent":
-    case "cephRefused":
-    case "unmade":
-    case "unreached":
-      // a user who selects devices by a filter wants these too and needs the remedy
-      return { ...explainFailure(refusal), isOwn: true };
     case "partitions":
     case "held":
     case "path":
@@ -287,6 +319,7 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
       return say("does not exist on this node", "attach it, or correct its name");
     case "foreign":
     case "removed":
+    case "neverKnown":
     case "unfinished":
     case "companion":
     case "halfWiped":
@@ -318,6 +351,19 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
     case "unopenable":
       return sayError("cannot be opened", refusal.words, "check the node's kernel log");
   }
+}
+
+/** The same for the volume of a claim, which a user does not wipe: its set gets a new claim once it is deleted. */
+export function explainRefusalOfClaim(refusal: DeviceRefusal): ExplainedRefusal {
+  const explained = explainRefusal(refusal);
+  const deleteIt = (condition: string) => ({
+    ...explained,
+    help: `${condition}, delete the claim, and the others of its OSD`,
+    isOwn: true,
+  });
+  if (refusal.code === "removed") return deleteIt("if you have removed that OSD");
+  if (refusal.code === "foreign") return deleteIt("only if nobody needs that cluster's data");
+  return explained.help.startsWith(wipe) ? deleteIt("if nothing on it is needed") : explained;
 }
 
 /** Reports that a search for new devices on a node failed; `now` in milliseconds since 1970. */

@@ -3,6 +3,7 @@ import { createTestWorld, type TestWorld } from "../../../../../test/support/tes
 import { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { authGetOrCreate } from "../../../../ceph/commands/auth.ts";
 import { purgeOsd } from "../../../../ceph/commands/osd.ts";
+import { permitted } from "../../../../ceph/permit.ts";
 import { Deployment, Job, Node } from "../../../../kube/kinds.ts";
 import { disksAnnotation, powerAnnotation } from "../../../../simkube/controllers/nodes.ts";
 import { osdOfDeployment } from "../../storage/placed-osd.ts";
@@ -80,13 +81,13 @@ describe("the devices of a node", () => {
     // the device of an OSD that was removed is news at once
     await world.kube.delete(Deployment, { ...key, name: "rook-ceph-osd-1" });
     await world.clock.advance(60_000);
-    await purgeOsd(world.ceph.admin(), 1);
+    await purgeOsd(permitted(world.ceph.admin()), 1);
     await recover(5);
     expect(
       told()
         .slice(before + 1)
         .map(({ message }) => message),
-    ).toEqual([expect.stringContaining("/dev/sdc contains OSD 1, which was removed")]);
+    ).toEqual([expect.stringContaining("/dev/sdc contains OSD 1, which this cluster no longer has")]);
   });
 
   test("a new OSD skips the id that the user of a removed one still has", async () => {
@@ -108,10 +109,10 @@ describe("the devices of a node", () => {
     const osd = { ...key, name: "rook-ceph-osd-1" };
     await world.kube.mergePatch(Deployment, osd, { spec: { replicas: 0 } });
     await world.clock.advance(30_000);
-    await purgeOsd(world.ceph.admin(), 1);
+    await purgeOsd(permitted(world.ceph.admin()), 1);
     await world.kube.delete(Deployment, osd);
     await world.settle();
-    const removed = "node1 /dev/sdc contains OSD 1, which was removed from this cluster";
+    const removed = "node1 /dev/sdc contains OSD 1, which this cluster no longer has";
     expect(await world.condition("Ready")).toMatchObject({ reason: "DevicesRefused", message: expect.stringContaining(removed) });
 
     await world.kube.mergePatch(Node, { name: "node1" }, { metadata: { annotations: { [disksAnnotation]: "sdb sdc sdd" } } });
@@ -130,7 +131,7 @@ describe("the devices of a node", () => {
     await world.kube.mergePatch(Node, { name: "node1" }, { metadata: { annotations: { [disksAnnotation]: "sdb sdc#new" } } });
     await world.kube.mergePatch(Deployment, osd, { spec: { replicas: 0 } });
     await world.clock.advance(30_000);
-    await purgeOsd(world.ceph.admin(), 1);
+    await purgeOsd(permitted(world.ceph.admin()), 1);
     await world.kube.delete(Deployment, osd);
     await world.settle();
     expect(await devicesOf(world)).toEqual(["/dev/sdb"]);

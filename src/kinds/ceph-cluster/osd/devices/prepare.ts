@@ -22,7 +22,8 @@ import type { Act } from "../../pass/act.ts";
 import { apps } from "../../pass/names.ts";
 import type { DaemonInputs } from "../../pass/versions.ts";
 import type { World } from "../../pass/world.ts";
-import { prepareFields } from "../../pods/daemon-types.ts";
+import { claimJobFields, prepareFields } from "../../pods/daemon-types.ts";
+import { claimLabels } from "../../storage/osd-claims.ts";
 import { osdsOn, type PlacedOsd } from "../../storage/placed-osd.ts";
 import { type StorageNode, selectsAnything } from "../../storage/storage-nodes.ts";
 import { explainOsdExit } from "../explain-exit.ts";
@@ -198,7 +199,7 @@ export async function followJob(world: World, act: Act, job: Job): Promise<Prepa
 }
 
 function troubleOf(world: World, job: Job): Trouble | undefined {
-  const trouble = jobTrouble(world, job, prepareFields);
+  const trouble = jobTrouble(world, job, job.metadata.labels?.[claimLabels.set] === undefined ? prepareFields : claimJobFields);
   return trouble && explainOsdExit(trouble);
 }
 

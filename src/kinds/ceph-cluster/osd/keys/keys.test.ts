@@ -69,6 +69,6 @@ describe("the key of an OSD", () => {
     });
 
     expect(inCeph(world)).toBeUndefined();
-    expect(said).toContain("osd.0 was purged: the OSD on this disk is no longer Ceph's osd.0; delete its Deployment");
+    expect(said).toContain("is not Ceph's osd.0: it was purged, or the mons have lost it; if you have purged it, delete its Deployment");
   });
 });

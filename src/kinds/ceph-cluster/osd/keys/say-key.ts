@@ -23,8 +23,8 @@ export function sayKey(trouble: Trouble, finding: KeyFinding, osd: number): Trou
         case "purged":
           return {
             ...trouble,
-            detail: `osd.${osd} was purged: the OSD on this disk is no longer Ceph's osd.${osd}`,
-            help: "delete its Deployment, and wipe its device (wipefs --all) to create a new OSD on it",
+            detail: `the OSD on this disk is not Ceph's osd.${osd}: it was purged, or the mons have lost it`,
+            help: "if you have purged it, delete its Deployment, and wipe its device (wipefs --all) to create a new OSD on it; otherwise keep the disk",
           };
         case "same":
         case "absent":

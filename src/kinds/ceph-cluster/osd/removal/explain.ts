@@ -7,6 +7,7 @@ import { explainOsdExit } from "../explain-exit.ts";
 import type { LossRisk } from "./decide.ts";
 import { annotationOf, confirmationsOf, type RemovalGoal, type UnconfirmedRequest } from "./request.ts";
 import type { Removal, Removals } from "./step.ts";
+import type { WipeReport } from "./wipe-job.ts";
 
 const verbs: Readonly<Record<RemovalGoal, string>> = { replace: "Replacing", remove: "Removing", migrate: "Migrating" };
 
@@ -28,7 +29,7 @@ export function sayRemovals(world: World, { underWay, queued, waiting }: Removal
 
 function sayAwaited([first]: Removals["waiting"]): string {
   if (first === undefined) return "all OSDs are up and all PGs are clean";
-  return `the destroyed osd.${first.id} has a new disk on ${first.hostname}; add one that the spec selects, or run ceph osd purge ${first.id} --yes-i-really-mean-it`;
+  return `the destroyed osd.${first.id} has a new disk on ${first.hostname}; add one that the spec selects, or run ceph osd purge ${first.id}`;
 }
 
 const isMoving = ({ ceph }: World) =>
@@ -62,6 +63,8 @@ function sayStage({ now }: World, { osd, stage }: Removal): string {
       return stage.trouble ? `it ${sayTrouble(stage.trouble, now)}` : "stopping it";
     case "wiping":
       return stage.trouble ? `Job ${apps.osdWipe}-${osd.id} ${sayTrouble(explainOsdExit(stage.trouble), now)}` : "wiping its devices";
+    case "refused":
+      return stage.refusal.message;
     case "deletingClaims":
       return "waiting for Kubernetes to delete its volume claims";
     case "ending":
@@ -69,15 +72,19 @@ function sayStage({ now }: World, { osd, stage }: Removal): string {
   }
 }
 
+function explainWipe({ hostname, device, claims }: PlacedOsd, report: WipeReport | "unknown" | "nodeGone"): string {
+  const disk = claims ? "its volumes" : `${visible(device) || "its disk"} on ${hostname}`;
+  if (report === "nodeGone") return `did not wipe ${disk}, because the node is gone`;
+  if (report === "unknown") return `cannot tell whether its Job has wiped ${disk}`;
+  const named = (devices: readonly string[]) => (claims ? disk : `${sayObjects(devices.map(visible))} on ${hostname}`);
+  if (report.left.length > 0) return `could not wipe ${named(report.left)}, where its data may remain`;
+  return report.wiped.length > 0 ? `wiped ${named(report.wiped)}` : `did not find ${disk}, so its data may remain there`;
+}
+
 /** The event at the end of a removal. */
-export function sayEnded({ id, hostname, device, claims }: PlacedOsd, goal: RemovalGoal, isWiped: boolean): string {
-  const disk = `${visible(device) || "its disk"} on ${hostname}`;
-  const done =
-    claims && goal !== "migrate"
-      ? "deleted its volume claims"
-      : isWiped
-        ? `wiped ${claims ? "its volumes" : disk}`
-        : `left ${disk} as it is, because the node is gone`;
+export function sayEnded(osd: PlacedOsd, goal: RemovalGoal, report: WipeReport | "unknown" | "nodeGone"): string {
+  const { id, claims } = osd;
+  const done = claims && goal !== "migrate" ? "deleted its volume claims" : explainWipe(osd, report);
   const next = {
     remove: "",
     migrate: "; creating it again",

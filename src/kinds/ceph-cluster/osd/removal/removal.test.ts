@@ -1,4 +1,4 @@
-import { describe, expect, test } from "@jest/globals";
+import { describe, expect, jest, test } from "@jest/globals";
 import {
   claimTemplate,
   isReady,
@@ -42,6 +42,7 @@ const request = (world: TestWorld, goal: string, id: number) => annotate(world, 
 const idsOn = async (world: TestWorld, node: string) =>
   (await placedOsds(world)).filter(({ hostname }) => hostname === node).map(({ id }) => id);
 const inCeph = (world: TestWorld, id: number) => world.ceph.state()?.osds.get(id);
+const endings = (world: TestWorld) => world.events().flatMap(({ reason, message }) => (reason === "OSDDestroyed" ? [message] : []));
 const wipeJobs = async (world: TestWorld) => (await world.names(Job)).filter((name) => name.includes("wipe"));
 
 describe("the replacement of an OSD", () => {
@@ -54,6 +55,7 @@ describe("the replacement of an OSD", () => {
     expect(inCeph(world, id)).toMatchObject({ isDestroyed: true });
     expect(await readiness(world)).toMatch(new RegExp(`^ClusterCreated: .*node4 /dev/sdb is the wiped disk of OSD ${id}; swap it`));
     expect(await wipeJobs(world)).toEqual([]);
+    expect(endings(world)).toEqual([expect.stringContaining("and wiped /dev/sdb on node4")]);
 
     await setDisks(world, "node4", "sdb#new");
     expect(await idsOn(world, "node4")).toEqual([id]);
@@ -92,6 +94,10 @@ describe("the replacement of an OSD", () => {
     await request(world, "remove", lost);
 
     expect([inCeph(world, pulled)?.isDestroyed, inCeph(world, lost)]).toEqual([true, undefined]);
+    expect(endings(world)).toEqual([
+      expect.stringContaining("did not find /dev/sdb on node4, so its data may remain"),
+      expect.stringContaining("did not wipe /dev/sdb on node5"),
+    ]);
     expect(await readiness(world)).toMatch(isReady);
   });
 
@@ -157,6 +163,22 @@ describe("the replacement of an OSD", () => {
     expect(inCeph(world, 1)).toMatchObject({ up: true, in: true });
     expect(await wipeJobs(world)).toEqual([]);
     expect(await readiness(world)).toMatch(isReady);
+  });
+
+  test("destroys nothing if the request is withdrawn just before", async () => {
+    const world = await osdWorld(four, all);
+    const key = { namespace, name: "rook-ceph-osd-1" };
+    const get = world.kube.get.bind(world.kube);
+    jest.spyOn(world.kube, "get").mockImplementation(async (kind, asked) => {
+      const annotations = { "osd.rook.io/replace": null };
+      if (asked.name === key.name && inCeph(world, 1)?.up === false)
+        await world.kube.mergePatch(Deployment, key, { metadata: { annotations } });
+      return get(kind, asked);
+    });
+    await request(world, "replace", 1);
+
+    expect(inCeph(world, 1)).toMatchObject({ up: true, in: true });
+    expect(endings(world)).toEqual([]);
   });
 
   test("goes on when a user destroys the OSD, whatever happens to the annotation", async () => {
@@ -233,6 +255,22 @@ describe("an OSD on claims", () => {
     expect((await uids(world)).filter((uid) => !before.includes(uid))).toHaveLength(2);
     expect((await placedOsds(world)).map(({ id }) => id)).toEqual([0, 1, 2, 3]);
     expect(inCeph(world, 2)).toMatchObject({ up: true, in: true, uuid: expect.not.stringMatching(uuid ?? "") });
+  });
+
+  test("keeps claims that another OSD's Deployment uses", async () => {
+    const world = await osdWorld(["", "", ""], withSet(set));
+    const before = await uids(world);
+    const labels = { app: "rook-ceph-osd", "ceph.rook.io/pvc": (await placedOsds(world))[2]?.claims?.names.data ?? "" };
+    const template = { metadata: { labels }, spec: { containers: [{ name: "osd", image: "ceph" }] } };
+    const [metadata, spec] = [
+      { namespace, name: "rook-ceph-osd-9", labels },
+      { replicas: 0, selector: { matchLabels: labels }, template },
+    ];
+    await world.kube.create(Deployment, { apiVersion: "apps/v1", kind: "Deployment", metadata, spec });
+    await request(world, "replace", 2);
+
+    expect(await uids(world)).toEqual(before);
+    expect(await readiness(world)).toMatch(/^RemovingOSDs: .*will not destroy osd.2 .*Deployment: \[rook-ceph-osd-9\]/);
   });
 
   test("is removed for good after the count was lowered", async () => {

@@ -7,22 +7,25 @@ import { appOf, nodeLabel } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { hasEnded } from "../../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
-import { createOnce, Deployment, Job, jobEnd, type Pod, rejectionOf } from "../../../../kube/index.ts";
+import { createOnce, Deployment, Job, jobEnd, type Pod, podsOfJob, rejectionOf } from "../../../../kube/index.ts";
+import { objectDependents } from "../../../../reconcile/dependents.ts";
+import type { Permission, Proof, Refusal } from "../../../../reconcile/gate.ts";
+import { gateOsd, isSafeToDestroy, isWaitingForData } from "../../../../reconcile/gate-osd.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps, names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
 import { osdType, prepareFields } from "../../pods/daemon-types.ts";
-import { hasClaims, removeClaims } from "../../storage/osd-claims.ts";
+import { claimLabels, hasClaims, removeClaims } from "../../storage/osd-claims.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { isPrepareJob, removeJob } from "../devices/prepare.ts";
 import type { Inspection } from "../inspect.ts";
 import { isNodeGone } from "../is-node-gone.ts";
-import { isSafeToDestroy, removeEmptyHost } from "../remove-dead.ts";
+import { removeEmptyHost } from "../remove-dead.ts";
 import { uncleanPgs } from "../rollout/roll-out.ts";
 import { decideRemoval, type LossRisk, lossRiskOf, type RemovalAction } from "./decide.ts";
 import { sayEnded } from "./explain.ts";
 import { isToMigrate, type RemovalGoal, requestOn, type UnconfirmedRequest } from "./request.ts";
-import { type BegunRemoval, begunRemovals, wipeJob } from "./wipe-job.ts";
+import { type BegunRemoval, begunRemovals, wipeJob, wipeReportOf } from "./wipe-job.ts";
 
 /** How far the removal of one OSD is. */
 export type RemovalStage =
@@ -35,7 +38,8 @@ export type RemovalStage =
       readonly risk: LossRisk | undefined;
     }
   | { readonly type: "stopping"; readonly trouble?: Trouble | undefined }
-  | { readonly type: "wiping"; readonly trouble: Trouble | undefined };
+  | { readonly type: "wiping"; readonly trouble: Trouble | undefined }
+  | { readonly type: "refused"; readonly refusal: Refusal };
 
 /** An OSD that is being removed. No other step changes it. */
 export interface Removal {
@@ -124,8 +128,8 @@ async function advance(world: World, act: Act, subject: Subject): Promise<Remova
     isNodeGone: bound !== undefined && isNodeGone(world, { hostname: bound }),
   });
   if (action === "begin" || begun === undefined) return begin(world, act, subject);
-  if ((action === "stopIfSafe" || action === "destroyIfSafe") && !(await mayDestroy(world, act, osd.id)))
-    return draining(world, act, subject, known?.up === 1);
+  const mustWait = action === "stopIfSafe" ? !(await mayStop(world, act, osd.id)) : action === "destroyIfSafe" && !hasMgr(world);
+  if (mustWait) return draining(world, act, subject, known?.up === 1);
   return perform(world, act, action, { ...subject, begun });
 }
 
@@ -148,7 +152,7 @@ function lastNodeOf(world: World, { id, hostname, claims }: PlacedOsd): string |
 
 const hasMgr = ({ ceph }: World) => ceph?.status.mgrmap.available === true;
 
-const mayDestroy = async (world: World, act: Act, id: number) => hasMgr(world) && (await isSafeToDestroy(act, id));
+const mayStop = async (world: World, act: Act, id: number) => hasMgr(world) && (await isSafeToDestroy(act, id));
 
 async function draining(world: World, act: Act, { osd: { id }, dump }: Subject, isUp: boolean): Promise<RemovalStage> {
   const use = isUp && hasMgr(world) ? (await osdUse(act.ceph)).find((each) => each.id === id) : undefined;
@@ -203,18 +207,49 @@ async function perform(world: World, act: Act, action: Exclude<RemovalAction, "b
     case "awaitStop":
       return { type: "stopping", trouble: stopTrouble(world, osd.id) };
     case "destroyIfSafe":
-      if (!(await isAsSeen(act, subject))) return { type: "stopping" };
-      await destroyOsd(act.ceph, osd.id);
-      await patchJob({ suspend: false });
+    case "wipe": {
+      const permit = await gateRemoval(act, subject, action === "wipe" ? "wipe" : "destroy");
+      if (permit.state !== "permitted") return stageOfRefusal(world, act, subject, permit);
+      if (action === "destroyIfSafe") await destroyOsd(permit, osd.id);
+      await permit.run(() => patchJob({ suspend: false }));
       return { type: "wiping", trouble: undefined };
-    case "wipe":
-      await patchJob({ suspend: false });
-      return { type: "wiping", trouble: undefined };
+    }
     case "awaitWipe":
       return { type: "wiping", trouble: jobTrouble(world, begun.job, prepareFields) };
     case "finish":
       return finish(world, act, subject);
   }
+}
+
+/** What each step of a removal destroys. */
+const acts = {
+  destroy: (name: string) => `destroy ${name} and wipe its devices`,
+  wipe: (name: string) => `wipe the devices of ${name}`,
+  finish: (name: string) => `remove what is left of ${name}`,
+} as const;
+
+/** Until the OSD is destroyed, the request is on its Deployment; afterwards the Job stands for it. */
+async function gateRemoval(act: Act, subject: Begun, step: keyof typeof acts): Promise<Permission | Refusal> {
+  const { osd, dump, begun, context } = subject;
+  // with an older cache, the request may be withdrawn, and the id and the claims may be those of a new OSD
+  const request: Proof = (await isAsSeen(act, subject))
+    ? { yes: `a user has asked to ${begun.goal} it` }
+    : { no: "its Deployment has just changed", wayOut: "the operator reads it again" };
+  // claims have the same names after a replacement, so a restored Deployment may name those of another OSD
+  const dependents = async () => {
+    if (osd.claims === undefined) return [];
+    const labels = { app: apps.osd, [claimLabels.dataClaim]: osd.claims.names.data };
+    const users = await act.live.list(Deployment, { namespace: context.namespace, labels });
+    return objectDependents(users.filter(({ metadata }) => metadata.name !== names.osd(osd.id)));
+  };
+  const wayOut = `if they are in use, delete Deployment ${names.osd(osd.id)} instead`;
+  const target = step === "destroy" ? "id" : "remains";
+  return gateOsd(act, { what: acts[step](`osd.${osd.id}`), request, osd, dump, target, dependents, wayOut });
+}
+
+async function stageOfRefusal(world: World, act: Act, subject: Subject, refusal: Refusal): Promise<RemovalStage> {
+  if (refusal.reason === "NotRequested") return { type: "stopping" };
+  return isWaitingForData(refusal) ? draining(world, act, subject, false) : { type: "refused", refusal };
 }
 
 /** Whether the API server has the Deployment with the same request and replicas: the cache may lack a user's last word. */
@@ -236,21 +271,24 @@ async function scale(
 async function finish(world: World, act: Act, subject: Begun): Promise<RemovalStage> {
   const { osd, deployment, begun, dump, context } = subject;
   const { namespace } = context;
-  // with an older cache, these would already be the claims and the id of the new OSD
-  if (!(await isAsSeen(act, subject))) return { type: "ending" };
+  const permit = await gateRemoval(act, subject, "finish");
+  if (permit.state !== "permitted") return permit.reason === "NotRequested" ? { type: "ending" } : { type: "refused", refusal: permit };
   if (begun.goal === "remove") {
-    if (dump.osds.some((each) => each.osd === osd.id && each.state.includes("destroyed"))) await purgeOsd(act.ceph, osd.id);
+    if (dump.osds.some((each) => each.osd === osd.id && each.state.includes("destroyed"))) await purgeOsd(permit, osd.id);
     await removeEmptyHost(act, osd);
   }
-  if (osd.claims !== undefined && begun.goal !== "migrate") {
-    await removeClaims(act, namespace, osd.claims.names);
-    if (await hasClaims(act, namespace, osd.claims.names)) return { type: "deletingClaims" };
+  const { claims } = osd;
+  if (claims !== undefined && begun.goal !== "migrate") {
+    await removeClaims(act, permit, namespace, claims.names);
+    if (await hasClaims(act, namespace, claims.names)) return { type: "deletingClaims" };
   }
   // their findings are from before the wipe
   const outdated = world.jobs.filter((job) => isPrepareJob(job) && job.metadata.labels?.[nodeLabel] === osd.hostname.slice(0, 63));
   for (const job of osd.claims === undefined ? outdated : []) await removeJob(world, act, job);
+  const isComplete = jobEnd(begun.job, "Complete") !== undefined;
+  const report = isComplete ? wipeReportOf(await podsOfJob(act.live, begun.job)) : "nodeGone";
   const { uid } = deployment.metadata;
   await act.kube.delete(Deployment, { namespace, name: names.osd(osd.id) }, uid === undefined ? {} : { uid });
-  act.tell({ type: "Normal", reason: "OSDDestroyed", message: sayEnded(osd, begun.goal, jobEnd(begun.job, "Complete") !== undefined) });
+  act.tell({ type: "Normal", reason: "OSDDestroyed", message: sayEnded(osd, begun.goal, report) });
   return { type: "ending" };
 }

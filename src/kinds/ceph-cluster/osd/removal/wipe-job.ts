@@ -1,7 +1,7 @@
 import { appLabels, appOf } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
-import type { Job } from "../../../../kube/index.ts";
+import type { Job, Pod } from "../../../../kube/index.ts";
 import { lazyProgram } from "../../../../scripts/python-program.ts";
 import { apps } from "../../pass/names.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
@@ -76,4 +76,21 @@ export function begunRemovals(jobs: readonly Job[]): BegunRemoval[] {
     const goal = (["replace", "remove", "migrate"] as const).find((each) => each === given);
     return appOf(job) === apps.osdWipe && goal !== undefined ? [{ job, id: Number(id), uuid, goal }] : [];
   });
+}
+
+/** The devices that a Job has wiped, and those that it had to leave as they are. */
+export interface WipeReport {
+  readonly wiped: readonly string[];
+  readonly left: readonly string[];
+}
+
+/** The answer in the Pods of a Job that is complete; `unknown` if they are gone, or of an earlier release. */
+export function wipeReportOf(pods: readonly Pod[]): WipeReport | "unknown" {
+  const ended = pods.map(({ status }) => status?.containerStatuses?.[0]?.state?.terminated).find((each) => each?.exitCode === 0);
+  try {
+    const { wiped, left } = JSON.parse(ended?.message ?? "") as Partial<WipeReport>;
+    return wiped && left ? { wiped, left } : "unknown";
+  } catch {
+    return "unknown";
+  }
 }

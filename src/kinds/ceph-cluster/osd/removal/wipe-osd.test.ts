@@ -16,6 +16,8 @@ disk = types.SimpleNamespace(path=file.name, shown="disk", size=lambda: 2 * MiB)
 group = Group("ceph-" + "0" * 36, {"cluster_fsid": "f"}, [disk], MiB, 1, 0)
 volume = Volume(group, "osd-block-u", "id", {"type": "block", "osd_fsid": "u"}, 1, "253:0")
 opened = lambda device: None
+is_destroyed = lambda: True
+erase_volume = lambda *_: None
 
 def state():
     with open(disk.path, "rb") as content:
@@ -35,7 +37,7 @@ def run(*command, **options):
 class OneVolume(Lvm):
     def __init__(self):
         self.members, self.volumes = [disk], [volume]
-    read = erase = lambda *_: None
+    read = lambda *_: None
     def run(self, *command):
         if "--addtag" in command:
             volume.tags = tags_of(",".join(command[command.index("--addtag"):]))
@@ -45,7 +47,7 @@ class OneVolume(Lvm):
 lvm = OneVolume()
 `;
 const run = `
-wipe_volume(lvm, volume) if is_on_lvm else wipe_device(disk, True)
+wipe_volume(lvm, volume) if is_on_lvm else wipe_device(disk, lambda: True, True)
 print(json.dumps({"states": list(dict.fromkeys(states)), "isErased": b"x" not in open(disk.path, "rb").read()}))
 `;
 

@@ -24,6 +24,7 @@ import { newestEpochBefore } from "../../storage/newest-epoch-before.ts";
 import { osdOfDeployment, type PlacedOsd, withNextKey } from "../../storage/placed-osd.ts";
 import { osdDeployment, osdsPerNode } from "../build.ts";
 import { chooseOsds } from "../devices/choose.ts";
+import { fieldsOfOsd } from "../trouble.ts";
 import type { OsdHold } from "./hold.ts";
 
 /**
@@ -68,7 +69,7 @@ export async function rollOutOsds(world: World, act: Act, input: RolloutInput): 
   const resources = new Map(wanted.map((osd) => [`osd.${osd.id}`, JSON.stringify(osd.own?.resources ?? {}) + formOf(osd)]));
   const lockboxes = new Map(wanted.filter(({ volume, isEncrypted }) => volume && isEncrypted).map(({ id, uuid }) => [`osd.${id}`, uuid]));
   const isIn = new Set(dump.osds.filter((osd) => osd.in === 1).map(({ osd }) => `osd.${osd}`));
-  const fields = new Map(wanted.map((osd) => [`osd.${osd.id}`, osd.own?.field ?? osdType.fields.resources]));
+  const fields = new Map(wanted.map((osd) => [`osd.${osd.id}`, fieldsOfOsd(osd)]));
   const built = wanted.map((osd) => ({
     daemon: `osd.${osd.id}`,
     build: (image: BuiltImage) => osdDeployment(context, withNextKey(osd, rotation), image),
@@ -88,7 +89,7 @@ export async function rollOutOsds(world: World, act: Act, input: RolloutInput): 
     isAwaited: (daemon) => isIn.has(daemon),
     isStuck: (daemon) => (stuck.has(daemon) && !lockedOut.has(daemon)) || moved.has(daemon),
     changeKey: (daemon) => resources.get(daemon) ?? "",
-    fieldsOf: (daemon) => ({ ...osdType.fields, resources: fields.get(daemon) ?? osdType.fields.resources }),
+    fieldsOf: (daemon) => fields.get(daemon) ?? osdType.fields,
     prepare: async (daemon) => {
       if (rotation === undefined || !due.has(daemon)) return;
       await nextOsdKey(act, daemon, rotation);

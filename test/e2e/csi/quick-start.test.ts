@@ -112,7 +112,7 @@ describe.each(ways)("the quick start $way", ({ nodes, source, size, cluster }) =
     await follow("Remove everything");
 
     expect(await kubectl(["get", "crd,clusterrole,csidriver,persistentvolume,storageclass,namespace", "-o", "name"])).not.toMatch(
-      /ceph|pvc-/,
+      /ceph|persistentvolume\//,
     );
     expect(await kernelNode.run("cat /proc/mounts")).not.toMatch(/rbd\d| ceph /);
     expect(await testCluster.exec(1, "find", "/var/lib", "-maxdepth", "2", "-path", "*/rook/*")).toBe("");

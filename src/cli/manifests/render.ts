@@ -6,7 +6,7 @@ import type { ManifestOptions } from "./read-options.ts";
 export type ManifestFiles = Readonly<Record<"bucketClaims" | "common" | "crds" | "csi" | "csiCrds" | "operator", string>>;
 
 /** The namespace and the image that these files name. */
-const inFiles = { namespace: "rook-ceph", image: "jackdaw/operator:dev" };
+const inFiles = { namespace: "rook-ceph", image: "jackdaw/operator:dev" } as const;
 
 /** The objects of an installation as YAML, each after those that it needs. Without an image, only the CRDs. */
 export function renderManifests(files: ManifestFiles, { image, namespace, hasCsi, hasBucketClaims }: ManifestOptions): string {

@@ -15,7 +15,7 @@ const slowly = { seconds: 900, everyMs: 5000 };
 const message = async () => (await readCephCluster()).status?.message;
 const podsOf = (selector: string) => listObjects<Pod>(namespace, "pods", selector);
 const mons = () => listObjects<Deployment>(namespace, "deployments", "app=rook-ceph-mon");
-const monNames = async () => (await mons()).map(({ metadata }) => metadata.labels?.["mon"]).sort();
+const monNames = async () => (await mons()).map(({ metadata }) => metadata.labels?.["mon"] ?? "").sort();
 const users = async () => (await ceph<{ auth_dump: { entity: string }[] }>("auth", "ls")).auth_dump.map(({ entity }) => entity);
 
 /** Waits until all objects are Ready with their present spec, and the Pods of all daemons satisfy `holds`. */

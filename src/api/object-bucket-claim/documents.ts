@@ -73,7 +73,24 @@ const rule = knownKeys({
   ({ Prefix, Filter }) => new Set([Prefix, Filter?.Prefix, Filter?.And?.Prefix].filter(Boolean)).size <= 1,
   "it has different prefixes; use one rule for each",
 );
-const lifecycle = knownKeys({ Rules: z.array(rule, "it must be a list of rules") });
+
+/** The values in a part of a document. An empty list counts as null. */
+function leavesOf(value: unknown): unknown[] {
+  if (typeof value !== "object" || value === null) return [value];
+  return Array.isArray(value) && value.length === 0 ? [null] : Object.values(value).flatMap(leavesOf);
+}
+
+/** Whether a rule names conditions and none has a value, as when a template lacks one. It would then apply to the whole bucket. */
+function hasLostItsConditions(given: unknown): boolean {
+  const values = Object.entries(given ?? {}).flatMap(([key, value]) => (/^(prefix|filter)$/i.test(key) ? leavesOf(value) : []));
+  return values.length > 0 && values.every((value) => value === null);
+}
+
+const givenRule = z
+  .unknown()
+  .refine((given) => !hasLostItsConditions(given), 'its conditions have no value; give one, or "Prefix": "" for the whole bucket')
+  .pipe(rule);
+const lifecycle = knownKeys({ Rules: z.array(givenRule, "it must be a list of rules") });
 
 /** A rule of a lifecycle, in the JSON of AWS's tools. It has at most one prefix that is not empty. */
 export type LifecycleRule = z.output<typeof rule>;

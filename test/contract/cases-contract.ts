@@ -5,11 +5,12 @@ import { isKubeError } from "../../src/kube/kube-error.ts";
 import type { Kind } from "../../src/kube/object.ts";
 import { ServiceAccount } from "../../src/simkube/controllers/sim-kinds.ts";
 import { contractCases } from "./contract-cases.ts";
+import type { ContractSubject } from "./contract-subject.ts";
 import { judge } from "./judge-case.ts";
 import { Widget, widgetDefinition } from "./widgets.ts";
 
 /** Every case of the table, asked of one API server, within a `describe` that has opened it. */
-export function casesContract(subject: () => { readonly kube: Kube; readonly namespace: string }): void {
+export function casesContract(subject: () => Pick<ContractSubject, "kube" | "namespace" | "minor">): void {
   describe("what is taken and what is refused", () => {
     beforeAll(async () => {
       const { kube, namespace } = subject();
@@ -21,9 +22,9 @@ export function casesContract(subject: () => { readonly kube: Kube; readonly nam
       while (!(await isServed(kube, Widget, namespace))) await new Promise((resolve) => setTimeout(resolve, 100));
     });
 
-    test.each(contractCases.map((each, index) => ({ ...each, index })))("$name", async ({ request, refusal, index }) => {
-      const { kube, namespace } = subject();
-      expect(await judge(kube, { namespace, name: `case-${index}` }, request)).toEqual(refusal);
+    test.each(contractCases.map((each, index) => ({ ...each, index })))("$name", async ({ request, refusal, sinceMinor = 0, index }) => {
+      const { kube, namespace, minor = Number.POSITIVE_INFINITY } = subject();
+      expect(await judge(kube, { namespace, name: `case-${index}` }, request)).toEqual(minor < sinceMinor ? undefined : refusal);
     });
   });
 }

@@ -34,6 +34,8 @@ export interface ContractCase {
   readonly request: CaseRequest;
   /** Absent: it is taken. */
   readonly refusal?: Refusal;
+  /** Older API servers take the request: 34 for Kubernetes 1.34. */
+  readonly sinceMinor?: number;
 }
 
 export const create = (sent: Sent): CaseRequest => ({ verb: "create", sent });

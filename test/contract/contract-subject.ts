@@ -6,6 +6,8 @@ export interface ContractSubject {
   readonly namespace: string;
   /** The same server, with the rights of another user. */
   readonly as: (user: string) => Kube;
+  /** Of a real server: 30 for Kubernetes 1.30. The simulated one follows the newest. */
+  readonly minor?: number;
   /** Runs garbage collection, where no controller does. */
   readonly collectGarbage?: () => void;
   close(): Promise<void>;

@@ -3,6 +3,7 @@ import { loadCredentials } from "../../src/kube/credentials/credentials.ts";
 import { Namespace } from "../../src/kube/kinds.ts";
 import { kubeContract } from "../contract/kube-contract.ts";
 import { openKubes } from "../contract/open-kubes.ts";
+import { kubectl } from "./support/kubectl.ts";
 import { testCluster } from "./support/test-cluster.ts";
 
 beforeAll(() => testCluster.up(1));
@@ -13,7 +14,9 @@ kubeContract("a real API server over HTTP", async () => {
   const { kube, as, close } = openKubes(credentials);
   const made = await kube.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { generateName: "contract-" } });
   const name = made.metadata.name ?? "";
+  const { minor } = JSON.parse(await kubectl(["get", "--raw=/version"])) as { minor: string };
   return {
+    minor: Number(minor),
     kube,
     as,
     namespace: name,

@@ -72,9 +72,9 @@ describe("a deleted CephCluster on one node", () => {
     );
     await kubectl(["delete", "-n", namespace, "deployment", "rook-ceph-mon-a"]);
     const healed = await timed(() =>
-      kubectl(["wait", "-n", namespace, "--for=create", "--timeout=30s", "deployment/rook-ceph-mon-a"]).then(() =>
-        kubectl(["rollout", "status", "-n", namespace, "deployment/rook-ceph-mon-a", "--timeout=60s"]),
-      ),
+      eventually("the mon has a Deployment again", () => kubectl(["get", "-n", namespace, "deployment/rook-ceph-mon-a"]), {
+        seconds: 30,
+      }).then(() => kubectl(["rollout", "status", "-n", namespace, "deployment/rook-ceph-mon-a", "--timeout=60s"])),
     );
     await waitForReady();
     report(`blocked and told after ${told} s; a lost mon back after ${healed} s`);

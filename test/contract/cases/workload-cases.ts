@@ -12,13 +12,14 @@ const exec = { exec: { command: ["true"] } };
 export const workloadCases: readonly ContractCase[] = [
   ...[replicaSet, daemonSet, statefulSet].flatMap((sort, index) => {
     const name = ["ReplicaSet", "DaemonSet", "StatefulSet"][index] ?? "";
+    const badContainer = refused(
+      `a ${name} with a bad image and a bad name`,
+      create(sort({ spec: { template: { spec: { containers: [{ name: "A" }] } } } })),
+      invalid(`${first}.image`, `${first}.name`),
+    );
     return [
       refused(`a ${name} with an empty selector`, create(sort({ spec: { selector: {} } })), invalid("spec.selector")),
-      refused(
-        `a ${name} with a bad image and a bad name`,
-        create(sort({ spec: { template: { spec: { containers: [{ name: "A" }] } } } })),
-        invalid(`${first}.image`, `${first}.name`),
-      ),
+      sort === statefulSet ? { ...badContainer, sinceMinor: 34 } : badContainer,
     ];
   }),
   taken("a Deployment", create(deployment())),

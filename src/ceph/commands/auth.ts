@@ -90,7 +90,7 @@ export async function authRemove(ceph: Ceph, entity: string): Promise<void> {
 }
 
 /** Whether the entity is one of a daemon that gets a new key whenever it lacks one. */
-export function isDaemonUser(entity: string): boolean {
+function isDaemonUser(entity: string): boolean {
   return /^(mgr\.|mds\.|client\.(rgw|nfs-ganesha|nvmeof|rbd-mirror|fs-mirror)(\.|$))/.test(entity);
 }
 

@@ -92,7 +92,7 @@ export const mutants = [
     name: "deletes-by-the-cache",
     what: "an object whose CephCluster the cache does not know is let go without a look at the API server",
     file: "src/reconcile/child-work.ts",
-    find: 'if (isDeleting && typeof (await findCluster(deps.live, namespace)) === "string") return letGo(holding);',
+    find: 'if (isDeleting && typeof (await findCluster(deps.live, deps, namespace)) === "string") return letGo(holding);',
     put: "if (isDeleting) return letGo(holding);",
     workload: "delete-client-whose-cluster-is-just-back",
     plan: "watch:late:1",

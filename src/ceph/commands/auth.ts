@@ -89,12 +89,7 @@ export async function authRemove(ceph: Ceph, entity: string): Promise<void> {
   await ceph.command({ prefix: "auth rm", entity });
 }
 
-/** Whether the entity is one of a daemon that gets a new key whenever it lacks one. */
-function isDaemonUser(entity: string): boolean {
-  return /^(mgr\.|mds\.|client\.(rgw|nfs-ganesha|nvmeof|rbd-mirror|fs-mirror)(\.|$))/.test(entity);
-}
-
-/** Removes the user of a daemon that has ended, if it exists. That can be undone, so it needs no permit; see `isDaemonUser`. */
+/** Removes the user of a daemon that has ended, if it exists. That can be undone, so it needs no permit. */
 export async function removeDaemonUser(ceph: Ceph, user: string): Promise<void> {
   if ((await authGet(ceph, user)) !== undefined) await ceph.command({ prefix: "auth rm", entity: user });
 }

@@ -38,7 +38,6 @@ const exempt: readonly string[] = [
   "test/e2e/support/ask-ceph.py",
   "test/e2e/support/client-load.py",
   "test/support/prepare-on-tree.py",
-  "test/support/scene-on-files.py",
 ];
 
 const files = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard", "-z"], { encoding: "utf8" })

@@ -21,7 +21,8 @@ function objectsIn(name: string): KubeObject[] {
   });
 }
 
-const everything = files.flatMap(objectsIn);
+// csi.yaml has the accounts and rights of ceph-csi-operator and its drivers, which have their own tests below
+const everything = files.filter((name) => name !== "csi.yaml").flatMap(objectsIn);
 
 interface Rule {
   apiGroups: string[];
@@ -124,6 +125,31 @@ describe("the manifests", () => {
 
     expect(operator?.spec?.template.metadata?.labels).toEqual({ app: "rook-ceph-operator" });
     expect(operator?.spec?.template.spec?.containers).toMatchObject([{ name: "rook-ceph-operator", args: ["ceph", "operator"] }]);
+  });
+});
+
+describe("the manifest of the CSI drivers", () => {
+  const objects = objectsIn("csi.yaml") as (KubeObject & { rules?: Rule[]; subjects?: { name: string }[] })[];
+  const accounts = objects.filter(({ kind }) => kind === "ServiceAccount").map(({ metadata }) => metadata.name ?? "");
+
+  test("gives rights without a wildcard, and only to its own ServiceAccounts", () => {
+    const words = objects.flatMap((role) => role.rules ?? []).flatMap((rule) => [...rule.apiGroups, ...rule.resources, ...rule.verbs]);
+
+    expect(words.filter((word) => word.includes("*"))).toEqual([]);
+    expect(new Set(objects.flatMap(({ subjects = [] }) => subjects.map(({ name }) => name)))).toEqual(new Set(accounts));
+  });
+
+  test("runs ceph-csi-operator without root or privileges", () => {
+    const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } };
+    const pod = { serviceAccountName: "ceph-csi", securityContext: { runAsNonRoot: true }, containers: [{ securityContext }] };
+
+    expect(objects.filter(({ kind }) => kind === "Deployment")).toMatchObject([{ spec: { template: { spec: pod } } }]);
+  });
+
+  test("has only ServiceAccounts that the docs name for a pull secret", () => {
+    const page = readFileSync(new URL("../docs/install.md", folder), "utf8");
+
+    for (const name of accounts) expect(page).toContain(`\`${name}\``);
   });
 });
 

@@ -27,10 +27,7 @@ export function watchOsds(sim: SimCluster, isUsersDoing: () => boolean, say: (vi
     const id = object.metadata.labels["ceph_daemon_id"] ?? "";
     const stopped = [...state.osds.keys()].filter((other) => String(other) === id || !isUnmanaged(namespace, other));
     const count = pgsThatNeed(state, stopped);
-    // Ceph would never allow the update of one of two OSDs, so the operator restarts them in turn
-    const isRestart = type !== "deleted" && (object as unknown as Deployment).spec?.replicas !== 0;
-    const isUnavoidable = state.osds.size === 1 || (state.osds.size === 2 && isRestart && stopped.length === 1);
-    if (state.osds.get(Number(id))?.up === true && count > 0 && !isUnavoidable)
+    if (state.osds.get(Number(id))?.up === true && count > 0 && state.osds.size > 1)
       say(`in ${namespace}: an OSD is stopped that ${count} PGs need`);
   };
   sim.store.subscribe((resource, change) => {

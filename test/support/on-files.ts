@@ -12,7 +12,7 @@ const input = {
 /** Runs Python code beside a module and the stand-ins of scene-on-files.py, and returns what it prints, errors included. */
 export function onFiles(module: PythonModule, run: string, wanted: object = {}): string {
   const env = { ...process.env, WANTED: JSON.stringify({ ...input, ...wanted }) };
-  const program = `import sys; sys.modules["rados"] = sys\n${pythonScene(module, { standIns, run })}`;
+  const program = `import sys; sys.modules["rados"] = sys\n${pythonScene(module, { standIns, run: `import sys\n${run}` })}`;
   const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program], { env, encoding: "utf8" });
   return (stdout + stderr).trim();
 }

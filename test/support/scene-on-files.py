@@ -1,15 +1,24 @@
 # For `pythonScene`: sparse files as devices, LVM in memory, and a Ceph that has only an OSD map. The tools that read and write are real.
-import sys, tempfile
+# Tests need no annotations, and the scene provides the names of the package.
+# ruff: noqa: ANN001, ANN002, ANN003, ANN201, ANN204, F821
+# mypy: ignore-errors
+import tempfile
 
 folder = tempfile.TemporaryDirectory()
 DATA, ANSWER, LOCKS, LOCK_ATTEMPTS, mon_key = folder.name + "/data-dir", folder.name + "/answer", folder.name, 1, "key"
 OURS, OTHER = "0d9c3a52-5d8e-4f6c-9f0b-6a3f1e2d4c5b", "99999999-5d8e-4f6c-9f0b-6a3f1e2d4c5b"
 real_run, sent, files = run, [], []
 log = wait_for_udev = lambda *_: None
-create_store = lambda number, value, key, parts, *_: [part.target for part in parts.values()]
 possible_labels = absent_roles = lambda *_: []
 mounts = mappings = dict
-devices = lambda: files
+
+
+def create_store(number, value, key, parts, *_):
+    return [part.target for part in parts.values()]
+
+
+def devices():
+    return files
 
 
 def run(*command, **options):
@@ -100,7 +109,8 @@ class Lvm(globals().get("Lvm", object)):
         return self.volumes[-1]
 
     def run(self, command, *words):
-        added, deleted = (tags_of(",".join(tag for flag, tag in zip(words, words[1:]) if flag == each)) for each in ("--addtag", "--deltag"))
+        pairs = list(zip(words, words[1:]))
+        added, deleted = (tags_of(",".join(tag for flag, tag in pairs if flag == each)) for each in ("--addtag", "--deltag"))
         volume = next((each for each in self.volumes if each.path == words[-1]), None)
         group = next((each for each in self.groups if each.name == words[-1]), None)
         if command == "vgcreate":

@@ -10,6 +10,8 @@ interface OsdEvidence extends Pick<Evidence, "what" | "request" | "dependents" |
   readonly osd: { readonly id: number; readonly uuid: string };
   /** Read in this pass. */
   readonly dump: OsdMap;
+  /** The OSDs with a Deployment. If the maps have never had one of them, they may have lost all that they lack: new OSDs take the lowest ids. */
+  readonly deployed?: readonly { readonly id: number }[];
   /**
    * `id`: the act names the OSD by its id, which must not have passed to another OSD. `remains`: it concerns devices or claims, which are
    * free only after Ceph has given the OSD up.
@@ -23,14 +25,19 @@ const withData = "OSDs whose data Ceph still needs";
 export const isWaitingForData = ({ dependents }: Refusal): boolean => dependents.length === 1 && dependents[0]?.what === withData;
 
 /** The gate for an OSD: Ceph's maps must have had it, and it must be destroyed, or be down and have its data elsewhere. */
-export function gateOsd(act: Pick<Act, "ceph" | "record">, { osd, dump, target, ...evidence }: OsdEvidence): Promise<Permission | Refusal> {
+export function gateOsd(
+  act: Pick<Act, "ceph" | "record">,
+  { osd, dump, deployed = [], target, ...evidence }: OsdEvidence,
+): Promise<Permission | Refusal> {
   const holder = withOsdId(dump.osds, osd.id).find(({ state }) => !state.includes("destroyed"));
   const own = holder?.uuid === osd.uuid ? holder : undefined;
-  const ownership: Proof = !hasHadOsd(dump, osd.id)
-    ? { no: `Ceph's maps have never had osd.${osd.id}`, wayOut: "keep its devices, and restore the mons' store" }
-    : target === "id" && holder !== own
-      ? { no: `the id ${osd.id} belongs to another OSD now`, wayOut: "repeat the request only if you mean that one" }
-      : { yes: `its uuid is ${osd.uuid}` };
+  const lost = own === undefined ? [osd, ...deployed].find(({ id }) => !hasHadOsd(dump, id)) : undefined;
+  const ownership: Proof =
+    lost !== undefined
+      ? { no: `Ceph's maps have never had osd.${lost.id}`, wayOut: "keep its devices, and restore the mons' store" }
+      : target === "id" && holder !== own
+        ? { no: `the id ${osd.id} belongs to another OSD now`, wayOut: "repeat the request only if you mean that one" }
+        : { yes: `its uuid is ${osd.uuid}` };
   const itself = (what: string): Dependents[] => [{ what, count: 1, names: [`osd.${osd.id}`] }];
   return gate(act, {
     ...evidence,

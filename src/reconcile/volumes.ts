@@ -7,15 +7,18 @@ export const driverSuffix = ".csi.ceph.com";
 
 /**
  * The PersistentVolumes with data in a Ceph cluster, from the API server, whichever of Ceph's CSI drivers created them. Their cluster id is
- * the cluster's namespace, or the name of another ClientProfile for it: those of subvolume groups and RADOS namespaces.
+ * the cluster's namespace, or the name of another ClientProfile for it: those of subvolume groups and RADOS namespaces. With `fsName`,
+ * only those in that file system.
  */
 export async function volumesOf(
   live: KubeReader,
   { namespace, operatorNamespace }: Pick<BuildContext, "namespace" | "operatorNamespace">,
+  fsName?: string,
 ): Promise<string[]> {
   const ids = [namespace, ...(await profilesFor(live, namespace, operatorNamespace))];
   return (await live.list(PersistentVolume))
     .filter(({ spec }) => spec?.csi?.driver.endsWith(driverSuffix) && ids.includes(spec.csi.volumeAttributes?.["clusterID"] ?? ""))
+    .filter(({ spec }) => fsName === undefined || spec?.csi?.volumeAttributes?.["fsName"] === fsName)
     .map(({ metadata }) => metadata.name ?? "")
     .sort();
 }

@@ -65,7 +65,7 @@ def writing(device: Device, evidence: Evidence) -> Iterator[Writable]:
     with ExitStack() as stack:
         handle = hold(device)
         stack.callback(os.close, handle)
-        # another process may have written to it until now
+        # another process can write to it before this one holds it
         if not evidence.is_ours():
             raise Unproven("owner")
         yield Writable(device, handle)

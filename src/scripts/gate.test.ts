@@ -177,6 +177,8 @@ withPython("the Job that wipes an OSD", () => {
     ["wipes such a claim if it is encrypted", 'volume = disk(); header = {"SUBSYSTEM": "ceph_fsid=" + WANTED["fsid"]}', "wiped deleted"],
     ["spares a claim with another OSD, and its passphrase", "volume = disk(0, uuid=OTHER)", "kept"],
     ["spares a claim that another cluster has encrypted", 'volume = disk(); header = {"SUBSYSTEM": "ceph_fsid=other"}', "kept"],
+    ["wipes a claim whose header names it", 'volume = disk(); header = {"LABEL": "pvc_name=claim"}', "wiped deleted"],
+    ["spares a claim whose header names another claim", 'volume = disk(); header = {"LABEL": "pvc_name=other"}', "kept"],
     ["spares a claim with a signature", 'volume = disk(); run("mkswap", volume.path)', "kept"],
     ["spares a claim whose OSD has come back meanwhile", "volume = disk(0); Cluster.osds = [osd()]", "kept notDestroyed"],
   ])("%s", (_, before, expected) => {

@@ -108,10 +108,12 @@ def wipe_view(view: Device) -> None:
 
 
 def has_nothing_else(volume: Device) -> bool:
-    """Whether the volume of a claim has this OSD, a LUKS header that names no other cluster, or nothing. A user may have swapped it."""
+    """Whether the volume of a claim has this OSD, a LUKS header that names no other cluster or claim, or nothing. It may be swapped."""
     header, ours = header_of(volume), f"ceph_fsid={WANTED['fsid']}"
     if header is not None:
-        return header.get("SUBSYSTEM", ours) == ours
+        # cryptsetup keeps only the beginning of a long label
+        names_own_claim = any(f"pvc_name={name}".startswith(header.get("LABEL", "")) for name in WANTED["claims"].values())
+        return names_own_claim and header.get("SUBSYSTEM", ours) == ours
     if uuids_at(volume, [0]):
         return has_label(volume)
     # udev may still list the header that `wipe_view` has just erased

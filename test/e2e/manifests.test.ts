@@ -3,7 +3,7 @@ import { withHelmBench } from "./support/helm-bench.ts";
 import { commandsOf, filledIn } from "./support/reader.ts";
 
 // in a clone, npx would build dist/ again while other tests use it; package.test.ts runs npx
-const placeholders = { "npx jackdaw": `'${process.execPath}' dist/main.mjs`, REGISTRY: "example.com" };
+const placeholders = { "npx --no jackdaw": `'${process.execPath}' dist/main.mjs`, REGISTRY: "example.com" };
 const [check = "", install = ""] = commandsOf("docs/install.md", "Install the operator").map((block) => filledIn(block, placeholders));
 
 test("the documented commands install the operator and the drivers on a real API server, and change nothing the second time", () =>

@@ -17,6 +17,8 @@ export interface DaemonState {
   readonly isRejected?: boolean;
   /** It runs, but cannot serve before its Deployment changes. */
   readonly isStuck?: boolean;
+  /** Its Pod has something that a new one could not get, such as a decrypted device. */
+  readonly keepsPod?: boolean;
   /** It is scaled to 0: it is not starting, and a change stops nothing. */
   readonly isStopped?: boolean;
   /** What keeps its Pod from running although its node could run it. A change of the daemon may fix this. */
@@ -73,6 +75,11 @@ const rules: readonly Rule[] = [
   { fate: "make", because: "it is missing, and creating it stops nothing", holds: ({ lacks }) => lacks === "deployment" },
   { fate: "relabel", because: "it has no Pod that would be stopped", holds: (state) => differs(state) && state.isStopped === true },
   { fate: "ask", because: "it runs and differs", holds: (state) => differs(state) && state.isBack },
+  {
+    fate: "leave",
+    because: "its Pod may serve again, and a new one could not start",
+    holds: (state) => differs(state) && state.keepsPod === true && !state.serves,
+  },
   {
     fate: "cure",
     because: "it cannot serve before the change",

@@ -45,6 +45,8 @@ export interface DaemonFacts {
   readonly isRejected?: (daemon: string) => boolean;
   /** Whether it runs, but cannot serve before its Deployment changes; false for all if absent. */
   readonly isStuck?: (daemon: string) => boolean;
+  /** Whether its Pod has something that a new one could not get; false for all if absent. */
+  readonly keepsPod?: (daemon: string) => boolean;
   /** Daemons with the same key get the same change; one success proves it for all. */
   readonly changeKey?: (daemon: string) => string;
 }
@@ -55,7 +57,7 @@ export function statesOf(
   daemons: readonly BuiltDaemon[],
   facts: DaemonFacts,
 ): DaemonState[] {
-  const { type, serves, isSteady, isAwaited, isStuck, changeKey, asGiven, isRejected } = facts;
+  const { type, serves, isSteady, isAwaited, isStuck, keepsPod, changeKey, asGiven, isRejected } = facts;
   const podsOf = Map.groupBy(
     pods.filter((each) => appOf(each) === type.app),
     ({ metadata }) => `${type.type}.${metadata.labels?.["ceph_daemon_id"] ?? ""}`,
@@ -68,6 +70,7 @@ export function statesOf(
       changeKey: changeKey?.(daemon),
       isRejected: isRejected?.(daemon) ?? false,
       isStuck: isStuck?.(daemon) ?? false,
+      keepsPod: keepsPod?.(daemon) ?? false,
     };
     if (found === undefined) return { ...known, lacks: "deployment", isBack: false };
     const isScaledDown = found.spec?.replicas === 0;

@@ -12,6 +12,7 @@ import { deletionOf, gate, leaveOrWait, type Proof, type Refusal } from "../../r
 import { isForced } from "../../reconcile/is-forced.ts";
 import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
+import { volumesOf } from "../../reconcile/volumes.ts";
 import { ContentsUnknownError, contentsOf, filesIn, known } from "./contents.ts";
 import { explainFilesystem } from "./explain.ts";
 import { ensureMdss } from "./mdss.ts";
@@ -24,9 +25,16 @@ import { mdssLeft, removeMds } from "./remove-mdss.ts";
 
 type Outcome = StepOutcome<ChildReason<FilesystemReason>> | Refusal;
 
-/** The CephFilesystemSubVolumeGroups in the file system. They need its MDSs, also if it is preserved. */
-export function filesystemDependents({ namespace, name }: World, { live }: Act): Promise<readonly Dependents[]> {
-  return dependentObjects(live, CephFilesystemSubVolumeGroup, namespace, ({ spec }) => spec.filesystemName === name);
+/**
+ * What needs the MDSs, also if the file system is preserved: its CephFilesystemSubVolumeGroups, and its PersistentVolumes, which no node can
+ * unmount without them. In a file system that is not preserved, the gate finds the volumes among its contents.
+ */
+export async function filesystemDependents(world: World, { live }: Act): Promise<readonly Dependents[]> {
+  const { object, namespace, name, cluster } = world;
+  const groups = await dependentObjects(live, CephFilesystemSubVolumeGroup, namespace, ({ spec }) => spec.filesystemName === name);
+  const waitsForVolumes = outlives(object) && !isForced(object) && cluster.spec.cleanupPolicy?.allowUninstallWithVolumes !== true;
+  const volumes = waitsForVolumes ? await volumesOf(live, world, name) : [];
+  return volumes.length === 0 ? groups : [...groups, { what: "PersistentVolume", count: volumes.length, names: volumes }];
 }
 
 /**

@@ -4,6 +4,7 @@ import { csiSecrets } from "../../../csi/chosen-secret.ts";
 import { isKubeError, type Node, Secret } from "../../../kube/index.ts";
 import { type Driver, driversIn } from "../../../reconcile/csi-drivers.ts";
 import { monsInCsiConfig } from "../../../reconcile/rooks-csi-config.ts";
+import { driverSuffix } from "../../../reconcile/volumes.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
 import type { ListedMon } from "./build.ts";
@@ -48,7 +49,7 @@ export async function classRemarks({ context, nodes }: World, { kube }: Act, dri
   const hasDriver = (provisioner: string) =>
     names?.includes(provisioner) === true || nodes.some((node) => hasRegistered(node, provisioner));
   const lacking = all
-    .filter(({ provisioner, parameters }) => provisioner.endsWith(".csi.ceph.com") && parameters?.["clusterID"] === context.namespace)
+    .filter(({ provisioner, parameters }) => provisioner.endsWith(driverSuffix) && parameters?.["clusterID"] === context.namespace)
     .filter(({ provisioner }) => !hasDriver(provisioner));
   if (lacking.length === 0) return [];
   const classes = lacking.map(({ metadata }) => metadata.name ?? "").sort();

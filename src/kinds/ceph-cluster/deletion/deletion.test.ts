@@ -29,11 +29,11 @@ const client = (name: string): CephClient => ({
   spec: { caps: { mon: "profile rbd" } },
 });
 
-const volume = (name: string, driver: string, clusterID: string): PersistentVolume => ({
+const volume = (name: string, driver: string, clusterID: string, more = {}): PersistentVolume => ({
   apiVersion: "v1",
   kind: "PersistentVolume",
   metadata: { name },
-  spec: { csi: { driver, volumeHandle: name, volumeAttributes: { clusterID } } },
+  spec: { csi: { driver, volumeHandle: name, volumeAttributes: { clusterID, ...more } } },
 });
 
 describe("a CephCluster", () => {
@@ -308,6 +308,32 @@ describe("a deleted CephCluster", () => {
     expect(await world.condition("DeletionIsBlocked")).toMatchObject({ status: "True", reason: "ObjectHasDependents" });
     expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "Deleting" });
   });
+});
+
+test.each([
+  ["keeps its MDSs while it has a volume", { fsName: "myfs" }, true],
+  ["does not wait for a volume of another one", { fsName: "other" }, false],
+  ["does not wait if its deletion is forced", { fsName: "myfs", annotations: { "rook.io/force-deletion": "true" } }, false],
+  ["does not wait with allowUninstallWithVolumes", { fsName: "myfs", allowUninstallWithVolumes: true }, false],
+])("a deleted file system that is preserved %s", async (_, given, isServed) => {
+  const { fsName, annotations, allowUninstallWithVolumes } = { annotations: {}, allowUninstallWithVolumes: false, ...given };
+  const world = await readyWorld();
+  const [key, pool] = [{ namespace, name: "myfs" }, { replicated: { size: 3 } }];
+  const spec = { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 }, preserveFilesystemOnDelete: true };
+  await world.kube.create(CephFilesystem, {
+    apiVersion: "ceph.rook.io/v1",
+    kind: "CephFilesystem",
+    metadata: { ...key, annotations },
+    spec,
+  });
+  await world.kube.create(PersistentVolume, volume("pvc-1", "rook-ceph.cephfs.csi.ceph.com", namespace, { fsName }));
+  await world.kube.mergePatch(CephCluster, request, { spec: { cleanupPolicy: { allowUninstallWithVolumes } } });
+  await world.settle();
+
+  await world.kube.delete(CephFilesystem, key);
+  await world.settle();
+
+  expect((await world.names(Deployment)).includes("rook-ceph-mds-myfs-a")).toBe(isServed);
 });
 
 describe("a volume that holds up a deletion with all data", () => {

@@ -57,6 +57,21 @@ describe("an encrypted OSD", () => {
     expect(await readiness(world)).not.toContain("warning");
   });
 
+  test("whose Secret is lost keeps its Pod, which has the decrypted device, also while it is down", async () => {
+    const world = await onClaims();
+    const crash = { type: "crash", exitCode: 137, reason: "OOMKilled" } as const;
+    world.sim.faults.onStart(({ metadata }) => (metadata.name?.startsWith("rook-ceph-osd-0") ? crash : undefined));
+    for (const name of await world.names(Pod)) if (name.startsWith("rook-ceph-osd-0")) await world.kube.delete(Pod, { namespace, name });
+    await rest(world);
+    const { key, data } = await firstSecret(world);
+    await world.kube.delete(Secret, key);
+
+    expect(await restartedBy(world, update(world))).toEqual([1, 2]);
+
+    const restore = () => world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: key, data });
+    expect(await restartedBy(world, restore)).toEqual([0]);
+  });
+
   test("whose Secret has lost its key is reported", async () => {
     const world = await onClaims();
     await (await firstSecret(world)).write(null);

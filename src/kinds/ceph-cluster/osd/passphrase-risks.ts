@@ -46,7 +46,19 @@ export async function passphraseRisks(world: World, act: Act): Promise<Passphras
 }
 
 /** Whether a restart could lock the OSD out. */
-export const forbidsRestart = (risk: PassphraseRisk): boolean => risk.type !== "rotationFailed" || !risk.hasStartedSince;
+const forbidsRestart = (risk: PassphraseRisk): boolean => risk.type !== "rotationFailed" || !risk.hasStartedSince;
+
+/** The OSDs that a roll-out must not restart, as `osd.1`: all encrypted ones if the risks are unknown. */
+export function passphraseLocks(
+  risks: readonly PassphraseRisk[] | undefined,
+  osds: readonly PlacedOsd[],
+): Readonly<Record<"lockedOut" | "withoutPassphrase", ReadonlySet<string>>> {
+  const daemonsOf = (some: readonly { readonly id: number }[]) => new Set(some.map(({ id }) => `osd.${id}`));
+  return {
+    lockedOut: daemonsOf(risks?.filter(forbidsRestart) ?? osds.filter(({ isEncrypted }) => isEncrypted)),
+    withoutPassphrase: daemonsOf(risks?.filter(({ type }) => type === "missing") ?? []),
+  };
+}
 
 async function missingInCeph(world: World, { ceph }: Act, osds: readonly PlacedOsd[]): Promise<PassphraseRisk[]> {
   if (osds.length === 0) return [];

@@ -38,7 +38,7 @@ import { mayHaveMoved } from "./is-node-gone.ts";
 import { ensureOsdKeys } from "./keys/keys.ts";
 import { maintainOsds } from "./maintain.ts";
 import type { RefusedDevice } from "./osd-findings.ts";
-import { forbidsRestart, type PassphraseRisk, passphraseRisks } from "./passphrase-risks.ts";
+import { type PassphraseRisk, passphraseLocks, passphraseRisks } from "./passphrase-risks.ts";
 import { sayDiffering, sayPassedOver, sayUnconfirmed } from "./removal/explain.ts";
 import { differsInEncryption, isPassedOver } from "./removal/request.ts";
 import { removeOsds } from "./removal/step.ts";
@@ -93,9 +93,8 @@ export async function ensureOsds(world: World, act: Act, input: OsdInputs): Prom
   const wanted = await withOwnResources(world, act, await locateOsds(world, act, { osds, existing, dump }));
   const misplaced = await placePortableHosts(act, { wanted, existing, dump });
   if (areMany(wanted)) await letOthersRun();
-  const atRisk = input.risks?.filter(forbidsRestart) ?? wanted.filter(({ isEncrypted }) => isEncrypted);
-  const lockedOut = new Set(atRisk.map(({ id }) => `osd.${id}`));
-  const rollout = await rollOutOsds(withoutLockedOut(world, wanted), act, { daemons, wanted, dump, mayChange: mgrsAreDone, lockedOut });
+  const locks = passphraseLocks(input.risks, wanted);
+  const rollout = await rollOutOsds(withoutLockedOut(world, wanted), act, { daemons, wanted, dump, mayChange: mgrsAreDone, ...locks });
   if (areMany(wanted)) await letOthersRun();
   const rejected = [...claims.rejected, ...(await ensureRotations(world, act, { context, image: image.image, osds: wanted }))];
 

@@ -19,8 +19,8 @@ export const mutants = [
     [
       "py-gate-reads-the-owner-once",
       "needs the owner again",
-      "until now\n        if not evidence.is_ours():",
-      "until now\n        if False:",
+      "holds it\n        if not evidence.is_ours():",
+      "holds it\n        if False:",
     ],
     [
       "py-gate-skips-dependents",
@@ -135,6 +135,7 @@ export const mutants = [
     ],
     ["wipes-any-label", "spares a claim with another OSD", "uuids_at(device, [0]) == {UUID}", "uuids_at(device, [0])"],
     ["wipes-any-header", "spares a claim that another cluster has encrypted", 'header.get("SUBSYSTEM", ours) == ours', "True"],
+    ["wipes-the-header-of-any-claim", "header names another claim", "return names_own_claim and ", "return "],
     ["wipes-any-signature", "spares a claim with a signature", "return signature(volume.path) in", "return None in"],
     ["wipes-below-any-view", "spares the volume below the view", 'lambda: own.get("osd_uuid") == UUID', "lambda: True"],
     ["wipes-any-volume", "spares the volume of another OSD", 'lvm.current(volume).tags.get("osd_fsid") == UUID', "True"],
@@ -159,7 +160,8 @@ export const mutants = [
     ["kills-a-users-slot", "never kills a user", "lambda: slot in SLOTS", "lambda: True"],
   ]),
   ...inFile("src/reconcile/gate-osd.ts", "src/reconcile/gate-osd.test.ts", [
-    ["destroys-what-the-maps-never-had", "that the maps never had", "!hasHadOsd(dump, osd.id)", "false"],
+    ["destroys-what-the-maps-never-had", "that the maps never had", "!hasHadOsd(dump, id)", "false"],
+    ["wipes-what-was-lost-with-others", "mons have lost with others", "[osd, ...deployed]", "[osd]"],
     ["purges-the-next-osd-of-an-id", "spares another one with its id", 'target === "id" && holder !== own', "false"],
     ["purges-an-osd-that-is-up", "spares one that is up", "own?.up === 1", "false"],
     ["frees-the-devices-of-a-living-osd", "spares the devices of one that Ceph has", 'own !== undefined && target === "remains"', "false"],
@@ -179,6 +181,7 @@ export const mutants = [
   ]),
   ...inFile("src/kinds/ceph-cluster/osd/passphrase-risks.ts", "src/kinds/ceph-cluster/osd/passphrase-risks.test.ts", [
     ["restarts-without-a-secret", "whose Secret is lost", 'risk.type !== "rotationFailed" || ', 'risk.type === "rotationFailed" && '],
+    ["replaces-the-pod-with-the-open-device", "also while it is down", 'type === "missing"', "false"],
     ["restarts-after-a-failed-rotation", "whose rotation has failed", "createdAt(pod) > failedAt", "true"],
   ]),
 ];

@@ -3,6 +3,15 @@ const mounts = { file: "src/kinds/ceph-cluster/csi/mounts.ts", test: "src/kinds/
 /** The guards that keep mounted volumes from hanging. */
 export const mutants = [
   {
+    name: "ends-the-mdss-of-a-preserved-volume",
+    what: "a preserved file system loses its MDSs while it has volumes",
+    file: "src/kinds/ceph-filesystem/remove.ts",
+    find: "waitsForVolumes ?",
+    put: "false ?",
+    test: "src/kinds/ceph-cluster/deletion/deletion.test.ts",
+    named: "keeps its MDSs while it has a volume",
+  },
+  {
     ...mounts,
     name: "removes-the-user-of-a-mount",
     what: "a rotation removes a CSI user that has a session",

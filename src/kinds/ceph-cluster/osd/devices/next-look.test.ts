@@ -36,6 +36,11 @@ describe("when the operator inspects a node's devices again", () => {
     ["not if the spec names devices and all are OSDs", false, { selection: named, findings: found(1000), node: node("second") }],
     ["after ten minutes if the spec names devices and one is refused", true, { selection: named, findings: found(0.2, 1) }],
     ["after ten minutes if the last Job did not reach a device", true, { findings: unreached(0.2) }],
+    [
+      "after ten minutes if a device has changed during the last Job",
+      true,
+      { findings: { ...found(0.2), refused: [{ device: "/dev/sda", refusal: { code: "unproven", part: "owner" } }] } },
+    ],
     ["not if the OSD on a named device has its Deployment", false, { selection: named, findings: holding("/dev/sdb") }],
     ["after ten minutes if it has none", true, { selection: named, findings: holding("/dev/sdb"), osds: [] }],
     ["after ten minutes if its id belongs to another OSD now", true, { selection: named, findings: holding("/dev/sdb", "bbbbbb") }],

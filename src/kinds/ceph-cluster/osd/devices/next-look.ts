@@ -21,6 +21,7 @@ const failures: ReadonlySet<DeviceRefusal["code"]> = new Set([
   "cephRefused",
   "unmade",
   "unreached",
+  "unproven",
   "metadataAbsent",
 ]);
 

@@ -66,7 +66,7 @@ interface RemovalInput extends Pick<Inspection, "looks" | "dump" | "isWhole" | "
 }
 
 /** One OSD with all that its removal needs. */
-interface Subject extends Pick<RemovalInput, "context" | "image" | "dump"> {
+interface Subject extends Pick<RemovalInput, "context" | "image" | "dump" | "deployed"> {
   readonly osd: PlacedOsd;
   readonly deployment: Deployment;
   readonly requested: RemovalGoal | undefined;
@@ -230,7 +230,7 @@ const acts = {
 
 /** Until the OSD is destroyed, the request is on its Deployment; afterwards the Job stands for it. */
 async function gateRemoval(act: Act, subject: Begun, step: keyof typeof acts): Promise<Permission | Refusal> {
-  const { osd, dump, begun, context } = subject;
+  const { osd, dump, deployed, begun, context } = subject;
   // with an older cache, the request may be withdrawn, and the id and the claims may be those of a new OSD
   const request: Proof = (await isAsSeen(act, subject))
     ? { yes: `a user has asked to ${begun.goal} it` }
@@ -244,7 +244,7 @@ async function gateRemoval(act: Act, subject: Begun, step: keyof typeof acts): P
   };
   const wayOut = `if they are in use, delete Deployment ${names.osd(osd.id)} instead`;
   const target = step === "destroy" ? "id" : "remains";
-  return gateOsd(act, { what: acts[step](`osd.${osd.id}`), request, osd, dump, target, dependents, wayOut });
+  return gateOsd(act, { what: acts[step](`osd.${osd.id}`), request, osd, dump, deployed, target, dependents, wayOut });
 }
 
 async function stageOfRefusal(world: World, act: Act, subject: Subject, refusal: Refusal): Promise<RemovalStage> {

@@ -56,6 +56,8 @@ interface RolloutInput {
   readonly mayChange: boolean;
   /** The OSDs whose new Pods may not get their passphrases. Nothing in the spec overrides this. */
   readonly lockedOut: ReadonlySet<string>;
+  /** Those of them whose passphrase is known to be missing. They keep their Pods even while they are down. */
+  readonly withoutPassphrase: ReadonlySet<string>;
 }
 
 /** Updates the OSDs in batches within one failure domain that Ceph allows to stop together. The first batch is a single OSD. */
@@ -88,6 +90,7 @@ export async function rollOutOsds(world: World, act: Act, input: RolloutInput): 
     serves: (daemon) => up.has(daemon),
     isAwaited: (daemon) => isIn.has(daemon),
     isStuck: (daemon) => (stuck.has(daemon) && !lockedOut.has(daemon)) || moved.has(daemon),
+    keepsPod: (daemon) => input.withoutPassphrase.has(daemon),
     changeKey: (daemon) => resources.get(daemon) ?? "",
     fieldsOf: (daemon) => fields.get(daemon) ?? osdType.fields,
     prepare: async (daemon) => {

@@ -167,6 +167,21 @@ describe("the manager", () => {
     expect(clock.untilNextTimer()).toBeUndefined();
   });
 
+  test("releases the Lease only after a renewal on its way is answered, because both write the same version", async () => {
+    const renewal = Promise.withResolvers<"stopped">();
+    let isReleased = false;
+    const { clock, stop, endPass } = await leading({
+      election: { acquire: async () => true, hold: () => renewal.promise, release: async () => void (isReleased = true) },
+    });
+    stop.abort(new Error("got SIGTERM"));
+    endPass();
+    await clock.advance(100);
+    expect(isReleased).toBe(false);
+    renewal.resolve("stopped");
+    await clock.advance(0);
+    expect(isReleased).toBe(true);
+  });
+
   test("aborts passes that take too long to finish", async () => {
     const { clock, story, stop, end } = await leading();
     stop.abort(new Error("got SIGTERM"));

@@ -86,8 +86,10 @@ export function manageParts(options: ManagerOptions): Manager {
       if (drained === "lost") return quit("Lost the Lease while passes were finishing.");
       if (events !== undefined) await within(clock, events.flush(), lastStepMs);
       hold.abort();
+      // A renewal that is still on its way would make the release conflict.
+      const release = () => holding.then(() => election?.release());
       if (!drained) log.warn("A pass is still running; leaving the Lease to expire");
-      else if (election !== undefined) await within(clock, election.release(), lastStepMs);
+      else if (election !== undefined) await within(clock, release(), lastStepMs);
       return { exitCode: 0, reason: reasonOf(stop) };
     } catch (error) {
       log.error("Controller failed", { error });

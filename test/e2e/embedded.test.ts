@@ -77,7 +77,11 @@ describe("the embedded cluster, with kubectl", () => {
     expect(await kubectl(`${asReader} --list`)).toMatch(/secrets +\[\] +\[\] +\[get\]/);
     expect(await kubectl("auth whoami")).toContain("system:masters");
 
-    await expect(kubectl("create deployment web --image=web")).rejects.toThrow("--dry-run=client -o yaml | kubectl apply -f -");
+    // kubectl sends JSON up to 1.31, and later protobuf, which the embedded cluster reads for few kinds
+    const sendsJson = /^Client Version: v1\.3[01]\./.test(await kubectl("version --client"));
+    expect(await kubectl("-n team create deployment shop --image=shop").catch(String)).toContain(
+      sendsJson ? "deployment.apps/shop created" : "--dry-run=client -o yaml | kubectl apply -f -",
+    );
     const input = JSON.stringify({ apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "one" } });
     await expect(demo.kubectl(["apply", "-f", "-"], { input })).rejects.toThrow('no matches for kind "Widget" in version "example.com/v1"');
   });

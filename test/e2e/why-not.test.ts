@@ -79,7 +79,9 @@ async function tellingOf({ cause, teller = cluster, tellersNamespace = namespace
   const [kind = "", name = ""] = teller.split("/");
   const { status } = await getObject<Told>(tellersNamespace, kind, name);
   const told = status?.conditions?.find(({ type }) => type === condition);
-  const found = find({ ...row, message: ofOneNode?.(row.message) ?? row.message }, told?.message ?? "");
+  // the scheduler of older releases of Kubernetes names the taint
+  const message = told?.message?.replace(/had untolerated taint \{.*?\}/, "had untolerated taint(s)") ?? "";
+  const found = find({ ...row, message: ofOneNode?.(row.message) ?? row.message }, message);
   if (told === undefined || found === undefined || told.reason !== row.reason)
     return { isTold: false, instead: `${told?.reason}: ${told?.message}` };
   expect(found).toMatchObject(values ?? {});

@@ -19,7 +19,7 @@ function expectFacts(text: string, codes: AnswerCodes): void {
     expect(text).toMatch(new RegExp([`\\b${code}\\b`, ...facts.map((fact) => `\\b${fact}=`)].join(".*")));
 }
 
-const ofOsds = ["activate_osd", "compare_key", "new_osd", "passphrases", "rotate_passphrase", "wipe_osd"];
+const ofOsds = ["activate_osd", "compare_key", "new_osd", "passphrases", "program", "rotate_passphrase", "wipe_osd"];
 const ceph = "kinds/ceph-cluster";
 
 test.each<[AnswerCodes, string[]]>([

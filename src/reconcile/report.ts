@@ -115,5 +115,5 @@ function eventsOf<T extends ManagedObject, Own extends string>(
   return notes;
 }
 
-/** Status fields that Rook uses and this operator does not write. It preserves them for users who return to Rook. */
+/** Status fields that stay if a pass has nothing to say about them. Rook and this operator read from `cephx` which keys were rotated. */
 export const keptFields: readonly string[] = ["cephx"];

@@ -10,7 +10,6 @@ export type ZonePoolFact =
   | { readonly type: "kept"; readonly places: readonly string[] }
   /** The pools with the zone or its list of buckets do not serve. */
   | { readonly type: "bucketsUnknown" }
-  | { readonly type: "bucketsFound"; readonly count: number }
   | { readonly type: "purging"; readonly place: string };
 
 /** The sentence for a fact. */
@@ -25,9 +24,7 @@ export function explainZonePools(zone: string, fact: ZonePoolFact): string {
     case "kept":
       return `zone ${zone} keeps using ${fact.places.slice(0, 3).join(", ")}${fact.places.length > 3 ? " and more" : ""}, although spec.sharedPools names other places: RGW does not move data`;
     case "bucketsUnknown":
-      return `Cannot check the pools of zone ${zone} for buckets, because placement groups are inactive; bring back their OSDs, or delete the pools with all their data by the annotation ${forceDeletion}: "true"`;
-    case "bucketsFound":
-      return `The pools of zone ${zone} stay, because they have buckets (${fact.count}); to delete them with all their data, set the annotation ${forceDeletion}: "true"`;
+      return `Cannot check the pools of zone ${zone} for buckets, because placement groups are inactive; bring back their OSDs. If those are lost for good, the annotation ${forceDeletion}: "true" gives up all data in these pools`;
     case "purging":
       return `Removing the objects of zone ${zone} from ${fact.place}`;
   }

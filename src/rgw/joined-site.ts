@@ -1,12 +1,12 @@
+import { isDeepStrictEqual } from "node:util";
 import { CephObjectRealm } from "../api/ceph-object-realm/ceph-object-realm.ts";
-import { CephObjectStore, isExternal, joinedZoneOf, nameOf } from "../api/ceph-object-store/ceph-object-store.ts";
+import { CephObjectStore, isExternal, joinedZoneOf, ownSiteOf } from "../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectZone } from "../api/ceph-object-zone/ceph-object-zone.ts";
 import { CephObjectZoneGroup } from "../api/ceph-object-zone-group/ceph-object-zone-group.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { getPeriod, getZone, type RgwPeriod, type RgwSite, type RgwZoneGroup } from "../ceph/commands/rgw.ts";
 import type { Kind, KubeObject, KubeReader } from "../kube/index.ts";
 import type { Dependents } from "../reconcile/dependents.ts";
-import { isForced } from "../reconcile/is-forced.ts";
 import type { TriggerContext } from "../reconcile/kind-definition.ts";
 import { type Trigger, triggerViewed } from "../runtime/index.ts";
 import { explainMultisite } from "./explain-multisite.ts";
@@ -48,8 +48,6 @@ export interface JoinedSite {
   readonly site: RgwSite;
   /** Whether it is the master zone of the realm, where users are created. */
   readonly isMaster: boolean;
-  /** The names of the zones that depend on its gateways, because it is their master. */
-  readonly followers: readonly string[];
 }
 
 /** The site of the CephObjectZone with this name, once the realm's period contains the zone. Changes nothing. */
@@ -63,7 +61,7 @@ export async function findJoinedSite(kube: KubeReader, ceph: Ceph, namespace: st
   const period = zone && (await getPeriod(ceph, site.realm));
   const group = zone && committedGroupOf(period, zone.id);
   if (zone === undefined || period === undefined || group?.name !== site.zonegroup) return missing("notInCeph", CephObjectZone, name);
-  return { site, isMaster: period.master_zone === zone.id, followers: followersOf(zone.id, group, period) };
+  return { site, isMaster: period.master_zone === zone.id };
 }
 
 /** The zonegroup in which the period has the zone with this id. */
@@ -85,25 +83,22 @@ export function earlierMaster(name: string, rivals: readonly KubeObject[]): stri
   return master === name ? undefined : master;
 }
 
-/** The stores whose RGWs serve a zone. One without `zone.name` serves the zone of its own name, which a CephObjectZone may adopt. */
-export async function storesOfZone(kube: KubeReader, namespace: string, zone: string): Promise<CephObjectStore[]> {
-  const stores = await listed(kube, CephObjectStore, namespace);
-  return stores.filter((store) => !isExternal(store) && (joinedZoneOf(store) ?? nameOf(store)) === zone);
+/** The stores whose RGWs serve a zone. One without `zone.name` serves the site of its own name, which a CephObjectZone may adopt. */
+export async function storesOfZone(kube: KubeReader, namespace: string, site: RgwSite): Promise<CephObjectStore[]> {
+  const serves = (store: CephObjectStore) =>
+    joinedZoneOf(store) === undefined ? isDeepStrictEqual(ownSiteOf(store), site) : joinedZoneOf(store) === site.zone;
+  return (await listed(kube, CephObjectStore, namespace)).filter((store) => !isExternal(store) && serves(store));
+}
+
+/** Whether a store without `zone.name` has this name, and so wants the zone and the pools of this name. */
+export async function isNameOfStore(kube: KubeReader, namespace: string, name: string): Promise<boolean> {
+  const store = await named(kube, CephObjectStore, namespace, name);
+  return store !== undefined && !isExternal(store) && joinedZoneOf(store) === undefined;
 }
 
 /** The zones that depend on a master zone, as dependents of the object that they need. */
 export function followerDependents(followers: readonly string[]): Dependents[] {
   return followers.length === 0 ? [] : [{ what: "other zones of the realm", count: followers.length, names: followers }];
-}
-
-/** What keeps a store with `zone.name` from being removed: other zones can leave the realm only through a gateway of their master. */
-export async function peersOfLastGateway(live: KubeReader, ceph: Ceph, store: CephObjectStore): Promise<Dependents[]> {
-  const [namespace, zone] = [store.metadata.namespace ?? "", joinedZoneOf(store)];
-  if (zone === undefined || isForced(store)) return [];
-  const stores = await storesOfZone(live, namespace, zone);
-  if (stores.some(({ metadata }) => metadata.deletionTimestamp === undefined)) return [];
-  const joined = await findJoinedSite(live, ceph, namespace, zone);
-  return "missing" in joined ? [] : followerDependents(joined.followers);
 }
 
 /** An object of `kind` triggers all objects in its namespace when it comes, goes, or changes its spec or a condition. */

@@ -1,59 +1,11 @@
 import { describe, expect, test } from "@jest/globals";
-import { oneNodeSpec } from "../../test/kinds/kind-fixtures.ts";
-import { rgwPools, siteObjects } from "../../test/support/multisite-objects.ts";
-import { createSettledWorld } from "../../test/support/test-world.ts";
+import { siteObjects } from "../../test/support/multisite-objects.ts";
+import { keyOf, createSiteScene as scene, site, store } from "../../test/support/site-scene.ts";
 import { CephObjectRealm } from "../api/ceph-object-realm/ceph-object-realm.ts";
 import { CephObjectStore } from "../api/ceph-object-store/ceph-object-store.ts";
-import { CephObjectZone } from "../api/ceph-object-zone/ceph-object-zone.ts";
-import { CephObjectZoneGroup } from "../api/ceph-object-zone-group/ceph-object-zone-group.ts";
 import { radosgwAdmin } from "../ceph/commands/rgw.ts";
-import { quotaOf } from "../ceph/gateway/admin-ops.ts";
-import type { Kind, KubeObject } from "../kube/index.ts";
-import type { ManagedObject } from "../reconcile/kind-definition.ts";
-import { realmData } from "../simceph/state/sim-realm-data.ts";
 
 const namespace = "rook-ceph";
-const kinds: readonly Kind[] = [CephObjectRealm, CephObjectZoneGroup, CephObjectZone, CephObjectStore];
-const kindOf = (object: KubeObject) => kinds.find(({ kind }) => kind === object.kind) as Kind<ManagedObject>;
-const keyOf = ({ metadata: { name = "" } }: KubeObject) => ({ namespace, name });
-const site = (preservePoolsOnDelete: boolean) => siteObjects(namespace, "west", { preservePoolsOnDelete });
-const pool = { replicated: { size: 1 } };
-const store = (preservePoolsOnDelete: boolean, name = "west"): CephObjectStore => ({
-  ...site(false).store,
-  metadata: { namespace, name },
-  spec: { metadataPool: pool, dataPool: pool, gateway: { port: 80 }, preservePoolsOnDelete },
-});
-
-async function scene() {
-  const world = await createSettledWorld({ nodes: 1, devices: { node1: ["sdb"] }, spec: oneNodeSpec });
-  const each = async (objects: KubeObject[], act: (object: KubeObject) => Promise<unknown>) => {
-    for (const object of objects) await act(object);
-    await world.settle();
-  };
-  const annotations = { "rook.io/force-deletion": "true" };
-  return {
-    world,
-    create: (...all: KubeObject[]) => each(all, (object) => world.kube.create<KubeObject>(kindOf(object), object)),
-    remove: (...all: KubeObject[]) => each(all, (object) => world.kube.delete(kindOf(object), keyOf(object))),
-    force: (object: KubeObject) =>
-      each([object], () => world.kube.mergePatch(kindOf(object), keyOf(object), { metadata: { annotations } })),
-    said: async (object: KubeObject) => (await world.conditionOf(kindOf(object), keyOf(object).name, "Ready"))?.message,
-    pools: () => rgwPools(world.ceph.state()),
-    addBucket: (realm: string) =>
-      realmData(world.ceph.state() ?? {}, realm).buckets.set("photos", {
-        bucket: "photos",
-        owner: "a",
-        bucket_quota: quotaOf(),
-        objects: 1,
-      }),
-    /** Lets no OSD serve the PGs of these pools: their rules choose from a root without OSDs. */
-    darken: (name: RegExp) => {
-      const rules = world.ceph.state()?.crushRules ?? [];
-      for (const [at, rule] of rules.entries())
-        if (name.test(rule.rule_name)) rules[at] = { ...rule, steps: [{ op: "take", item: -9, item_name: "lost" }, { op: "emit" }] };
-    },
-  };
-}
 
 type Scene = Awaited<ReturnType<typeof scene>>;
 
@@ -68,8 +20,8 @@ async function afterStore(): Promise<Scene> {
 }
 
 describe("the buckets in preserved pools", () => {
-  test("keep a new store until it is forced, if no OSD serves the pools", async () => {
-    const { create, remove, force, said, pools, darken } = await afterStore();
+  test("keep a new store until it is forced, and then stay, if no OSD serves the pools", async () => {
+    const { world, create, remove, force, said, pools, darken } = await afterStore();
     darken(/rgw/);
     await create(store(false));
     await remove(store(false));
@@ -79,7 +31,11 @@ describe("the buckets in preserved pools", () => {
     ]);
 
     await force(store(false));
-    expect([await said(store(false)), pools()]).toEqual([undefined, [".rgw.root"]]);
+    expect([await said(store(false)), pools().length]).toEqual([undefined, 8]);
+    expect(world.events().at(-1)).toMatchObject({
+      reason: "Preserved",
+      message: expect.stringContaining("is older than its CephObjectStore"),
+    });
   });
 
   test("keep a new store that has not yet created the zone that Rook deletes", async () => {

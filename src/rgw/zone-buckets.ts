@@ -5,7 +5,8 @@ import type { RgwZone } from "../ceph/commands/rgw.ts";
 import { isServing, type PoolPass } from "../pools/ensure-pool.ts";
 import { isCountedEmpty } from "../pools/why-uncounted.ts";
 import type { Dependents } from "../reconcile/dependents.ts";
-import { blocked, done, type StepOutcome, waiting } from "../reconcile/outcome.ts";
+import type { Refusal } from "../reconcile/gate.ts";
+import { blocked, type StepOutcome } from "../reconcile/outcome.ts";
 import { explainZonePools } from "./explain.ts";
 import { poolOf, sharedMetadataPool } from "./placements.ts";
 
@@ -19,7 +20,7 @@ export function bucketPlaces(name: string, { sharedPools }: ZonePoolsSpec, zone:
 }
 
 /** The places that can be listed and may have buckets; undefined if one may have buckets and cannot be listed. */
-export async function placesToList(pass: PoolPass, places: readonly string[]): Promise<string[] | undefined> {
+async function placesToList(pass: PoolPass, places: readonly string[]): Promise<string[] | undefined> {
   const pools = await poolDetails(pass.ceph);
   const served: string[] = [];
   for (const place of places) {
@@ -44,25 +45,18 @@ export async function bucketsIn(pass: PoolPass, places: readonly string[]): Prom
     .sort();
 }
 
-/** Buckets as dependents. Those that Ceph cannot list are left to `confirmNoBuckets`. */
-export function bucketDependents(names: readonly string[] = []): Dependents[] {
+/** Stands for the buckets that Ceph cannot list. */
+const hidden: Readonly<Dependents> = { what: "buckets", count: 0, names: [] };
+
+/** Buckets as dependents. If Ceph cannot list them, there may be some: pass the gate's refusal to `waitForDependents`. */
+export function bucketDependents(names: readonly string[] | undefined): Dependents[] {
+  if (names === undefined) return [hidden];
   return names.length === 0 ? [] : [{ what: "buckets", count: names.length, names: names.toSorted() }];
 }
 
-/** The outcome of a deletion that cannot tell whether the pools of a zone have buckets. */
-export function bucketsUnknown(zone: string): StepOutcome<"PlacementGroupsInactive"> {
+/** The outcome of a deletion that dependents hold up. It mentions force only if that is all that the gate lacks. */
+export function waitForDependents(zone: string, refusal: Refusal): Refusal | StepOutcome<"PlacementGroupsInactive"> {
+  const dependents = refusal.dependents.filter((each) => each !== hidden);
+  if (dependents.length > 0) return { ...refusal, dependents };
   return blocked("PlacementGroupsInactive", explainZonePools(zone, { type: "bucketsUnknown" }), 10_000);
-}
-
-/** Done only if Ceph has shown that the places have no bucket. Call it directly before their data is removed: PGs may have come back. */
-export async function confirmNoBuckets(
-  pass: PoolPass,
-  zone: string,
-  places: readonly string[],
-): Promise<StepOutcome<"PlacementGroupsInactive" | "ObjectHasDependents">> {
-  const found = await bucketsIn(pass, places);
-  if (found === undefined) return bucketsUnknown(zone);
-  return found.length === 0
-    ? done
-    : waiting("ObjectHasDependents", explainZonePools(zone, { type: "bucketsFound", count: found.length }), 1000);
 }

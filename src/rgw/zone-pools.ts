@@ -1,4 +1,4 @@
-import { CephBlockPool } from "../api/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPool, poolNameOf } from "../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephObjectStore, isExternal, joinedZoneOf } from "../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectZone } from "../api/ceph-object-zone/ceph-object-zone.ts";
 import { type PoolSpec, poolDefaultsOf, type WantedPool } from "../api/shared/pool-spec.ts";
@@ -8,6 +8,7 @@ import { purgeNamespaces } from "../ceph/commands/object.ts";
 import { type PoolDetail, poolDetails } from "../ceph/commands/pool.ts";
 import { listRealms, type RgwZone, radosgwAdmin, rootPool } from "../ceph/commands/rgw.ts";
 import { zonesExcept } from "../ceph/commands/rgw-multisite.ts";
+import type { Permit } from "../ceph/permit.ts";
 import { isKubeError, type Kind, type KubeObject, type KubeReader } from "../kube/index.ts";
 import { ensurePool, isServing, type PoolPass, specOfCopies } from "../pools/ensure-pool.ts";
 import { lookAtMaps } from "../pools/look-at-pool.ts";
@@ -16,7 +17,9 @@ import { poolPassOf } from "../pools/pool-pass.ts";
 import { removePool } from "../pools/remove-pool.ts";
 import { isCountedEmpty } from "../pools/why-uncounted.ts";
 import { type Dependents, objectDependents } from "../reconcile/dependents.ts";
+import { deletionOf, gate, nothing, type Proof } from "../reconcile/gate.ts";
 import { isForced } from "../reconcile/is-forced.ts";
+import { isCreatedSince } from "../reconcile/last-manager.ts";
 import { olderOf } from "../reconcile/older-of.ts";
 import { blocked, done, type StepOutcome, waiting } from "../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../reconcile/pass.ts";
@@ -147,7 +150,7 @@ export async function rootStateOf(pass: PoolPass): Promise<"serving" | "empty" |
  * Removes a zone's objects from its RADOS namespaces in shared pools. Call it while the zone exists, and after its RGWs have stopped.
  * `mayLeave`: a forced deletion leaves the objects in pools with inactive PGs.
  */
-export async function purgeSharedPools(pass: PoolPass, zone: RgwZone, mayLeave: boolean): Promise<StepOutcome<"Deleting">> {
+export async function purgeSharedPools(pass: PoolPass, permit: Permit, zone: RgwZone, mayLeave: boolean): Promise<StepOutcome<"Deleting">> {
   const { ceph } = pass;
   const pools = await poolDetails(ceph);
   const places = placesOf(zone).filter((place) => place.startsWith(`${poolOf(place)}:${zone.name}.`));
@@ -155,7 +158,7 @@ export async function purgeSharedPools(pass: PoolPass, zone: RgwZone, mayLeave: 
     const found = pools.find(({ pool_name }) => pool_name === pool);
     if (found === undefined || (!(await isServing(pass, found)) && (mayLeave || (await isCountedEmpty(pass, found))))) continue;
     const namespaces = own.map((place) => place.slice(pool.length + 1));
-    if (!(await purgeNamespaces(ceph, pool, namespaces)))
+    if (!(await purgeNamespaces(permit, pool, namespaces)))
       return waiting("Deleting", explainZonePools(zone.name, { type: "purging", place: pool }), 500);
   }
   return done;
@@ -169,8 +172,9 @@ function ownPoolsOf({ metadata: { name = "" }, spec }: ZoneOwner): string[] {
 }
 
 /**
- * The others that use a pool that `removeZonePools` would remove: stores and zones by their `sharedPools`, and zones by their places in Ceph,
- * which outlast a change of the spec and a preserved zone's object. While Ceph cannot tell, each object with `sharedPools` may be one.
+ * The others that use a pool that `removeZonePools` would remove: CephBlockPools, stores and zones by their `sharedPools`, and zones by their
+ * places in Ceph, which outlast a change of the spec and a preserved zone's object. While Ceph cannot tell, each object with `sharedPools`
+ * may be one.
  */
 export async function guestsOfPools(world: ChildWorld<ZoneOwner>, act: Act): Promise<Dependents[]> {
   const { object, namespace, name } = world;
@@ -185,8 +189,11 @@ export async function guestsOfPools(world: ChildWorld<ZoneOwner>, act: Act): Pro
   const sharing = owners.filter((each) => each.metadata.uid !== object.metadata.uid && poolsOf(each).length > 0);
   const guests = sharing.filter((each) => poolsOf(each).some((pool) => own.includes(pool)));
   const known = [name, ...guests.map(nameOf)];
+  const managers = (await listed(act.live, CephBlockPool, namespace)).filter(
+    (pool) => own.includes(poolNameOf(pool)) && pool.metadata.deletionTimestamp === undefined,
+  );
   const withZones = (what: string, names: readonly string[]) => [
-    ...objectDependents(guests),
+    ...objectDependents([...managers, ...guests]),
     ...(names.length === 0 ? [] : [{ what, count: names.length, names: names.toSorted() }]),
   ];
 
@@ -206,19 +213,31 @@ export async function guestsOfPools(world: ChildWorld<ZoneOwner>, act: Act): Pro
   );
 }
 
+/**
+ * Whose the pools with the object's name are, while `.rgw.root` cannot say which zone has them. Undefined if they are its own, or if the
+ * deletion is not forced, and so waits for `.rgw.root` anyway.
+ */
+export async function ownershipWithoutRoot(ceph: Ceph, object: ZoneOwner): Promise<Proof | undefined> {
+  if (!isForced(object)) return undefined;
+  const own = ownPoolsOf(object);
+  const older = (await poolDetails(ceph)).find((pool) => own.includes(pool.pool_name) && !isCreatedSince(object, pool.create_time));
+  const wayOut = "once that pool serves, a new object of this name can delete them";
+  return older && { no: `pool ${older.pool_name} is older than its ${object.kind}, and ${rootPool} cannot say whose it is`, wayOut };
+}
+
 /** Removes the pools that the object's spec has created. */
-export async function removeOwnPools(ceph: Ceph, object: ZoneOwner): Promise<Outcome> {
-  const ofOthers = (await poolDetails(ceph)).filter(
+export async function removeOwnPools(permit: Permit, object: ZoneOwner): Promise<Outcome> {
+  const ofOthers = (await poolDetails(permit)).filter(
     (pool) => otherService(pool, "rgw") !== undefined || "rbd" in pool.application_metadata,
   );
   const own = ownPoolsOf(object).filter((pool) => ofOthers.every((each) => each.pool_name !== pool));
-  const outcomes = await Promise.all(own.map((pool) => removePool(ceph, pool)));
+  const outcomes = await Promise.all(own.map((pool) => removePool(permit, pool)));
   return outcomes.find(({ state }) => state !== "done") ?? done;
 }
 
 /** Removes the object's own pools after its zone was deleted, and then `.rgw.root` if nothing else needs it. */
-export async function removeZonePools(world: ChildWorld<ZoneOwner>, act: Act): Promise<Outcome> {
-  const outcome = await removeOwnPools(act.ceph, world.object);
+export async function removeZonePools(world: ChildWorld<ZoneOwner>, act: Act, permit: Permit): Promise<Outcome> {
+  const outcome = await removeOwnPools(permit, world.object);
   return outcome.state === "done" ? removeRootPool(world, act) : outcome;
 }
 
@@ -229,25 +248,28 @@ async function isRootNeeded(live: KubeReader, namespace: string): Promise<boolea
 
 /** Removes `.rgw.root` if no realm, zone or other object needs it. */
 export async function removeRootPool(world: ChildWorld, act: Act): Promise<Outcome> {
-  const { ceph, live } = act;
-  if (await isRootNeeded(live, world.namespace)) return done;
-  const state = await rootStateOf(poolPassOf(world, act));
-  if (state === "serving") {
-    const [{ realms }, { zones }] = await Promise.all([
-      listRealms(ceph),
-      radosgwAdmin<{ zones: readonly string[] }>(ceph, "zone list", {}),
-    ]);
-    if (realms.length + zones.length > 0) return done;
-  }
-  if (state === "unreadable" && mayHaveOthers(world.object, await poolDetails(ceph))) return done;
-  return removePool(ceph, rootPool);
+  const permit = await gate(act, {
+    what: `delete pool ${rootPool}`,
+    request: deletionOf(world.object),
+    ownership: (await mayServeOthers(world, act))
+      ? { no: "other realms or objects may use it", wayOut: "it goes with the last of them" }
+      : { yes: "no other realm, zone or object uses it" },
+    contents: nothing,
+  });
+  // it is normal that the pool stays, so no event says so
+  return permit.state === "permitted" ? removePool(permit, rootPool) : done;
 }
 
-/** Whether a `.rgw.root` that no client can read may have the realms of others: it is older than the object, or RGW has more pools. */
-function mayHaveOthers({ metadata }: KubeObject, pools: readonly PoolDetail[]): boolean {
-  return pools.some(({ pool_name, create_time, application_metadata }) =>
-    pool_name === rootPool
-      ? Date.parse(create_time.replace(/\+0000$/, "Z")) < Date.parse(metadata.creationTimestamp ?? "")
-      : "rgw" in application_metadata,
-  );
+async function mayServeOthers(world: ChildWorld, act: Act): Promise<boolean> {
+  const { ceph, live } = act;
+  if (await isRootNeeded(live, world.namespace)) return true;
+  const state = await rootStateOf(poolPassOf(world, act));
+  if (state === "empty") return false;
+  // no client can read it: it may have the realms of others if it is older than the object, or if RGW has more pools
+  if (state === "unreadable")
+    return (await poolDetails(ceph)).some((pool) =>
+      pool.pool_name === rootPool ? !isCreatedSince(world.object, pool.create_time) : "rgw" in pool.application_metadata,
+    );
+  const [{ realms }, { zones }] = await Promise.all([listRealms(ceph), radosgwAdmin<{ zones: readonly string[] }>(ceph, "zone list", {})]);
+  return realms.length + zones.length > 0;
 }

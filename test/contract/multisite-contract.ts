@@ -1,4 +1,5 @@
 import { expect, test } from "@jest/globals";
+import { adminOpsUser } from "../../src/api/ceph-object-store/ceph-object-store.ts";
 import type { Ceph } from "../../src/ceph/ceph.ts";
 import { isCephError } from "../../src/ceph/ceph-error.ts";
 import { commitPeriod, getPeriod, getZoneGroup, radosgwAdmin, setZoneGroup } from "../../src/ceph/commands/rgw.ts";
@@ -7,6 +8,8 @@ import { createBucket } from "../../src/ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../src/ceph/gateway/gateway.ts";
 import { isSameNotification, listNotifications, removeNotification, setNotification } from "../../src/ceph/gateway/notifications.ts";
 import { getTopic, hasSettings, removeTopic, setTopic } from "../../src/ceph/gateway/topics.ts";
+import { permitted } from "../../src/ceph/permit.ts";
+import { topicMark } from "../../src/rgw/topic-owner.ts";
 
 /** A store with one zone whose gateway runs, real or simulated. Its realm, zonegroup and zone are called `alone`. */
 export interface ObjectSubject {
@@ -83,7 +86,7 @@ export function notificationContract(major: number, subject: () => ObjectSubject
     uri: "http://127.0.0.1:1/a?b=c&d=%20+",
     isPersistent: false,
     opaqueData: `ä & <b> "+%41'`,
-    options: { "verify-ssl": "true" },
+    options: { "verify-ssl": "true", ...topicMark },
   };
   const notification = (topicArn: string, events = ["s3:ObjectCreated:Put", "s3:ObjectLifecycle:Expiration:AbortMultipartUpload"]) => ({
     id: "uploads",
@@ -101,7 +104,10 @@ export function notificationContract(major: number, subject: () => ObjectSubject
 
     for (const wanted of [{ uri: "kafka://127.0.0.1:1", isPersistent: true, opaqueData: "", options }, settings]) {
       expect(await setTopic(ceph, gateway, "first", wanted)).toBe("arn:aws:sns:alone::first");
-      expect(await getTopic(ceph, gateway, "first")).toMatchObject(wanted);
+      expect(await getTopic(ceph, gateway, "first")).toMatchObject({
+        ...wanted,
+        owner: major < 19 ? "" : adminOpsUser,
+      });
     }
     expect(await codeOf(setTopic(ceph, gateway, "secret", { ...settings, uri: "kafka://a:b@127.0.0.1:1" }))).toBe("InvalidArgument");
     expect(await codeOf(setTopic(ceph, gateway, "a.b", settings))).toBe(major < 19 ? "accepted" : "InvalidArgument");
@@ -128,7 +134,7 @@ export function notificationContract(major: number, subject: () => ObjectSubject
     const { ceph, gateway } = subject();
     const topics = async () => (await listNotifications(ceph, gateway, "notifying")).map(({ topicArn }) => topicArn.split(":").at(-1));
     await setNotification(ceph, gateway, "notifying", notification(await setTopic(ceph, gateway, "second", settings)));
-    await removeTopic(ceph, gateway, "second");
+    await removeTopic(permitted(ceph), gateway, "second");
     expect([await getTopic(ceph, gateway, "second"), await topics()]).toEqual([undefined, ["first", "second"]]);
 
     for (const left of [["second"], [], []]) {

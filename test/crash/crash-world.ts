@@ -1,5 +1,6 @@
 import type { CephCluster, CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { crdOf } from "../../src/api/crd/crd.ts";
+import { claimFields } from "../../src/api/object-bucket-claim/claim-config.ts";
 import { assembleOperator, type OperatorParts } from "../../src/assemble-operator.ts";
 import type { CephCommand, CephConnector } from "../../src/ceph/ceph.ts";
 import { isMutation } from "../../src/ceph/is-mutation.ts";
@@ -153,6 +154,7 @@ export function createCrashWorld(options: CrashWorldOptions): CrashWorld {
         namespace: operatorNamespace,
         cephPatienceMs: 300,
         deviceIntervalMs,
+        claimFields,
         intervals,
         freeze: true,
         ...(identity === undefined ? {} : { identity }),

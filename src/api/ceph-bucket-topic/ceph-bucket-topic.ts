@@ -20,8 +20,3 @@ export const CephBucketTopic = defineKind<CephBucketTopic>({
 export function storeOf({ spec }: CephBucketTopic): Required<ObjectKey> {
   return { namespace: spec.objectStoreNamespace, name: spec.objectStoreName };
 }
-
-/** The same for two objects that refer to one topic: a store has one set of names for all namespaces. */
-export function topicIdOf({ metadata, spec }: CephBucketTopic): string {
-  return `${spec.objectStoreNamespace}/${spec.objectStoreName}/${metadata.name}`;
-}

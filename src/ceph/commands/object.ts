@@ -1,5 +1,6 @@
 import type { Ceph } from "../ceph.ts";
 import { CephError, isCephError } from "../ceph-error.ts";
+import type { Permit } from "../permit.ts";
 
 /** The location of an object. */
 export interface ObjectPlace {
@@ -41,8 +42,8 @@ async function ask(ceph: Ceph, osd: number, pool: string, object: string): Promi
 }
 
 /** Removes objects of RADOS namespaces for a few seconds. Returns whether the namespaces are empty. */
-export async function purgeNamespaces(ceph: Ceph, pool: string, namespaces: readonly string[]): Promise<boolean> {
-  return (await ceph.command({ prefix: "rados purge namespaces", pool, namespaces }, { target: "client" })) === true;
+export async function purgeNamespaces(permit: Permit, pool: string, namespaces: readonly string[]): Promise<boolean> {
+  return (await permit.command({ prefix: "rados purge namespaces", pool, namespaces }, { target: "client" })) === true;
 }
 
 /** The names of all objects in a RADOS namespace. It waits for inactive PGs until its time limit. */

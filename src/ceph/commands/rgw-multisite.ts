@@ -1,5 +1,6 @@
 import type { Ceph } from "../ceph.ts";
-import { type RgwZone, type RgwZoneGroup, radosgwAdmin, unlessAbsent } from "./rgw.ts";
+import type { Permit } from "../permit.ts";
+import { type RgwSite, type RgwZone, type RgwZoneGroup, radosgwAdmin, unlessAbsent } from "./rgw.ts";
 
 // The commands of radosgw-admin for realms with several zones. Names of zonegroups and zones are unique in a cluster, not in a realm.
 
@@ -17,6 +18,21 @@ export const keyOptions = ({ access_key, secret_key }: SystemKeys) => ({ "access
  */
 export async function pullRealm(ceph: Ceph, realm: string, url: string, keys: SystemKeys): Promise<void> {
   await radosgwAdmin(ceph, "realm pull", { realm }, { url, ...keyOptions(keys) });
+}
+
+/** Removes a zone from this cluster, and leaves its pools. Their buckets cannot be opened without it. */
+export async function deleteZone(permit: Permit, site: RgwSite): Promise<void> {
+  await radosgwAdmin(permit, "zone delete", site);
+}
+
+/** Removes a zonegroup from this cluster. Buckets name it by its id, so a new one of the same name does not serve them. */
+export async function deleteZoneGroup(permit: Permit, site: Omit<RgwSite, "zone">): Promise<void> {
+  await radosgwAdmin(permit, "zonegroup delete", site);
+}
+
+/** Removes a realm from this cluster, also if it still has zones. */
+export async function deleteRealm(permit: Permit, realm: string): Promise<void> {
+  await radosgwAdmin(permit, "realm rm", { realm });
 }
 
 /** The zonegroups of the realm with this id, including uncommitted ones. */

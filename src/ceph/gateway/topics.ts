@@ -1,4 +1,5 @@
 import type { Ceph } from "../ceph.ts";
+import type { Permit } from "../permit.ts";
 import { askGateway, type Gateway, unlessRefused } from "./gateway.ts";
 import { elementsOf, parseXml, textOf } from "./xml.ts";
 
@@ -15,6 +16,8 @@ export interface TopicSettings {
 /** A topic of SNS. */
 export interface RgwTopic extends TopicSettings {
   readonly arn: string;
+  /** The id of a user; empty if Ceph 18 has created the topic. */
+  readonly owner: string;
 }
 
 /** RGW finds a topic by its name, and ignores the zonegroup in an ARN. */
@@ -31,6 +34,7 @@ export async function getTopic(ceph: Ceph, gateway: Gateway, name: string): Prom
   const options = [...endpoint.EndpointArgs.matchAll(/(?:^|&)([^&=]+)=([^&]*)/g)].map(([, key = "", value = ""]) => [key, value] as const);
   return {
     arn: attributes.get("TopicArn") ?? "",
+    owner: attributes.get("User") ?? "",
     uri: endpoint.EndpointAddress,
     isPersistent: String(endpoint.Persistent) === "true",
     opaqueData: attributes.get("OpaqueData") ?? "",
@@ -65,7 +69,7 @@ export async function setTopic(ceph: Ceph, gateway: Gateway, name: string, setti
 }
 
 /** Removes a topic with its queue, if it exists. */
-export async function removeTopic(ceph: Ceph, gateway: Gateway, name: string): Promise<void> {
+export async function removeTopic(permit: Permit, gateway: Gateway, name: string): Promise<void> {
   const parameters = { Action: "DeleteTopic", TopicArn: arnOf(name) };
-  await askGateway(ceph, gateway, { prefix: "sns topic rm", method: "POST", path: "/", parameters });
+  await askGateway(permit, gateway, { prefix: "sns topic rm", method: "POST", path: "/", parameters });
 }

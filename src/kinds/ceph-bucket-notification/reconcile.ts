@@ -1,17 +1,17 @@
 import { isDeepStrictEqual } from "node:util";
 import type { CephBucketNotification } from "../../api/ceph-bucket-notification/ceph-bucket-notification.ts";
-import { CephBucketTopic, storeOf, topicIdOf } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
+import { CephBucketTopic, storeOf } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { type Gateway, refusalCode, unlessRefused } from "../../ceph/gateway/gateway.ts";
 import type { RgwNotification } from "../../ceph/gateway/notifications.ts";
 import { getTopic, hasSettings } from "../../ceph/gateway/topics.ts";
 import type { ObjectKey } from "../../kube/index.ts";
 import { reachStore, reachStoreIfAny } from "../../reconcile/in-store.ts";
-import { olderOf } from "../../reconcile/older-of.ts";
 import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import type { StepResult, Steps } from "../../reconcile/steps.ts";
 import { named } from "../../rgw/joined-site.ts";
+import { findOwnTopic, olderTopic } from "../../rgw/topic-owner.ts";
 import { ensureEntry, readEntries, removeEntries } from "./buckets.ts";
 import { explainNotification } from "./explain.ts";
 import { type Claim, observeClaims } from "./observe.ts";
@@ -53,15 +53,14 @@ async function findTarget({ object, namespace, name }: World, { kube, ceph }: Ac
   const given = await named(kube, CephBucketTopic, namespace, spec.topic);
   if (given === undefined) return lacks("noTopic");
   // the topic of this name leads to the endpoint of another namespace
-  if (olderOf(given, await kube.list(CephBucketTopic, {}), topicIdOf) !== undefined) return lacks("topicNotReady");
+  if ((await olderTopic(kube, given)) !== undefined) return lacks("topicNotReady");
   const { outcome, found } = await reachStore(kube, storeOf(given));
   if (found === undefined) return { outcome };
   const { gateway } = found;
-  const read = (topic: string) => unlessRefused(getTopic(ceph, gateway, topic), "AuthorizationError");
-  const topic = await read(spec.topic);
-  if (topic === undefined) return lacks("topicNotReady");
+  const topic = await findOwnTopic(ceph, gateway, given);
+  if (topic === undefined || topic === "foreign") return lacks("topicNotReady");
   // Ceph 18 sends to a copy that it makes with each notification, and never updates
-  const copy = await read(`${name}_${spec.topic}`);
+  const copy = await unlessRefused(getTopic(ceph, gateway, `${name}_${spec.topic}`), "AuthorizationError");
   const { keyFilters = [], metadataFilters = [], tagFilters = [] } = spec.filter ?? {};
   const events = spec.events?.length ? [...new Set(spec.events)] : ["s3:ObjectCreated:*", "s3:ObjectRemoved:*"];
   const notification = { id: name, topicArn: topic.arn, events, keyFilters, metadataFilters, tagFilters };

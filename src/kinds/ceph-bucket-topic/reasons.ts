@@ -5,7 +5,7 @@ import type { Meanings } from "../../reconcile/meanings.ts";
 export const topicReasons = {
   ...storeReasons,
   TopicTaken: {
-    meaning: "an older CephBucketTopic of any namespace, or another S3 user, has a topic of this name in the store",
+    meaning: "an older CephBucketTopic of any namespace, or another S3 user, has a topic of this name in the store's realm",
     helps: "choose another name",
   },
   SecretMissing: {

@@ -1,15 +1,16 @@
-import { CephBucketTopic, storeOf, topicIdOf } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
+import { type CephBucketTopic, storeOf } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
+import { adminOpsUser } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
-import { getTopic, hasSettings, setTopic, type TopicSettings } from "../../ceph/gateway/topics.ts";
+import { hasSettings, setTopic, type TopicSettings } from "../../ceph/gateway/topics.ts";
 import { Secret } from "../../kube/index.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { secretText } from "../../reconcile/find-gateway.ts";
 import { reachStore } from "../../reconcile/in-store.ts";
-import { olderOf } from "../../reconcile/older-of.ts";
 import { blocked, done, waiting } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import type { StepResult, Steps } from "../../reconcile/steps.ts";
+import { findOwnTopic, olderTopic, topicMark } from "../../rgw/topic-owner.ts";
 import { type Login, topicSettings } from "./build.ts";
 import { explainTopic } from "./explain.ts";
 
@@ -19,7 +20,7 @@ type World = ChildWorld<CephBucketTopic>;
 export async function reconcileTopic(world: World, act: Act, { run, report }: Steps): Promise<OwnStatus<CephBucketTopic>> {
   const { object, name } = world;
   // otherwise one namespace could redirect the notifications of another
-  const older = olderOf(object, await act.kube.list(CephBucketTopic, {}), topicIdOf);
+  const older = await olderTopic(act.kube, object);
   if (older !== undefined) {
     report(blocked("TopicTaken", explainTopic(name, { type: "olderObject", namespace: older.metadata.namespace ?? "" })));
     return {};
@@ -57,16 +58,19 @@ async function readLogin({ object, namespace, name }: World, { kube }: Act): Pro
 }
 
 /** Creates or updates the topic, and finds its ARN. */
-async function ensureTopic({ name }: World, { ceph }: Act, gateway: Gateway, wanted: TopicSettings): Promise<StepResult<string>> {
+async function ensureTopic({ object, name }: World, { ceph }: Act, gateway: Gateway, wanted: TopicSettings): Promise<StepResult<string>> {
+  const taken = { outcome: blocked("TopicTaken", explainTopic(name, { type: "otherOwner" }), 30_000) };
   try {
-    const topic = await getTopic(ceph, gateway, name);
-    return {
-      outcome: done,
-      found: topic !== undefined && hasSettings(topic, wanted) ? topic.arn : await setTopic(ceph, gateway, name, wanted),
-    };
+    const topic = await findOwnTopic(ceph, gateway, object);
+    if (topic === "foreign") return taken;
+    const marked = { ...wanted, options: { ...wanted.options, ...topicMark } };
+    // a topic of the operator's user is not written again only for the mark
+    if (topic !== undefined && hasSettings(topic, topic.owner === adminOpsUser ? wanted : marked))
+      return { outcome: done, found: topic.arn };
+    return { outcome: done, found: await setTopic(ceph, gateway, name, marked) };
   } catch (error) {
     const code = refusalCode(error);
-    if (code === "AuthorizationError") return { outcome: blocked("TopicTaken", explainTopic(name, { type: "otherOwner" }), 30_000) };
+    if (code === "AuthorizationError") return taken;
     if (!isCephError(error) || code !== "InvalidArgument") throw error;
     const isCleartext = Boolean(URL.parse(wanted.uri)?.password) && gateway.url.startsWith("http:");
     return { outcome: blocked("TopicRefused", explainTopic(name, { type: "refused", words: error.words, isCleartext }), 30_000) };

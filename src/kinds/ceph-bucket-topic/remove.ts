@@ -1,12 +1,12 @@
 import { CephBucketNotification } from "../../api/ceph-bucket-notification/ceph-bucket-notification.ts";
-import { CephBucketTopic, storeOf, topicIdOf } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
-import { unlessRefused } from "../../ceph/gateway/gateway.ts";
-import { getTopic, removeTopic } from "../../ceph/gateway/topics.ts";
+import { type CephBucketTopic, storeOf } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
+import { removeTopic } from "../../ceph/gateway/topics.ts";
 import { type Dependents, objectDependents } from "../../reconcile/dependents.ts";
+import { deletionOf, gate, leaveOrWait, nothing } from "../../reconcile/gate.ts";
 import { reachStoreIfAny } from "../../reconcile/in-store.ts";
-import { olderOf } from "../../reconcile/older-of.ts";
 import { done, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { findOwnTopic, olderTopic } from "../../rgw/topic-owner.ts";
 import { listed } from "../../rgw/zone-pools.ts";
 
 type World = ChildWorld<CephBucketTopic>;
@@ -18,10 +18,21 @@ export async function topicDependents({ name, namespace }: World, { live }: Act)
 
 /** Removes the topic from its store, unless it is that of an older object or of another user. */
 export async function removeBucketTopic({ object, name }: World, act: Act): Promise<StepOutcome<string>> {
-  if (olderOf(object, await act.kube.list(CephBucketTopic, {}), topicIdOf) !== undefined) return done;
+  // this object has never had a topic, so it does not wait for the store
+  if ((await olderTopic(act.live, object)) !== undefined) return done;
   const { outcome, found } = await reachStoreIfAny(act, storeOf(object));
-  if (found === undefined) return outcome;
-  const topic = await unlessRefused(getTopic(act.ceph, found.gateway, name), "AuthorizationError");
-  if (topic !== undefined) await removeTopic(act.ceph, found.gateway, name);
+  const topic = found && (await findOwnTopic(act.ceph, found.gateway, object));
+  if (found === undefined || topic === undefined) return outcome;
+  const permit = await gate(act, {
+    what: `delete topic ${name} with its queue`,
+    request: deletionOf(object),
+    ownership:
+      topic === "foreign"
+        ? { no: "an S3 user has made it", wayOut: "that user can delete it" }
+        : { yes: "it is the operator's, and no older object manages it" },
+    contents: nothing,
+  });
+  if (permit.state !== "permitted") return leaveOrWait(act, permit);
+  await removeTopic(permit, found.gateway, name);
   return done;
 }

@@ -1,11 +1,10 @@
 import type { CephObjectRealm } from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
-import { getRealm, radosgwAdmin } from "../../ceph/commands/rgw.ts";
-import { localZonesOf, zoneGroupsOf } from "../../ceph/commands/rgw-multisite.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
 import { type Dependents, objectDependents } from "../../reconcile/dependents.ts";
-import { done, type StepOutcome } from "../../reconcile/outcome.ts";
+import type { StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { removeRealmOf } from "../../rgw/remove-realm.ts";
 import { listed, removeRootPool, rootStateOf } from "../../rgw/zone-pools.ts";
 
 type World = ChildWorld<CephObjectRealm>;
@@ -15,16 +14,8 @@ export async function realmDependents({ name, namespace }: World, { live }: Act)
   return objectDependents((await listed(live, CephObjectZoneGroup, namespace)).filter(({ spec }) => spec.realm === name));
 }
 
-/** Removes the realm and its zonegroups from this cluster, unless a zone here still needs them. Other clusters keep their copies. */
+/** Removes the realm unless a zone of this cluster needs it, and then `.rgw.root` unless anything does. */
 export async function removeRealm(world: World, act: Act): Promise<StepOutcome<string>> {
-  const { ceph } = act;
-  const { name } = world;
-  const realm = (await rootStateOf(poolPassOf(world, act))) === "empty" ? undefined : await getRealm(ceph, name);
-  if (realm !== undefined) {
-    if ((await localZonesOf(ceph, realm.id)).length > 0) return done;
-    for (const group of await zoneGroupsOf(ceph, realm.id))
-      await radosgwAdmin(ceph, "zonegroup delete", { realm: name, zonegroup: group.name });
-    await radosgwAdmin(ceph, "realm rm", { realm: name });
-  }
+  if ((await rootStateOf(poolPassOf(world, act))) !== "empty") await removeRealmOf(world, act);
   return removeRootPool(world, act);
 }

@@ -5,6 +5,8 @@ import type { SecretProblem } from "./inputs.ts";
 export type StoreFact =
   | { readonly type: "zoneTaken"; readonly what: "zone" | "zonegroup" | "realm" }
   | { readonly type: "onlyOtherZones" }
+  /** The RGWs serve `zone`, and the spec names another one. `count` is undefined if Ceph cannot list the buckets. */
+  | { readonly type: "leavesBuckets"; readonly zone: string; readonly count: number | undefined }
   | { readonly type: "secrets"; readonly problems: readonly SecretProblem[] }
   | { readonly type: "optionRefused"; readonly option: string; readonly words: string }
   /** Options in Ceph's configuration that the spec does not ask for. */
@@ -22,6 +24,8 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
       return `The ${fact.what} ${name} already exists and ${fact.what === "realm" ? "has other zonegroups" : "belongs to another realm"}; choose another name for the store, or set spec.zone.name`;
     case "onlyOtherZones":
       return `The zonegroup ${name} has only other zones; if zone ${name} has left it in a failover, add it again with radosgw-admin zonegroup add, else choose another name for the store`;
+    case "leavesBuckets":
+      return `The RGWs stay in zone ${fact.zone}, because it ${fact.count === undefined ? "may have buckets" : `has buckets (${fact.count})`} that their clients would lose; undo the change of spec.zone.name, and create another store for the other zone`;
     case "secrets":
       return fact.problems.map(explainSecret).join("; ");
     case "optionRefused":

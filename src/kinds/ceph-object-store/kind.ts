@@ -15,7 +15,7 @@ import { removeStore, storeDependents } from "./remove.ts";
 export const objectStoreKind = defineChildKind<CephObjectStore>({
   kind: CephObjectStore,
   about:
-    'An object store with its pools `<name>.rgw.…`, a realm, zonegroup and zone of its name, its RGWs (Deployment `rook-ceph-rgw-<name>-a`) and their Service `rook-ceph-rgw-<name>`. It is Ready once the RGWs have answered an S3 request through the Service. Deleting it removes all of that from Ceph, except what the `preserve…OnDelete` fields keep. The deletion waits while the store has CephObjectStoreUsers, CephObjectStoreAccounts or buckets; with the annotation `rook.io/force-deletion: "true"` buckets do not block it.',
+    'An object store with its pools `<name>.rgw.…`, a realm, zonegroup and zone of its name, its RGWs (Deployment `rook-ceph-rgw-<name>-a`) and their Service `rook-ceph-rgw-<name>`. It is Ready once the RGWs have answered an S3 request through the Service. Deleting it removes all of that from Ceph, except what the `preserve…OnDelete` fields keep. The deletion waits while the store has CephObjectStoreUsers, CephObjectStoreAccounts, bound ObjectBucketClaims or buckets; with the annotation `rook.io/force-deletion: "true"` claims and buckets do not block it.',
   crd: async () => (await import("../../api/ceph-object-store/schema.ts")).objectStoreCrd,
   reasons: objectStoreReasons,
   isDependent: true,

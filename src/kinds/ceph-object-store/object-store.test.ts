@@ -96,6 +96,7 @@ describe("a CephObjectStore", () => {
     const { world, create, ready, remove, pools } = await scene();
     const site = { realm: "it", zonegroup: "it", zone: "taken" };
     await radosgwAdmin(world.ceph.admin(), "zone create", site);
+    await world.ceph.admin().command({ prefix: "osd pool create", pool: "taken.rgw.meta" });
     await create("taken", {});
     expect(await ready("taken")).toMatchObject({ reason: "ZoneTaken" });
     await remove("taken");

@@ -4,6 +4,7 @@ import {
   isExternal,
   joinedZoneOf,
   nameOf,
+  names,
   ownSiteOf,
   servesApi,
 } from "../../api/ceph-object-store/ceph-object-store.ts";
@@ -13,7 +14,7 @@ import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-objec
 import { type CephError, isCephError } from "../../ceph/ceph-error.ts";
 import { askGateway, type Gateway } from "../../ceph/gateway/gateway.ts";
 import { getUser, type RgwUser } from "../../ceph/gateway/users.ts";
-import type { KubeReader } from "../../kube/index.ts";
+import { Deployment, type KubeReader } from "../../kube/index.ts";
 import { type ChildDaemons, wantedDaemonsOf } from "../../reconcile/child-daemons.ts";
 import type { WantedDaemons } from "../../reconcile/dependencies.ts";
 import { findGateway } from "../../reconcile/find-gateway.ts";
@@ -21,7 +22,7 @@ import type { StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { listed } from "../../rgw/zone-pools.ts";
 import { type GatewayInputs, rgwDaemons, rgwDeployment } from "./build.ts";
-import type { ServedZone } from "./flags.ts";
+import { flagsOf, type ServedZone } from "./flags.ts";
 import { readSecrets } from "./inputs.ts";
 import type { StoreReason } from "./reasons.ts";
 
@@ -39,6 +40,19 @@ export async function servedZoneOf(kube: KubeReader, store: CephObjectStore): Pr
   );
 }
 
+/** The zone that the RGWs of this Deployment serve, if the spec gives them other buckets: those of another zonegroup. */
+export function zoneToLeave(
+  store: CephObjectStore,
+  wanted: ServedZone | undefined,
+  deployment: Deployment | undefined,
+): string | undefined {
+  const args = deployment?.spec?.template.spec?.containers.find(({ name }) => name === "rgw")?.args ?? [];
+  const flag = (name: string) => args.findLast((arg) => arg.startsWith(`--${name}=`))?.split("=")[1];
+  const [zonegroup, zone] = [flag("rgw-zonegroup"), flag("rgw-zone")];
+  const flags = wanted && flagsOf(store, wanted, 0);
+  return flags === undefined || zonegroup === flags["rgw_zonegroup"] || zone === flags["rgw_zone"] ? undefined : zone;
+}
+
 /** The `wantedDaemons` of the kind: the RGWs of each store whose Deployment a pass would apply. */
 export const wantedRgws: WantedDaemons = async (deps, cluster, signal) => {
   const stores = await listed(deps.kube, rgwDaemons.kind, cluster.metadata.namespace);
@@ -46,7 +60,12 @@ export const wantedRgws: WantedDaemons = async (deps, cluster, signal) => {
     .filter((store) => !isExternal(store))
     .map(async (store) => {
       const [zone, { filesHash, problems }] = await Promise.all([servedZoneOf(deps.kube, store), readSecrets(deps.kube, store)]);
-      if (zone === undefined || problems.length > 0) return [];
+      const deployment = await deps.kube.get(Deployment, {
+        namespace: store.metadata.namespace ?? "",
+        name: names.deployment(nameOf(store)),
+      });
+      // other daemons must not wait for a move that the store's pass may refuse
+      if (zone === undefined || problems.length > 0 || zoneToLeave(store, zone, deployment) !== undefined) return [];
       const ids = (each: CephObjectStore) => (nameOf(each) === nameOf(store) ? rgwDaemons.ids(each) : []);
       return wantedDaemonsOf({ ...rgwsWith({ ...zone, filesHash }), ids })(deps, cluster, signal);
     });

@@ -16,6 +16,10 @@ export const objectStoreReasons = {
       "a zone or zonegroup with the store's name belongs to another realm, or a realm or zonegroup with its name has only other zones; the operator does not touch it",
     helps: "choose another name for the store, or serve that zone with `zone.name`",
   },
+  ZoneHasBuckets: {
+    meaning: "a change of `zone.name` would move the RGWs away from their buckets; the operator changes nothing in the store",
+    helps: "undo the change, and create another store for the other zone",
+  },
   SecretUnusable: {
     meaning: "a Secret that the spec names is missing or lacks a key; RGWs that run stay as they are",
     helps: "create or correct the Secret; the operator then continues by itself",

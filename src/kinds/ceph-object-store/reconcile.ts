@@ -8,16 +8,16 @@ import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { ensureDaemons } from "../../reconcile/ensure-daemons.ts";
 import { blocked, done, doneFor, notYet, recheckDelay, waiting } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
-import type { StepResult, Steps } from "../../reconcile/steps.ts";
+import { isDone, type StepResult, type Steps } from "../../reconcile/steps.ts";
 import { findJoinedSite } from "../../rgw/joined-site.ts";
 import { ensureZonePools } from "../../rgw/zone-pools.ts";
 import { majorOf, rgwBudget, rgwDaemons, rgwService } from "./build.ts";
 import { explainStore, type StoreFact } from "./explain.ts";
 import { readSecrets } from "./inputs.ts";
-import { type AdminOps, type Answers, adminOpsOf, askGateways, rgwsWith, servedZoneOf, type World } from "./observe.ts";
+import { type AdminOps, type Answers, adminOpsOf, askGateways, rgwsWith, servedZoneOf, type World, zoneToLeave } from "./observe.ts";
 import { ensureOptions } from "./options.ts";
 import type { StoreReason } from "./reasons.ts";
-import { ensureOwnSite, type ReadySite } from "./site.ts";
+import { checkMove, checkZoneName, ensureOwnSite, type ReadySite } from "./site.ts";
 import { statusOf } from "./status.ts";
 import { ensureAdminUser, ensureDashboardUser } from "./users.ts";
 
@@ -38,6 +38,8 @@ export async function reconcileStore(world: World, act: Act, steps: Steps): Prom
     servedZoneOf(act.kube, object),
   ]);
   const deployment = seen.own.find(({ metadata }) => metadata.name === names.deployment(name));
+  const former = zoneToLeave(object, zone, deployment);
+  if (former !== undefined && !isDone(await run("zone", () => checkMove(world, act, former)))) return statusOf(object, deployment);
   const answers = (deployment?.status?.readyReplicas ?? 0) > 0 ? await askGateways(world, act) : undefined;
   const admin = adminOpsOf(answers);
 
@@ -50,7 +52,7 @@ export async function reconcileStore(world: World, act: Act, steps: Steps): Prom
     (await act.kube.get(Service, { namespace, name: names.service(name) })) === undefined
   )
     await run("service", () => act.apply(Service, rgwService(seen.context, object, deployment)).then(() => done));
-  const site = await ensureZone(world, act, steps, admin);
+  const site = await ensureZone(world, act, steps, { admin, isNew: deployment === undefined || former !== undefined });
 
   const image = (deployment && imageOfDeployment(deployment)) ?? seen.oldest;
   if (zone !== undefined && problems.length === 0 && (site ?? deployment) !== undefined) {
@@ -66,10 +68,16 @@ export async function reconcileStore(world: World, act: Act, steps: Steps): Prom
   return statusOf(object, deployment);
 }
 
-/** The store's own pools and zone, or the zone that a CephObjectZone has made; undefined until RGWs can start in it. */
-async function ensureZone(world: World, act: Act, { run }: Steps, admin: AdminOps | undefined): Promise<ReadySite | undefined> {
+/** The store's own pools and zone, or the zone that a CephObjectZone has made; undefined until RGWs can start in it. `isNew`: none serves it yet. */
+async function ensureZone(
+  world: World,
+  act: Act,
+  { run }: Steps,
+  { admin, isNew }: { readonly admin: AdminOps | undefined; readonly isNew: boolean },
+): Promise<ReadySite | undefined> {
   const joined = joinedZoneOf(world.object);
   if (joined === undefined) {
+    if (isNew && !isDone(await run("zone", () => checkZoneName(world, act)))) return undefined;
     const pools = await run("pools", () => ensureZonePools(world, act));
     return pools.found && (await run("zone", () => ensureOwnSite(world, act, admin))).found;
   }

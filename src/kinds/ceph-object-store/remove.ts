@@ -10,163 +10,187 @@ import {
 import { CephObjectStoreAccount } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
 import { CephObjectStoreUser, storeOfUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
+import { bindingOf, isBoundTo, ObjectBucket, ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { givenPool, sharesPools } from "../../api/shared/zone-pools.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
-import { authGet, authRemove } from "../../ceph/commands/auth.ts";
+import { removeDaemonUser } from "../../ceph/commands/auth.ts";
 import { configDump, configRemove } from "../../ceph/commands/config.ts";
-import { getPeriod, getRealm, getZone, getZoneGroup, type RgwSite, type RgwZone, radosgwAdmin } from "../../ceph/commands/rgw.ts";
+import { getPeriod } from "../../ceph/commands/rgw.ts";
+import { deleteZone } from "../../ceph/commands/rgw-multisite.ts";
 import { listBuckets } from "../../ceph/gateway/buckets.ts";
-import { Deployment, type KubeObject, Pod } from "../../kube/index.ts";
+import { Deployment, type KubeObject, type KubeReader, type ObjectKey, Pod } from "../../kube/index.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
-import type { ChildReason } from "../../reconcile/child-kind.ts";
-import type { Dependents } from "../../reconcile/dependents.ts";
+import { type Dependents, sayAllDependents } from "../../reconcile/dependents.ts";
 import { findGateway } from "../../reconcile/find-gateway.ts";
+import { deletionOf, type Evidence, gate, leaveOrWait, type Permission, type Proof, type Refusal } from "../../reconcile/gate.ts";
 import { isForced } from "../../reconcile/is-forced.ts";
 import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
-import { committedGroupOf, followerDependents, followersOf, named, peersOfLastGateway, storesOfZone } from "../../rgw/joined-site.ts";
-import { bucketDependents, bucketPlaces, bucketsIn, bucketsUnknown, confirmNoBuckets, placesToList } from "../../rgw/zone-buckets.ts";
-import { guestsOfPools, listed, purgeSharedPools, removeZonePools, rootStateOf } from "../../rgw/zone-pools.ts";
+import { committedGroupOf, followerDependents, followersOf, named, storesOfZone } from "../../rgw/joined-site.ts";
+import { removeRealmOf } from "../../rgw/remove-realm.ts";
+import { bucketDependents, bucketPlaces, bucketsIn, waitForDependents } from "../../rgw/zone-buckets.ts";
+import { guestsOfPools, listed, ownershipWithoutRoot, purgeSharedPools, removeZonePools } from "../../rgw/zone-pools.ts";
 import { rgwType } from "./daemon-type.ts";
 import { explainStore } from "./explain.ts";
-import { attempt, servedZoneOf, type World } from "./observe.ts";
+import { attempt, type World } from "./observe.ts";
 import { ownOptions } from "./options.ts";
-import type { StoreReason } from "./reasons.ts";
-import { isOfOthers } from "./site.ts";
+import { isOfOthers, type ZoneState, zoneStateOf } from "./site.ts";
 import { dashboardOptions, isByRealm } from "./users.ts";
 
-type Outcome = StepOutcome<ChildReason<StoreReason>>;
-
-/** The zone of a store in Ceph. `unreadable`: `.rgw.root` may have it, and does not serve. `foreign`: it belongs to another realm. */
-type ZoneState =
-  | { readonly type: "absent" | "unreadable" | "foreign"; readonly zone?: undefined }
-  | { readonly type: "there"; readonly site: RgwSite; readonly zone: RgwZone };
-
-async function zoneStateOf(world: World, act: Act): Promise<ZoneState> {
-  const site = (await servedZoneOf(act.live, world.object))?.site;
-  if (site === undefined) return { type: "absent" };
-  const root = await rootStateOf(poolPassOf(world, act));
-  if (root !== "serving") return { type: root === "empty" ? "absent" : root };
-  const zone = await getZone(act.ceph, site);
-  if (zone === undefined) return { type: "absent" };
-  return zone.realm_id === (await getRealm(act.ceph, site.realm))?.id ? { type: "there", site, zone } : { type: "foreign" };
-}
-
-/** What still uses the store: its users and accounts, others in its pools, zones that follow it, and its buckets unless it is forced. */
+/** What needs the store's RGWs, whether or not its data stays. What needs data that goes is evidence for the gate, in `removeStore`. */
 export async function storeDependents(world: World, act: Act): Promise<readonly Dependents[]> {
-  const { object, namespace, name } = world;
-  const { live, ceph } = act;
-  const users = (await listed(act.kube, CephObjectStoreUser)).filter((user) => {
-    const store = storeOfUser(user);
-    return store.namespace === namespace && store.name === name && allowsUsersIn(object, user.metadata.namespace ?? "");
-  });
-  const accounts = (await listed(live, CephObjectStoreAccount, namespace)).filter(({ spec }) => spec.store === name);
+  const { object } = world;
+  // a blocked deletion asks every few seconds, and there may be thousands of claims: only `removeStore` asks the API server
+  const clients = await clientsOf(world, act.kube);
+  if (isExternal(object) || isForced(object) || mayGo(await titleOf(world, act.kube))) return clients;
+  return [...clients, ...(await servedOnlyBy(world, act))];
+}
+
+/** The users and accounts of the store; and its bound claims, unless it is forced. Without RGWs, their keys could not be taken away. */
+async function clientsOf({ object, namespace, name }: World, kube: KubeReader): Promise<Dependents[]> {
+  const isThis = (store: ObjectKey | undefined) => store?.namespace === namespace && store.name === name;
+  const users = (await listed(kube, CephObjectStoreUser)).filter(
+    (user) => isThis(storeOfUser(user)) && allowsUsersIn(object, user.metadata.namespace ?? ""),
+  );
+  const accounts = (await listed(kube, CephObjectStoreAccount, namespace)).filter(({ spec }) => spec.store === name);
+  const records = isForced(object) ? [] : (await listed(kube, ObjectBucket)).filter((record) => isThis(bindingOf(record)?.store));
+  const byName = Map.groupBy(records, ({ spec }) => spec.claimRef?.["name"]);
+  const claims = (records.length === 0 ? [] : await listed(kube, ObjectBucketClaim)).filter((claim) =>
+    byName.get(claim.metadata.name)?.some((record) => isBoundTo(record, claim)),
+  );
   const shown = ({ metadata }: KubeObject) => (metadata.namespace === namespace ? "" : `${metadata.namespace}/`) + metadata.name;
-  const isRemoved = !(isExternal(object) || (await outlives(world, act)));
-  const objects = [
-    ...dependents(CephObjectStoreUser.kind, users.map(shown)),
-    ...dependents(CephObjectStoreAccount.kind, accounts.map(shown)),
-    ...(isRemoved ? await guestsOfPools(world, act) : []),
-  ];
-  const state = isExternal(object) || isForced(object) ? undefined : await zoneStateOf(world, act);
-  if (state === undefined || state.type === "foreign") return objects;
-
-  const period = state.type === "there" ? await getPeriod(ceph, state.site.realm) : undefined;
-  const group = state.zone && committedGroupOf(period, state.zone.id);
-  // no RGW has served this zone, but the pools may be those of an earlier one
-  if (state.type !== "there" || period === undefined || group === undefined)
-    return [...objects, ...(isRemoved ? bucketDependents(await bucketsIn(poolPassOf(world, act), placesFor(world, state))) : [])];
-  const isJoined = joinedZoneOf(object) !== undefined;
-  const others = (await storesOfZone(live, namespace, state.site.zone)).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-  const peers = isJoined ? await peersOfLastGateway(live, ceph, object) : followerDependents(followersOf(state.zone.id, group, period));
-  // the buckets of a multisite zone stay within reach through its other stores, or through the master zone
-  const areReachable = isJoined && (others.length > 0 || period.master_zone !== state.zone.id);
-  return [...objects, ...peers, ...bucketDependents(areReachable ? [] : await bucketsOf(world, act, state))];
+  return [...Map.groupBy<string, KubeObject>([...users, ...accounts, ...claims], ({ kind }) => kind)].map(([what, all]) => ({
+    what,
+    count: all.length,
+    names: all.map(shown).sort(),
+  }));
 }
 
-function dependents(what: string, all: readonly string[]): Dependents[] {
-  return all.length === 0 ? [] : [{ what, count: all.length, names: all.toSorted() }];
+/** Undefined if the store has no clients. */
+async function waitForClients(world: World, live: KubeReader): Promise<Refusal | undefined> {
+  const dependents = await clientsOf(world, live);
+  if (dependents.length === 0) return undefined;
+  return { state: "blocked", reason: "ObjectHasDependents", message: sayAllDependents(dependents), recheckAfterMs: 1000, dependents };
 }
 
-const placesFor = ({ name, object }: World, { zone }: ZoneState) => bucketPlaces(zone?.name ?? name, object.spec, zone);
+/** The zones and buckets that no other RGW serves, of a store whose data stays. */
+async function servedOnlyBy(world: World, act: Act): Promise<Dependents[]> {
+  const state = await zoneStateOf(world, act);
+  const role = await roleOf(act.ceph, state);
+  if (state.type !== "there" || role === undefined) return [];
+  const isJoined = joinedZoneOf(world.object) !== undefined;
+  const stores = isJoined ? await storesOfZone(act.live, world.namespace, state.site) : [];
+  if (stores.some(({ metadata }) => metadata.deletionTimestamp === undefined)) return [];
+  // the master zone has the buckets of the others
+  const buckets = isJoined && !role.isMaster ? [] : ((await bucketsByGateway(world, act)) ?? (await bucketsInPools(world, act, state)));
+  return [...role.followers, ...bucketDependents(buckets ?? [])];
+}
 
-/** Asks the RGWs, or the pools if none answers; undefined if they cannot tell. */
-async function bucketsOf(world: World, act: Act, state: ZoneState): Promise<readonly string[] | undefined> {
-  const { object, deployments, name } = world;
+/** The place of the zone in its realm; undefined if no period has it, so that no RGW has served it. */
+async function roleOf(ceph: Ceph, state: ZoneState): Promise<{ readonly isMaster: boolean; readonly followers: Dependents[] } | undefined> {
+  if (state.type !== "there") return undefined;
+  const { id } = state.zone;
+  const period = await getPeriod(ceph, state.site.realm);
+  const group = committedGroupOf(period, id);
+  return period && group && { isMaster: period.master_zone === id, followers: followerDependents(followersOf(id, group, period)) };
+}
+
+/** Undefined if no RGW answers. */
+async function bucketsByGateway({ object, deployments, name }: World, act: Act): Promise<readonly string[] | undefined> {
   const runs = deployments.some(({ metadata, status }) => metadata.name === names.deployment(name) && (status?.readyReplicas ?? 0) > 0);
   const gateway = runs ? (await findGateway(act.kube, object)).found : undefined;
   const result = gateway && (await attempt(listBuckets(act.ceph, gateway)));
-  return result !== undefined && "answer" in result ? result.answer : bucketsIn(poolPassOf(world, act), placesFor(world, state));
+  return result !== undefined && "answer" in result ? result.answer : undefined;
 }
 
-/** Removes the RGWs, and then the store's zone, zonegroup, realm and pools, unless they are to stay. */
-export async function removeStore(world: World, act: Act): Promise<Outcome> {
+/** Undefined if Ceph cannot tell. Without the zone, its places are not known. */
+async function bucketsInPools(world: World, act: Act, { type, zone }: ZoneState): Promise<readonly string[] | undefined> {
+  if (type === "unreadable") return undefined;
+  return bucketsIn(poolPassOf(world, act), bucketPlaces(zone?.name ?? world.name, world.object.spec, zone));
+}
+
+type Title = Pick<Evidence, "request" | "ownership">;
+
+const mayGo = ({ request, ownership }: Title) => "yes" in request && "yes" in ownership;
+
+/** What Kubernetes says about deleting the store's zone and pools with it. */
+async function titleOf({ object, namespace, name }: World, kube: KubeReader): Promise<Title> {
+  const { spec } = object;
+  const isPreserved = spec.preservePoolsOnDelete || (sharesPools(spec) && spec.sharedPools?.preserveRadosNamespaceDataOnDelete);
+  const servesAgain = "a new store of this name serves the data again";
+  const request = isPreserved ? { no: "its spec preserves them", wayOut: servesAgain } : deletionOf(object);
+  const of = (manager: string): Title => ({
+    request,
+    ownership: { no: `${manager} manages the data`, wayOut: "it stays as long as that object" },
+  });
+  const joined = joinedZoneOf(object);
+  if (joined !== undefined) return of(`CephObjectZone ${joined}`);
+  if (!sharesPools(spec) && !(givenPool(spec.metadataPool) ?? givenPool(spec.dataPool)))
+    return { request, ownership: { no: "its pools existed before it", wayOut: servesAgain } };
+  const manager = (await named(kube, CephObjectZone, namespace, name)) ?? (await named(kube, CephObjectRealm, namespace, name));
+  return manager === undefined ? { request, ownership: { yes: "no other object manages them" } } : of(`${manager.kind} ${name}`);
+}
+
+/** What Ceph says about whose zone it is; undefined if that agrees with Kubernetes. */
+async function ownershipInCeph({ object, name }: World, { ceph }: Act, { type }: ZoneState): Promise<Proof | undefined> {
+  if (type === "foreign") return { no: `zone ${name} belongs to another realm`, wayOut: "it stays with its pools" };
+  return type === "unreadable" ? ownershipWithoutRoot(ceph, object) : undefined;
+}
+
+/** Removes the RGWs, and then the store's zone, pools and realm, unless they are to stay. */
+export async function removeStore(world: World, act: Act): Promise<StepOutcome<string> | Refusal> {
   const { object, namespace, name } = world;
   const { ceph, live, kube } = act;
-  if (isExternal(object)) return done;
-  const entity = names.entity(name);
-  const state = (await outlives(world, act)) ? undefined : await zoneStateOf(world, act);
-  const pass = poolPassOf(world, act);
-  const isChecked = state !== undefined && state.type !== "foreign" && !isForced(object);
-  // the RGWs stay meanwhile, because they can serve again
-  if (isChecked && (state.type === "unreadable" || (await placesToList(pass, placesFor(world, state))) === undefined))
-    return bucketsUnknown(name);
-
+  if (isExternal(object)) return (await waitForClients(world, live)) ?? done;
+  // this comes before the evidence: as long as an RGW runs, it can create a bucket
   const key = { namespace, name: names.deployment(name) };
   const uid = (await live.get(Deployment, key))?.metadata.uid;
-  if (uid !== undefined) await kube.delete(Deployment, key, { uid });
-  if (
-    uid !== undefined ||
-    (await live.list(Pod, { namespace, labels: { rook_cluster: namespace, app: rgwType.app, rgw: name } })).length > 0
-  )
-    return waiting("Deleting", explainStore(object, { type: "endingGateways" }), 1000);
+  const labels = { rook_cluster: namespace, app: rgwType.app, rgw: name };
+  const haveEnded = uid === undefined && (await live.list(Pod, { namespace, labels })).length === 0;
 
-  if (state !== undefined && state.type !== "foreign") {
-    const checked = isChecked ? await confirmNoBuckets(pass, name, placesFor(world, state)) : done;
-    const outcome = checked.state === "done" ? await removeData(world, act, state) : checked;
-    if (outcome.state !== "done") return outcome;
-  }
+  const title = await titleOf(world, live);
+  const state: ZoneState = mayGo(title) ? await zoneStateOf(world, act) : { type: "noRoot" };
+  const permit = await gate(act, {
+    what: `delete the zone and the pools of store ${name}`,
+    request: title.request,
+    ownership: (await ownershipInCeph(world, act, state)) ?? title.ownership,
+    dependents: () => guestsOfPools(world, act),
+    contents: async () => {
+      const role = await roleOf(ceph, state);
+      const shown = role === undefined || haveEnded ? undefined : await bucketsByGateway(world, act);
+      return [...(role?.followers ?? []), ...bucketDependents(shown ?? (await bucketsInPools(world, act, state)))];
+    },
+    isForced: isForced(object),
+  });
+  // the RGWs stay meanwhile
+  if (permit.state !== "permitted" && permit.dependents.length > 0) return waitForDependents(name, permit);
+  const inUse = await waitForClients(world, live);
+  if (inUse !== undefined) return inUse;
+  if (uid !== undefined) await kube.delete(Deployment, key, { uid });
+  if (!haveEnded) return waiting("Deleting", explainStore(object, { type: "endingGateways" }), 1000);
+
+  const outcome = permit.state === "permitted" ? await removeData(world, act, permit, state) : leaveOrWait(act, permit);
+  if (outcome.state !== "done") return outcome;
+  const entity = names.entity(name);
   await Promise.all((await ownOptions(world, ceph)).map((option) => configRemove(ceph, entity, option.name)));
   if ((await live.list(CephObjectStore, { namespace })).every(({ metadata }) => metadata.deletionTimestamp !== undefined))
     await removeDashboardKeys(ceph);
-  if ((await authGet(ceph, entity)) !== undefined) await authRemove(ceph, entity);
+  await removeDaemonUser(ceph, entity);
   return done;
 }
 
-/**
- * Whether the zone stays with all its data: other objects manage it, the spec preserves it, or its pools existed before. Its realm stays too,
- * because buckets belong to their zonegroup by its id.
- */
-async function outlives({ object, namespace, name }: World, { live }: Act): Promise<boolean> {
-  const { spec } = object;
-  if (joinedZoneOf(object) !== undefined || spec.preservePoolsOnDelete === true) return true;
-  const isKept = sharesPools(spec)
-    ? spec.sharedPools?.preserveRadosNamespaceDataOnDelete === true
-    : !(givenPool(spec.metadataPool) ?? givenPool(spec.dataPool));
-  return (
-    isKept || ((await named(live, CephObjectZone, namespace, name)) ?? (await named(live, CephObjectRealm, namespace, name))) !== undefined
-  );
-}
-
-async function removeData(world: World, act: Act, state: ZoneState): Promise<Outcome> {
+async function removeData(world: World, act: Act, permit: Permission, state: ZoneState): Promise<StepOutcome<string>> {
   const { object } = world;
-  const { ceph } = act;
   const site = ownSiteOf(object);
-  const pass = poolPassOf(world, act);
-  if (state.type === "there" && object.spec.sharedPools?.preserveRadosNamespaceDataOnDelete !== true) {
-    const outcome = await purgeSharedPools(pass, state.zone, isForced(object));
-    if (outcome.state !== "done") return outcome;
+  if (state.type === "there") {
+    const mayPurge = object.spec.sharedPools?.preserveRadosNamespaceDataOnDelete !== true;
+    const purged = mayPurge ? await purgeSharedPools(poolPassOf(world, act), permit, state.zone, isForced(object)) : done;
+    if (purged.state !== "done") return purged;
+    await deleteZone(permit, site);
   }
-  if ((await rootStateOf(pass)) === "serving") {
-    const [realm, group, zone] = await Promise.all([getRealm(ceph, site.realm), getZoneGroup(ceph, site), getZone(ceph, site)]);
-    // the pools of this name belong to that zone
-    if (zone !== undefined && zone.realm_id !== realm?.id) return done;
-    if (zone !== undefined) await radosgwAdmin(ceph, "zone delete", site);
-    if (group !== undefined && group.realm_id === realm?.id) await radosgwAdmin(ceph, "zonegroup delete", site);
-    const isOwn = realm !== undefined && (group?.realm_id === realm.id || !isOfOthers(await getPeriod(ceph, site.realm), site));
-    if (isOwn) await radosgwAdmin(ceph, "realm rm", { realm: site.realm });
-  }
-  return removeZonePools(world, act);
+  const isReadable = state.type === "there" || state.type === "absent";
+  if (isReadable && !isOfOthers(await getPeriod(act.ceph, site.realm), site)) await removeRealmOf(world, act);
+  return removeZonePools(world, act, permit);
 }
 
 async function removeDashboardKeys(ceph: Ceph): Promise<void> {

@@ -18,14 +18,17 @@ import {
 } from "../../ceph/commands/rgw.ts";
 import { askGateway } from "../../ceph/gateway/gateway.ts";
 import type { KubeReader } from "../../kube/index.ts";
-import { blocked, done, notYet } from "../../reconcile/outcome.ts";
+import { poolPassOf } from "../../pools/pool-pass.ts";
+import { blocked, done, notYet, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import type { StepResult } from "../../reconcile/steps.ts";
 import { findSite, named } from "../../rgw/joined-site.ts";
 import { commitIfDifferent, ensurePlacements } from "../../rgw/period.ts";
 import { namedPools } from "../../rgw/placements.ts";
+import { bucketPlaces, bucketsIn } from "../../rgw/zone-buckets.ts";
+import { rootStateOf } from "../../rgw/zone-pools.ts";
 import { explainStore } from "./explain.ts";
-import { type AdminOps, attempt, patienceMs, type World } from "./observe.ts";
+import { type AdminOps, attempt, patienceMs, servedZoneOf, type World } from "./observe.ts";
 import type { StoreReason } from "./reasons.ts";
 
 /** A zone in which RGWs can start. `isMaster`: it has the realm's users and buckets, which other zones copy. */
@@ -72,6 +75,43 @@ export async function ensureOwnSite(
   if (!isDeepStrictEqual(wanted, group)) await setZoneGroup(ceph, site, wanted);
   await commitIfDifferent(ceph, site, period, wanted);
   return { outcome: done, found, remarks };
+}
+
+/**
+ * The zone of a store in Ceph. `noRoot`: `.rgw.root` is missing or empty. `unreadable`: that pool may have the zone, and does not serve.
+ * `foreign`: the zone belongs to another realm.
+ */
+export type ZoneState =
+  | { readonly type: "noRoot" | "absent" | "unreadable" | "foreign"; readonly zone?: undefined }
+  | { readonly type: "there"; readonly site: RgwSite; readonly zone: RgwZone };
+
+/** Asks the API server and Ceph. It creates no pool, and does not wait for inactive PGs. */
+export async function zoneStateOf(world: World, act: Act): Promise<ZoneState> {
+  const root = await rootStateOf(poolPassOf(world, act));
+  if (root !== "serving") return { type: root === "empty" ? "noRoot" : root };
+  const site = (await servedZoneOf(act.live, world.object))?.site;
+  const zone = site && (await getZone(act.ceph, site));
+  if (site === undefined || zone === undefined) return { type: "absent" };
+  return zone.realm_id === (await getRealm(act.ceph, site.realm))?.id ? { type: "there", site, zone } : { type: "foreign" };
+}
+
+/** Done unless the pools with the name of a new store are those of a zone in another realm. */
+export async function checkZoneName(world: World, act: Act): Promise<StepResult<never, StoreReason>> {
+  const { object, namespace, name } = world;
+  const { type } = await zoneStateOf(world, act);
+  const mayBeOfZone =
+    type === "unreadable" && (await named(act.live, CephObjectZone, namespace, name)) !== undefined && !(await isAdopted(act.live, object));
+  return type === "foreign" || mayBeOfZone ? refusal(object, "zone") : { outcome: done };
+}
+
+/** Done unless the spec moves the RGWs away from a zone that has buckets, or may have some. Claims would get new keys and empty buckets. */
+export async function checkMove(world: World, act: Act, former: string): Promise<StepOutcome<StoreReason>> {
+  const pass = poolPassOf(world, act);
+  const root = await rootStateOf(pass);
+  const zone = root === "serving" ? await getZone(act.ceph, { zone: former }) : undefined;
+  const buckets = root === "unreadable" ? undefined : await bucketsIn(pass, bucketPlaces(former, {}, zone));
+  if (buckets?.length === 0) return done;
+  return blocked("ZoneHasBuckets", explainStore(world.object, { type: "leavesBuckets", zone: former, count: buckets?.length }), 10_000);
 }
 
 /** Whether the realm with the store's name serves only other zonegroups. The store would replace their master, and take the realm with it. */

@@ -1,8 +1,10 @@
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import type { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
-import { getRealm, getZoneGroup, radosgwAdmin } from "../../ceph/commands/rgw.ts";
+import { getRealm, getZoneGroup, type RgwZoneGroup } from "../../ceph/commands/rgw.ts";
+import { deleteZoneGroup } from "../../ceph/commands/rgw-multisite.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
 import { type Dependents, objectDependents } from "../../reconcile/dependents.ts";
+import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/gate.ts";
 import { done, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { listed, rootStateOf } from "../../rgw/zone-pools.ts";
@@ -15,12 +17,26 @@ export async function zoneGroupDependents({ name, namespace }: World, { live }: 
 }
 
 /** Removes the zonegroup if it is empty. The buckets of a preserved zone contain its id, and zones of other clusters still use it. */
-export async function removeZoneGroup(world: World, act: Act): Promise<StepOutcome<never>> {
+export async function removeZoneGroup(world: World, act: Act): Promise<StepOutcome<string>> {
   const { name, object } = world;
   const { ceph } = act;
   const site = { realm: object.spec.realm, zonegroup: name };
   const realm = (await rootStateOf(poolPassOf(world, act))) === "empty" ? undefined : await getRealm(ceph, site.realm);
   const group = realm && (await getZoneGroup(ceph, site));
-  if (group?.zones.length === 0 && group.realm_id === realm?.id) await radosgwAdmin(ceph, "zonegroup delete", site);
+  if (group === undefined) return done;
+  const permit = await gate(act, {
+    what: `delete zonegroup ${name}`,
+    request: deletionOf(object),
+    ownership: ownershipOf(group, realm?.id),
+    contents: nothing,
+  });
+  if (permit.state !== "permitted") return leaveOrWait(act, permit);
+  await deleteZoneGroup(permit, site);
   return done;
+}
+
+function ownershipOf({ realm_id, zones: [zone] }: RgwZoneGroup, realmId: string | undefined): Proof {
+  if (realm_id !== realmId) return { no: "it belongs to another realm", wayOut: "it stays with that realm" };
+  if (zone !== undefined) return { no: `zone ${zone.name} lives in it`, wayOut: "a new object of this name manages it again" };
+  return { yes: "it is an empty zonegroup of the object's realm" };
 }

@@ -41,9 +41,11 @@ export function explainZone({ realm, zonegroup, zone }: RgwSite, fact: ZoneFact)
   }
 }
 
-/** The message of a zone that cannot leave its realm, with the way out. */
-export const explainStuck = (cause: string) =>
-  `${cause}; to delete the zone without removing it from the realm, set the annotation ${forceDeletion}: "true"`;
+/** The message of a zone that cannot leave its realm, with the way out. Without its master, its pools may have the only copies of objects. */
+export function explainStuck(cause: string, keepsData: boolean): string {
+  const first = keepsData ? "" : "first set spec.preservePoolsOnDelete to true, because no other zone may have its objects; then ";
+  return `${cause}; to delete the zone without removing it from the realm, ${first}set the annotation ${forceDeletion}: "true"`;
+}
 
 /** Why no zone can be read. */
 export const rootUnreadable = "Placement groups of pool .rgw.root are inactive; bring back their OSDs";

@@ -53,10 +53,11 @@ export async function observeMaster(ceph: Ceph, realm: string, { zone, group, pe
 /** The URLs at which other zones should reach this one, each once. */
 export async function wantedEndpoints(
   kube: KubeReader,
-  { metadata: { namespace = "", name = "" }, spec }: CephObjectZone,
+  { metadata: { namespace = "" }, spec }: CephObjectZone,
+  site: RgwSite,
 ): Promise<string[]> {
   if (spec.customEndpoints?.length) return [...new Set(spec.customEndpoints)];
-  const stores = (await storesOfZone(kube, namespace, name)).filter((store) => gatewayOf(store).disableMultisiteSyncTraffic !== true);
+  const stores = (await storesOfZone(kube, namespace, site)).filter((store) => gatewayOf(store).disableMultisiteSyncTraffic !== true);
   const endpoints = stores.map(advertisedEndpointOf).filter(({ port }) => port > 0);
   return [...new Set(endpoints.map(urlOf))].sort();
 }

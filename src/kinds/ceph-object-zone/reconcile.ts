@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
 import { systemUserOf } from "../../api/ceph-object-realm/ceph-object-realm.ts";
-import { joinedZoneOf } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
@@ -10,7 +9,7 @@ import { blocked, done, notYet, type StepOutcome, waiting } from "../../reconcil
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import type { StepResult, Steps } from "../../reconcile/steps.ts";
 import { explainMultisite } from "../../rgw/explain-multisite.ts";
-import { earlierMaster, findSite, storesOfZone } from "../../rgw/joined-site.ts";
+import { earlierMaster, findSite, isNameOfStore } from "../../rgw/joined-site.ts";
 import { ensurePlacements } from "../../rgw/period.ts";
 import { readRealmKeys } from "../../rgw/realm-keys.ts";
 import { ensureZonePools } from "../../rgw/zone-pools.ts";
@@ -48,14 +47,15 @@ async function findPlace(world: World, act: Act): Promise<Result<{ place: Place;
   const place = await findSite(act.kube, object);
   if ("missing" in place) return { outcome: waiting("SiteMissing", place.missing) };
   const { site } = place;
-  const isOfStore = (await storesOfZone(act.kube, namespace, name)).some((store) => joinedZoneOf(store) === undefined);
-  if (isOfStore && (site.realm !== name || site.zonegroup !== name))
-    return { outcome: blocked("NameTaken", explainZone(site, { type: "ofStore" })) };
   const { outcome, found: view } = await viewOf(act, site);
+  // a zone that exists keeps its name, and the store is refused
+  const isContested = view?.zone === undefined && (site.realm !== name || site.zonegroup !== name);
+  if (isContested && (await isNameOfStore(act.kube, namespace, name)))
+    return { outcome: blocked("NameTaken", explainZone(site, { type: "ofStore" })) };
   if (view === undefined) return { outcome };
-  const cached = await wantedEndpoints(act.kube, object);
+  const cached = await wantedEndpoints(act.kube, object, site);
   // each commit pauses all RGWs of the realm, so none is made for an outdated cache
-  const endpoints = isSettled(view, cached) ? cached : await wantedEndpoints(act.live, object);
+  const endpoints = isSettled(view, cached) ? cached : await wantedEndpoints(act.live, object, site);
   return { outcome: done, found: { place, view, endpoints } };
 }
 

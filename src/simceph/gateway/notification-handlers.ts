@@ -12,7 +12,7 @@ export const notificationHandlers: Readonly<GatewayHandlers> = {
     const { "push-endpoint": address = "", OpaqueData = "", persistent, ...options } = topic.attributes;
     const args = Object.entries(isAtLeast(call, 19) ? options : topic.attributes).map(([key, value]) => `${key}=${value}`);
     const EndPoint = JSON.stringify({ EndpointAddress: address, EndpointArgs: args.sort().join("&"), Persistent: persistent === "true" });
-    const entries = Object.entries({ EndPoint, TopicArn: topic.arn, OpaqueData });
+    const entries = Object.entries({ User: topic.owner, EndPoint, TopicArn: topic.arn, OpaqueData });
     const attributes = entries.map(([key, value]) => element("entry", [element("key", key), element("value", value)]));
     return writeXml(element("Attributes", attributes));
   },
@@ -25,7 +25,7 @@ export const notificationHandlers: Readonly<GatewayHandlers> = {
       throw refusal(call, 400, "InvalidArgument");
     ownTopic(call, name);
     const arn = `arn:aws:sns:${call.realm}::${name}`;
-    data.topics.set(name, { arn, owner: caller.user_id, attributes });
+    data.topics.set(name, { arn, owner: isAtLeast(call, 19) ? caller.user_id : "", attributes });
     return writeXml(element("CreateTopicResult", [element("TopicArn", arn)]));
   },
   "sns topic rm": (call) => {
@@ -54,7 +54,9 @@ const keyOf = ({ id, topicArn }: RgwNotification) => `${id}_${nameIn(topicArn)}`
 
 function ownTopic(call: GatewayCall, name: string): SimTopic | undefined {
   const topic = call.data.topics.get(name);
-  if (isAtLeast(call, 19) && topic !== undefined && topic.owner !== call.caller.user_id) throw refusal(call, 403, "AuthorizationError");
+  // every policy counts as one that allows all
+  const isClosed = topic !== undefined && topic.owner !== "" && topic.attributes["Policy"] === undefined;
+  if (isClosed && topic.owner !== call.caller.user_id) throw refusal(call, 403, "AuthorizationError");
   return topic;
 }
 

@@ -16,6 +16,7 @@ export interface SimRealmData {
 
 export interface SimTopic {
   readonly arn: string;
+  /** Empty if Ceph 18 has created it. */
   readonly owner: string;
   /** As they were given, such as `push-endpoint`. */
   readonly attributes: Readonly<Record<string, string>>;

@@ -50,6 +50,19 @@ export const workloads: readonly Workload[] = [
     act: (world) => changeSpec(world, ObjectBucketClaim, "apps/own", { additionalConfig: { maxObjects: "10" } }),
     wants: has(1, 1, 1),
   },
+  {
+    name: "set-lifecycle-of-bucket-claim",
+    from,
+    before: withClaim("deleted"),
+    act: (world) => {
+      const bucketLifecycle = JSON.stringify({ Rules: [{ Status: "Enabled", prefix: "tmp/", Expiration: { Days: 1 } }] });
+      changeSpec(world, ObjectBucketClaim, "apps/own", { additionalConfig: { maxSize: "1Gi", bucketLifecycle } });
+    },
+    wants: (world) => {
+      const rules = dataOf(world.sim).buckets.get("photos")?.lifecycle ?? "no rules";
+      return has(1, 1, 1)(world) ?? (rules.includes("<Prefix>tmp/</Prefix></Filter><Status>Enabled") ? undefined : rules);
+    },
+  },
   { name: "create-bucket-claim-of-shared-bucket", from, before: withClaim("deleted"), act: share, wants: has(2, 2, 1) },
   {
     name: "delete-bucket-claim-of-shared-bucket",

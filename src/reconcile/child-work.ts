@@ -30,7 +30,10 @@ export type HoldingSteps<T = unknown> = Steps & { readonly hold: () => Promise<T
 export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition<T>, "kind" | "daemonTypes"> {
   /** The namespace of the object's CephCluster; its own by default. `namespace` in its world is always its own. */
   clusterNamespace?(object: T): string;
-  /** Whether `reconcile` adds the finalizer itself, with `hold`. Without the finalizer, a deletion removes nothing from Ceph. */
+  /**
+   * Whether `reconcile` adds the finalizer itself, with `hold`, in every pass in which the object has something in Ceph. It is for kinds
+   * whose finalizer Rook and earlier releases take as the permission to remove whatever has the object's name.
+   */
   readonly holdsItself?: true;
   /** Problems that the schema cannot catch; empty for a valid spec. */
   problems(object: T): readonly SpecProblem[];

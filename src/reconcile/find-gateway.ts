@@ -14,7 +14,7 @@ export const storeReasons = {
     helps: "create it, or correct its name",
   },
   StoreNotReady: {
-    meaning: "the operator has no keys for the CephObjectStore yet",
+    meaning: "the operator has no keys for the CephObjectStore yet, or a deletion waits for one of its RGWs",
     helps: "see `kubectl describe cephobjectstore`; the operator then continues by itself",
   },
 } as const satisfies Meanings;

@@ -1,14 +1,35 @@
-import { type CephObjectStore, gatewayOf } from "../api/ceph-object-store/ceph-object-store.ts";
+import { createHmac } from "node:crypto";
+import { type CephObjectStore, gatewayOf, isExternal, joinedZoneOf } from "../api/ceph-object-store/ceph-object-store.ts";
 import { advertisedEndpointOf, urlOf } from "../api/ceph-object-store/endpoints.ts";
+import { isReservedUid } from "../api/shared/reserved-uid.ts";
 import type { Ceph, S3Keys } from "../ceph/ceph.ts";
 import { isSameQuota, type RgwQuota } from "../ceph/gateway/admin-ops.ts";
+import { listBuckets } from "../ceph/gateway/buckets.ts";
 import type { Gateway } from "../ceph/gateway/gateway.ts";
-import { createUser, getUser, keysOf, modifyUser, putKey, type RgwUser, setUserQuota, type UserSettings } from "../ceph/gateway/users.ts";
+import {
+  createUser,
+  getUser,
+  keysOf,
+  modifyUser,
+  putKey,
+  type RgwUser,
+  removeKey,
+  setUserQuota,
+  type UserSettings,
+} from "../ceph/gateway/users.ts";
+import type { Permit } from "../ceph/permit.ts";
+import type { KubeObject } from "../kube/index.ts";
+import type { Dependents } from "../reconcile/dependents.ts";
 import type { Handout } from "../reconcile/hand-out.ts";
+import type { ReachedStore } from "../reconcile/in-store.ts";
+import { adoptionMark, hasMark, markIn, withMark } from "./owner-mark.ts";
 
 /** A user as it has to be. Undefined settings stay as they are. */
-export interface WantedUser extends UserSettings {
+export interface WantedUser extends Omit<UserSettings, "tags"> {
   readonly uid: string;
+  readonly displayName: string;
+  /** See `owner-mark.ts`. A new user gets it in the request that creates it. */
+  readonly mark?: string | undefined;
   /** Whether RGW generates a key if the user has none. */
   readonly hasKey: boolean;
   readonly quota?: RgwQuota | undefined;
@@ -24,8 +45,9 @@ export async function ensureRgwUser(
   wanted: WantedUser,
   found: RgwUser | undefined,
 ): Promise<RgwUser | undefined> {
-  const { uid, displayName, maxBuckets, opMask, quota } = wanted;
-  if (found === undefined) await createUser(ceph, gateway, uid, wanted);
+  const { uid, displayName, maxBuckets, opMask, quota, mark } = wanted;
+  if (found === undefined) await createUser(ceph, gateway, uid, { ...wanted, tags: mark === undefined ? undefined : [mark] });
+  else if (mark !== undefined) await ensureMark(ceph, gateway, found, mark);
   const user = found ?? (await getUser(ceph, gateway, uid));
   if (user === undefined) return undefined;
   const isSame =
@@ -33,6 +55,51 @@ export async function ensureRgwUser(
   if (!isSame) await modifyUser(ceph, gateway, uid, wanted);
   if (quota !== undefined && !isSameQuota(user.user_quota, quota)) await setUserQuota(ceph, gateway, uid, quota);
   return wanted.hasKey ? withKey(ceph, gateway, user) : user;
+}
+
+/** Gives the user a mark, if it lacks it. Its other placement tags stay. */
+export async function ensureMark(ceph: Ceph, gateway: Gateway, user: RgwUser, mark: string): Promise<void> {
+  if (!hasMark(user, mark)) await modifyUser(ceph, gateway, user.user_id, { tags: withMark(user, mark) });
+}
+
+/** Records in a user without an owner that this object has not created it. */
+export async function markAsFound(ceph: Ceph, gateway: Gateway, user: RgwUser, object: KubeObject): Promise<void> {
+  if (markIn(user.placement_tags) === undefined) await ensureMark(ceph, gateway, user, adoptionMark(object));
+}
+
+/** Whether these are valid keys of the user. */
+export function hasKeys(user: RgwUser, { accessKey, secretKey }: { readonly [K in keyof S3Keys]: string | undefined }): boolean {
+  return keysOf(user).some((each) => each.accessKey === accessKey && each.secretKey === secretKey);
+}
+
+/** Whether the operator, the dashboard, a realm or a claim relies on the user, whatever name has led to it. */
+export function isReservedUser(user: RgwUser, { keys }: Gateway): boolean {
+  const isOfRealm = user.system === true && user.user_id.endsWith("-system-user");
+  return isReservedUid(user.user_id) || isOfRealm || hasKeys(user, keys);
+}
+
+/**
+ * Makes keys of a user invalid in all zones. A zone does not forward the removal of a key to the master zone, but it forwards a new secret,
+ * so that comes first. The secret follows from the operator's and from `holder`, the UID of the object that loses the keys: a key that the
+ * master zone copies back is then recognised, and not changed there again.
+ */
+export async function revokeKeys(
+  permit: Permit,
+  { store, gateway }: ReachedStore,
+  { uid, keys, holder }: { readonly uid: string; readonly keys: readonly S3Keys[]; readonly holder: string },
+): Promise<void> {
+  const mayHaveMaster = joinedZoneOf(store) !== undefined || isExternal(store);
+  for (const { accessKey, secretKey } of keys) {
+    const unknown = createHmac("sha256", gateway.keys.secretKey).update(`${holder} ${accessKey}`).digest().toString("hex", 0, 20);
+    if (mayHaveMaster && secretKey !== unknown) await putKey(permit, gateway, uid, { accessKey, secretKey: unknown });
+    await removeKey(permit, gateway, uid, accessKey);
+  }
+}
+
+/** The buckets of a user, or of its account, as dependents. */
+export async function bucketsOf(ceph: Ceph, gateway: Gateway, uid: string): Promise<Dependents[]> {
+  const names = await listBuckets(ceph, gateway, uid);
+  return names.length === 0 ? [] : [{ what: "buckets", count: names.length, names }];
 }
 
 /** The user, after RGW has generated a key if it had none. */

@@ -5,6 +5,7 @@ import { quotaOf } from "../../src/ceph/gateway/admin-ops.ts";
 import * as buckets from "../../src/ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../src/ceph/gateway/gateway.ts";
 import * as users from "../../src/ceph/gateway/users.ts";
+import { permitted } from "../../src/ceph/permit.ts";
 import { withAccess } from "../../src/kinds/object-bucket-claim/policy.ts";
 import { testLifecycles } from "./lifecycle.ts";
 
@@ -39,6 +40,7 @@ export function testGateway(way: () => Way, major: number): void {
   test("keeps the settings, keys and capabilities of a user as they are given", () => checkUsers(way(), major));
   test("lets users own buckets within their limits", () => checkBuckets(way()));
   test("shows the policy of a bucket to its owner", () => checkDocuments(way()));
+  test("keeps the marks of users, and tells a bucket from an earlier one of its name", () => checkMarks(way()));
   test("has accounts from version 19 on", () => checkAccounts(way(), major));
   testLifecycles(way, major);
 }
@@ -70,12 +72,12 @@ async function checkUsers(way: Way, major: number): Promise<void> {
   expect([
     await answerTo(createUser(way, "bob")),
     await answerTo(users.putKey(ceph, gateway, "bob", keys)),
-    await answerTo(users.removeKey(ceph, gateway, "bob", keys.accessKey)),
-    await answerTo(users.removeKey(ceph, gateway, "ann", keys.accessKey)),
+    await answerTo(users.removeKey(permitted(ceph), gateway, "bob", keys.accessKey)),
+    await answerTo(users.removeKey(permitted(ceph), gateway, "ann", keys.accessKey)),
     await answerTo(users.changeCaps(ceph, gateway, "bob", "add", "accounts=read")),
     await answerTo(users.getUser(ceph, bob, "ann")),
     await answerTo(users.getUser(ceph, { ...bob, keys: { ...bob.keys, secretKey: "wrong" } }, "ann")),
-    await answerTo(users.removeUser(ceph, gateway, "nobody")),
+    await answerTo(users.removeUser(permitted(ceph), gateway, "nobody")),
   ]).toEqual([
     "UserAlreadyExists",
     "KeyExists",
@@ -101,15 +103,15 @@ async function checkBuckets(way: Way): Promise<void> {
     await answerTo(buckets.createBucket(ceph, none, "second")),
     await answerTo(buckets.createBucket(ceph, any, "first")),
     await answerTo(buckets.createBucket(ceph, any, "a.-b")),
-    await answerTo(users.removeUser(ceph, gateway, "one")),
+    await answerTo(users.removeUser(permitted(ceph), gateway, "one")),
   ]).toEqual(["accepted", "TooManyBuckets", "AccessDenied", "BucketAlreadyExists", "InvalidBucketName", "BucketAlreadyExists"]);
 
-  await buckets.linkBucket(ceph, gateway, "first", "any");
+  await buckets.linkBucket(permitted(ceph), gateway, "first", "any");
   await buckets.setBucketQuota(ceph, gateway, "first", "any", quotaOf(undefined, 5));
   expect(await buckets.getBucket(ceph, gateway, "first")).toMatchObject({ owner: "any", bucket_quota: quotaOf(undefined, 5) });
   for (const [uid, names] of Object.entries({ any: ["first"], one: [], nobody: [] }))
     expect(await buckets.listBuckets(ceph, gateway, uid)).toEqual(names);
-  for (let round = 0; round < 2; round += 1) await buckets.purgeBucket(ceph, gateway, "first");
+  for (let round = 0; round < 2; round += 1) await buckets.purgeBucket(permitted(ceph), gateway, "first");
   expect(await buckets.getBucket(ceph, gateway, "first")).toBeUndefined();
 }
 
@@ -129,16 +131,41 @@ async function checkDocuments(way: Way): Promise<void> {
   expect(await get("policy")).toBeUndefined();
 }
 
+async function checkMarks(way: Way): Promise<void> {
+  const { ceph, gateway } = way;
+  const tags = ["ssd", "ceph.rook.io/owner:kind/a/b.c/1-2"];
+  await users.createUser(ceph, gateway, "team$di", { displayName: "di", hasKey: false, tags: tags.slice(1) });
+  expect(await users.getUser(ceph, gateway, "team$di")).toMatchObject({ user_id: "team$di", placement_tags: tags.slice(1), keys: [] });
+  await users.modifyUser(ceph, gateway, "team$di", { tags });
+  await users.putKey(ceph, gateway, "team$di");
+  const user = await users.getUser(ceph, gateway, "team$di");
+  expect(user).toMatchObject({ display_name: "di", placement_tags: tags, keys: [{}] });
+
+  const owner = { ...gateway, keys: (user && users.keysOf(user)[0]) ?? gateway.keys };
+  const markers = new Set<string | undefined>();
+  for (let round = 0; round < 2; round += 1) {
+    await buckets.createBucket(ceph, owner, "again");
+    const found = await buckets.getBucket(ceph, gateway, "team/again");
+    expect([found?.owner, found?.usage, await buckets.getBucket(ceph, gateway, "again")]).toEqual(["team$di", {}, undefined]);
+    markers.add(found?.marker);
+    await buckets.purgeBucket(permitted(ceph), gateway, "team/again");
+  }
+  expect(markers.size).toBe(2);
+  await createUser(way, "spelled");
+  expect((await users.getUser(ceph, gateway, "$spelled"))?.user_id).toBe("spelled");
+}
+
 async function checkAccounts(way: Way, major: number): Promise<void> {
   const { ceph, gateway } = way;
   const [id, other] = ["RGW00000000000000001", "RGW00000000000000002"];
   if (major < 19) return expect(await answerTo(getAccount(ceph, gateway, id))).toBe("MethodNotAllowed");
-  await createAccount(ceph, gateway, { id, name: "a team" });
+  await createAccount(ceph, gateway, { id, name: "a team", email: "ceph.rook.io/owner:kind/a/b.c/1-2" });
+  await renameAccount(ceph, gateway, { id, name: "a team" });
   const root = await createUser(way, "member", { accountId: id, isRoot: true });
   await buckets.createBucket(ceph, root, "of-team");
   expect(await answerTo(buckets.createBucket(ceph, await createUser(way, "plain", { accountId: id }), "of-plain"))).toBe("AccessDenied");
   expect(await listAccountUsers(ceph, root)).toEqual(["plain"]);
-  await users.removeUser(ceph, gateway, "plain");
+  await users.removeUser(permitted(ceph), gateway, "plain");
   expect(await listAccountUsers(ceph, root)).toEqual([]);
 
   expect(await buckets.getBucket(ceph, gateway, "of-team")).toMatchObject({ owner: id });
@@ -148,10 +175,10 @@ async function checkAccounts(way: Way, major: number): Promise<void> {
     await answerTo(createAccount(ceph, gateway, { id: other, name: "others" })),
     await answerTo(renameAccount(ceph, gateway, { id: other, name: "a team" })),
     await answerTo(users.createUser(ceph, gateway, "twin", { displayName: "member", hasKey: false, accountId: id })),
-    await answerTo(removeAccount(ceph, gateway, id)),
-    await answerTo(users.removeUser(ceph, gateway, "member")),
-    await answerTo(removeAccount(ceph, gateway, id)),
-    await answerTo(removeAccount(ceph, gateway, other)),
+    await answerTo(removeAccount(permitted(ceph), gateway, id)),
+    await answerTo(users.removeUser(permitted(ceph), gateway, "member")),
+    await answerTo(removeAccount(permitted(ceph), gateway, id)),
+    await answerTo(removeAccount(permitted(ceph), gateway, other)),
   ]).toEqual([
     "AccountAlreadyExists",
     "accepted",
@@ -162,5 +189,8 @@ async function checkAccounts(way: Way, major: number): Promise<void> {
     "BucketAlreadyExists",
     "accepted",
   ]);
-  expect([await getAccount(ceph, gateway, id), await getAccount(ceph, gateway, other)]).toMatchObject([{ name: "a team" }, undefined]);
+  expect([await getAccount(ceph, gateway, id), await getAccount(ceph, gateway, other)]).toMatchObject([
+    { name: "a team", email: "ceph.rook.io/owner:kind/a/b.c/1-2" },
+    undefined,
+  ]);
 }

@@ -53,6 +53,15 @@ describe.each(operatorKinds.map((operatorKind) => [operatorKind.kind.kind, opera
     expect(await scene.object()).toBeUndefined();
   });
 
+  test("gets a lost finalizer back, and stays Ready", async () => {
+    const { world, object, pass, condition } = await readyScene();
+    const { namespace = "", name = "", finalizers } = (await object())?.metadata ?? {};
+    await world.kube.mergePatch(operatorKind.kind, { namespace, name }, { metadata: { finalizers: null } });
+    await pass();
+
+    expect([(await object())?.metadata.finalizers, (await condition("Ready"))?.status]).toEqual([finalizers, "True"]);
+  });
+
   test("is not changed by another pass, which writes nothing", async () => {
     const { world, change, condition, pass, forget, done } = await readyScene();
     await pass();

@@ -1,11 +1,14 @@
 import { CephObjectStore } from "../../src/api/ceph-object-store/ceph-object-store.ts";
 import { claimFields } from "../../src/api/object-bucket-claim/claim-config.ts";
 import { StorageClass } from "../../src/api/object-bucket-claim/storage-class.ts";
+import type { Ceph } from "../../src/ceph/ceph.ts";
+import type { RgwUser } from "../../src/ceph/gateway/users.ts";
 import { operatorKinds } from "../../src/kinds/index.ts";
 import type { Kind, KubeObject } from "../../src/kube/index.ts";
 import { createReconciler } from "../../src/reconcile/create-reconciler.ts";
 import type { ManagedObject } from "../../src/reconcile/kind-definition.ts";
 import { makeNamespace } from "../../src/simceph/sim-cluster.ts";
+import { newUser } from "../../src/simceph/state/sim-realm-data.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { oneNodeSpec } from "../kinds/kind-fixtures.ts";
 import { bucketClass, dataOf, holderOf, keyOf, objectOf, storeSpec } from "./store-objects.ts";
@@ -31,13 +34,16 @@ async function withStore(): Promise<TestWorldState> {
 /**
  * A Ready store `my-store`, the namespaces `apps` and `apps-two`, and the classes `deleted`, `kept` and `shared`, which names the bucket
  * `photos`. A path is `name` or `namespace/name`. Each action runs passes over its object alone, and returns `reason: message` of its Ready.
+ * `reroute` gets the simulated Ceph, and returns the one that these passes use.
  */
-export async function createStoreScene(allowed: readonly string[] = claimFields) {
+export async function createStoreScene(allowed: readonly string[] = claimFields, reroute = (ceph: Ceph) => ceph) {
   const world = await createTestWorld({ ...options, from: await (saved ??= withStore()) });
   const { kube, sim } = world;
+  const { connector: simulated } = world.dependencies;
+  const connector: typeof simulated = { ...simulated, connect: (identity) => reroute(simulated.connect(identity)) };
   const pass = async (kind: Kind, path: string): Promise<string> => {
     for (const definition of operatorKinds.filter((each) => each.kind === kind)) {
-      const reconciler = createReconciler(definition, { ...world.dependencies, claimFields: allowed });
+      const reconciler = createReconciler(definition, { ...world.dependencies, connector, claimFields: allowed });
       for (let round = 0; round < 2; round += 1) await reconciler.reconcile(keyOf(path), new AbortController().signal);
     }
     await world.clock.advance(1000);
@@ -56,6 +62,12 @@ export async function createStoreScene(allowed: readonly string[] = claimFields)
     },
     patch: (kind: Kind, path: string, spec: object) => kube.mergePatch(kind, keyOf(path), { spec }).then(() => pass(kind, path)),
     remove: (kind: Kind, path: string) => kube.delete(kind, keyOf(path)).then(() => pass(kind, path)),
+    /** Puts a user into the store, as an administrator or another cluster does. Its access key is its id. */
+    addUser: (uid: string, more: Partial<RgwUser> = {}): RgwUser => {
+      const user = { ...newUser(uid, uid), keys: [{ user: uid, access_key: uid, secret_key: "secret" }], ...more };
+      dataOf(sim).users.set(uid, user);
+      return user;
+    },
     /** The user whose valid keys a Secret contains. */
     holder: (path: string) => holderOf(sim, keyOf(path)),
   };

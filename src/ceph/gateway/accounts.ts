@@ -1,4 +1,5 @@
 import type { Ceph } from "../ceph.ts";
+import type { Permit } from "../permit.ts";
 import { askAdminOps } from "./admin-ops.ts";
 import { askGateway, type Gateway, unlessRefused } from "./gateway.ts";
 import { elementsOf, parseXml, textOf } from "./xml.ts";
@@ -8,6 +9,8 @@ export interface RgwAccount {
   /** `RGW` and 17 digits. */
   readonly id: string;
   readonly name: string;
+  /** Any text that no other account or user has; empty without one. In a change, undefined leaves it as it is. */
+  readonly email?: string | undefined;
 }
 
 const path = "/admin/account";
@@ -18,13 +21,13 @@ export function getAccount(ceph: Ceph, gateway: Gateway, id: string): Promise<Rg
 }
 
 /** Creates an account. Refused with `AccountAlreadyExists` if another one has its id or its name. */
-export async function createAccount(ceph: Ceph, gateway: Gateway, { id, name }: RgwAccount): Promise<void> {
-  await askAdminOps(ceph, gateway, { prefix: "rgw account create", method: "POST", path, parameters: { id, name } });
+export async function createAccount(ceph: Ceph, gateway: Gateway, { id, name, email }: RgwAccount): Promise<void> {
+  await askAdminOps(ceph, gateway, { prefix: "rgw account create", method: "POST", path, parameters: { id, name, email } });
 }
 
-/** Gives an account another name. Refused with `BucketAlreadyExists` if another account has it. */
-export async function renameAccount(ceph: Ceph, gateway: Gateway, { id, name }: RgwAccount): Promise<void> {
-  await askAdminOps(ceph, gateway, { prefix: "rgw account modify", method: "PUT", path, parameters: { id, name } });
+/** Gives an account another name or email. Refused with `BucketAlreadyExists` if another account has it. */
+export async function renameAccount(ceph: Ceph, gateway: Gateway, { id, name, email }: RgwAccount): Promise<void> {
+  await askAdminOps(ceph, gateway, { prefix: "rgw account modify", method: "PUT", path, parameters: { id, name, email } });
 }
 
 /** The ids of an account's first 100 users, without its root users. `root` has the keys of one of those: Admin Ops cannot list them. */
@@ -34,6 +37,6 @@ export async function listAccountUsers(ceph: Ceph, root: Gateway): Promise<strin
 }
 
 /** Removes an account, if it exists. Refused with `BucketNotEmpty` while it has users, and with `BucketAlreadyExists` while it has buckets. */
-export async function removeAccount(ceph: Ceph, gateway: Gateway, id: string): Promise<void> {
-  await unlessRefused(askAdminOps(ceph, gateway, { prefix: "rgw account rm", method: "DELETE", path, parameters: { id } }), "NoSuchKey");
+export async function removeAccount(permit: Permit, gateway: Gateway, id: string): Promise<void> {
+  await unlessRefused(askAdminOps(permit, gateway, { prefix: "rgw account rm", method: "DELETE", path, parameters: { id } }), "NoSuchKey");
 }

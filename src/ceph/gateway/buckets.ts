@@ -1,4 +1,5 @@
 import type { Ceph } from "../ceph.ts";
+import type { Permit } from "../permit.ts";
 import { askAdminOps, quotaParameters, type RgwQuota } from "./admin-ops.ts";
 import { askGateway, type Gateway, unlessRefused } from "./gateway.ts";
 
@@ -8,6 +9,16 @@ export interface RgwBucket {
   /** The id of a user or an account. */
   readonly owner: string;
   readonly bucket_quota: RgwQuota;
+  /** Tells it from other buckets that have had its name. Unlike its `id`, it never changes. */
+  readonly marker: string;
+  /** By category: `rgw.main` has the objects, and `rgw.multimeta` the uploads that are not complete. */
+  readonly usage: Readonly<Record<string, { readonly num_objects: number }>>;
+}
+
+/** The name of a user's bucket for Admin Ops: `team/photos` for the user `team$bob`, because each tenant has its own names. */
+export function bucketPath(bucket: string, uid: string): string {
+  const [, tenant] = /^([^$]+)\$/.exec(uid) ?? [];
+  return tenant === undefined ? bucket : `${tenant}/${bucket}`;
 }
 
 const path = "/admin/bucket";
@@ -19,7 +30,7 @@ export async function listBuckets(ceph: Ceph, gateway: Gateway, uid?: string): P
   return names === "" ? [] : names.toSorted();
 }
 
-/** The bucket; undefined if it does not exist. */
+/** The bucket at a `bucketPath`; undefined if it does not exist. */
 export function getBucket(ceph: Ceph, gateway: Gateway, bucket: string): Promise<RgwBucket | undefined> {
   return unlessRefused(
     askAdminOps(ceph, gateway, { prefix: "rgw bucket get", method: "GET", path, parameters: { bucket } }),
@@ -27,9 +38,9 @@ export function getBucket(ceph: Ceph, gateway: Gateway, bucket: string): Promise
   );
 }
 
-/** Makes a user the owner of a bucket. */
-export async function linkBucket(ceph: Ceph, gateway: Gateway, bucket: string, uid: string): Promise<void> {
-  await askAdminOps(ceph, gateway, { prefix: "rgw bucket link", method: "PUT", path, parameters: { bucket, uid } });
+/** Makes a user the owner of a bucket. Its objects keep their ACLs, so the user cannot read them. */
+export async function linkBucket(permit: Permit, gateway: Gateway, bucket: string, uid: string): Promise<void> {
+  await askAdminOps(permit, gateway, { prefix: "rgw bucket link", method: "PUT", path, parameters: { bucket, uid } });
 }
 
 /** Sets the limits of one bucket. `uid` is its owner, or a user of the account that owns it. */
@@ -39,9 +50,9 @@ export async function setBucketQuota(ceph: Ceph, gateway: Gateway, bucket: strin
 }
 
 /** Removes a bucket with all its objects, if it exists. After a timeout, RGW goes on. */
-export async function purgeBucket(ceph: Ceph, gateway: Gateway, bucket: string): Promise<void> {
+export async function purgeBucket(permit: Permit, gateway: Gateway, bucket: string): Promise<void> {
   const parameters = { bucket, "purge-objects": true };
-  await unlessRefused(askAdminOps(ceph, gateway, { prefix: "rgw bucket rm", method: "DELETE", path, parameters }), "NoSuchBucket");
+  await unlessRefused(askAdminOps(permit, gateway, { prefix: "rgw bucket rm", method: "DELETE", path, parameters }), "NoSuchBucket");
 }
 
 /** Creates a bucket that belongs to the user of `owner`. Refused with `BucketAlreadyExists`, `InvalidBucketName` or `TooManyBuckets`. */

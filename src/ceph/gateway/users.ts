@@ -1,9 +1,11 @@
 import type { Ceph, S3Keys } from "../ceph.ts";
+import type { Permit } from "../permit.ts";
 import { askAdminOps, quotaParameters, type RgwQuota } from "./admin-ops.ts";
 import { type Gateway, type GatewayRequest, unlessRefused } from "./gateway.ts";
 
 /** A user of an object store, as Admin Ops and radosgw-admin show it. */
 export interface RgwUser {
+  /** From `getUser`, it is `tenant$id` for a user in a tenant. */
   readonly user_id: string;
   readonly display_name: string;
   /** 0: any number; below 0: none. */
@@ -19,13 +21,19 @@ export interface RgwUser {
   readonly account_id?: string;
   /** `root` for the root user of an account. Its other users may do only what a policy allows. */
   readonly type?: string;
+  /** Either flag gives the user access to all buckets. */
+  readonly system?: boolean;
+  readonly admin?: boolean;
+  readonly placement_tags?: readonly string[];
 }
 
 /** What a request sets in a user; the rest stays, or gets RGW's default. */
 export interface UserSettings {
-  readonly displayName: string;
+  readonly displayName?: string | undefined;
   readonly maxBuckets?: number | undefined;
   readonly opMask?: string | undefined;
+  /** They replace all placement tags; an empty list changes nothing. */
+  readonly tags?: readonly string[] | undefined;
 }
 
 /** The user's own keys, without those of its subusers. */
@@ -37,15 +45,18 @@ export function keysOf({ keys }: RgwUser): S3Keys[] {
 
 const path = "/admin/user";
 
-/** The user; undefined if it does not exist. */
-export function getUser(ceph: Ceph, gateway: Gateway, uid: string): Promise<RgwUser | undefined> {
-  return unlessRefused(askAdminOps(ceph, gateway, { prefix: "rgw user get", method: "GET", path, parameters: { uid } }), "NoSuchUser");
+/** The user; undefined if it does not exist. RGW accepts several spellings of an id, such as `$ann`, so judge the answer and not `uid`. */
+export async function getUser(ceph: Ceph, gateway: Gateway, uid: string): Promise<RgwUser | undefined> {
+  const request = { prefix: "rgw user get", method: "GET", path, parameters: { uid } } as const;
+  const user = await unlessRefused(askAdminOps<RgwUser & { readonly tenant?: string }>(ceph, gateway, request), "NoSuchUser");
+  return user?.tenant ? { ...user, user_id: `${user.tenant}$${user.user_id}` } : user;
 }
 
-const settingsOf = ({ displayName, maxBuckets, opMask }: UserSettings): GatewayRequest["parameters"] => ({
+const settingsOf = ({ displayName, maxBuckets, opMask, tags }: UserSettings): GatewayRequest["parameters"] => ({
   "display-name": displayName,
   "max-buckets": maxBuckets,
   "op-mask": opMask,
+  "placement-tags": tags?.join(","),
 });
 
 /** Creates a user, with a generated key if `hasKey`. Refused with `UserAlreadyExists`, also for a display name that its account has. */
@@ -65,8 +76,8 @@ export async function modifyUser(ceph: Ceph, gateway: Gateway, uid: string, sett
 }
 
 /** Removes a user, if it exists. Refused with `BucketAlreadyExists` while it owns a bucket. */
-export async function removeUser(ceph: Ceph, gateway: Gateway, uid: string): Promise<void> {
-  await unlessRefused(askAdminOps(ceph, gateway, { prefix: "rgw user rm", method: "DELETE", path, parameters: { uid } }), "NoSuchUser");
+export async function removeUser(permit: Permit, gateway: Gateway, uid: string): Promise<void> {
+  await unlessRefused(askAdminOps(permit, gateway, { prefix: "rgw user rm", method: "DELETE", path, parameters: { uid } }), "NoSuchUser");
 }
 
 /** Sets the limits for all buckets of a user together. */
@@ -81,21 +92,24 @@ export async function changeCaps(ceph: Ceph, gateway: Gateway, uid: string, chan
   await askAdminOps(ceph, gateway, { prefix: `rgw caps ${change}`, method, path, parameters: { caps: "", uid, "user-caps": caps } });
 }
 
-/** Adds a key, or replaces the secret of one; RGW generates it if `keys` is missing. Refused with `KeyExists` if another user has it. */
+/**
+ * Adds a key, or replaces the secret of one; RGW generates it if `keys` is missing. Refused with `KeyExists` if another user has it. It is
+ * sent as a change of the user, because a zone forwards only those to the master zone, and keeps requests for `?key` to itself.
+ */
 export async function putKey(ceph: Ceph, gateway: Gateway, uid: string, keys?: S3Keys): Promise<void> {
   const given = keys === undefined ? { "generate-key": true } : { "access-key": keys.accessKey, "secret-key": keys.secretKey };
-  const parameters = { key: "", uid, "key-type": "s3", ...given };
+  const parameters = { uid, "key-type": "s3", ...given };
   await askAdminOps(ceph, gateway, {
     prefix: "rgw key put",
-    method: "PUT",
+    method: "POST",
     path,
     parameters,
     secretArguments: ["access-key", "secret-key"],
   });
 }
 
-/** Removes a key that the user has. */
-export async function removeKey(ceph: Ceph, gateway: Gateway, uid: string, accessKey: string): Promise<void> {
+/** Removes a key that the user has. Other zones keep it, unless this is the master zone. */
+export async function removeKey(permit: Permit, gateway: Gateway, uid: string, accessKey: string): Promise<void> {
   const parameters = { key: "", uid, "key-type": "s3", "access-key": accessKey };
-  await askAdminOps(ceph, gateway, { prefix: "rgw key rm", method: "DELETE", path, parameters, secretArguments: ["access-key"] });
+  await askAdminOps(permit, gateway, { prefix: "rgw key rm", method: "DELETE", path, parameters, secretArguments: ["access-key"] });
 }

@@ -3,6 +3,8 @@ export type AccountFact =
   | { readonly type: "tooOld"; readonly store: string }
   /** The account existed before the object, or an older object manages it. */
   | { readonly type: "idTaken"; readonly id: string }
+  /** The object was restored with its finalizer, and the account is not its own. `mark` would make it so. */
+  | { readonly type: "adopted"; readonly id: string; readonly mark: string }
   | { readonly type: "nameTaken"; readonly name: string }
   | { readonly type: "rootNameTaken"; readonly name: string }
   | { readonly type: "inUse"; readonly id: string; readonly by: "user" | "bucket" };
@@ -14,11 +16,13 @@ export function explainAccount(fact: AccountFact): string {
       return `The gateways of CephObjectStore ${fact.store} have no accounts; update Ceph to 19.2.3 or later`;
     case "idTaken":
       return `The store already has an account ${fact.id}, which was not created for this object; create the object with another spec.accountID`;
+    case "adopted":
+      return `account ${fact.id} was not created for this object, and stays when the object is deleted; if its former object exists in no cluster, an administrator can give the account the email ${fact.mark}`;
     case "nameTaken":
       return `Another account of the store has the name ${fact.name}; set spec.name to another one`;
     case "rootNameTaken":
       return `Another user of the account has the name ${fact.name}; set spec.rootUser.displayName to another one`;
     case "inUse":
-      return `Account ${fact.id} still has ${fact.by}s; "radosgw-admin ${fact.by} list --account-id=${fact.id}" shows what to remove`;
+      return `Account ${fact.id} still has ${fact.by}s; "radosgw-admin ${fact.by} list --account-id=${fact.id}" shows them`;
   }
 }

@@ -4,7 +4,7 @@ import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { storeTriggers } from "../../reconcile/in-store.ts";
 import { storeAccountReasons } from "./reasons.ts";
 import { reconcileAccount } from "./reconcile.ts";
-import { dependentsOfAccount, removeStoreAccount } from "./remove.ts";
+import { removeStoreAccount } from "./remove.ts";
 
 /** CephObjectStoreAccount: an account of an object store, with the keys of its root user in a Secret. */
 export const storeAccountKind = defineChildKind<CephObjectStoreAccount>({
@@ -34,6 +34,5 @@ export const storeAccountKind = defineChildKind<CephObjectStoreAccount>({
     ];
   },
   reconcile: reconcileAccount,
-  dependents: dependentsOfAccount,
   remove: removeStoreAccount,
 });

@@ -12,7 +12,7 @@ export const storeAccountReasons = {
   },
   AccountInUse: {
     meaning: "a user has deleted it, but the account has users or buckets that no object describes",
-    helps: "remove them with `radosgw-admin`",
+    helps: "list them with `radosgw-admin`; the account stays until their owners have removed or moved them",
   },
   ...handOutReasons,
 } as const satisfies Meanings;

@@ -1,7 +1,7 @@
 import { accountIdOf, CephObjectStoreAccount, rootSecretOf } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
-import { createAccount, getAccount, type RgwAccount, renameAccount } from "../../ceph/gateway/accounts.ts";
+import { createAccount, renameAccount } from "../../ceph/gateway/accounts.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
-import { getUser, keysOf, removeUser } from "../../ceph/gateway/users.ts";
+import { keysOf, type RgwUser } from "../../ceph/gateway/users.ts";
 import { isOwnedBy, Secret } from "../../kube/index.ts";
 import type { HoldingSteps, OwnStatus } from "../../reconcile/child-work.ts";
 import { hasFinalizer } from "../../reconcile/finalizer.ts";
@@ -11,64 +11,65 @@ import { olderOf } from "../../reconcile/older-of.ts";
 import { blocked, done, notYet, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { isDone, type StepResult } from "../../reconcile/steps.ts";
+import { adoptionMark, ownerMark } from "../../rgw/owner-mark.ts";
 import { ensureRgwUser, labelValue, userSecret } from "../../rgw/store-users.ts";
 import { type AccountFact, explainAccount } from "./explain.ts";
+import { observeAccount, type SeenAccount } from "./observe.ts";
+import { removeRootUser } from "./remove.ts";
 
 type World = ChildWorld<CephObjectStoreAccount>;
 
 /** Runs all steps in order: the account, its root user, and that user's Secret. */
 export async function reconcileAccount(world: World, act: Act, { run, hold }: HoldingSteps): Promise<OwnStatus<CephObjectStoreAccount>> {
   const { object, namespace } = world;
-  // Rook takes the id in the status as proof that the account is this object's
-  const known = hasFinalizer(CephObjectStoreAccount, object) ? { accountID: accountIdOf(object) } : {};
   const { found: reached } = await run("store", () => reachStore(act.kube, { namespace, name: object.spec.store }));
-  if (reached === undefined) return known;
+  if (reached === undefined) return { accountID: object.status?.accountID };
   const { gateway } = reached;
-  const { found: seen } = await run("observation", () => observeAccount(world, act, gateway));
+  const { found: seen } = await run("observation", () => admit(world, act, gateway));
   if (seen === undefined) return {};
   await hold();
-  if (!isDone(await run("account", () => ensureAccount(world, act, gateway, seen.account)))) return known;
-  const accountID = accountIdOf(object);
+  const isEnsured = isDone(await run("account", () => ensureAccount(world, act, gateway, seen)));
+  // Rook takes the id in the status as proof that the account is this object's
+  const accountID = seen.isOwn || (seen.account === undefined && isEnsured) ? accountIdOf(object) : undefined;
+  if (!isEnsured) return { accountID };
   if (object.spec.rootUser?.skipCreate === true) {
-    await run("root user", () => removeRootUser(world, act, gateway));
+    await run("root user", () => dropRootUser(world, act, gateway, seen.root));
     return { accountID };
   }
-  const root = await run("root user", () => ensureRootUser(world, act, reached));
+  const root = await run("root user", () => ensureRootUser(world, act, reached, seen));
   return isDone(root) ? { accountID, rootAccountSecretName: rootSecretOf(object) } : { accountID };
 }
 
 const taken = (fact: AccountFact) => blocked("AccountTaken", explainAccount(fact), 10_000);
 
-/** Whether an older object has created the account with the same id. */
-export function hasOlderRival(object: CephObjectStoreAccount, all: readonly CephObjectStoreAccount[]): boolean {
-  const creators = all.filter((each) => hasFinalizer(CephObjectStoreAccount, each));
-  return olderOf(object, creators, (each) => `${each.spec.store} ${accountIdOf(each)}`) !== undefined;
-}
-
-/** Finds the account, if it exists; nothing if it is not this object's, whose root user would get all its buckets. */
-async function observeAccount(
-  { object, namespace }: World,
-  { kube, ceph }: Act,
-  gateway: Gateway,
-): Promise<StepResult<{ readonly account: RgwAccount | undefined }>> {
+/** Finds the account, if it exists; nothing if the object must not enter it, because a root user gets all its buckets. */
+async function admit({ object, namespace }: World, { kube, ceph }: Act, gateway: Gateway): Promise<StepResult<SeenAccount>> {
   const id = accountIdOf(object);
-  try {
-    const account = await getAccount(ceph, gateway, id);
-    // the finalizer is added before the account is created
-    const isForeign = account !== undefined && object.spec.accountID !== undefined && !hasFinalizer(CephObjectStoreAccount, object);
-    if (isForeign || hasOlderRival(object, await kube.list(CephObjectStoreAccount, { namespace })))
-      return { outcome: taken({ type: "idTaken", id }) };
-    return { outcome: done, found: { account } };
-  } catch (error) {
-    if (refusalCode(error) !== "MethodNotAllowed") throw error;
+  const found = await observeAccount(ceph, gateway, object);
+  if (found === "unsupported")
     return { outcome: blocked("AccountsNotSupported", explainAccount({ type: "tooOld", store: gateway.store }), 30_000) };
-  }
+  if (found.isOwn) return { outcome: done, found };
+  const holders = (await kube.list(CephObjectStoreAccount, { namespace })).filter((each) => hasFinalizer(CephObjectStoreAccount, each));
+  const hasRival = olderOf(object, holders, (each) => `${each.spec.store} ${accountIdOf(each)}`) !== undefined;
+  // a restored object says with its finalizer that it means the account that exists; from then on, its root user says so too
+  const hasEntered = hasFinalizer(CephObjectStoreAccount, object) || found.root?.account_id === id;
+  const isStranger = found.account !== undefined && !hasEntered;
+  if (isStranger || hasRival) return { outcome: taken({ type: "idTaken", id }) };
+  const remarks = found.account === undefined ? [] : [explainAccount({ type: "adopted", id, mark: ownerMark(object) })];
+  return { outcome: done, found, remarks };
 }
 
-async function ensureAccount({ object, name }: World, { ceph }: Act, gateway: Gateway, found?: RgwAccount): Promise<StepOutcome<string>> {
-  const wanted = { id: accountIdOf(object), name: object.spec.name ?? name };
+/** Creates the account, or updates it if it is the object's own. An email that an administrator has set stays. */
+async function ensureAccount(
+  { object, name }: World,
+  { ceph }: Act,
+  gateway: Gateway,
+  { account, isOwn }: SeenAccount,
+): Promise<StepOutcome<string>> {
+  const wanted = { id: accountIdOf(object), name: object.spec.name ?? name, email: account?.email ? undefined : ownerMark(object) };
   try {
-    if (found?.name !== wanted.name) await (found === undefined ? createAccount : renameAccount)(ceph, gateway, wanted);
+    if (account === undefined) await createAccount(ceph, gateway, wanted);
+    else if (isOwn && (account.name !== wanted.name || wanted.email !== undefined)) await renameAccount(ceph, gateway, wanted);
     return done;
   } catch (error) {
     if (!["AccountAlreadyExists", "BucketAlreadyExists"].includes(refusalCode(error) ?? "")) throw error;
@@ -77,12 +78,13 @@ async function ensureAccount({ object, name }: World, { ceph }: Act, gateway: Ga
 }
 
 /** Its id is the UID of the object, as with Rook. */
-async function ensureRootUser(world: World, act: Act, { store, gateway }: ReachedStore): Promise<StepOutcome<string>> {
+async function ensureRootUser(world: World, act: Act, { store, gateway }: ReachedStore, seen: SeenAccount): Promise<StepOutcome<string>> {
   const { object, name, namespace, owner } = world;
   const displayName = object.spec.rootUser?.displayName ?? `root-${name}`.slice(0, 64);
-  const wanted = { uid: owner.uid, displayName, hasKey: true, accountId: accountIdOf(object), isRoot: true } as const;
+  const mark = seen.isOwn || seen.account === undefined ? undefined : adoptionMark(object);
+  const wanted = { uid: owner.uid, displayName, mark, hasKey: true, accountId: accountIdOf(object), isRoot: true } as const;
   try {
-    const user = await ensureRgwUser(act.ceph, gateway, wanted, await getUser(act.ceph, gateway, owner.uid));
+    const user = await ensureRgwUser(act.ceph, gateway, wanted, seen.root);
     if (user === undefined) return notYet;
     const labels = {
       cephObjectStoreAccountName: labelValue(name),
@@ -96,8 +98,9 @@ async function ensureRootUser(world: World, act: Act, { store, gateway }: Reache
   }
 }
 
-async function removeRootUser({ object, namespace, owner }: World, { kube, ceph }: Act, gateway: Gateway): Promise<StepOutcome<never>> {
-  if ((await getUser(ceph, gateway, owner.uid)) !== undefined) await removeUser(ceph, gateway, owner.uid);
+async function dropRootUser({ object, namespace, owner }: World, act: Act, gateway: Gateway, root?: RgwUser): Promise<StepOutcome<never>> {
+  const { kube } = act;
+  if (root !== undefined) await removeRootUser(act, gateway, root, { yes: "spec.rootUser.skipCreate is true" });
   const key = { namespace, name: rootSecretOf(object) };
   const secret = await kube.get(Secret, key);
   if (secret !== undefined && isOwnedBy(secret, owner.uid)) await kube.delete(Secret, key, { uid: secret.metadata.uid ?? "" });

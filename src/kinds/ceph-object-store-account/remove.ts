@@ -1,56 +1,77 @@
-import { accountIdOf, CephObjectStoreAccount } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
+import { accountIdOf, type CephObjectStoreAccount } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
 import { CephObjectStoreUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { listAccountUsers, removeAccount } from "../../ceph/gateway/accounts.ts";
 import { listBuckets, purgeBucket } from "../../ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
-import { getUser, keysOf, removeUser } from "../../ceph/gateway/users.ts";
+import { keysOf, type RgwUser, removeUser } from "../../ceph/gateway/users.ts";
 import type { Dependents } from "../../reconcile/dependents.ts";
-import { reachStoreIfAny } from "../../reconcile/in-store.ts";
+import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/gate.ts";
+import { removeFromStore } from "../../reconcile/in-store.ts";
 import { isForced } from "../../reconcile/is-forced.ts";
 import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { bucketsOf } from "../../rgw/store-users.ts";
 import { explainAccount } from "./explain.ts";
-import { hasOlderRival } from "./reconcile.ts";
+import { observeAccount } from "./observe.ts";
 
 type World = ChildWorld<CephObjectStoreAccount>;
 
-/** The users in the account, and its buckets unless the deletion is forced. Only its root user can list what has no object. */
-export async function dependentsOfAccount({ object, namespace, name, owner }: World, act: Act): Promise<Dependents[]> {
-  const users = (await act.live.list(CephObjectStoreUser, { namespace }))
-    .filter(({ spec }) => spec.accountRef?.name === name && spec.store === object.spec.store)
-    .map(({ metadata }) => metadata.name ?? "");
-  const { found } = await reachStoreIfAny(act, { namespace, name: object.spec.store });
-  const buckets = found === undefined || isForced(object) ? [] : await listBuckets(act.ceph, found.gateway, owner.uid);
-  const others = found === undefined ? [] : (await membersOf(act, found.gateway, owner.uid)).filter((id) => !users.includes(id));
-  return [
-    { what: CephObjectStoreUser.kind, count: users.length, names: users.sort() },
-    { what: "users", count: others.length, names: others },
-    { what: "buckets", count: buckets.length, names: buckets },
-  ].filter(({ count }) => count > 0);
+/** Removes the root user and the account; before them, if the deletion is forced, its buckets. Of another's account, only the root user. */
+export function removeStoreAccount(world: World, act: Act): Promise<StepOutcome<string>> {
+  const store = { namespace: world.namespace, name: world.object.spec.store };
+  return removeFromStore(act, store, ({ gateway }) => removeOwnAccount(world, act, gateway));
 }
 
-async function membersOf({ ceph }: Act, gateway: Gateway, rootId: string): Promise<string[]> {
-  const root = await getUser(ceph, gateway, rootId);
-  const [keys] = root === undefined ? [] : keysOf(root);
-  return keys === undefined ? [] : listAccountUsers(ceph, { ...gateway, keys });
-}
-
-/** Removes the root user and the account; before them, if the deletion is forced, its buckets. */
-export async function removeStoreAccount({ object, namespace, owner }: World, act: Act): Promise<StepOutcome<string>> {
-  const { ceph, live } = act;
-  const { outcome, found } = await reachStoreIfAny(act, { namespace, name: object.spec.store });
-  if (found === undefined || hasOlderRival(object, await live.list(CephObjectStoreAccount, { namespace }))) return outcome;
-  const { gateway } = found;
-  if (isForced(object)) for (const bucket of await listBuckets(ceph, gateway, owner.uid)) await purgeBucket(ceph, gateway, bucket);
-  await removeUser(ceph, gateway, owner.uid);
+async function removeOwnAccount(world: World, act: Act, gateway: Gateway): Promise<StepOutcome<string>> {
+  const { object, owner } = world;
+  const seen = await observeAccount(act.ceph, gateway, object);
+  if (seen === "unsupported" || seen.account === undefined) return done;
+  const { root, isOwn } = seen;
   const id = accountIdOf(object);
+  const permit = await gate(act, {
+    what: `remove account ${id}${isForced(object) ? " with its buckets" : ""}`,
+    request: deletionOf(object),
+    ownership: isOwn
+      ? { yes: "the account was created for it" }
+      : { no: "the account was not created for this object", wayOut: "it stays in the store with its users and buckets" },
+    dependents: () => membersOf(world, act, gateway, root),
+    // only the root user can list them; without one, RGW refuses to remove an account with buckets
+    contents: () => bucketsOf(act.ceph, gateway, owner.uid),
+    isForced: isForced(object),
+  });
+  if (permit.state !== "permitted") {
+    if (!isOwn && root !== undefined) await removeRootUser(act, gateway, root, deletionOf(object));
+    return leaveOrWait(act, permit);
+  }
+  // a bucket that has appeared since the gate has asked must not go without force
+  if (isForced(object)) for (const bucket of await listBuckets(act.ceph, gateway, owner.uid)) await purgeBucket(permit, gateway, bucket);
+  if (root !== undefined) await removeUser(permit, gateway, owner.uid);
   try {
-    await removeAccount(ceph, gateway, id);
+    await removeAccount(permit, gateway, id);
     return done;
   } catch (error) {
     const code = refusalCode(error);
-    if (code === "MethodNotAllowed") return done;
     if (code !== "BucketNotEmpty" && code !== "BucketAlreadyExists") throw error;
     return blocked("AccountInUse", explainAccount({ type: "inUse", id, by: code === "BucketNotEmpty" ? "user" : "bucket" }), 10_000);
   }
+}
+
+/** The users in the account. Only its root user can list those that have no object. */
+async function membersOf({ object, namespace, name }: World, act: Act, gateway: Gateway, root: RgwUser | undefined): Promise<Dependents[]> {
+  const users = (await act.live.list(CephObjectStoreUser, { namespace }))
+    .filter(({ spec }) => spec.accountRef?.name === name && spec.store === object.spec.store)
+    .map(({ metadata }) => metadata.name ?? "");
+  const [keys] = root === undefined ? [] : keysOf(root);
+  const others = (keys === undefined ? [] : await listAccountUsers(act.ceph, { ...gateway, keys })).filter((id) => !users.includes(id));
+  return [
+    { what: CephObjectStoreUser.kind, count: users.length, names: users.sort() },
+    { what: "users", count: others.length, names: others },
+  ].filter(({ count }) => count > 0);
+}
+
+/** Removes an object's root user, and leaves the account, to which the buckets belong. */
+export async function removeRootUser(act: Act, gateway: Gateway, { user_id }: RgwUser, request: Proof): Promise<void> {
+  const ownership = { yes: "the user's id is the object's UID" };
+  const permit = await gate(act, { what: `remove root user ${user_id}`, request, ownership, contents: nothing });
+  if (permit.state === "permitted") await removeUser(permit, gateway, user_id);
 }

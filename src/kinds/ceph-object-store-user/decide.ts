@@ -1,60 +1,8 @@
-import { allowsUsersIn, type CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
-import { CephObjectStoreUser, displayNameOf, storeOfUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
+import { type CephObjectStoreUser, displayNameOf } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { limitOf } from "../../api/shared/limit.ts";
-import { isReservedUid } from "../../api/shared/reserved-uid.ts";
 import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
 import type { RgwUser } from "../../ceph/gateway/users.ts";
-import { hasFinalizer } from "../../reconcile/finalizer.ts";
-import { olderOf } from "../../reconcile/older-of.ts";
-import { blocked, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { WantedUser } from "../../rgw/store-users.ts";
-import { explainStoreUser } from "./explain.ts";
-
-/** Whether the operator, or Rook, has created the user for this object: the finalizer is added just before. */
-export function isCreator(object: CephObjectStoreUser): boolean {
-  return hasFinalizer(CephObjectStoreUser, object);
-}
-
-/** Why the object may neither change nor remove its user; undefined if it may. `all` are the objects of all namespaces. */
-export function refusalOf(
-  object: CephObjectStoreUser,
-  store: CephObjectStore,
-  all: readonly CephObjectStoreUser[],
-): StepOutcome<"NamespaceNotAllowed" | "UserTaken"> | undefined {
-  const { namespace = "", name: user = "" } = object.metadata;
-  if (!allowsUsersIn(store, namespace))
-    return blocked("NamespaceNotAllowed", explainStoreUser({ type: "namespaceNotAllowed", store: storeOf(object), namespace }));
-  if (isReservedUid(user)) return blocked("UserTaken", explainStoreUser({ type: "reserved", user }));
-  const rivals = rivalsOf(object, store, all).filter(isCreator);
-  return takenBy(isCreator(object) ? olderOf(object, rivals, storeOf) : rivals[0]);
-}
-
-/** Why the object must not create its user: an older one is about to. Objects that waited for their store have their passes together. */
-export function yieldToOlder(
-  object: CephObjectStoreUser,
-  store: CephObjectStore,
-  all: readonly CephObjectStoreUser[],
-): StepOutcome<"UserTaken"> | undefined {
-  return isCreator(object) ? undefined : takenBy(olderOf(object, rivalsOf(object, store, all), storeOf));
-}
-
-const storeOf = (object: CephObjectStoreUser) => `${storeOfUser(object).namespace}/${storeOfUser(object).name}`;
-
-/** The other objects that may have the same user. */
-function rivalsOf(object: CephObjectStoreUser, store: CephObjectStore, all: readonly CephObjectStoreUser[]): CephObjectStoreUser[] {
-  return all.filter(
-    (each) =>
-      each.metadata.name === object.metadata.name &&
-      each.metadata.uid !== object.metadata.uid &&
-      storeOf(each) === storeOf(object) &&
-      allowsUsersIn(store, each.metadata.namespace ?? ""),
-  );
-}
-
-function takenBy(other: CephObjectStoreUser | undefined): StepOutcome<"UserTaken"> | undefined {
-  const { name: user = "", namespace = "" } = other?.metadata ?? {};
-  return other && blocked("UserTaken", explainStoreUser({ type: "managedByOther", user, namespace }), 10_000);
-}
 
 /** The user that the spec describes. */
 export function wantedUser(object: CephObjectStoreUser, accountId: string | undefined): WantedUser {

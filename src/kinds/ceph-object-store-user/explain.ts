@@ -5,7 +5,9 @@ export type StoreUserFact =
   /** The CephObjectStoreUser in that namespace manages the same user. */
   | { readonly type: "managedByOther"; readonly user: string; readonly namespace: string }
   /** The user existed before an object in another namespace than the store's. */
-  | { readonly type: "exists"; readonly user: string }
+  | { readonly type: "exists"; readonly user: string; readonly handOver: string }
+  /** Another object has created the user, and this one has its keys. */
+  | { readonly type: "borrowed"; readonly user: string; readonly handOver: string }
   /** The user existed before an object in the store's namespace. */
   | { readonly type: "adopted"; readonly user: string }
   | { readonly type: "accountMissing"; readonly account: string; readonly store: string }
@@ -20,11 +22,13 @@ export function explainStoreUser(fact: StoreUserFact): string {
     case "namespaceNotAllowed":
       return `CephObjectStore ${fact.store} does not allow users in namespace ${fact.namespace}; add it to spec.allowUsersInNamespaces there`;
     case "reserved":
-      return `The name ${fact.user} is reserved for a user of the operator, the dashboard or a claim; choose another one`;
+      return `The name ${fact.user} is reserved for a user of the operator, the dashboard, a realm or a claim; choose another one`;
     case "managedByOther":
       return `CephObjectStoreUser ${fact.namespace}/${fact.user} already manages this user of the store; choose another name`;
     case "exists":
-      return `The store already has a user ${fact.user}, which only an object in the store's namespace can manage; choose another name`;
+      return `The store already has a user ${fact.user}, which only an object in the store's namespace can manage; choose another name, or ${fact.handOver}`;
+    case "borrowed":
+      return `this object only uses the keys of user ${fact.user}, which was not created for it, and neither changes nor removes the user; ${fact.handOver}`;
     case "adopted":
       return `user ${fact.user} existed before this object, and stays in the store when the object is deleted`;
     case "accountMissing":

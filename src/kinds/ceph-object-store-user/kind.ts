@@ -7,7 +7,7 @@ import { storeTriggers } from "../../reconcile/in-store.ts";
 import { triggerViewed } from "../../runtime/index.ts";
 import { storeUserReasons } from "./reasons.ts";
 import { reconcileStoreUser } from "./reconcile.ts";
-import { bucketsOfUser, removeStoreUser } from "./remove.ts";
+import { removeStoreUser } from "./remove.ts";
 
 /** CephObjectStoreUser: a user of an object store, with its keys in a Secret. */
 export const storeUserKind = defineChildKind<CephObjectStoreUser>({
@@ -39,6 +39,5 @@ export const storeUserKind = defineChildKind<CephObjectStoreUser>({
   holdsItself: true,
   problems: storeUserProblems,
   reconcile: reconcileStoreUser,
-  dependents: bucketsOfUser,
   remove: removeStoreUser,
 });

@@ -1,22 +1,25 @@
+import { allowsUsersIn } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { accountIdOf, CephObjectStoreAccount } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
 import { type CephObjectStoreUser, storeOfUser, userSecretOf } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import type { S3Keys } from "../../ceph/ceph.ts";
 import { getAccount } from "../../ceph/gateway/accounts.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
-import { changeCaps, getUser, keysOf, putKey, type RgwUser, removeKey } from "../../ceph/gateway/users.ts";
+import { changeCaps, keysOf, putKey, type RgwUser } from "../../ceph/gateway/users.ts";
 import { isDnsSubdomain, Secret } from "../../kube/index.ts";
 import type { HoldingSteps, OwnStatus } from "../../reconcile/child-work.ts";
 import { hasFinalizer } from "../../reconcile/finalizer.ts";
 import { secretText } from "../../reconcile/find-gateway.ts";
+import { gate, nothing } from "../../reconcile/gate.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
 import { type ReachedStore, reachStore } from "../../reconcile/in-store.ts";
 import { blocked, done, notYet, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { isDone, type StepResult } from "../../reconcile/steps.ts";
-import { ensureRgwUser, labelValue, userSecret } from "../../rgw/store-users.ts";
-import { capabilityChanges, isCreator, refusalOf, wantedUser, yieldToOlder } from "./decide.ts";
+import { adoptionMark, explainHandOver, ownerMark } from "../../rgw/owner-mark.ts";
+import { ensureRgwUser, hasKeys, labelValue, markAsFound, revokeKeys, userSecret } from "../../rgw/store-users.ts";
+import { capabilityChanges, wantedUser } from "./decide.ts";
 import { explainStoreUser } from "./explain.ts";
-import { usersOf } from "./observe.ts";
+import { observeUser, type SeenUser } from "./observe.ts";
 
 type World = ChildWorld<CephObjectStoreUser>;
 
@@ -26,10 +29,25 @@ export async function reconcileStoreUser(world: World, act: Act, { run, hold }: 
   const { found: reached } = await run("store", () => reachStore(act.kube, storeOfUser(object)));
   if (reached === undefined) return {};
   const { store, gateway } = reached;
-  const { found: seen } = await run("observation", () => observeUser(world, act, reached));
+  const { found: seen } = await run("observation", async () => ({ outcome: done, found: await observeUser(world, act, reached) }));
   if (seen === undefined) return {};
-  if (seen.user === undefined) await hold();
-  const wanted = wantedUser(object, seen.accountId);
+  const { tenure } = seen;
+  // an earlier release takes the finalizer as the permission to remove the user
+  if (tenure === "own") await hold();
+  const { found: account } = await run("observation", () => admit(world, act, reached, seen));
+  if (account === undefined) return {};
+  const labels = { app: "rook-ceph-rgw", user: labelValue(name), rook_cluster: namespace, rook_object_store: labelValue(gateway.store) };
+  const info = { secretName: userSecretOf(object) };
+  const handOutKeys = (keys: readonly S3Keys[]) => handOut(world, act, Secret, userSecret(store, keys, { name: info.secretName, labels }));
+  if (seen.tenure === "borrowed") {
+    const borrowed = await run("secret", async () => {
+      await markAsFound(act.ceph, gateway, seen.user, object);
+      return handOutKeys(keysOf(seen.user));
+    });
+    return isDone(borrowed) ? { info } : {};
+  }
+  if (tenure === "new") await hold();
+  const wanted = { ...wantedUser(object, account.id), mark: tenure === "adopted" ? adoptionMark(object) : ownerMark(object) };
   const { found: user } = await run("user", () =>
     orRefused(async () => {
       const found = await ensureRgwUser(act.ceph, gateway, wanted, seen.user);
@@ -40,39 +58,36 @@ export async function reconcileStoreUser(world: World, act: Act, { run, hold }: 
   await run("capabilities", () => orRefused(() => ensureCapabilities(world, act, gateway, user)));
   const { found: given } = await run("keys", () => orRefused(() => ensureGivenKeys(world, act, gateway, user)));
   if (given === undefined) return {};
-  const labels = { app: "rook-ceph-rgw", user: labelValue(name), rook_cluster: namespace, rook_object_store: labelValue(gateway.store) };
-  const secret = userSecret(store, wanted.hasKey ? keysOf(user) : given.keys.slice(0, 1), { name: userSecretOf(object), labels });
-  if (!isDone(await run("secret", () => handOut(world, act, Secret, secret)))) return {};
-  if (wanted.hasKey) return { info: { secretName: secret.name } };
-  await run("former keys", () => removeOtherKeys(act, gateway, user, given.keys));
-  return { info: { secretName: secret.name }, keys: given.secrets };
+  if (!isDone(await run("secret", () => handOutKeys(wanted.hasKey ? keysOf(user) : given.keys.slice(0, 1))))) return {};
+  if (wanted.hasKey) return { info };
+  await run("former keys", () => removeOtherKeys(world, act, reached, { user, wanted: given.keys }));
+  return { info, keys: given.secrets };
 }
 
-/** Finds the user, if it exists, and the id of its account; nothing if the object may not manage it. */
-async function observeUser(
+/** Finds the id of the user's account, if it has one; nothing if the object gets no keys. */
+async function admit(
   { object, name, namespace }: World,
   { kube, ceph }: Act,
   { store, gateway }: ReachedStore,
-): Promise<StepResult<{ readonly user: RgwUser | undefined; readonly accountId: string | undefined }>> {
-  const all = await usersOf(kube, store);
-  const refusal = refusalOf(object, store, all);
-  if (refusal !== undefined) return { outcome: refusal };
-  const user = await getUser(ceph, gateway, name);
-  const yielding = user === undefined ? yieldToOlder(object, store, all) : undefined;
-  if (yielding !== undefined) return { outcome: yielding };
-  const isAdopted = user !== undefined && !isCreator(object);
-  if (isAdopted && namespace !== store.metadata.namespace)
-    return { outcome: blocked("UserTaken", explainStoreUser({ type: "exists", user: name }), 10_000) };
-  const remarks = isAdopted ? [explainStoreUser({ type: "adopted", user: name })] : [];
+  seen: SeenUser,
+): Promise<StepResult<{ readonly id: string | undefined }>> {
+  if (!allowsUsersIn(store, namespace)) {
+    const fact = { type: "namespaceNotAllowed", store: `${store.metadata.namespace}/${gateway.store}`, namespace } as const;
+    return { outcome: blocked("NamespaceNotAllowed", explainStoreUser(fact)) };
+  }
+  if (seen.tenure === "refused") return { outcome: seen.refusal };
+  const { user, tenure } = seen;
+  const handOver = explainHandOver(object, name);
+  const remarks = tenure === "adopted" || tenure === "borrowed" ? [explainStoreUser({ type: tenure, user: name, handOver })] : [];
   const account = object.spec.accountRef?.name;
-  if (account === undefined) return { outcome: done, found: { user, accountId: undefined }, remarks };
+  if (account === undefined) return { outcome: done, found: { id: undefined }, remarks };
   const found = isDnsSubdomain(account) ? await kube.get(CephObjectStoreAccount, { namespace, name: account }) : undefined;
   const isUsable = found?.spec.store === gateway.store && hasFinalizer(CephObjectStoreAccount, found);
   const accountId = isUsable ? (await getAccount(ceph, gateway, accountIdOf(found)))?.id : undefined;
   if (accountId === undefined)
     return { outcome: waiting("AccountNotReady", explainStoreUser({ type: "accountMissing", account, store: gateway.store }), 5000) };
   if (user !== undefined && user.account_id !== accountId) remarks.push(explainStoreUser({ type: "outsideAccount", account }));
-  return { outcome: done, found: { user, accountId }, remarks };
+  return { outcome: done, found: { id: accountId }, remarks };
 }
 
 /** Turns the refusals that a user can mend into an outcome. */
@@ -118,9 +133,7 @@ async function ensureGivenKeys(
     const [accessKey = "", secretKey = ""] = texts;
     keys.set(accessKey, { accessKey, secretKey });
   }
-  for (const wanted of keys.values())
-    if (!keysOf(user).some(({ accessKey, secretKey }) => accessKey === wanted.accessKey && secretKey === wanted.secretKey))
-      await putKey(act.ceph, gateway, name, wanted);
+  for (const wanted of keys.values()) if (!hasKeys(user, wanted)) await putKey(act.ceph, gateway, name, wanted);
   const read = [...secrets.keys()].sort().map((secret) => {
     const { uid, resourceVersion } = secrets.get(secret)?.metadata ?? {};
     return { name: secret, namespace, uid, resourceVersion };
@@ -128,8 +141,22 @@ async function ensureGivenKeys(
   return { outcome: done, found: { keys: [...keys.values()], secrets: read } };
 }
 
-async function removeOtherKeys({ ceph }: Act, gateway: Gateway, user: RgwUser, wanted: readonly S3Keys[]): Promise<StepOutcome<never>> {
-  for (const { accessKey } of keysOf(user))
-    if (!wanted.some((each) => each.accessKey === accessKey)) await removeKey(ceph, gateway, user.user_id, accessKey);
+/** Removes the keys that `spec.keys` lacks. */
+async function removeOtherKeys(
+  { name, owner }: World,
+  act: Act,
+  reached: ReachedStore,
+  { user, wanted }: { readonly user: RgwUser; readonly wanted: readonly S3Keys[] },
+): Promise<StepOutcome<string>> {
+  const keys = keysOf(user).filter(({ accessKey }) => !wanted.some((each) => each.accessKey === accessKey));
+  const permit = await gate(act, {
+    what: `remove keys of user ${name}`,
+    request: { yes: "spec.keys lists others" },
+    // a pass over any other user has ended before its first change
+    ownership: { yes: "this object has created or adopted the user" },
+    contents: nothing,
+  });
+  if (permit.state !== "permitted") return permit;
+  await revokeKeys(permit, reached, { uid: name, keys, holder: owner.uid });
   return done;
 }

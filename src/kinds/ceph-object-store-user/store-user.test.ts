@@ -27,20 +27,25 @@ describe("a CephObjectStoreUser", () => {
   });
 
   test("that Rook has created keeps its keys, and is removed once it has no bucket", async () => {
-    const { create, remove, pass, kube, data } = await createStoreScene();
+    const { remove, pass, kube, data } = await createStoreScene();
     const keys = [keyOfAnn("ADDED"), keyOfAnn("ROOK")];
     data.users.set("ann", { ...newUser("ann", "ann"), keys });
     data.buckets.set("photos", bucketOf("ann"));
     const labels = { app: "rook-ceph-rgw", user: "ann", rook_cluster: "rook-ceph", rook_object_store: "my-store" };
     const stringData = { AccessKey: "ROOK", SecretKey: "secret", Endpoint: "http://rook-ceph-rgw-my-store.rook-ceph.svc:80" };
+    const { apiVersion, kind, metadata } = await kube.create(User, {
+      ...objectOf(User, "ann", spec),
+      metadata: { ...keyOf("ann"), finalizers },
+    });
+    const ownerReferences = [{ apiVersion, kind, name: "ann", uid: metadata.uid ?? "" }];
     const { data: before } = await kube.create(Secret, {
       apiVersion: "v1",
       kind: "Secret",
-      metadata: { ...keyOf(secret), labels },
+      metadata: { ...keyOf(secret), labels, ownerReferences },
       stringData,
     });
 
-    expect(await create(User, "ann", spec, { finalizers })).toBe(ready);
+    expect(await pass(User, "ann")).toBe(ready);
     expect([(await kube.get(Secret, keyOf(secret)))?.data, data.users.get("ann")?.keys]).toEqual([before, keys]);
     expect(await remove(User, "ann")).toMatch(/^ObjectHasDependents: .*buckets: \[photos\]/);
     data.buckets.clear();

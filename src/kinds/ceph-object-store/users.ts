@@ -10,9 +10,11 @@ import { getUser, keysOf, putKey, type RgwUser, removeUser } from "../../ceph/ga
 import { Secret } from "../../kube/index.ts";
 import type { DaemonsSeen } from "../../reconcile/child-daemons.ts";
 import { secretText } from "../../reconcile/find-gateway.ts";
+import { gate } from "../../reconcile/gate.ts";
 import { done, notYet, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import type { StepResult } from "../../reconcile/steps.ts";
+import { bucketsOf } from "../../rgw/store-users.ts";
 import { adminOpsSecret, majorOf } from "./build.ts";
 import { type Answers, adminOpsOf, type World } from "./observe.ts";
 import type { ReadySite } from "./site.ts";
@@ -82,17 +84,18 @@ export const isByRealm = ({ value }: Pick<ConfigSetting, "value">): boolean => v
  */
 export async function ensureDashboardUser(
   world: World,
-  { ceph }: Act,
+  act: Act,
   { site, isMaster }: ReadySite,
   { gateway, keys: seed }: { readonly gateway: Gateway | undefined; readonly keys: S3Keys },
 ): Promise<StepOutcome<never>> {
   const { object, cluster } = world;
+  const { ceph } = act;
   const isDisabled = gatewayOf(object).dashboardEnabled === false;
   // other stores of a zone may want the user
   if (!isMaster || (isDisabled ? joinedZoneOf(object) !== undefined : !withDefaults(cluster.spec).dashboard.enabled)) return done;
   const user = await (gateway === undefined ? findUser(ceph, site, dashboardUser) : getUser(ceph, gateway, dashboardUser));
   if (isDisabled) {
-    if (user !== undefined && gateway !== undefined) await removeUser(ceph, gateway, dashboardUser);
+    if (user !== undefined && gateway !== undefined) await removeDashboardUser(act, gateway, user);
     return done;
   }
   const keys = await dashboardKeys(ceph, seed);
@@ -102,6 +105,17 @@ export async function ensureDashboardUser(
   if (user === undefined) await radosgwAdmin(ceph, "user create", site, { ...options, "display-name": dashboardUser, system: true });
   else if (gateway !== undefined) await putKey(ceph, gateway, dashboardUser, keys);
   return done;
+}
+
+/** A user of this name that is not the dashboard's, or that owns buckets, stays. */
+async function removeDashboardUser(act: Act, gateway: Gateway, { system }: RgwUser): Promise<void> {
+  const permit = await gate(act, {
+    what: `remove user ${dashboardUser}`,
+    request: { yes: "spec.gateway.dashboardEnabled is false" },
+    ownership: system === true ? { yes: "it is the dashboard's system user" } : { no: "it is no system user", wayOut: "it stays" },
+    contents: () => bucketsOf(act.ceph, gateway, dashboardUser),
+  });
+  if (permit.state === "permitted") await removeUser(permit, gateway, dashboardUser);
 }
 
 /**

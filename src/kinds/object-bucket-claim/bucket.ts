@@ -5,14 +5,15 @@ import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { isSameQuota, quotaOf } from "../../ceph/gateway/admin-ops.ts";
-import { createBucket, getDocument, listBuckets, type RgwBucket, setBucketQuota, setDocument } from "../../ceph/gateway/buckets.ts";
+import { createBucket, getDocument, type RgwBucket, setBucketQuota, setDocument } from "../../ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
-import { getUser, keysOf, type RgwUser, removeKey, removeUser } from "../../ceph/gateway/users.ts";
+import { getUser, keysOf, type RgwUser } from "../../ceph/gateway/users.ts";
 import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
-import { withKey } from "../../rgw/store-users.ts";
+import { ensureMark, withKey } from "../../rgw/store-users.ts";
 import { explainClaim } from "./explain.ts";
 import { ensureLifecycle } from "./lifecycle.ts";
+import { markOfClaimUser } from "./ownership.ts";
 import { keepingAccess, type Policy, policyIn } from "./policy.ts";
 
 /** The gateway for requests of S3 as this user; undefined if it has no key. */
@@ -53,7 +54,9 @@ export async function changeSharedPolicy(
   change: (current: Policy) => Policy,
 ): Promise<boolean> {
   const found = await getUser(ceph, gateway, bucket.owner);
-  // the owner of a retained bucket has lost its keys
+  // the owner of a retained bucket has lost its keys; with a new one, only a mark still says that it is retained
+  const mark = found && markOfClaimUser(found);
+  if (found !== undefined && mark !== undefined) await ensureMark(ceph, gateway, found, mark);
   const owner = asUser(gateway, found && isUidOfClaim(bucket.owner) ? await withKey(ceph, gateway, found) : found);
   if (owner !== undefined) await changePolicy(ceph, owner, bucket.bucket, change);
   return owner !== undefined;
@@ -88,12 +91,4 @@ export async function ensureSettings(
     outcomes.push(await orRefused("bucketPolicy", changePolicy(ceph, owner, name, change)));
   }
   return outcomes;
-}
-
-/** Removes a user that was generated for a claim. One that still owns a bucket stays, without keys. */
-export async function retireUser(ceph: Ceph, gateway: Gateway, uid: string): Promise<void> {
-  const user = await getUser(ceph, gateway, uid);
-  if (user === undefined) return;
-  if ((await listBuckets(ceph, gateway, uid)).length === 0) return removeUser(ceph, gateway, uid);
-  for (const { accessKey } of keysOf(user)) await removeKey(ceph, gateway, uid, accessKey);
 }

@@ -1,22 +1,26 @@
 import type { StoreEndpoint } from "../../api/ceph-object-store/endpoints.ts";
 import type { ClaimConfig } from "../../api/object-bucket-claim/claim-config.ts";
 import { ObjectBucket, ObjectBucketClaim, objectBucketNameOf } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import type { S3Keys } from "../../ceph/ceph.ts";
 import { finalizerOf } from "../../reconcile/finalizer.ts";
 import type { Handout } from "../../reconcile/hand-out.ts";
 import { keysToHandOut } from "../../rgw/store-users.ts";
 import type { Source } from "./source.ts";
 
-/** The ObjectBucket of a claim, with Rook's fields. `config` records which settings of the bucket are the claim's. */
-export function objectBucket(
-  claim: ObjectBucketClaim,
-  {
-    source,
-    uid,
-    config,
-    endpoint,
-  }: { readonly source: Source; readonly uid: string; readonly config: ClaimConfig; readonly endpoint: StoreEndpoint },
-): ObjectBucket {
+/** What an ObjectBucket records. */
+export interface Recorded {
+  readonly source: Source;
+  readonly uid: string;
+  /** Says which settings of the bucket are the claim's. */
+  readonly config: ClaimConfig;
+  readonly endpoint: StoreEndpoint;
+  /** The bucket's marker; undefined until the bucket exists. */
+  readonly bucketId: string | undefined;
+}
+
+/** The ObjectBucket of a claim, with Rook's fields. */
+export function objectBucket(claim: ObjectBucketClaim, { source, uid, config, endpoint, bucketId }: Recorded): ObjectBucket {
   const { namespace = "", name = "", uid: claimUid = "" } = claim.metadata;
   return {
     apiVersion: ObjectBucket.apiVersion,
@@ -38,7 +42,8 @@ export function objectBucket(
         cephUser: uid,
         objectStoreName: source.store.name,
         objectStoreNamespace: source.store.namespace,
-        ...(config.bucketOwner === uid ? { bucketOwner: uid } : {}),
+        ...(isUidOfClaim(uid) ? {} : { bucketOwner: uid }),
+        ...(bucketId === undefined ? {} : { bucketId }),
         ...(source.isShared ? { shared: "true" } : {}),
       },
     },

@@ -1,63 +1,100 @@
 import type { ClaimConfig } from "../../api/object-bucket-claim/claim-config.ts";
 import { bindingOf, ObjectBucket, type ObjectBucketClaim, objectBucketNameOf } from "../../api/object-bucket-claim/object-bucket-claim.ts";
-import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
-import { getBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
+import { bucketPath, getBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import { getUser, type RgwUser } from "../../ceph/gateway/users.ts";
+import { isKubeError, Secret } from "../../kube/index.ts";
+import { secretText } from "../../reconcile/find-gateway.ts";
 import type { ReachedStore } from "../../reconcile/in-store.ts";
-import { blocked, done, waiting } from "../../reconcile/outcome.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import type { StepResult } from "../../reconcile/steps.ts";
-import { explainClaim } from "./explain.ts";
+import { explainHandOver } from "../../rgw/owner-mark.ts";
+import { hasKeys, isReservedUser } from "../../rgw/store-users.ts";
+import { type ClaimFact, explainClaim } from "./explain.ts";
+import { isLeftTo, isOfNamespace, isOwnUser, owns } from "./ownership.ts";
 import type { Source } from "./source.ts";
 
 /** The user whose keys a claim gets, and what exists of it and of the bucket. */
 export interface Choice {
   readonly uid: string;
   readonly user: RgwUser | undefined;
+  /** `own`: generated for this claim, or left to its namespace. `borrowed`: generated for another claim. `named`: a `bucketOwner`. */
+  readonly tenure: "own" | "borrowed" | "named";
   readonly bucket: RgwBucket | undefined;
+  /** The user that the ObjectBucket names; the same as `user` unless `bucketOwner` has changed. */
+  readonly former: RgwUser | undefined;
 }
 
-/**
- * The display name of a claim's user. It says to which namespace a retained bucket belongs; the id does not, because `obc-a-b-c` may come
- * from namespace `a` or `a-b`.
- */
-export function displayNameOf({ metadata }: ObjectBucketClaim): string {
-  return `ObjectBucketClaim ${metadata.namespace}/${metadata.name}`;
-}
+type Asked = ReachedStore & { readonly source: Source; readonly config: ClaimConfig };
 
-/** Whether a user may count as the owner of a bucket: itself, or its account. */
-export function owns(user: RgwUser | undefined, bucket: RgwBucket): boolean {
-  return user !== undefined && bucket.owner === (user.account_id || user.user_id);
-}
+const refuse = (reason: string, fact: ClaimFact) => blocked(reason, explainClaim(fact), 10_000);
 
 /**
  * Chooses the claim's user, and changes nothing. A claim gets an existing bucket only if its StorageClass names it, its user owns it, or a
- * deleted claim of the same namespace has left it.
+ * claim of the same namespace has left it or its keys.
  */
-export async function chooseUser(
-  claim: ObjectBucketClaim,
-  act: Act,
-  { source, config, store, gateway }: ReachedStore & { readonly source: Source; readonly config: ClaimConfig },
-): Promise<StepResult<Choice>> {
+export async function chooseUser(claim: ObjectBucketClaim, act: Act, asked: Asked): Promise<StepResult<Choice>> {
+  const { source, config, store, gateway } = asked;
   const { bound, isShared } = source;
   if (bound === undefined && store.metadata.deletionTimestamp !== undefined)
     return { outcome: waiting("StoreMissing", explainClaim({ type: "storeDeleting", store: gateway.store })) };
-  const generated = bound?.isGenerated === true ? bound.user : `${objectBucketNameOf(claim)}-${claim.metadata.uid}`;
-  const uid = config.bucketOwner ?? generated;
-  const [user, bucket] = [await getUser(act.ceph, gateway, uid), await getBucket(act.ceph, gateway, source.bucket)];
-  const chosen = { outcome: done, found: { uid, user, bucket } };
-  if (config.bucketOwner !== undefined && user === undefined)
-    return { outcome: waiting("OwnerUnusable", explainClaim({ type: "ownerMissing", user: uid }), 5000) };
-  if (isShared)
-    return bucket ? chosen : { outcome: waiting("BucketMissing", explainClaim({ type: "bucketMissing", bucket: source.bucket }), 10_000) };
-  const taken = { outcome: blocked("BucketTaken", explainClaim({ type: "bucketTaken", bucket: source.bucket }), 10_000) };
+  // without the field, a `bucketOwner` keeps its bucket, as with Rook; a guest has none to keep
+  const kept = bound !== undefined && (bound.isGenerated || !isShared) ? bound.user : undefined;
+  const uid = config.bucketOwner ?? kept ?? `${objectBucketNameOf(claim)}-${claim.metadata.uid}`;
+  const isNamed = config.bucketOwner !== undefined || (kept !== undefined && bound?.isGenerated === false);
+  const user = await getUser(act.ceph, gateway, uid);
+  const former = bound === undefined || bound.user === uid ? user : await getUser(act.ceph, gateway, bound.user);
+  const [path, formerPath] = [bucketPath(source.bucket, uid), bucketPath(source.bucket, bound?.user ?? uid)];
+  const bucket = await getBucket(act.ceph, gateway, isShared ? source.bucket : path);
+  const refusal =
+    (isNamed ? refuseOwner(uid, user, asked, path === (isShared ? source.bucket : formerPath)) : undefined) ?? refuseBucket(bucket, asked);
+  if (refusal !== undefined) return { outcome: refusal };
+  const isOwn = user === undefined || isOwnUser(claim, bound, user) || isLeftTo(claim, user);
+  const choice = { uid, user, tenure: isNamed ? "named" : isOwn ? "own" : "borrowed", bucket, former } as const;
+  const remarks = isNamed && config.bucketOwner === undefined ? [explainClaim({ type: "ownerKept", user: uid })] : [];
+  const chosen = { outcome: done, found: choice, remarks };
+  if (isShared) return chosen;
+  const taken = { outcome: refuse("BucketTaken", { type: "bucketTaken", bucket: source.bucket }) };
   if (bound === undefined && (await isClaimed(act, source, bucket))) return taken;
-  if (bucket === undefined || owns(user, bucket)) return chosen;
-  const owner = await getUser(act.ceph, gateway, bound?.user ?? bucket.owner);
-  // `bucketOwner` has changed
-  if (bound !== undefined) return owns(owner, bucket) ? chosen : taken;
-  const isLeft = isUidOfClaim(bucket.owner) && owner?.display_name.startsWith(`ObjectBucketClaim ${claim.metadata.namespace}/`) === true;
-  return isLeft ? { outcome: done, found: { uid: bucket.owner, user: owner, bucket } } : taken;
+  if (bucket === undefined || owns(user, bucket) || owns(former, bucket)) return chosen;
+  return (bound === undefined && !isNamed ? await inherit(claim, act, asked, bucket) : undefined) ?? taken;
+}
+
+/** Why a claim must not get the keys of its `bucketOwner`; undefined if it may. */
+function refuseOwner(uid: string, user: RgwUser | undefined, { gateway }: Asked, isInTenant: boolean): StepOutcome<string> | undefined {
+  if (user === undefined) return waiting("OwnerUnusable", explainClaim({ type: "ownerMissing", user: uid }), 5000);
+  const opensAllBuckets = user.system === true || user.admin === true;
+  if (opensAllBuckets || isReservedUser(user, gateway)) return refuse("OwnerUnusable", { type: "ownerReserved", user: uid });
+  return isInTenant ? undefined : refuse("OwnerUnusable", { type: "ownerInOtherTenant", user: uid });
+}
+
+/** Why the claim cannot go on with what has its bucket's name now; undefined if it can. */
+function refuseBucket(bucket: RgwBucket | undefined, { source, gateway }: Asked): StepOutcome<string> | undefined {
+  const { bound, isShared, bucket: name } = source;
+  if (bucket !== undefined) {
+    const isReplaced = isShared && (bound?.bucketId ?? bucket.marker) !== bucket.marker;
+    return isReplaced ? refuse("BucketMissing", { type: "sharedBucketReplaced", bucket: name }) : undefined;
+  }
+  if (isShared) return waiting("BucketMissing", explainClaim({ type: "bucketMissing", bucket: name }), 10_000);
+  const hadBucket = bound?.bucketId !== undefined || bound?.object.status?.phase === "Bound";
+  return hadBucket ? refuse("BucketMissing", { type: "bucketLost", bucket: name, store: gateway.store }) : undefined;
+}
+
+/** Chooses the bucket's owner, if it comes from a claim of the same namespace; undefined if it does not. */
+async function inherit(claim: ObjectBucketClaim, act: Act, { gateway }: Asked, bucket: RgwBucket): Promise<StepResult<Choice> | undefined> {
+  const uid = bucket.owner;
+  const user = await getUser(act.ceph, gateway, uid);
+  if (user === undefined || !isOfNamespace(claim, user)) return undefined;
+  const found = { uid, user, bucket, former: user };
+  if (isLeftTo(claim, user) || isOwnUser(claim, undefined, user)) return { outcome: done, found: { ...found, tenure: "own" } };
+  // a restored claim looks like one whose original is in use in another cluster, so it gets only the keys that it already has
+  const { namespace = "", name = "" } = claim.metadata;
+  const secret = await act.live
+    .get(Secret, { namespace, name })
+    .catch((error: unknown) => (isKubeError(error, "forbidden") ? undefined : Promise.reject(error)));
+  if (hasKeys(user, { accessKey: secretText(secret, "AWS_ACCESS_KEY_ID"), secretKey: secretText(secret, "AWS_SECRET_ACCESS_KEY") }))
+    return { outcome: done, found: { ...found, tenure: "borrowed" } };
+  return { outcome: refuse("BucketTaken", { type: "bucketInUse", bucket: bucket.bucket, handOver: explainHandOver(claim, uid) }) };
 }
 
 /** Whether another claim owns the bucket, or is about to. */

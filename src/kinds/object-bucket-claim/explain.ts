@@ -5,7 +5,13 @@ export type ClaimFact =
   | { readonly type: "storeDeleting"; readonly store: string }
   | { readonly type: "objectBucketTaken"; readonly name: string }
   | { readonly type: "bucketTaken"; readonly bucket: string }
+  /** Its owner belongs to a claim of the same namespace that this cluster does not have. */
+  | { readonly type: "bucketInUse" | "borrowed"; readonly bucket: string; readonly handOver: string }
   | { readonly type: "bucketMissing"; readonly bucket: string }
+  | { readonly type: "bucketLost"; readonly bucket: string; readonly store: string }
+  | { readonly type: "sharedBucketReplaced"; readonly bucket: string }
+  | { readonly type: "ownerReserved" | "ownerInOtherTenant" | "ownerKept"; readonly user: string }
+  | { readonly type: "accessStays"; readonly bucket: string; readonly user: string }
   | { readonly type: "ownerMissing"; readonly user: string }
   | { readonly type: "ownerWithoutKey"; readonly bucket: string }
   /** `words` are RGW's. */
@@ -30,6 +36,22 @@ export function explainClaim(fact: ClaimFact): string {
       return `Bucket ${fact.bucket} belongs to another claim or user; create the claim with another spec.bucketName, or with spec.generateBucketName`;
     case "bucketMissing":
       return `Bucket ${fact.bucket}, which the StorageClass names, does not exist`;
+    case "bucketInUse":
+      return `Bucket ${fact.bucket} belongs to a claim that may be in use in another Kubernetes cluster; choose another spec.bucketName, or restore that claim's Secret to use its keys; ${fact.handOver}`;
+    case "borrowed":
+      return `this claim only uses bucket ${fact.bucket} and its keys, which were created for another one: additionalConfig has no effect, and both outlive the claim; ${fact.handOver}`;
+    case "bucketLost":
+      return `Bucket ${fact.bucket}, to which the claim is bound, no longer exists in CephObjectStore ${fact.store}; ask an administrator whether the store still serves the same zone. To go on with an empty bucket, create it with the claim's keys, or create the claim again`;
+    case "sharedBucketReplaced":
+      return `Bucket ${fact.bucket}, to which the claim is bound, was deleted, and another one has its name now; if you trust its owner, create a new claim for it`;
+    case "ownerReserved":
+      return `User ${fact.user} in spec.additionalConfig.bucketOwner is a system or admin user, or belongs to the operator or another claim; name a CephObjectStoreUser`;
+    case "ownerInOtherTenant":
+      return `User ${fact.user} in spec.additionalConfig.bucketOwner is not in the tenant of the claim's bucket; name another user, or create another claim`;
+    case "ownerKept":
+      return `the claim keeps user ${fact.user}, who owns its bucket, although spec.additionalConfig.bucketOwner is no longer set`;
+    case "accessStays":
+      return `The owner of bucket ${fact.bucket} cannot change its policy, so user ${fact.user} would keep its access; an administrator must give the owner a key that may write`;
     case "ownerMissing":
       return `The store has no user ${fact.user}, which spec.additionalConfig.bucketOwner names`;
     case "ownerWithoutKey":

@@ -18,7 +18,7 @@ import { nameProblems, sourceOf } from "./source.ts";
 export const claimKind: Readonly<KindDefinition<ObjectBucketClaim, never>> = {
   kind: ObjectBucketClaim,
   about:
-    "A bucket and a user for it, with the address in a ConfigMap and the keys in a Secret of the claim's name. Its phase is Pending or Bound. Deleting it takes the keys away, and deletes the bucket with its objects if the reclaim policy is Delete.",
+    "A bucket and a user for it, with the address in a ConfigMap and the keys in a Secret of the claim's name. Its phase is Pending or Bound. Deleting it takes the keys away, and deletes the bucket with its objects if the reclaim policy is Delete, once no other claim uses it.",
   crd: async () => (await import("../../api/object-bucket-claim/schema.ts")).claimCrd,
   moreCrds: [async () => (await import("../../api/object-bucket-claim/schema.ts")).bucketCrd],
   reasons: claimReasons,
@@ -68,8 +68,7 @@ async function workOnClaim(holding: Holding<ObjectBucketClaim>): Promise<Worked<
       holdsItself: true,
       problems: (claim) => [...nameProblems(claim, source), ...ofConfig],
       reconcile: (world, act, steps) => reconcileClaim(world, act, steps, source).then(() => ({})),
-      dependents: () => Promise.resolve([]),
-      remove: async (_world, act) => (source.bound === undefined ? done : removeClaim(act, source, source.bound)),
+      remove: async (_world, act) => (source.bound === undefined ? done : removeClaim(object, act, source, source.bound)),
     },
     { ...holding, release },
   );

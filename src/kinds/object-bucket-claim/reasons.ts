@@ -14,12 +14,13 @@ export const claimReasons = {
     helps: "change what the message names; to share a bucket, an administrator names it in a StorageClass",
   },
   BucketMissing: {
-    meaning: "the bucket that the StorageClass names does not exist",
-    helps: "create it, or use another StorageClass",
+    meaning: "the bucket that the StorageClass names does not exist; or the bucket to which the claim is bound is gone",
+    helps: "follow the message; the operator never puts an empty bucket in the place of a lost one",
   },
   OwnerUnusable: {
-    meaning: "the user in `bucketOwner` does not exist; or the owner of a shared bucket has no key with which to change its policy",
-    helps: "create the user, or a key for it",
+    meaning:
+      "the user in `bucketOwner` does not exist, is reserved, or cannot get the bucket; or the owner of a shared bucket cannot change its policy",
+    helps: "follow the message; a bound claim keeps its keys meanwhile",
   },
   BucketRefused: {
     meaning:

@@ -2,33 +2,35 @@ import { advertisedEndpointOf } from "../../api/ceph-object-store/endpoints.ts";
 import { type ClaimConfig, type ClaimField, claimFields, configOf } from "../../api/object-bucket-claim/claim-config.ts";
 import { ObjectBucket, ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { limitOf } from "../../api/shared/limit.ts";
-import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
-import { linkBucket } from "../../ceph/gateway/buckets.ts";
-import type { Gateway } from "../../ceph/gateway/gateway.ts";
+import { bucketPath, getBucket, linkBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import { keysOf, type RgwUser } from "../../ceph/gateway/users.ts";
 import { ConfigMap, mergePatchTo, Secret } from "../../kube/index.ts";
 import type { HoldingSteps } from "../../reconcile/child-work.ts";
+import { gate } from "../../reconcile/gate.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
-import { reachStore } from "../../reconcile/in-store.ts";
+import { type ReachedStore, reachStore } from "../../reconcile/in-store.ts";
 import { blocked, done, notYet, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { isDone, type StepResult } from "../../reconcile/steps.ts";
-import { ensureRgwUser } from "../../rgw/store-users.ts";
-import { asUser, changeSharedPolicy, createOwnBucket, ensureSettings, type OwnBucket, retireUser } from "./bucket.ts";
+import { explainHandOver, ownerMark } from "../../rgw/owner-mark.ts";
+import { ensureRgwUser, markAsFound } from "../../rgw/store-users.ts";
+import { asUser, changeSharedPolicy, createOwnBucket, ensureSettings, type OwnBucket } from "./bucket.ts";
 import { claimConfigMap, claimSecret, objectBucket } from "./build.ts";
-import { type Choice, chooseUser, displayNameOf, owns } from "./choose-user.ts";
+import { type Choice, chooseUser } from "./choose-user.ts";
 import { explainClaim } from "./explain.ts";
+import { displayNameOf, isBoundBucket, ownershipOfBucket, owns } from "./ownership.ts";
 import { withAccess, withoutAccess } from "./policy.ts";
-import type { Source } from "./source.ts";
+import { retireUser } from "./remove.ts";
+import type { Bound, Source } from "./source.ts";
 
 type World = ChildWorld<ObjectBucketClaim>;
 
 /** What the steps that change Ceph know. */
-interface Known extends Choice {
+interface Known extends Choice, ReachedStore {
+  readonly claim: ObjectBucketClaim;
   readonly source: Source;
   readonly config: ClaimConfig;
-  readonly gateway: Gateway;
 }
 
 /** Runs all steps in order. The ObjectBucket names each user, bucket and setting before it exists, so that a deletion finds all of them. */
@@ -40,27 +42,26 @@ export async function reconcileClaim(
 ): Promise<void> {
   const { object: claim, name } = world;
   const config = configOf(claim.spec.additionalConfig);
+  // a bound claim has keys to take away, whatever stops its pass
+  const heldEarly = source.bound === undefined ? undefined : await hold();
   const { found: reached } = await run("store", () => reachStore(act.kube, source.store));
   if (reached === undefined) return;
   const { found: choice } = await run("observation", () => chooseUser(claim, act, { ...reached, source, config }));
   if (choice === undefined) return;
-  const known = { ...choice, source, config, gateway: reached.gateway };
+  const known = { ...choice, ...reached, claim, source, config };
   const endpoint = advertisedEndpointOf(reached.store);
-  // a bucket that `bucketOwner` had before the claim is not the claim's to delete
-  const isBorrowed = choice.bucket !== undefined && config.bucketOwner !== undefined;
-  const wanted = objectBucket(claim, {
-    source: isBorrowed ? { ...source, reclaimPolicy: "Retain" } : source,
-    uid: choice.uid,
-    config,
-    endpoint,
-  });
-  const held = await hold();
-  const record = source.bound?.object ?? (await act.kube.create(ObjectBucket, wanted));
-  const { found: user } = await run("user", () => ensureUser(claim, act, known));
+  const recorded = { source: isKept(known) ? { ...source, reclaimPolicy: "Retain" } : source, uid: choice.uid, config, endpoint };
+  // the mark comes first, because an ObjectBucket would make the claim look like the creator of a user without one
+  if (choice.tenure === "borrowed" && !isDone(await run("user", () => borrowUser(act, known)))) return;
+  const held = heldEarly ?? (await hold());
+  const record =
+    source.bound?.object ?? (await act.kube.create(ObjectBucket, objectBucket(claim, { ...recorded, bucketId: choice.bucket?.marker })));
+  const { found: user } = await run("user", () => ensureUser(act, known));
   if (user === undefined) return;
   const bucket = await run("bucket", () => (source.isShared ? ensureAccess(act, known, user) : ensureBucket(act, known, user)));
-  if (!isDone(bucket)) return;
-  const { found: own } = bucket;
+  if (!isDone(bucket) || bucket.found === undefined) return;
+  const { own, bucketId } = bucket.found;
+  const wanted = objectBucket(claim, { ...recorded, bucketId });
   const { found: updated } = await run("object bucket", () => updateRecord(act, known, { record, wanted, own }));
   if (updated === undefined) return;
   if (own !== undefined)
@@ -68,6 +69,11 @@ export async function reconcileClaim(
   const secret = await run("secret", () => handOut(world, act, Secret, claimSecret(name, source, keysOf(user))));
   const address = await run("config map", () => handOut(world, act, ConfigMap, claimConfigMap(name, source, endpoint)));
   if (isDone(secret) && isDone(address)) await bind(held, act, source, updated);
+}
+
+/** Whether the ObjectBucket must say Retain: a `bucketOwner` has the bucket, and the claim has not created it. */
+function isKept({ claim, source: { bound }, tenure, bucket, former }: Known): boolean {
+  return tenure === "named" && bucket !== undefined && !(bound !== undefined && isBoundBucket(claim, bound, bucket, former));
 }
 
 const fieldsIn = (config: ClaimConfig): ClaimField[] => claimFields.filter((field) => config[field] !== undefined);
@@ -78,34 +84,73 @@ function notOwn(config: ClaimConfig, what: "bucket" | "user", candidates: readon
   return fields.length === 0 ? [] : [explainClaim({ type: "notOwn", fields, what })];
 }
 
-/** Creates or updates the generated user, which can own no bucket but the claim's. The user in `bucketOwner` stays as it is. */
-async function ensureUser(
-  claim: ObjectBucketClaim,
-  { ceph }: Act,
-  { uid, user, source, config, gateway }: Known,
-): Promise<StepResult<RgwUser>> {
-  if (!isUidOfClaim(uid)) {
+async function borrowUser({ ceph }: Act, { claim, uid, user, source, gateway }: Known): Promise<StepResult> {
+  if (user !== undefined) await markAsFound(ceph, gateway, user, claim);
+  return { outcome: done, remarks: [explainClaim({ type: "borrowed", bucket: source.bucket, handOver: explainHandOver(claim, uid) })] };
+}
+
+/** Creates or updates the claim's own user, which can own no bucket but the claim's. Any other user stays as it is. */
+async function ensureUser({ ceph }: Act, { claim, uid, user, tenure, source, config, gateway }: Known): Promise<StepResult<RgwUser>> {
+  if (tenure !== "own") {
     if (asUser(gateway, user) !== undefined)
-      return { outcome: done, found: user, remarks: notOwn(config, "user", ["maxObjects", "maxSize"]) };
+      return { outcome: done, found: user, remarks: tenure === "named" ? notOwn(config, "user", ["maxObjects", "maxSize"]) : [] };
     return { outcome: blocked("OwnerUnusable", explainClaim({ type: "ownerWithoutKey", bucket: source.bucket }), 10_000) };
   }
   const quota = quotaOf(limitOf(config.maxSize), limitOf(config.maxObjects));
-  const wanted = { uid, displayName: displayNameOf(claim), maxBuckets: source.isShared ? -1 : 1, quota, hasKey: true };
+  const wanted = {
+    uid,
+    displayName: displayNameOf(claim),
+    mark: ownerMark(claim),
+    maxBuckets: source.isShared ? -1 : 1,
+    quota,
+    hasKey: true,
+  };
   const found = await ensureRgwUser(ceph, gateway, wanted, user);
   return { outcome: found === undefined ? notYet : done, found };
 }
 
+/** A bucket that the claim's keys open. `own` is undefined if its settings are not the claim's to change. */
+interface Opened {
+  readonly bucketId: string | undefined;
+  readonly own: OwnBucket | undefined;
+}
+
 /** Creates the bucket, or gives it to a new `bucketOwner`. */
-async function ensureBucket({ ceph }: Act, { uid, bucket, source, gateway }: Known, user: RgwUser): Promise<StepResult<OwnBucket>> {
+async function ensureBucket(act: Act, known: Known, user: RgwUser): Promise<StepResult<Opened>> {
+  const { uid, bucket, tenure, source, gateway } = known;
   const owner = asUser(gateway, user);
   if (owner === undefined) return { outcome: notYet };
-  if (bucket !== undefined && !owns(user, bucket)) await linkBucket(ceph, gateway, source.bucket, uid);
-  const outcome = bucket === undefined ? await createOwnBucket(ceph, owner, source.bucket) : done;
-  return { outcome, found: { name: source.bucket, quota: bucket?.bucket_quota ?? quotaOf(), uid, gateway, owner } };
+  let outcome: StepOutcome<string> = done;
+  if (bucket === undefined) outcome = await createOwnBucket(act.ceph, owner, source.bucket);
+  else if (source.bound !== undefined && !owns(user, bucket)) outcome = await moveBucket(act, known, source.bound, bucket);
+  if (!isDone({ outcome })) return { outcome };
+  const bucketId = (bucket ?? (await getBucket(act.ceph, gateway, bucketPath(source.bucket, uid))))?.marker;
+  const own = { name: source.bucket, quota: bucket?.bucket_quota ?? quotaOf(), uid, gateway, owner };
+  return { outcome, found: { bucketId, own: tenure === "borrowed" ? undefined : own } };
+}
+
+/** Gives an empty bucket to the new `bucketOwner`. The former user loses it, so this needs the same ownership as a deletion. */
+async function moveBucket(act: Act, known: Known, bound: Bound, bucket: RgwBucket): Promise<StepOutcome<string>> {
+  const { claim, uid, former, source, gateway } = known;
+  const path = bucketPath(source.bucket, uid);
+  const back = bound.isGenerated ? "remove spec.additionalConfig.bucketOwner" : `set spec.additionalConfig.bucketOwner to ${bound.user}`;
+  const objects = Object.values(bucket.usage).reduce((sum, { num_objects }) => sum + num_objects, 0);
+  const command = (verb: string) => `"radosgw-admin bucket ${verb} --bucket=${path} --uid=${uid.includes("$") ? `'${uid}'` : uid}"`;
+  const permit = await gate(act, {
+    what: `give bucket ${source.bucket} to user ${uid}`,
+    request: { yes: "bucketOwner names that user" },
+    ownership: ownershipOfBucket(claim, { source, bound, bucket, user: former }, back),
+    contents: () => Promise.resolve(objects === 0 ? [] : [{ what: "objects, which that user could not read", count: objects, names: [] }]),
+    wayOut: `${back}, or have an administrator run ${command("link")} and then ${command("chown")}`,
+  });
+  if (permit.state !== "permitted") return blocked("OwnerUnusable", permit.message, 10_000);
+  await linkBucket(permit, gateway, path, uid);
+  return done;
 }
 
 /** Adds the user to the policy of a shared bucket, in the place of a former one. */
-async function ensureAccess({ ceph }: Act, { uid, bucket, source, config, gateway }: Known, user: RgwUser): Promise<StepResult<OwnBucket>> {
+async function ensureAccess({ ceph }: Act, { uid, bucket, source, config, gateway }: Known, user: RgwUser): Promise<StepResult<Opened>> {
+  const found = { bucketId: bucket?.marker, own: undefined };
   const former = source.bound?.user ?? uid;
   // RGW counts objects against the quota of the bucket's owner
   const remarks = notOwn(config, "bucket", [
@@ -116,28 +161,31 @@ async function ensureAccess({ ceph }: Act, { uid, bucket, source, config, gatewa
     "bucketPolicy",
     "bucketLifecycle",
   ]);
-  if (bucket === undefined || (owns(user, bucket) && former === uid)) return { outcome: done, remarks };
+  if (bucket === undefined || (owns(user, bucket) && former === uid)) return { outcome: done, found, remarks };
   const isChanged = await changeSharedPolicy(ceph, gateway, bucket, (policy) =>
     withAccess(former === uid ? policy : withoutAccess(policy, former), source.bucket, uid),
   );
-  if (isChanged) return { outcome: done, remarks };
+  if (isChanged) return { outcome: done, found, remarks };
   return { outcome: blocked("OwnerUnusable", explainClaim({ type: "ownerWithoutKey", bucket: source.bucket }), 10_000) };
 }
 
 /** Removes the user and the settings that only the ObjectBucket still names, and then updates it. */
 async function updateRecord(
   act: Act,
-  { uid, source, config, gateway }: Known,
+  known: Known,
   { record, wanted, own }: { readonly record: ObjectBucket; readonly wanted: ObjectBucket; readonly own: OwnBucket | undefined },
 ): Promise<StepResult<ObjectBucket>> {
-  const { kube, ceph } = act;
-  if (source.bound?.isGenerated === true && source.bound.user !== uid) await retireUser(ceph, gateway, source.bound.user);
+  const { kube } = act;
+  const { claim, uid, former, source, config } = known;
+  if (source.bound?.isGenerated === true && source.bound.user !== uid && former !== undefined)
+    await retireUser(act, known, { claim, bound: source.bound, user: former, request: { yes: "bucketOwner names another user" } });
   const removed = fieldsIn(configOf(record.spec.endpoint?.additionalConfig)).filter((field) => config[field] === undefined);
   const outcomes: StepOutcome<string>[] = own === undefined ? [] : await ensureSettings(act, own, config, removed);
   const refusal = outcomes.find((outcome) => !isDone({ outcome }));
   if (refusal !== undefined) return { outcome: refusal };
   const claimRef = { ...record.spec.claimRef, ...wanted.spec.claimRef };
-  const spec = mergePatchTo(record.spec, { ...record.spec, ...wanted.spec, claimRef, reclaimPolicy: record.spec.reclaimPolicy });
+  const reclaimPolicy = isKept(known) ? "Retain" : record.spec.reclaimPolicy;
+  const spec = mergePatchTo(record.spec, { ...record.spec, ...wanted.spec, claimRef, reclaimPolicy });
   const { name = "", uid: recordUid, resourceVersion } = record.metadata;
   const patch = { metadata: { uid: recordUid, resourceVersion }, spec };
   return { outcome: done, found: spec === undefined ? record : await kube.mergePatch(ObjectBucket, { name }, patch) };

@@ -1,32 +1,105 @@
-import { isBoundTo, ObjectBucket, type ObjectBucketClaim, objectBucketNameOf } from "../../api/object-bucket-claim/object-bucket-claim.ts";
-import { getBucket, purgeBucket } from "../../ceph/gateway/buckets.ts";
-import { getUser } from "../../ceph/gateway/users.ts";
+import {
+  bindingOf,
+  isBoundTo,
+  ObjectBucket,
+  type ObjectBucketClaim,
+  objectBucketNameOf,
+} from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import { bucketPath, getBucket, purgeBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
+import { type Gateway, unlessRefused } from "../../ceph/gateway/gateway.ts";
+import { getUser, keysOf, type RgwUser, removeUser } from "../../ceph/gateway/users.ts";
 import { ConfigMap, isKubeError, isOwnedBy, type Kind, type Kube, type KubeObject, type ObjectKey, Secret } from "../../kube/index.ts";
+import type { Dependents } from "../../reconcile/dependents.ts";
 import { hasFinalizer, withoutFinalizer } from "../../reconcile/finalizer.ts";
-import { reachStoreIfAny } from "../../reconcile/in-store.ts";
+import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/gate.ts";
+import { type ReachedStore, reachStoreIfAny } from "../../reconcile/in-store.ts";
+import { isForced } from "../../reconcile/is-forced.ts";
 import type { Holding } from "../../reconcile/kind-definition.ts";
-import type { StepOutcome } from "../../reconcile/outcome.ts";
+import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
-import { changeSharedPolicy, retireUser } from "./bucket.ts";
-import { owns } from "./choose-user.ts";
+import { isDone } from "../../reconcile/steps.ts";
+import { namespaceMark } from "../../rgw/owner-mark.ts";
+import { bucketsOf, ensureMark, revokeKeys } from "../../rgw/store-users.ts";
+import { changeSharedPolicy } from "./bucket.ts";
+import { explainClaim } from "./explain.ts";
+import { type BoundBucket, isOwnUser, ownershipOfBucket } from "./ownership.ts";
 import { withoutAccess } from "./policy.ts";
-import type { Source } from "./source.ts";
+import type { Bound, Source } from "./source.ts";
 
-/** Takes the claim's access away. Deletes the bucket only if the ObjectBucket says so, and the claim's user owns it. */
-export async function removeClaim(
+/** Deletes the bucket if the gate allows it, and takes the claim's access away. */
+export async function removeClaim(claim: ObjectBucketClaim, act: Act, source: Source, bound: Bound): Promise<StepOutcome<string>> {
+  const { outcome, found: reached } = await reachStoreIfAny(act, source.store);
+  if (reached === undefined) return outcome;
+  const { gateway } = reached;
+  const bucket = await getBucket(act.ceph, gateway, source.isShared ? source.bucket : bucketPath(source.bucket, bound.user));
+  const user = await getUser(act.ceph, gateway, bound.user);
+  const purged = bucket === undefined || source.isShared ? done : await deleteBucket(claim, act, gateway, { source, bound, bucket, user });
+  if (!isDone({ outcome: purged })) return purged;
+  // a guest's keys go first, because the bucket's owner may be unable to change the policy
+  if (bound.isGenerated && user !== undefined) await retireUser(act, reached, { claim, bound, user, request: deletionOf(claim) });
+  const isGuest = source.isShared && bucket !== undefined && (bound.bucketId ?? bucket.marker) === bucket.marker;
+  // the statement of a borrowed user belongs to the claim that has created it
+  const isBorrowed = bound.isGenerated && user !== undefined && !isOwnUser(claim, bound, user);
+  if (!isGuest || isBorrowed) return done;
+  const change = changeSharedPolicy(act.ceph, gateway, bucket, (policy) => withoutAccess(policy, bound.user));
+  const isClosed = (await unlessRefused(change, "AccessDenied", "UserSuspended")) === true || bound.isGenerated;
+  return isClosed ? done : blocked("OwnerUnusable", explainClaim({ type: "accessStays", bucket: source.bucket, user: bound.user }), 10_000);
+}
+
+async function deleteBucket(claim: ObjectBucketClaim, act: Act, gateway: Gateway, found: BoundBucket): Promise<StepOutcome<string>> {
+  const { source, bound, bucket } = found;
+  const permit = await gate(act, {
+    what: `delete bucket ${source.bucket} with its objects`,
+    request:
+      source.reclaimPolicy === "Delete"
+        ? deletionOf(claim)
+        : { no: "its reclaim policy is Retain", wayOut: "a new claim can name it in spec.bucketName" },
+    ownership: ownershipOfBucket(claim, found, "it stays with its owner"),
+    contents: () => otherClaimsOf(act, source, bound, bucket),
+    isForced: isForced(claim),
+    wayOut: "wait for them, or have an administrator set the ObjectBucket to Retain",
+  });
+  if (permit.state !== "permitted") return leaveOrWait(act, permit);
+  await purgeBucket(permit, gateway, bucketPath(source.bucket, bound.user));
+  return done;
+}
+
+/** The other claims that are bound to the bucket. They are only counted, because they may be in other namespaces. */
+async function otherClaimsOf({ live }: Act, { store }: Source, bound: Bound, bucket: RgwBucket): Promise<Dependents[]> {
+  const { length: count } = (await live.list(ObjectBucket)).filter((other) => {
+    const [binding, id] = [bindingOf(other), other.spec.additionalState?.["bucketId"]];
+    if (binding?.bucket !== bucket.bucket || other.metadata.uid === bound.object.metadata.uid) return false;
+    const isInStore = binding.store.name === store.name && binding.store.namespace === store.namespace;
+    return id === undefined ? isInStore && other.status?.phase === "Bound" : id === bucket.marker;
+  });
+  return count === 0 ? [] : [{ what: "other claims of its bucket", count, names: [] }];
+}
+
+/** Removes the user that was generated for the claim. One that still owns a bucket stays without keys, for the claim's namespace. */
+export async function retireUser(
   act: Act,
-  { store, bucket: name, reclaimPolicy, isShared }: Source,
-  { user: uid, isGenerated }: NonNullable<Source["bound"]>,
-): Promise<StepOutcome<string>> {
-  const { ceph } = act;
-  const { outcome, found } = await reachStoreIfAny(act, store);
-  if (found === undefined) return outcome;
-  const { gateway } = found;
-  const [bucket, user] = [await getBucket(ceph, gateway, name), await getUser(ceph, gateway, uid)];
-  if (bucket !== undefined && isShared) await changeSharedPolicy(ceph, gateway, bucket, (policy) => withoutAccess(policy, uid));
-  else if (bucket !== undefined && reclaimPolicy === "Delete" && owns(user, bucket)) await purgeBucket(ceph, gateway, name);
-  if (isGenerated) await retireUser(ceph, gateway, uid);
-  return outcome;
+  reached: ReachedStore,
+  {
+    claim,
+    bound,
+    user,
+    request,
+  }: { readonly claim: ObjectBucketClaim; readonly bound: Bound; readonly user: RgwUser; readonly request: Proof },
+): Promise<void> {
+  const [{ gateway }, uid] = [reached, user.user_id];
+  const hasBucket = (await bucketsOf(act.ceph, gateway, uid)).length > 0;
+  const permit = await gate(act, {
+    what: hasBucket ? `remove the keys of user ${uid}` : `remove user ${uid}`,
+    request,
+    ownership: isOwnUser(claim, bound, user)
+      ? { yes: "the user was generated for this claim" }
+      : { no: "the user does not belong to this claim", wayOut: "it stays as it is" },
+    contents: nothing,
+  });
+  if (permit.state !== "permitted") return void leaveOrWait(act, permit);
+  if (!hasBucket) return removeUser(permit, gateway, uid);
+  await revokeKeys(permit, reached, { uid, keys: keysOf(user), holder: claim.metadata.uid ?? "" });
+  await ensureMark(act.ceph, gateway, user, namespaceMark(claim));
 }
 
 /** All four objects of a claim have the same finalizer with Rook. */

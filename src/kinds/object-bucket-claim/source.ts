@@ -24,7 +24,18 @@ export interface Source extends Pick<Binding, "store" | "bucket"> {
   readonly isShared: boolean;
   readonly labels: Readonly<Record<string, string>>;
   /** The claim's ObjectBucket, with its user, who is generated or a `bucketOwner`; undefined until it is created. */
-  readonly bound?: { readonly object: ObjectBucket; readonly user: string; readonly isGenerated: boolean };
+  readonly bound?: Bound;
+}
+
+/** What a claim's ObjectBucket records. */
+export interface Bound {
+  readonly object: ObjectBucket;
+  readonly user: string;
+  readonly isGenerated: boolean;
+  /** The marker of the bucket; undefined until that exists, and in an ObjectBucket of Rook or an earlier release. */
+  readonly bucketId: string | undefined;
+  /** Whether it was written for this very claim, and not for one of which this is a copy or a successor. */
+  readonly isOfClaim: boolean;
 }
 
 /** The source of a claim, or why it has none; `foreign` if another provisioner serves it. */
@@ -39,16 +50,18 @@ export async function sourceOf(kube: KubeReader, claim: ObjectBucketClaim): Prom
     const binding = bindingOf(object);
     if (binding === undefined) return "foreign";
     const isGenerated = isUidOfClaim(binding.user) && !object.spec.additionalState?.["bucketOwner"];
+    // without the class, the bucket of a `bucketOwner` may be a shared one
+    const classDeletes = storageClass === undefined ? isGenerated : (storageClass.reclaimPolicy ?? "Delete") === "Delete";
+    const [bucketId, isOfClaim] = [object.spec.additionalState?.["bucketId"], object.spec.claimRef?.["uid"] === claim.metadata.uid];
     return {
       store: binding.store,
       bucket: binding.bucket,
       storageClassName,
-      // without the class, the bucket of a `bucketOwner` may be a shared one
-      reclaimPolicy: (isGenerated || storageClass !== undefined ? object.spec.reclaimPolicy : undefined) ?? "Retain",
+      reclaimPolicy: classDeletes && object.spec.reclaimPolicy === "Delete" ? "Delete" : "Retain",
       // Rook's ObjectBuckets lack the key, and StorageClasses can be deleted
       isShared: object.spec.additionalState?.["shared"] === "true" || shared === binding.bucket,
       labels: { [provisionerLabel]: object.metadata.labels?.[provisionerLabel] ?? "ceph.rook.io-bucket" },
-      bound: { object, user: binding.user, isGenerated },
+      bound: { object, user: binding.user, isGenerated, bucketId, isOfClaim },
     };
   }
   if (storageClass === undefined) {

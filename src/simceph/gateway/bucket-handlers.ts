@@ -1,4 +1,5 @@
 import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
+import { bucketPath } from "../../ceph/gateway/buckets.ts";
 import type { SimBucket } from "../state/sim-realm-data.ts";
 import { bucketsOf, type GatewayCall, type GatewayHandlers, ownerFor, parameter, quotaIn, refusal, userIn } from "./gateway-call.ts";
 import { storedLifecycle } from "./stored-lifecycle.ts";
@@ -12,17 +13,18 @@ export const bucketHandlers: Readonly<GatewayHandlers> = {
     return user === undefined ? "" : bucketsOf(call.data, ownerFor(user));
   },
   "rgw bucket get": (call) => {
-    const { bucket, owner, bucket_quota } = bucketIn(call, parameter(call, "bucket"));
-    return { bucket, owner, bucket_quota };
+    const { bucket, owner, bucket_quota, marker = "0", objects } = bucketIn(call, parameter(call, "bucket"));
+    return { bucket, owner, bucket_quota, marker, usage: objects === 0 ? {} : { "rgw.main": { num_objects: objects } } };
   },
   "rgw bucket link": (call) =>
     saveBucket(call, { ...bucketIn(call, parameter(call, "bucket"), "NoSuchKey"), owner: ownerFor(userIn(call, "NoSuchKey")) }),
   "rgw bucket quota set": (call) => {
-    userIn(call, "NoSuchKey");
-    return saveBucket(call, { ...bucketIn(call, parameter(call, "bucket")), bucket_quota: quotaIn(call) });
+    const path = bucketPath(parameter(call, "bucket") ?? "", userIn(call, "NoSuchKey").user_id);
+    return saveBucket(call, { ...bucketIn(call, path), bucket_quota: quotaIn(call) });
   },
   "rgw bucket rm": (call) => {
-    call.data.buckets.delete(bucketIn(call, parameter(call, "bucket")).bucket);
+    const { bucket, owner } = bucketIn(call, parameter(call, "bucket"));
+    call.data.buckets.delete(bucketPath(bucket, owner));
     return "";
   },
   "s3 bucket ls": ({ data, caller }) => {
@@ -35,9 +37,12 @@ export const bucketHandlers: Readonly<GatewayHandlers> = {
       throw refusal(call, 400, "InvalidBucketName");
     if (limit < 0 || (call.caller.account_id && call.caller.type !== "root")) throw refusal(call, 403, "AccessDenied");
     if (limit > 0 && bucketsOf(call.data, owner).length >= limit) throw refusal(call, 400, "TooManyBuckets");
-    const found = call.data.buckets.get(bucket);
+    const found = call.data.buckets.get(bucketPath(bucket, owner));
     if (found !== undefined && found.owner !== owner) throw refusal(call, 409, "BucketAlreadyExists");
-    return saveBucket(call, found ?? { bucket, owner, bucket_quota: quotaOf(), objects: 0 });
+    if (found !== undefined) return "";
+    const count = (call.data.creations?.[bucket] ?? 0) + 1;
+    call.data.creations = { ...call.data.creations, [bucket]: count };
+    return saveBucket(call, { bucket, owner, marker: `${bucket}.${count}`, bucket_quota: quotaOf(), objects: 0 });
   },
   "s3 policy get": (call) => documentOf(call, "policy", "NoSuchBucketPolicy"),
   "s3 policy set": (call) => {
@@ -61,14 +66,15 @@ function bucketIn(call: GatewayCall, name = "", otherwise = "NoSuchBucket"): Sim
 
 /** The bucket in the path of an S3 request, which the caller must own. */
 export function ownBucket(call: GatewayCall): SimBucket {
-  const bucket = bucketIn(call, nameInPath(call));
-  if (bucket.owner !== ownerFor(call.caller)) throw refusal(call, 403, "AccessDenied");
+  const bucket = bucketIn(call, bucketPath(nameInPath(call), call.caller.user_id));
+  const isMasked = !call.caller.op_mask.includes(call.command["method"] === "GET" ? "read" : "write");
+  if (bucket.owner !== ownerFor(call.caller) || isMasked) throw refusal(call, 403, "AccessDenied");
   return bucket;
 }
 
 /** Stores a bucket, and returns the empty answer. */
 export function saveBucket({ data }: GatewayCall, bucket: SimBucket): "" {
-  data.buckets.set(bucket.bucket, bucket);
+  data.buckets.set(bucketPath(bucket.bucket, bucket.owner), bucket);
   return "";
 }
 

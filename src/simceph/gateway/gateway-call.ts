@@ -38,9 +38,9 @@ export function quotaIn({ command }: SimCall): RgwQuota {
   return { enabled: command["enabled"] === true, max_size: Number(command["max-size"]), max_objects: Number(command["max-objects"]) };
 }
 
-/** The user in the parameter `uid`. */
+/** The user in the parameter `uid`. `$name` is the user `name` of the empty tenant. */
 export function userIn(call: GatewayCall, otherwise = "NoSuchUser"): RgwUser {
-  const user = call.data.users.get(parameter(call, "uid") ?? "");
+  const user = call.data.users.get((parameter(call, "uid") ?? "").replace(/^\$+/, ""));
   if (user === undefined) throw refusal(call, 404, otherwise);
   return user;
 }

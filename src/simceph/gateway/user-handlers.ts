@@ -7,7 +7,11 @@ import { bucketsOf, type GatewayCall, type GatewayHandlers, isAtLeast, parameter
 export const userHandlers: Readonly<GatewayHandlers> = {
   "rgw user get": (call) => {
     const accessKey = parameter(call, "access-key");
-    if (accessKey === undefined) return userIn(call);
+    if (accessKey === undefined) {
+      const found = userIn(call);
+      const [user_id, tenant] = found.user_id.split("$").reverse();
+      return { ...found, user_id, tenant };
+    }
     const user = holderOf(call, accessKey);
     if (user === undefined) throw refusal(call, 400, "InvalidArgument");
     return user;
@@ -50,12 +54,12 @@ export const userHandlers: Readonly<GatewayHandlers> = {
   "rgw account create": (call) => {
     const [id = "", name = ""] = [parameter(call, "id"), parameter(call, "name")];
     if (call.data.accounts.has(id) || hasAccountNamed(call, name)) throw refusal(call, 409, "AccountAlreadyExists");
-    return call.data.accounts.set(id, { id, name }).get(id);
+    return call.data.accounts.set(id, { id, name, ...emailIn(call) }).get(id);
   },
   "rgw account modify": (call) => {
     const [account, name = ""] = [accountIn(call), parameter(call, "name")];
     if (name !== account.name && hasAccountNamed(call, name)) throw refusal(call, 409, "BucketAlreadyExists");
-    return call.data.accounts.set(account.id, { ...account, name }).get(account.id);
+    return call.data.accounts.set(account.id, { ...account, name, ...emailIn(call) }).get(account.id);
   },
   "iam user ls": ({ data, caller }) => {
     const members = [...data.users.values()].filter((user) => user.account_id === caller.account_id && user.type !== "root");
@@ -87,7 +91,14 @@ function withSettings(call: GatewayCall, user: RgwUser): RgwUser {
   const others = [...call.data.users.values()].filter((other) => other.user_id !== user_id && other.account_id === account_id);
   if (account_id && others.some(({ display_name }) => display_name === name)) throw refusal(call, 409, "UserAlreadyExists");
   const maxBuckets = Math.max(-1, Number(parameter(call, "max-buckets") ?? user.max_buckets));
-  return { ...user, display_name: name, max_buckets: maxBuckets, op_mask: parameter(call, "op-mask") || user.op_mask };
+  const tags = parameter(call, "placement-tags");
+  const tagged = tags ? { ...user, placement_tags: tags.split(",") } : user;
+  return { ...tagged, display_name: name, max_buckets: maxBuckets, op_mask: parameter(call, "op-mask") || user.op_mask };
+}
+
+function emailIn(call: GatewayCall): { readonly email?: string } {
+  const email = parameter(call, "email");
+  return email ? { email } : {};
 }
 
 /** A permission's index is its bits. */

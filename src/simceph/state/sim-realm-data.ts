@@ -12,6 +12,8 @@ export interface SimRealmData {
   readonly buckets: Map<string, SimBucket>;
   readonly accounts: Map<string, RgwAccount>;
   readonly topics: Map<string, SimTopic>;
+  /** How many buckets of each name there have been, which gives each its own marker. */
+  creations?: Readonly<Record<string, number>>;
 }
 
 export interface SimTopic {
@@ -22,7 +24,9 @@ export interface SimTopic {
   readonly attributes: Readonly<Record<string, string>>;
 }
 
-export interface SimBucket extends RgwBucket {
+/** In `buckets`, its key is `tenant/name` if its owner has a tenant. */
+export interface SimBucket extends Omit<RgwBucket, "marker" | "usage"> {
+  readonly marker?: string;
   /** The number of objects in it; only tests change it. */
   readonly objects: number;
   readonly policy?: string | undefined;

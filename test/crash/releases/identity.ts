@@ -32,7 +32,7 @@ function ofRados({ mons, stretch, osds, pools, entities, configKeys, objects, fs
   ];
 }
 
-/** A user's display name is left out: no client depends on it. */
+/** A user's display name and the marks of owners are left out: no client depends on them. */
 function ofGateways({ rgw, realmData }: SimState): Fact[] {
   return [
     ...named(rgw?.realms, ([name, { id }]) => [`realm ${name}`, id]),
@@ -42,9 +42,9 @@ function ofGateways({ rgw, realmData }: SimState): Fact[] {
     ...[...(realmData ?? [])].flatMap(([realm, { users, buckets, accounts, topics }]): Fact[] => [
       [`the set of users of ${realm}`, [...users.keys()].sort()],
       [`the set of buckets of ${realm}`, [...buckets.keys()].sort()],
-      ...named(users, ([name, { display_name: _name, ...user }]) => [`user ${name} of ${realm}`, user]),
+      ...named(users, ([name, { display_name: _name, placement_tags: _marks, ...user }]) => [`user ${name} of ${realm}`, user]),
       ...named(buckets, ([name, bucket]) => [`bucket ${name} of ${realm}`, bucket]),
-      ...named(accounts, ([id, account]) => [`account ${id} of ${realm}`, account]),
+      ...named(accounts, ([id, { email: _mark, ...account }]) => [`account ${id} of ${realm}`, account]),
       ...named(topics, ([name, topic]) => [`topic ${name} of ${realm}`, topic]),
     ]),
   ];

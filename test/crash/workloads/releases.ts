@@ -36,5 +36,11 @@ export function updateFrom({ commit, clusters }: Release, name: ClusterName): Wo
   };
 }
 
-/** The cluster with most to change, of each release. `test/releases/clusters.test.ts` runs all recorded clusters without a fault. */
-export const releaseWorkloads: readonly Workload[] = releases.map((release) => updateFrom(release, "host-network"));
+/**
+ * The cluster with most to change, of each release, and the one whose S3 users and accounts get their marks.
+ * `test/releases/clusters.test.ts` runs all recorded clusters without a fault.
+ */
+export const releaseWorkloads: readonly Workload[] = releases.flatMap((release) => [
+  updateFrom(release, "host-network"),
+  ...(release.commit === "16ac5eea" ? [updateFrom(release, "buckets")] : []),
+]);

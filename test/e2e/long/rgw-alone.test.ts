@@ -4,6 +4,7 @@ import { askGateway } from "../../../src/ceph/gateway/gateway.ts";
 import { elementsOf, parseXml } from "../../../src/ceph/gateway/xml.ts";
 import { testGateway } from "../../contract/gateway.ts";
 import { bucketWithRules } from "../../contract/lifecycle.ts";
+import { testClaims } from "../support/claims-alone.ts";
 import { type RgwAlone, startRgwAlone } from "../support/rgw-alone.ts";
 
 describe.each([
@@ -17,6 +18,7 @@ describe.each([
   afterAll(() => alone.stop());
 
   testGateway(() => alone, major);
+  testClaims(() => alone);
 
   test("expires only the objects that the rules of a claim select", async () => {
     const { ceph, gateway } = alone;

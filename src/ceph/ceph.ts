@@ -17,6 +17,8 @@ export interface CephCommandOptions {
    * a command; a client runs it by itself, in a process of its own. `scripts/client_commands.py` contains all of these.
    */
   readonly target?: "mon" | "mgr" | "client" | `osd.${number}` | `mon.${string}`;
+  /** Set by a `Permit`. The guard of a pass refuses a command that cannot be undone without it; see `needsPermit`. */
+  readonly isPermitted?: true;
   /** If set, the command is a request over HTTP to this gateway, and has no `target`; see `askGateway`. */
   readonly gateway?: GatewayAccess;
 }

@@ -9,6 +9,9 @@ export interface Permit extends Ceph {
 
 /** Makes a permit without any check. Lint allows this only in the gate, `src/reconcile/gate.ts`, and in tests. */
 export function permitted(ceph: Ceph): Permit {
-  const connection: Ceph = { command: (command, options) => ceph.command(command, options), close: () => ceph.close() };
+  const connection: Ceph = {
+    command: (command, options) => ceph.command(command, { ...options, isPermitted: true }),
+    close: () => ceph.close(),
+  };
   return connection as Permit;
 }

@@ -1,8 +1,8 @@
-import type { Ceph } from "../ceph/ceph.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import { crushDump, removeRule } from "../ceph/commands/crush.ts";
 import { erasureCodeProfile, removeErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import { deletePool, poolDetails } from "../ceph/commands/pool.ts";
+import type { Permit } from "../ceph/permit.ts";
 import { blocked, done, type StepOutcome } from "../reconcile/outcome.ts";
 import { leftRules } from "./crush-rules.ts";
 import { sayRemovalRefused } from "./explain.ts";
@@ -10,10 +10,9 @@ import { profileNameOf } from "./look-at-pool.ts";
 import type { PoolReason } from "./reasons.ts";
 
 /**
- * Removes a pool with all its data, then its CRUSH rules and its erasure code profile if no other pool uses them. Idempotent. The caller
- * must check first that the data is no longer needed, and that no other object manages the same pool.
+ * Removes a pool with all its data, then its CRUSH rules and its erasure code profile if no other pool uses them. Idempotent.
  */
-export async function removePool(ceph: Ceph, name: string): Promise<StepOutcome<PoolReason>> {
+export async function removePool(ceph: Permit, name: string): Promise<StepOutcome<PoolReason>> {
   if ((await poolDetails(ceph)).some(({ pool_name }) => pool_name === name)) {
     try {
       await deletePool(ceph, name);

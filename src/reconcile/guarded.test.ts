@@ -1,6 +1,8 @@
 import { describe, expect, test } from "@jest/globals";
 import { jumpingClock } from "../../test/support/jumping-clock.ts";
 import { CephClient } from "../api/ceph-client/ceph-client.ts";
+import type { Ceph, CephCommand } from "../ceph/ceph.ts";
+import { permitted } from "../ceph/permit.ts";
 import { ConfigMap } from "../kube/kinds.ts";
 import { createFakeKube } from "../simkube/api/fake-kube.ts";
 import { createVirtualClock } from "../simkube/virtual-clock.ts";
@@ -107,5 +109,36 @@ describe("a pass changes something", () => {
     await kube.delete(CephClient, key);
     await clock.advance(2_001);
     await expect(change()).rejects.toThrow(ObjectGoneError);
+  });
+});
+
+describe("a pass sends a command", () => {
+  const send = async (command: CephCommand, through = (ceph: Ceph) => ceph) => {
+    const { guard } = await begin();
+    return through(guard.ceph({ command: async <T>() => "sent" as T, close: async () => {} })).command(command);
+  };
+
+  test.each<CephCommand>([
+    { prefix: "osd pool delete", pool: "images" },
+    { prefix: "osd purge-actual", id: 1 },
+    { prefix: "fs fail", fs_name: "myfs" },
+    { prefix: "auth rm", entity: "client.backup" },
+    { prefix: "config-key rm", key: "dm-crypt/osd/1/luks" },
+    { prefix: "rados rm", objname: "rbd_info" },
+    { prefix: "rbd mirror mode set", mode: "init-only" },
+    { prefix: "radosgw-admin zone delete" },
+    { prefix: "something new rm" },
+  ])("that cannot be undone only with a permit: %j", async (command) => {
+    await expect(send(command)).rejects.toThrow("has not passed the gate");
+    await expect(send(command, permitted)).resolves.toBe("sent");
+  });
+
+  test.each<CephCommand>([
+    { prefix: "osd safe-to-destroy" },
+    { prefix: "config rm", who: "global" },
+    { prefix: "auth rm", entity: "mds.myfs-a" },
+    { prefix: "rbd mirror mode set", mode: "image" },
+  ])("that loses nothing without one: %j", async (command) => {
+    await expect(send(command)).resolves.toBe("sent");
   });
 });

@@ -1,5 +1,6 @@
 import type { Ceph } from "../ceph/ceph.ts";
 import { isMutation } from "../ceph/is-mutation.ts";
+import { needsPermit } from "../ceph/needs-permit.ts";
 import { refuseOversized } from "../daemons/pod/oversized.ts";
 import { type Clock, type Kind, type Kube, type KubeObject, type KubeReader, monotonicMs } from "../kube/index.ts";
 import { isForced } from "./is-forced.ts";
@@ -17,6 +18,7 @@ const trustedMs = 2000;
  * spec. They ask the API server before the first change, and again if the last answer is older than 2 s. With a cache that is behind, the
  * pass could otherwise re-create what was removed, or restore settings that a user has already corrected. Worse, it could remove what
  * belongs to a new object with the same name. They also refuse Pods that Linux would not start; see `refuseOversized`.
+ * And they refuse a command that cannot be undone unless it comes through a `Permit`, so that no raw command gets around the gate.
  *
  * After `signal` has aborted they refuse every change, so that a step over thousands of daemons ends at the pass's time limit.
  *
@@ -76,7 +78,9 @@ export function guarded<T extends KubeObject>(
       },
     },
     ceph: (connection) => ({
-      command: async (command, options) => {
+      command: async (command, { isPermitted, ...options } = {}) => {
+        if (isPermitted !== true && needsPermit(command))
+          throw new Error(`${command.prefix} cannot be undone, and has not passed the gate`);
         if (isMutation(command)) await assure();
         return connection.command(command, options);
       },

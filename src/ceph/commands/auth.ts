@@ -2,6 +2,7 @@ import type { Ceph, CephCommandOptions } from "../ceph.ts";
 import { CephError, isCephError } from "../ceph-error.ts";
 import { type CephxKeyType, cephxKeyType } from "../cephx-key.ts";
 import { type KeyringEntry, renderKeyring } from "../keyring.ts";
+import type { Permit } from "../permit.ts";
 
 /** A user of Ceph. Both of its keys are valid; when a client first uses the pending key, that one replaces the other. */
 export interface AuthEntry extends KeyringEntry {
@@ -85,8 +86,8 @@ function keyIn(answer: unknown, { prefix, entity }: { prefix: string; entity: st
 }
 
 /** Removes an entity; succeeds if it does not exist. */
-export async function authRemove(ceph: Ceph, entity: string): Promise<void> {
-  await ceph.command({ prefix: "auth rm", entity });
+export async function authRemove(permit: Permit, entity: string): Promise<void> {
+  await permit.command({ prefix: "auth rm", entity });
 }
 
 /** Removes the user of a daemon that has ended, if it exists. That can be undone, so it needs no permit. */

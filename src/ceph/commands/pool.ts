@@ -1,5 +1,6 @@
 import type { Ceph, CephCommandOptions } from "../ceph.ts";
 import { isCephError } from "../ceph-error.ts";
+import type { Permit } from "../permit.ts";
 
 /** A pool, as in `osd dump` and `osd pool ls detail`; the id is `pool` in the former and `pool_id` in the latter. */
 export interface PoolDetail {
@@ -83,8 +84,8 @@ export async function createPool(ceph: Ceph, { name, type, pgNum, size, rule, pr
 }
 
 /** Removes a pool with all its data; succeeds if it does not exist. `EPERM` unless mon_allow_pool_delete is true. */
-export async function deletePool(ceph: Ceph, name: string): Promise<void> {
-  await ceph.command({ prefix: "osd pool delete", pool: name, pool2: name, yes_i_really_really_mean_it: true });
+export async function deletePool(permit: Permit, name: string): Promise<void> {
+  await permit.command({ prefix: "osd pool delete", pool: name, pool2: name, yes_i_really_really_mean_it: true });
 }
 
 /** `osd pool get … all`; undefined if the pool does not exist. */

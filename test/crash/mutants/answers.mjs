@@ -53,7 +53,7 @@ export const mutants = [
     what: "a user whose making timed out is removed again before the next try",
     file: "src/kinds/ceph-client/reconcile.ts",
     find: "const { key } = await authGetOrCreate(ceph, entity, caps, decided.type);",
-    put: 'const { key } = await authGetOrCreate(ceph, entity, caps, decided.type).catch(async (error: unknown) => {\n      await ceph.command({ prefix: "auth rm", entity });\n      throw error;\n    });',
+    put: 'const { key } = await authGetOrCreate(ceph, entity, caps, decided.type).catch(async (error: unknown) => {\n      await ceph.command({ prefix: "auth rm", entity }, { isPermitted: true });\n      throw error;\n    });',
     workload: "create-client",
     plan: "command:timeOutAfter",
   },
@@ -61,8 +61,8 @@ export const mutants = [
     name: "takes-a-time-out-for-done",
     what: "a removal that timed out counts as done",
     file: "src/ceph/commands/auth.ts",
-    find: 'await ceph.command({ prefix: "auth rm", entity });',
-    put: 'await ceph.command({ prefix: "auth rm", entity }).catch((error: unknown) => {\n    if (!isCephError(error, "timedOut")) throw error;\n  });',
+    find: 'await permit.command({ prefix: "auth rm", entity });',
+    put: 'await permit.command({ prefix: "auth rm", entity }).catch((error: unknown) => {\n    if (!isCephError(error, "timedOut")) throw error;\n  });',
     workload: "delete-client",
     plan: "command:timeOutBefore",
   },
@@ -91,7 +91,7 @@ export const mutants = [
     find: "const { key } = await authGetOrCreate(ceph, entity, caps, decided.type);",
     put: `const enough = new AbortController();
     const late = clock.sleep(10_000, enough.signal).then(async () => {
-      await ceph.command({ prefix: "auth rm", entity });
+      await ceph.command({ prefix: "auth rm", entity }, { isPermitted: true });
       throw new Error("it takes too long");
     });
     late.catch(() => {});

@@ -380,4 +380,13 @@ export const mutants = [
     test: "src/kinds/ceph-client/remove.test.ts",
     named: "the second of two",
   },
+  {
+    name: "gate-is-optional",
+    what: "a raw command destroys without a permit",
+    file: "src/reconcile/guarded.ts",
+    find: "isPermitted !== true && needsPermit(command)",
+    put: "false",
+    test: "src/reconcile/guarded.test.ts",
+    named: "only with a permit",
+  },
 ];

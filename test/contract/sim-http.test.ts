@@ -11,11 +11,13 @@ kubeContract("the simulated API server over HTTPS", async () => {
   const store = createKubeStore({ strict: true });
   const tls = await makeCertificate(systemClock.now());
   const server = await startApiServer({ store, clock: systemClock, tls, token: "contract" });
+  // with a new object, each request would open a connection of its own
+  const trusted = { ca: tls.cert };
   const credentials: ClusterCredentials = {
     server: server.url,
     namespace: undefined,
     headers: () => Promise.resolve({ authorization: "Bearer contract" }),
-    tls: () => Promise.resolve({ ca: tls.cert }),
+    tls: () => Promise.resolve(trusted),
     refresh: () => {},
     kubeConfig: () => Promise.reject(new Error("not needed")),
   };

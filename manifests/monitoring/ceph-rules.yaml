@@ -68,7 +68,7 @@ spec:
             oid: 1.3.6.1.4.1.50495.1.2.1.3.2
           annotations:
             summary: A mon of Ceph cluster {{ $labels.cluster }} has almost no disk space left
-            description: The mon stops when its disk is full. Delete files on the file system of `dataDirHostPath` on its node. `ceph health detail` names the mon.
+            description: The mon stops when its disk is full. Enlarge the file system of `dataDirHostPath` on its node, or delete files outside that folder, which holds the mon's store. `ceph health detail` names the mon.
         - alert: CephMonDiskspaceLow
           expr: max by (cluster) (ceph_health_detail{name="MON_DISK_LOW"}) == 1
           for: 5m
@@ -77,7 +77,7 @@ spec:
             type: ceph_default
           annotations:
             summary: A mon of Ceph cluster {{ $labels.cluster }} has little disk space left
-            description: Delete files on the file system of `dataDirHostPath` on its node, or enlarge it. `ceph health detail` names the mon.
+            description: Enlarge the file system of `dataDirHostPath` on its node, or delete files outside that folder, which holds the mon's store. `ceph health detail` names the mon.
         - alert: CephMonClockSkew
           expr: max by (cluster) (ceph_health_detail{name="MON_CLOCK_SKEW"}) == 1
           for: 5m
@@ -111,7 +111,7 @@ spec:
             oid: 1.3.6.1.4.1.50495.1.2.1.4.8
           annotations:
             summary: All OSDs of a node of Ceph cluster {{ $labels.cluster }} are down
-            description: Bring the node back. `ceph osd tree down` names it. If it is lost, Ceph copies its data to other nodes; then purge its OSDs.
+            description: Bring the node back. `ceph osd tree down` names it. If it is lost, remove its OSDs with the annotation `osd.rook.io/remove`, which waits until Ceph has their data elsewhere. Keep its disks until then.
         - alert: CephOSDDown
           expr: max by (cluster, ceph_daemon) (ceph_osd_up) == 0
           for: 5m
@@ -186,7 +186,7 @@ spec:
             type: ceph_default
           annotations:
             summary: An OSD of Ceph cluster {{ $labels.cluster }} has a disk of another size than its metadata says
-            description: The OSD may crash later. `ceph health detail` names it. Purge the OSD, wipe its disk, and let the operator create a new OSD.
+            description: The OSD may crash later. `ceph health detail` names it. Replace it with the annotation `osd.rook.io/replace`, which waits until Ceph has its data elsewhere.
         - alert: CephDeviceFailurePredicted
           expr: max by (cluster) (ceph_health_detail{name="DEVICE_HEALTH"}) == 1
           for: 1m
@@ -473,7 +473,7 @@ spec:
             oid: 1.3.6.1.4.1.50495.1.2.1.8.1
           annotations:
             summary: 'The root file system of node {{ $labels.instance }} has only {{ printf "%.1f" $value }}% of its space left'
-            description: Mons stop when the disk with their data is full, and Kubernetes evicts Pods. Delete files, or enlarge the file system.
+            description: Mons stop when the disk with their data is full, and Kubernetes evicts Pods. Enlarge the file system, or delete files outside `dataDirHostPath`.
         - alert: CephNodeNetworkPacketDrops
           expr: |-
             sum by (instance, device) (rate(node_network_receive_drop_total{device!="lo"}[5m]) + rate(node_network_transmit_drop_total{device!="lo"}[5m])) >= 10

@@ -46,7 +46,7 @@ export const commonReasons = {
   Deleting: { meaning: "the operator is removing it from Ceph", helps: "–" },
   ObjectHasDependents: {
     meaning: "a user has deleted it, but something still uses it; the message lists what",
-    helps: "delete what the message lists",
+    helps: "delete what the message lists, if nobody needs its data; the object works meanwhile",
   },
   NotRequested: {
     meaning: "the next step cannot be undone, and the operator is not sure that a user has asked for it",
@@ -82,7 +82,7 @@ export const commonEvents = {
   ObjectHasDependents: {
     type: "Warning",
     meaning: "its deletion waits because something still uses it",
-    helps: "delete what the message lists",
+    helps: "delete what the message lists, if nobody needs its data; the object works meanwhile",
   },
 } as const satisfies EventMeanings;
 

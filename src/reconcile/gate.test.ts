@@ -49,7 +49,7 @@ describe("the gate", () => {
   });
 
   test.each([{ contents: images }, { dependents: images, isForced: true }])("holds the object for what needs it: %p", async (changes) => {
-    const message = "The operator will not delete pool images, because of images: [a] (1); remove them first";
+    const message = "The operator will not delete pool images, because of images: [a] (1); remove them first, if nobody needs their data";
     expect(await attempt(changes)).toMatchObject({ outcome: { state: "blocked", reason: "ObjectHasDependents", message }, happened: [] });
   });
 

@@ -48,7 +48,7 @@ export interface Refusal {
  * @throws what reading the evidence throws, so that an act with unreadable evidence does not happen
  */
 export async function gate({ ceph, record }: Pick<Act, "ceph" | "record">, evidence: Evidence): Promise<Permission | Refusal> {
-  const { what, request, ownership, isForced = false, wayOut = "remove them first" } = evidence;
+  const { what, request, ownership, isForced = false, wayOut = "remove them first, if nobody needs their data" } = evidence;
   const refuse = (reason: Refusal["reason"], why: string, dependents: readonly Dependents[] = []): Refusal => ({
     state: "blocked",
     reason,

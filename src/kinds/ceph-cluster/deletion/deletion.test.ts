@@ -270,7 +270,7 @@ describe("a deleted CephCluster", () => {
       status: "True",
       reason: "VolumesExist",
       message: expect.stringContaining(
-        "PersistentVolume: [pvc-1 pvc-2 pvc-3 pvc-4 pvc-5] (5); delete their Pods and PersistentVolumeClaims, or set cleanupPolicy.allowUninstallWithVolumes",
+        "PersistentVolume: [pvc-1 pvc-2 pvc-3 pvc-4 pvc-5] (5); if nobody needs their data, delete their Pods, their PersistentVolumeClaims and the Released volumes, or set cleanupPolicy.allowUninstallWithVolumes",
       ),
     });
     await world.kube.mergePatch(CephCluster, request, { spec: { cleanupPolicy: { allowUninstallWithVolumes: true } } });

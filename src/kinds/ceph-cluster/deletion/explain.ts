@@ -20,7 +20,7 @@ export function explainNeed(who: string, need: Need): string {
     case "dependents":
       return `${who} will not be deleted until all dependents are removed: ${need.found.map(sayDependents).join(", ")}`;
     case "volumes":
-      return `${who} will not be deleted while volumes have their data in it: ${sayDependents({ what: "PersistentVolume", count: need.found.length, names: need.found })}; delete their Pods and PersistentVolumeClaims, or set cleanupPolicy.allowUninstallWithVolumes, after which mounted volumes hang`;
+      return `${who} will not be deleted while volumes have their data in it: ${sayDependents({ what: "PersistentVolume", count: need.found.length, names: need.found })}; if nobody needs their data, delete their Pods, their PersistentVolumeClaims and the Released volumes, or set cleanupPolicy.allowUninstallWithVolumes, after which mounted volumes hang`;
     case "unknown":
       return `${who} is not deleted yet: the operator cannot determine whether objects or volumes depend on it: ${need.why}`;
   }

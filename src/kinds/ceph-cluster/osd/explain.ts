@@ -197,7 +197,7 @@ export function tellOverridden(overridden: readonly OverriddenField[]): ClusterE
 export function sayKept(kept: OthersKept): string[] {
   if (kept.type !== "unknown") return [];
   return [
-    `the operator wipes no OSD of another cluster: it cannot read the fsid of CephCluster ${sayObjects(kept.clusters)}, which may own the OSD; restore its Secret ${names.identity}, or delete that CephCluster`,
+    `the operator wipes no OSD of another cluster: it cannot read the fsid of CephCluster ${sayObjects(kept.clusters)}, which may own the OSD; restore its Secret ${names.identity}; delete that CephCluster only if nobody needs its data, because the operator then wipes its OSDs here`,
   ];
 }
 
@@ -344,7 +344,7 @@ export function explainRisks(risks: readonly PassphraseRisk[], now: number): str
     return `${daemonsOf(missing)} cannot be decrypted after a restart: ${places[0]}${others} is missing; ${help}`;
   });
   const rotations = failed.slice(0, 1).map(({ job, trouble }) => {
-    const help = `the operator restarts no OSD that has not started since, until a rotation succeeds or you delete its failed Job`;
+    const help = `the operator restarts no OSD that has not started since, until a rotation succeeds; delete the failed Job only if the stored passphrase opens the volume, or a restart loses the OSD`;
     return `the last rotation of the passphrase failed for ${daemonsOf(failed)}: Job ${job} ${sayTrouble(explainOsdExit(trouble), now)}; ${help}`;
   });
   return [...lost, ...rotations];

@@ -170,11 +170,12 @@ export const deletionReasons = {
   // unlike PersistentVolumes, see VolumesExist
   ObjectHasDependents: {
     meaning: "`DeletionIsBlocked=True`: other ceph.rook.io objects in its namespace depend on it; the message lists and counts them",
-    helps: "delete them",
+    helps: "delete them if nobody needs their data; the cluster serves them meanwhile",
   },
   VolumesExist: {
     meaning: "`DeletionIsBlocked=True`: PersistentVolumes store their data in the cluster; the message lists them",
-    helps: "delete their Pods and PersistentVolumeClaims, or set `cleanupPolicy.allowUninstallWithVolumes`",
+    helps:
+      "if nobody needs their data, delete their Pods, their PersistentVolumeClaims and the Released volumes, or set `cleanupPolicy.allowUninstallWithVolumes`",
   },
   DependentsUnknown: {
     meaning:

@@ -224,7 +224,7 @@ describe("a CephCluster in another namespace, with another folder", () => {
     expect(await readyOf(world, elsewhere)).toMatchObject({
       reason: "NoUsableDevices",
       message: expect.stringContaining(
-        "the operator wipes no OSD of another cluster: it cannot read the fsid of CephCluster rook-ceph/rook-ceph, which may own the OSD; restore its Secret rook-ceph-mon, or delete that CephCluster",
+        "the operator wipes no OSD of another cluster: it cannot read the fsid of CephCluster rook-ceph/rook-ceph, which may own the OSD; restore its Secret rook-ceph-mon; delete that CephCluster only if nobody needs its data, because the operator then wipes its OSDs here",
       ),
     });
   });

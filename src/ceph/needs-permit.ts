@@ -1,8 +1,10 @@
 import type { CephCommand } from "./ceph.ts";
-import { isDaemonUser } from "./commands/auth.ts";
 import { isMutation } from "./is-mutation.ts";
 
 const removes = /\b(rm|remove|delete|purge|destroy|disable)\b/;
+
+/** The users of daemons that get a new key whenever they lack one. */
+const daemonUser = /^(mgr\.|mds\.|client\.(rgw|nfs-ganesha|nvmeof|rbd-mirror|fs-mirror)(\.|$))/;
 
 /** They lose data or access without saying so. */
 const alsoDestructive: readonly string[] = ["fs fail", "fs snap-schedule retention add", "rgw bucket link", "s3 lifecycle set"];
@@ -18,7 +20,7 @@ const restorable: readonly string[] = [
 /** Whether a command cannot be undone. Every command that removes something counts, unless it is known to be harmless. */
 export function needsPermit(command: CephCommand): boolean {
   const { prefix, entity, key, mode, objname } = command;
-  if (prefix === "auth rm") return !isDaemonUser(String(entity));
+  if (prefix === "auth rm") return !daemonUser.test(String(entity));
   // the records of the operator hold no secret, unlike those of peers and encrypted OSDs
   if (prefix === "config-key rm") return !String(key).startsWith("jackdaw/");
   // Rook's copy of the Kerberos settings of a CephNFS

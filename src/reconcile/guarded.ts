@@ -77,14 +77,17 @@ export function guarded<T extends KubeObject>(
         return kube.delete(of, key, options);
       },
     },
-    ceph: (connection) => ({
-      command: async (command, { isPermitted, ...options } = {}) => {
-        if (isPermitted !== true && needsPermit(command))
-          throw new Error(`${command.prefix} cannot be undone, and has not passed the gate`);
-        if (isMutation(command)) await assure();
-        return connection.command(command, options);
-      },
-      close: () => connection.close(),
-    }),
+    ceph: (connection) => guardedCeph(connection, assure),
+  };
+}
+
+function guardedCeph(connection: Ceph, assure: () => Promise<void>): Ceph {
+  return {
+    command: async (command, { isPermitted, ...options } = {}) => {
+      if (isPermitted !== true && needsPermit(command)) throw new Error(`${command.prefix} cannot be undone, and has not passed the gate`);
+      if (isMutation(command)) await assure();
+      return connection.command(command, options);
+    },
+    close: () => connection.close(),
   };
 }

@@ -86,6 +86,8 @@ describe("a topic", () => {
     const { world, create, remove, data } = await zoneScene();
     const destination = () => data.topics.get("events")?.attributes["push-endpoint"];
     await create(CephBucketTopic, "apps/events", topicIn("inner", "http://first"));
+    // as an earlier release has left it
+    Reflect.deleteProperty(data.topics.get("events")?.attributes ?? {}, "managed-by");
     await world.clock.advance(1000);
 
     expect(await create(CephBucketTopic, "apps-two/events", topicIn("outer", "http://second"))).toMatch(/^TopicTaken/);
@@ -103,6 +105,7 @@ describe("a topic", () => {
   test.each([
     ["without an owner, as Ceph 18 makes them,", "", {}],
     ["whose owner's policy opens it to all", "application", { Policy: "{}" }],
+    ["of another namespace, as through a second external store,", "rgw-admin-ops-user", { "managed-by": "CephBucketTopic/apps-two" }],
   ])("%s is left alone if it has another destination", async (_which, owner, more) => {
     const { said, remove, data, topic } = await withTopic("http://application", owner, more);
 

@@ -30,11 +30,13 @@ async function realmOf(kube: KubeReader, topic: CephBucketTopic): Promise<string
   return found !== undefined && "site" in found ? found.site.realm : `zone ${joined}`;
 }
 
-/** An attribute of each topic that the operator writes. Ceph 18 records no owner of a topic, and lets every user change it. */
-export const topicMark = { "managed-by": CephBucketTopic.kind } as const;
+/** An attribute of each topic that the operator writes. Ceph 18 records no owner of a topic, and later ones the same for all namespaces. */
+export function topicMark(namespace: string): { readonly "managed-by": string } {
+  return { "managed-by": `${CephBucketTopic.kind}/${namespace}` };
+}
 
 /**
- * The topic with the object's name; `foreign` if an S3 user has made it. That RGW shows it proves nothing, because it may have no owner, or a
+ * The topic with the object's name; `foreign` if an S3 user or another namespace has made it. That RGW shows it proves nothing, because it may have no owner, or a
  * policy. Without the operator's user as its owner and without the mark, it is the object's only if it has the object's destination, as those
  * that Rook has made.
  */
@@ -44,7 +46,9 @@ export async function findOwnTopic(ceph: Ceph, gateway: Gateway, object: CephBuc
     return "foreign" as const;
   });
   if (typeof topic !== "object") return topic;
-  if (topic.owner === adminOpsUser || topic.options["managed-by"] === topicMark["managed-by"]) return topic;
+  const mark = topic.options["managed-by"];
+  if (mark !== undefined) return mark === topicMark(object.metadata.namespace ?? "")["managed-by"] ? topic : "foreign";
+  if (topic.owner === adminOpsUser) return topic;
   const { http, amqp, kafka } = object.spec.endpoint;
   const withoutLogin = (uri = "") => uri.replace(/^([^/]*\/\/)[^/]*@/, "$1");
   return withoutLogin(topic.uri) === withoutLogin((http ?? amqp ?? kafka)?.uri) ? topic : "foreign";

@@ -86,7 +86,7 @@ export function notificationContract(major: number, subject: () => ObjectSubject
     uri: "http://127.0.0.1:1/a?b=c&d=%20+",
     isPersistent: false,
     opaqueData: `ä & <b> "+%41'`,
-    options: { "verify-ssl": "true", ...topicMark },
+    options: { "verify-ssl": "true", ...topicMark("apps") },
   };
   const notification = (topicArn: string, events = ["s3:ObjectCreated:Put", "s3:ObjectLifecycle:Expiration:AbortMultipartUpload"]) => ({
     id: "uploads",

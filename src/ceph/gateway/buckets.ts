@@ -15,6 +15,11 @@ export interface RgwBucket {
   readonly usage: Readonly<Record<string, { readonly num_objects: number }>>;
 }
 
+/** The number of a bucket's objects, with the uploads that are not complete. */
+export function objectsIn({ usage }: RgwBucket): number {
+  return Object.values(usage).reduce((sum, { num_objects }) => sum + num_objects, 0);
+}
+
 /** The name of a user's bucket for Admin Ops: `team/photos` for the user `team$bob`, because each tenant has its own names. */
 export function bucketPath(bucket: string, uid: string): string {
   const [, tenant] = /^([^$]+)\$/.exec(uid) ?? [];

@@ -12,7 +12,7 @@ export function explainTopic(name: string, fact: TopicFact): string {
     case "olderObject":
       return `The CephBucketTopic ${name} in namespace ${fact.namespace} already manages this topic of the store; choose another name`;
     case "otherOwner":
-      return `The store has a topic ${name} that belongs to another S3 user, or has no owner and another destination; choose another name`;
+      return `The store has a topic ${name} that belongs to another S3 user or namespace, or has no owner and another destination; choose another name`;
     case "secretMissing":
       return `spec.endpoint.kafka.${fact.field} names the key ${fact.key} of Secret ${fact.secret}, which is missing or empty; create it in this namespace`;
     case "refused":

@@ -58,12 +58,17 @@ async function readLogin({ object, namespace, name }: World, { kube }: Act): Pro
 }
 
 /** Creates or updates the topic, and finds its ARN. */
-async function ensureTopic({ object, name }: World, { ceph }: Act, gateway: Gateway, wanted: TopicSettings): Promise<StepResult<string>> {
+async function ensureTopic(
+  { object, namespace, name }: World,
+  { ceph }: Act,
+  gateway: Gateway,
+  wanted: TopicSettings,
+): Promise<StepResult<string>> {
   const taken = { outcome: blocked("TopicTaken", explainTopic(name, { type: "otherOwner" }), 30_000) };
   try {
     const topic = await findOwnTopic(ceph, gateway, object);
     if (topic === "foreign") return taken;
-    const marked = { ...wanted, options: { ...wanted.options, ...topicMark } };
+    const marked = { ...wanted, options: { ...wanted.options, ...topicMark(namespace) } };
     // a topic of the operator's user is not written again only for the mark
     if (topic !== undefined && hasSettings(topic, topic.owner === adminOpsUser ? wanted : marked))
       return { outcome: done, found: topic.arn };

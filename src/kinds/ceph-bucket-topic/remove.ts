@@ -28,7 +28,7 @@ export async function removeBucketTopic({ object, name }: World, act: Act): Prom
     request: deletionOf(object),
     ownership:
       topic === "foreign"
-        ? { no: "an S3 user has made it", wayOut: "that user can delete it" }
+        ? { no: "an S3 user or another namespace has made it", wayOut: "its owner can delete it" }
         : { yes: "it is the operator's, and no older object manages it" },
     contents: nothing,
   });

@@ -138,7 +138,37 @@ describe("from before there were marks,", () => {
   });
 });
 
+describe("a copy of a claim in another cluster", () => {
+  test("that has marked the user as its own loses it to the claim whose UID the user has", async () => {
+    const { create, pass, addUser, holder } = await createScene();
+    await create(Claim, "apps/one", photos("deleted"));
+    const before = structuredClone(holder("apps/one"));
+    addUser(before?.user_id ?? "", { ...before, placement_tags: [otherMark] });
+
+    expect([await pass(Claim, "apps/one"), holder("apps/one")]).toEqual([ready, before]);
+  });
+
+  test("does not delete the bucket that its original has retained", async () => {
+    const { create, pass, remove, addOthers, restoreSecret, bucket } = await createScene();
+    addOthers([otherMark]);
+    await restoreSecret();
+    await create(Claim, "apps/one", photos("deleted"));
+    addOthers(["ceph.rook.io/owner:objectbucketclaim/apps"], { keys: [] });
+
+    expect([await pass(Claim, "apps/one"), await remove(Claim, "apps/one"), bucket()?.objects]).toEqual([ready, "gone", 7]);
+  });
+});
+
 describe("bucketOwner", () => {
+  test("keeps the objects of a bucket that it got while the claim could not create one", async () => {
+    const { create, pass, remove, addUser, setBucket, bucket } = await createScene();
+    addUser("ann", { max_buckets: -1 });
+    expect(await create(Claim, "apps/one", photos("deleted", ofAnn))).not.toBe(ready);
+    setBucket({ owner: "ann" });
+
+    expect([await pass(Claim, "apps/one"), await remove(Claim, "apps/one"), bucket()?.objects]).toEqual([ready, "gone", 7]);
+  });
+
   test.each([
     ["removed", null, /^ReconcileSucceeded.* keeps user ann/],
     ["changed", { bucketOwner: "bob" }, /^OwnerUnusable: .* set .*bucketOwner to ann/],
@@ -239,6 +269,14 @@ describe("a shared bucket", () => {
     expect(await remove(Claim, "apps/one")).toMatch(/^ObjectHasDependents: .*other claims of its bucket: 1($|;)/);
     expect(holder("apps/one")?.user_id).toBe(bucket()?.owner);
     expect([await remove(Claim, "apps-two/guest"), await pass(Claim, "apps/one"), bucket()]).toEqual(["gone", "gone", undefined]);
+  });
+
+  test("does not wait for the ObjectBucket of a guest that was deleted without its finalizer", async () => {
+    const { remove, kube, bucket } = await withGuest();
+    await kube.mergePatch(Claim, keyOf("apps-two/guest"), { metadata: { finalizers: null } });
+    await kube.delete(Claim, keyOf("apps-two/guest"));
+
+    expect([await remove(Claim, "apps/one"), bucket()]).toEqual(["gone", undefined]);
   });
 
   test("waits for a guest whose ObjectBucket has no id of the bucket yet", async () => {

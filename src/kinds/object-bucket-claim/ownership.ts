@@ -1,6 +1,6 @@
 import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
-import type { RgwBucket } from "../../ceph/gateway/buckets.ts";
+import { objectsIn, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import { keysOf, type RgwUser } from "../../ceph/gateway/users.ts";
 import type { Proof } from "../../reconcile/gate.ts";
 import { adoptionMark, hasMark, markIn, namespaceMark, ownerMark } from "../../rgw/owner-mark.ts";
@@ -17,13 +17,14 @@ export function owns(user: RgwUser | undefined, bucket: RgwBucket): boolean {
 }
 
 /**
- * Whether the user belongs to this very claim. Rook and earlier releases have set no mark: there, the claim's UID must be in the user's id,
- * or in the ObjectBucket that names the user.
+ * Whether the user belongs to this very claim: it has the claim's UID in its id or in its mark. The id counts first, because earlier releases
+ * let a copy of the claim take the user. They have set no mark, nor has Rook: there, the UID may be in the ObjectBucket that names the user.
  */
 export function isOwnUser(claim: ObjectBucketClaim, bound: Bound | undefined, user: RgwUser): boolean {
+  if (user.user_id.endsWith(`-${claim.metadata.uid}`)) return true;
   if (markIn(user.placement_tags) !== undefined) return hasMark(user, ownerMark(claim));
   if (hasMark(user, adoptionMark(claim))) return false;
-  return user.user_id.endsWith(`-${claim.metadata.uid}`) || (bound?.isOfClaim === true && bound.user === user.user_id);
+  return bound?.isOfClaim === true && bound.user === user.user_id;
 }
 
 /**
@@ -56,7 +57,9 @@ export function isBoundBucket(claim: ObjectBucketClaim, bound: Bound, bucket: Rg
   // only the claim has the keys with which its own user could have created another bucket
   if (bound.isGenerated && user !== undefined && !isOwnUser(claim, bound, user)) return false;
   if (bound.isGenerated && owns(user, bucket)) return true;
-  return bound.isOfClaim && (bound.bucketId === undefined ? owns(user, bucket) : bound.bucketId === bucket.marker);
+  // objects that are there before the claim is bound come from the `bucketOwner`
+  const mayBeCreated = owns(user, bucket) && (bound.object.status?.phase === "Bound" || objectsIn(bucket) === 0);
+  return bound.isOfClaim && (bound.bucketId === undefined ? mayBeCreated : bound.bucketId === bucket.marker);
 }
 
 /** A bound claim's bucket, with the user that its ObjectBucket names. */

@@ -3,7 +3,7 @@ import { type ClaimConfig, type ClaimField, claimFields, configOf } from "../../
 import { ObjectBucket, ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { limitOf } from "../../api/shared/limit.ts";
 import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
-import { bucketPath, getBucket, linkBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
+import { bucketPath, getBucket, linkBucket, objectsIn, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import { keysOf, type RgwUser } from "../../ceph/gateway/users.ts";
 import { ConfigMap, mergePatchTo, Secret } from "../../kube/index.ts";
 import type { HoldingSteps } from "../../reconcile/child-work.ts";
@@ -71,8 +71,9 @@ export async function reconcileClaim(
   if (isDone(secret) && isDone(address)) await bind(held, act, source, updated);
 }
 
-/** Whether the ObjectBucket must say Retain: a `bucketOwner` has the bucket, and the claim has not created it. */
+/** Whether the ObjectBucket must say Retain: another claim or a `bucketOwner` has the bucket, and this claim has not created it. */
 function isKept({ claim, source: { bound }, tenure, bucket, former }: Known): boolean {
+  if (tenure === "borrowed") return true;
   return tenure === "named" && bucket !== undefined && !(bound !== undefined && isBoundBucket(claim, bound, bucket, former));
 }
 
@@ -134,7 +135,7 @@ async function moveBucket(act: Act, known: Known, bound: Bound, bucket: RgwBucke
   const { claim, uid, former, source, gateway } = known;
   const path = bucketPath(source.bucket, uid);
   const back = bound.isGenerated ? "remove spec.additionalConfig.bucketOwner" : `set spec.additionalConfig.bucketOwner to ${bound.user}`;
-  const objects = Object.values(bucket.usage).reduce((sum, { num_objects }) => sum + num_objects, 0);
+  const objects = objectsIn(bucket);
   const command = (verb: string) => `"radosgw-admin bucket ${verb} --bucket=${path} --uid=${uid.includes("$") ? `'${uid}'` : uid}"`;
   const permit = await gate(act, {
     what: `give bucket ${source.bucket} to user ${uid}`,

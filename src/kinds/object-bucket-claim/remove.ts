@@ -2,7 +2,7 @@ import {
   bindingOf,
   isBoundTo,
   ObjectBucket,
-  type ObjectBucketClaim,
+  ObjectBucketClaim,
   objectBucketNameOf,
 } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { bucketPath, getBucket, purgeBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
@@ -66,12 +66,15 @@ async function deleteBucket(claim: ObjectBucketClaim, act: Act, gateway: Gateway
 
 /** The other claims that are bound to the bucket. They are only counted, because they may be in other namespaces. */
 async function otherClaimsOf({ live }: Act, { store }: Source, bound: Bound, bucket: RgwBucket): Promise<Dependents[]> {
-  const { length: count } = (await live.list(ObjectBucket)).filter((other) => {
+  const records = (await live.list(ObjectBucket)).filter((other) => {
     const [binding, id] = [bindingOf(other), other.spec.additionalState?.["bucketId"]];
     if (binding?.bucket !== bucket.bucket || other.metadata.uid === bound.object.metadata.uid) return false;
     const isInStore = binding.store.name === store.name && binding.store.namespace === store.namespace;
     return id === undefined ? isInStore && other.status?.phase === "Bound" : id === bucket.marker;
   });
+  // an ObjectBucket outlives a claim that has lost its finalizer
+  const claims = records.length === 0 ? [] : await live.list(ObjectBucketClaim);
+  const { length: count } = records.filter((record) => claims.some((claim) => isBoundTo(record, claim)));
   return count === 0 ? [] : [{ what: "other claims of its bucket", count, names: [] }];
 }
 

@@ -99,7 +99,7 @@ export interface FakeCeph extends CephConnector {
   intercept(hook: CephIntercept): () => void;
   /**
    * Wraps the execution of each command from a connection: `run` returns the answer, or throws. For tests that compare the state before and
-   * after.
+   * after. A later hook wraps the earlier ones.
    */
   surround(hook: CephSurround): void;
   /**
@@ -213,7 +213,7 @@ export function createFakeCeph(options: FakeCephOptions): FakeCeph {
       return () => hooks.delete(hook);
     },
     surround: (hook) => {
-      around = hook;
+      around = nested(hook, around);
     },
     admin: (where) => ({
       command: async <T>(command: CephCommand, given: CephCommandOptions = {}) => run(command, given, where) as T,
@@ -305,6 +305,10 @@ function ownDoors(
     },
     ...testDoors(clusters),
   };
+}
+
+function nested(outer: CephSurround, inner: CephSurround): CephSurround {
+  return (command, run, from) => outer(command, () => inner(command, run, from), from);
 }
 
 function handle(call: SimCall, options: CephCommandOptions, view: DaemonView, clusters: SimClusters): unknown {

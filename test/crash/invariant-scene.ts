@@ -4,7 +4,7 @@ import { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
-import type { CephCommand } from "../../src/ceph/ceph.ts";
+import type { CephCommand, CephCommandOptions } from "../../src/ceph/ceph.ts";
 import type { Fault } from "../../src/crashtest/index.ts";
 import { Pod } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
@@ -84,7 +84,7 @@ export interface Scene {
   readonly invariants: Invariants;
   readonly said: string[];
   /** A command, as the operator gives it. */
-  readonly command: (command: CephCommand) => Promise<unknown>;
+  readonly command: (command: CephCommand, options?: CephCommandOptions) => Promise<unknown>;
   /** Lets time go on, and judges. */
   pass(ms: number): Promise<void>;
 }
@@ -116,7 +116,7 @@ export function createScene(
     kube: invariants.kube(createFakeKube({ store: sim.store, share: true })),
     invariants,
     said,
-    command: (command) => ceph.command(command),
+    command: (command, options) => ceph.command(command, options),
     pass: async (ms) => {
       await clock.advance(ms);
       // Ceph looks at its Pods when it is asked

@@ -6,6 +6,7 @@ import type { FakeKube } from "../../src/simkube/api/fake-kube.ts";
 import type { VirtualClock } from "../../src/simkube/virtual-clock.ts";
 import { watchClusters } from "./cluster-invariants.ts";
 import { watchCommands } from "./command-invariants.ts";
+import { watchData } from "./data-invariants.ts";
 import { watchDisks } from "./disk-invariants.ts";
 import { watchEvictions } from "./eviction-invariants.ts";
 import { delayOf } from "./fault-delay.ts";
@@ -46,8 +47,8 @@ export interface Invariants {
 /**
  * Watches what must hold of every cluster at every step, whoever is stopped when: mons are never stopped below a majority, no OSD is stopped that others
  * need, nothing is written to a device that is not empty unless it is to be wiped and nobody uses it, a cluster that is to leave nothing leaves
- * nothing, Ready is said only when it is true and no longer, keys are nowhere but in Secrets, no daemon runs without its own, and whatever the
- * operator writes is guarded and in its place.
+ * nothing, users keep their data, Ready is said only when it is true and no longer, keys are nowhere but in Secrets, no daemon runs without
+ * its own, and whatever the operator writes is guarded and in its place.
  */
 export function watchInvariants(
   sim: SimCluster,
@@ -65,6 +66,7 @@ export function watchInvariants(
   watchEvictions(sim, clock, isUsersDoing, say);
   watchClusters(sim, clock, isUsersDoing, say);
   watchPools(sim, say);
+  watchData(sim, clock, isUsersDoing, say);
   watchAdminKey(sim, isUsersDoing, say);
   watchFilesystems(sim, clock, isUsersDoing, say);
   const judgeDisks = watchDisks(sim, say);

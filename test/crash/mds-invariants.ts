@@ -1,9 +1,7 @@
 import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { isSettled } from "../../src/daemons/pod/pods.ts";
 import { Deployment } from "../../src/kube/kinds.ts";
-import { forceDeletion } from "../../src/reconcile/is-forced.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
-import type { SimFilesystem } from "../../src/simceph/state/sim-filesystem.ts";
 import type { Change } from "../../src/simkube/api/change-log.ts";
 import { fieldsOf, type SimObject } from "../../src/simkube/api/sim-object.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
@@ -15,7 +13,7 @@ const seenWithinMs = 2000;
 
 /**
  * Watches what must hold of file systems at every step: where standbys are wanted, no MDS with a rank is stopped while none can take over;
- * none is stopped while its rank hands over what it has; those that serve and follow run one version; no subvolumes are lost; and Ready is said only when it is true.
+ * none is stopped while its rank hands over what it has; those that serve and follow run one version; and Ready is said only when it is true.
  */
 // oxlint-disable-next-line jackdaw/long-functions -- one invariant after the other, about the same simulated cluster
 export function watchFilesystems(
@@ -87,17 +85,6 @@ export function watchFilesystems(
         `in ${namespace}: file system ${name} is served by ${members.map((mds) => `${mds.version} (rank ${mds.rank}, ${mds.state})`).join(" and ")}`,
       );
     }
-  });
-
-  const subvolumesOf = (filesystem: SimFilesystem): number =>
-    filesystem.subvolumes.size + [...filesystem.groups.values()].reduce((sum, group) => sum + group.subvolumes.size, 0);
-  sim.ceph.intercept(({ prefix, fs_name: name }, when, _options, { namespace }) => {
-    if ((prefix !== "fs fail" && prefix !== "fs rm") || when !== "before") return;
-    const filesystem = sim.ceph.state(namespace)?.fsMap.filesystems.get(String(name));
-    const count = filesystem === undefined ? 0 : subvolumesOf(filesystem);
-    const annotations = findWanted(namespace, String(name))?.metadata.annotations;
-    if (count > 0 && annotations?.[forceDeletion] !== "true")
-      say(`in ${namespace}: ceph ${prefix} takes file system ${String(name)} with ${count} subvolumes`);
   });
 
   sim.store.subscribe((resource, change) => {

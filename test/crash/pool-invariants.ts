@@ -2,15 +2,12 @@ import { CephBlockPool, poolNameOf } from "../../src/api/ceph-block-pool/ceph-bl
 import { sizeOf } from "../../src/api/shared/pool-spec.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 
-/** Watches that no pool goes with images in it unless that is forced, and that no pool is called Ready that is not as asked. */
+/** Watches that no pool of a mgr is deleted, and that no pool is called Ready that is not as asked. */
 export function watchPools(sim: SimCluster, say: (violation: string) => void): void {
   sim.ceph.intercept(({ prefix, pool: name }, when, _options, { namespace }) => {
     if (prefix !== "osd pool delete" || when !== "before") return;
-    const state = sim.ceph.state(namespace);
-    const pool = state?.pools.find(({ pool_name }) => pool_name === name);
+    const pool = sim.ceph.state(namespace)?.pools.find(({ pool_name }) => pool_name === name);
     if (pool === undefined) return;
-    if ((state?.objects.get(pool.pool)?.get("rbd_directory") ?? []).length > 0)
-      say(`in ${namespace}: pool ${pool.pool_name} is deleted with images in it`);
     if (Object.keys(pool.application_metadata).some((app) => app === "mgr"))
       say(`in ${namespace}: pool ${pool.pool_name} is deleted, which is a mgr's`);
   });

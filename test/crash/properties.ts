@@ -3,6 +3,7 @@ import { CephCluster, type CephClusterSpec } from "../../src/api/ceph-cluster/ce
 import { Deployment, Node, Pod, Secret } from "../../src/kube/kinds.ts";
 import { disksAnnotation, powerAnnotation } from "../../src/simkube/controllers/nodes.ts";
 import { type CrashWorld, clusterKey, clusterOf, createCrashWorld } from "./crash-world.ts";
+import { judgeRestart } from "./run-plan.ts";
 
 /** Something that happens to a running cluster. */
 type Deed =
@@ -71,17 +72,9 @@ async function comesToRest(startsFresh: boolean, deeds: readonly Deed[]): Promis
   const asked = world.user.get(CephCluster, clusterKey)?.spec?.cephVersion?.image;
   const others = world.user.list(Deployment, clusterKey.namespace).filter((d) => d.spec?.template.spec?.containers[0]?.image !== asked);
   if (others.length > 0) throw new Error(`${others.map((d) => d.metadata.name).join(", ")} does not run ${asked ?? ""}`);
-  world.begin();
-  world.stopOperators();
-  world.startOperator();
-  if (!(await world.settle())) throw new Error("does not come to rest after a restart");
-  const more = [
-    ...world.journal.entries().writes.map(({ verb, kind, name }) => `${verb} ${kind} ${name}`),
-    ...world.journal.entries().commands.map(({ prefix }) => prefix),
-  ];
-  if (more.length > 0) throw new Error(`still does: ${more.slice(0, 5).join(", ")}`);
-  const [violation] = world.violations();
-  if (violation !== undefined) throw new Error(violation);
+  const problems = await judgeRestart(world, false);
+  const [first] = [...world.violations(), ...problems];
+  if (first !== undefined) throw new Error(first);
 }
 
 async function act(world: CrashWorld, what: Deed): Promise<void> {

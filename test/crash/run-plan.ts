@@ -52,7 +52,7 @@ export async function runPlan(workload: Workload, fault: Fault): Promise<Outcome
   const end = endStateOf(world.sim, movedTimes);
   problems.push(...judgeEnd(world, workload));
   const readsAtRest = fault.type === "none" ? await readsOfAMinute(world, problems) : undefined;
-  await judgeRestart(world, problems, fault.type === "none");
+  problems.push(...(await judgeRestart(world, fault.type === "none")));
   return {
     end,
     tally: counted,
@@ -98,11 +98,13 @@ async function readsOfAMinute(world: CrashWorld, problems: string[]): Promise<nu
 }
 
 /**
- * A new operator that finds everything done does nothing at all. `surely`: not even where it looks again by itself, as long as any of its
- * intervals.
+ * A new operator that finds everything done does nothing at all, so no object rests while each pass writes the same thing again: to Kubernetes,
+ * Ceph or an RGW. `surely`: not even where it looks again by itself, as long as any of its intervals. Returns what is not so.
  */
-async function judgeRestart(world: CrashWorld, problems: string[], surely: boolean): Promise<void> {
+export async function judgeRestart(world: CrashWorld, surely: boolean): Promise<string[]> {
+  const problems: string[] = [];
   world.stopOperators();
+  world.begin();
   const { writes, commands } = world.journal.counts();
   world.startOperator(surely ? "on" : undefined);
   await settleOrSay(world, problems, "after a restart at the end", surely ? surelyMs : undefined);
@@ -112,4 +114,5 @@ async function judgeRestart(world: CrashWorld, problems: string[], surely: boole
     ...after.commands.slice(commands).map(({ prefix }) => `ceph ${prefix}`),
   ];
   if (more.length > 0) problems.push(`a new operator still does: ${[...new Set(more)].slice(0, 5).join(", ")}`);
+  return problems;
 }

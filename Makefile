@@ -99,7 +99,7 @@ examples: install ## shows the four controllers of src/examples on an embedded c
 patterns: install ## measures the lines and requests of the examples and of a CephCluster, on the simulated cluster
 	@node test/support/bundle.mjs test/examples/patterns.ts build/patterns.mjs && node --enable-source-maps build/patterns.mjs
 
-crash_sources = $(wildcard test/crash/*.ts test/crash/workloads/*.ts test/crash/releases/*.ts test/crash/*.mjs)
+crash_sources = $(wildcard test/crash/*.ts test/crash/workloads/*.ts test/crash/properties/*.ts test/crash/releases/*.ts test/crash/*.mjs)
 # from the commit's code, so that a rebase or an edit of a page runs the same plans
 turn_of_commit = $(shell git rev-parse HEAD:src HEAD:test 2>/dev/null | cksum | cut -d' ' -f1)
 share_options = $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN:commit=$(turn_of_commit)))

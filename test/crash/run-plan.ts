@@ -100,8 +100,9 @@ async function readsOfAMinute(world: CrashWorld, problems: string[]): Promise<nu
 /**
  * A new operator that finds everything done does nothing at all, so no object rests while each pass writes the same thing again: to Kubernetes,
  * Ceph or an RGW. `surely`: not even where it looks again by itself, as long as any of its intervals. Returns what is not so.
+ * `refused`: commands that Ceph refuses, and that an object which is not Ready may try again.
  */
-export async function judgeRestart(world: CrashWorld, surely: boolean): Promise<string[]> {
+export async function judgeRestart(world: CrashWorld, surely: boolean, refused: readonly string[] = []): Promise<string[]> {
   const problems: string[] = [];
   world.stopOperators();
   world.begin();
@@ -111,7 +112,7 @@ export async function judgeRestart(world: CrashWorld, surely: boolean): Promise<
   const after = world.journal.entries();
   const more = [
     ...after.writes.slice(writes).map(({ verb, kind, name }) => `${verb} ${kind} ${name}`),
-    ...after.commands.slice(commands).map(({ prefix }) => `ceph ${prefix}`),
+    ...after.commands.slice(commands).flatMap(({ prefix }) => (refused.includes(prefix) ? [] : [`ceph ${prefix}`])),
   ];
   if (more.length > 0) problems.push(`a new operator still does: ${[...new Set(more)].slice(0, 5).join(", ")}`);
   return problems;

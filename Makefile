@@ -81,7 +81,7 @@ e2e-csi: image ## runs the tests of test/e2e/csi, the quick start and mounted vo
 
 .PHONY: chaos
 chaos: ## runs real faults on the real test cluster, during a roll-out and under a client that writes; MINUTES=30, SEED=7 repeats a sequence
-	@CHAOS_MINUTES=$(or $(MINUTES),30) CHAOS_SEED=$(or $(SEED),$$RANDOM) $(MAKE) --no-print-directory e2e T=e2e/chaos.test
+	@CHAOS_MINUTES=$(or $(MINUTES),30) CHAOS_SEED=$(or $(SEED),$$RANDOM) $(MAKE) --no-print-directory e2e-all T=long/chaos.test
 
 .PHONY: recording
 recording: dist/main.mjs ## records `make demo` into docs/demo.svg, which README.md shows

@@ -1,7 +1,10 @@
-import { describe, expect, test } from "@jest/globals";
+import { describe, expect, jest, test } from "@jest/globals";
 import { chart, helmVersions } from "./support/helm.ts";
 import { type HelmBench, withHelmBench } from "./support/helm-bench.ts";
 import { namespace } from "./support/operator.ts";
+
+// the tests run at once, each with an API server, in the CPU time that the test cluster leaves
+jest.setTimeout(900_000);
 
 const operatorRelease = ["rook-ceph", chart("rook-ceph")];
 const clusterRelease = ["rook-ceph-cluster", chart("rook-ceph-cluster")];

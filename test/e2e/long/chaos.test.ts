@@ -1,14 +1,14 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { Pod } from "../../src/kube/kinds.ts";
-import { type CephClusterObject, clusterName, createCephCluster, readCephCluster, waitForReady } from "./support/ceph-cluster.ts";
-import { eventually, rest } from "./support/eventually.ts";
-import { type PlannedFault, planFaults } from "./support/faults.ts";
-import { kubectl, listObjects } from "./support/kubectl.ts";
-import { namespace, operator } from "./support/operator.ts";
-import { keepOperatorLogs, noteKill, type OperatorExit, unaskedExits } from "./support/operator-exits.ts";
-import { startOutsideClient } from "./support/outside-client.ts";
-import { testCluster, top } from "./support/test-cluster.ts";
+import type { Pod } from "../../../src/kube/kinds.ts";
+import { type CephClusterObject, clusterName, createCephCluster, readCephCluster, waitForReady } from "../support/ceph-cluster.ts";
+import { eventually, rest } from "../support/eventually.ts";
+import { type PlannedFault, planFaults } from "../support/faults.ts";
+import { kubectl, listObjects } from "../support/kubectl.ts";
+import { namespace, operator } from "../support/operator.ts";
+import { keepOperatorLogs, noteKill, type OperatorExit, unaskedExits } from "../support/operator-exits.ts";
+import { startOutsideClient } from "../support/outside-client.ts";
+import { testCluster, top } from "../support/test-cluster.ts";
 
 const seed = process.env["CHAOS_SEED"] ?? "1";
 const minutes = Number(process.env["CHAOS_MINUTES"] ?? 5);

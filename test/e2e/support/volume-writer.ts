@@ -1,15 +1,18 @@
 import { expect } from "@jest/globals";
 import { eventually } from "./eventually.ts";
 import { kernelNode } from "./kernel-node.ts";
-import { applyObjects, execInPod, kubectl } from "./kubectl.ts";
+import { applyObjects, execInPod, kubectl, listObjects } from "./kubectl.ts";
 
 const name = "writer";
-const volumes = ["block", "shared"];
+/** Each claim is a volume of the Pod. */
+const claimed = async () => (await listObjects("default", "persistentvolumeclaims")).map(({ metadata }) => metadata.name ?? "");
 
-/** Block N of the file `log` in each volume contains N. The Pod prints a number once both volumes have it, and ends at the first error. */
+/** Block N of the file `log` in each volume contains N. The Pod prints a number once all volumes have it, and ends at the first error. */
 const script = `n=$(cat /block/next 2>/dev/null || echo 0)
+# a volume that is claimed later begins with what the first one has
+for volume; do [ $n = 0 ] || [ -e /$volume/log ] || cp /block/log /$volume/log; done
 while :; do
-  for volume in ${volumes.join(" ")}; do echo $n | dd of=/$volume/log bs=4096 seek=$n conv=sync,notrunc,fsync status=none; done
+  for volume; do echo $n | dd of=/$volume/log bs=4096 seek=$n conv=sync,notrunc,fsync status=none; done
   echo $n; n=$((n + 1)); echo $n >/block/new; mv /block/new /block/next
   sleep 2
 done`;
@@ -20,8 +23,8 @@ async function acknowledged(): Promise<number> {
 
 /** An application that keeps writing to an RBD and a CephFS volume, on the node with its own kernel. */
 export const volumeWriter = {
-  /** Claims both volumes, of these StorageClasses. */
-  async claim(classes: { readonly block: string; readonly shared: string }): Promise<void> {
+  /** Claims volumes of these StorageClasses, `block` first. */
+  async claim(classes: { readonly block?: string; readonly shared?: string }): Promise<void> {
     const claims = Object.entries(classes).map(([volume, storageClassName]) => ({
       ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: volume, namespace: "default" } },
       spec: { storageClassName, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
@@ -31,10 +34,11 @@ export const volumeWriter = {
 
   /** Mounts the volumes, and goes on where the last Pod stopped. */
   async start(): Promise<void> {
+    const volumes = await claimed();
     const volumeMounts = volumes.map((volume) => ({ name: volume, mountPath: `/${volume}` }));
     const spec = {
       ...{ ...kernelNode.scheduling, restartPolicy: "Never", terminationGracePeriodSeconds: 1 },
-      containers: [{ name, image: "busybox:1.37", command: ["sh", "-ec", script], volumeMounts }],
+      containers: [{ name, image: "busybox:1.37", command: ["sh", "-ec", script, name, ...volumes], volumeMounts }],
       volumes: volumes.map((volume) => ({ name: volume, persistentVolumeClaim: { claimName: volume } })),
     };
     const pod = { apiVersion: "v1", kind: "Pod", metadata: { name, namespace: "default" }, spec };
@@ -58,7 +62,7 @@ export const volumeWriter = {
     });
     await eventually("it goes on", async () => expect(await acknowledged()).toBeGreaterThan(before + 1), { seconds: 120, everyMs: 2000 });
     const written = Array.from({ length: before + 1 }, (_, n) => `${n}\n`).join("");
-    for (const volume of volumes) {
+    for (const volume of await claimed()) {
       const read = `dd if=/${volume}/log bs=4096 count=${before + 1} iflag=direct status=none | tr -d '\\0'`;
       expect(await execInPod("default", name, ["sh", "-ec", read])).toBe(written);
     }

@@ -148,6 +148,16 @@ describe("a copy of a claim in another cluster", () => {
     expect([await pass(Claim, "apps/one"), holder("apps/one")]).toEqual([ready, before]);
   });
 
+  test("does not delete the bucket although its ObjectBucket says Delete", async () => {
+    const { create, remove, addOthers, restoreRecord, kube, bucket } = await createScene();
+    addOthers([otherMark]);
+    await restoreRecord(otherUser);
+    await create(Claim, "apps/one", photos("deleted"));
+    await kube.mergePatch(ObjectBucket, record, { spec: { reclaimPolicy: "Delete" } });
+
+    expect([await remove(Claim, "apps/one"), bucket()?.objects]).toEqual(["gone", 7]);
+  });
+
   test("does not delete the bucket that its original has retained", async () => {
     const { create, pass, remove, addOthers, restoreSecret, bucket } = await createScene();
     addOthers([otherMark]);
@@ -246,9 +256,10 @@ describe("bucketOwner", () => {
   });
 
   test("keeps its bucket when a copy of the claim and its ObjectBucket is deleted", async () => {
-    const { create, remove, setBucket, restoreRecord, bucket } = await createScene();
+    const { create, remove, setBucket, restoreRecord, kube, bucket } = await createScene();
     setBucket({ owner: "ann" });
     await restoreRecord("ann");
+    await kube.mergePatch(ObjectBucket, record, { status: { phase: "Bound" } }, { subresource: "status" });
 
     expect([await create(Claim, "apps/one", photos("deleted", ofAnn)), await remove(Claim, "apps/one")]).toEqual([ready, "gone"]);
     expect(bucket()?.objects).toBe(7);

@@ -12,13 +12,13 @@ const usersIn = (world: TestWorld) =>
 const message = async (world: TestWorld) => (await world.cluster()).status?.message;
 
 /** Rotates the keys, without keeping a generation, while these users are connected from node1. */
-async function rotateWith(connected: readonly string[], { quorumAgeMs = 60_000 } = {}): Promise<TestWorld> {
+async function rotateWith(connected: readonly string[]): Promise<TestWorld> {
   const world = await createSettledWorld({ nodes: 1, devices: { node1: ["sdb"] }, spec: oneNodeSpec });
   for (const definition of csiDefinitions) await world.kube.create(CustomResourceDefinition, definition);
   await world.settle();
   const address = (await world.kube.get(Node, { name: "node1" }))?.status?.addresses?.[0]?.address;
   world.ceph.setOldClients(...connected.map((name) => `${name} at ${address}`));
-  await world.clock.advance(quorumAgeMs);
+  await world.clock.advance(60_000);
   const csi = { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } as const;
   await world.kube.mergePatch(CephCluster, { namespace: "rook-ceph", name: "rook-ceph" }, { spec: { security: { cephx: { csi } } } });
   await world.settle();
@@ -36,10 +36,6 @@ test("a rotation keeps the user of a mounted volume, names its node, and removes
   await world.settle();
   expect(usersIn(world)).toEqual([`${user}.2`, "client.csi-rbd-provisioner.2"]);
   expect(await message(world)).toBe("Cluster created successfully");
-});
-
-test("a rotation just after an election keeps the user of a mount that has not reconnected yet", async () => {
-  expect(usersIn(await rotateWith([user], { quorumAgeMs: 0 }))).toContain(user);
 });
 
 test("the command of the message removes a leaked key for good", async () => {
@@ -65,6 +61,10 @@ test("a node that is not Ready keeps the user only if it has volumes of Ceph", (
 
   expect(holdWith()).toBeUndefined();
   expect(holdWith(node("cut-off", "Unknown", ofCeph))).toEqual({ type: "silentNodes", places: ["cut-off"] });
+});
+
+test("just after an election, the user stays although no mount has reconnected yet", () => {
+  expect(mountHold(user, { sessions: [], quorumAgeMs: 0, nodes: [] })).toMatchObject({ type: "youngQuorum" });
 });
 
 test("a client is named by the node whose range of Pods has its address, or else by the address", () => {

@@ -48,7 +48,7 @@ export const mutants = [
     find: "user !== undefined && !isOwnUser(claim, bound, user)",
     put: "false",
     test: tests.claims,
-    named: "with a mark, serves a copy of that claim with its Secret",
+    named: "although its ObjectBucket says Delete",
   },
   {
     name: "claim-ignores-mark",

@@ -177,6 +177,15 @@ describe("an account with an id in its spec", () => {
     expect([await pass(Account, "team"), await remove(Account, "team"), data.accounts.size]).toEqual([ready, "gone", 0]);
   });
 
+  test("loses its own root user with skipCreate, and keeps that of another object", async () => {
+    const { create, patch, addUser, data } = await createScene();
+    await create(Account, "team", team);
+    addUser("other", { account_id: accountID, type: "root" });
+
+    expect(await patch(Account, "team", { rootUser: { skipCreate: true } })).toBe(ready);
+    expect([...data.users.values()].filter(({ type }) => type === "root").map(({ user_id }) => user_id)).toEqual(["other"]);
+  });
+
   test.each(["root user", "status"])("from before there were marks is known by its %s", async (proof) => {
     const { pass, remove, addUser, kube, data } = await createScene();
     data.accounts.set(accountID, { id: accountID, name: "team" });

@@ -299,7 +299,7 @@ describe("a shared bucket", () => {
 
   test("can be deleted by force, and its guests do not follow its name to a stranger", async () => {
     const { create, pass, remove, kube, bucket } = await withGuest();
-    await kube.mergePatch(Claim, keyOf("apps/one"), { metadata: { annotations: { "rook.io/force-deletion": "true" } } });
+    await kube.mergePatch(Claim, keyOf("apps/one"), { metadata: { annotations: { "rook.io/force-deletion": "True" } } });
     expect([await remove(Claim, "apps/one"), await create(Claim, "stranger", photos("deleted"))]).toEqual(["gone", ready]);
 
     expect([await pass(Claim, "apps-two/guest"), bucket()?.policy]).toEqual([expect.stringMatching(/^BucketMissing/), undefined]);

@@ -220,4 +220,13 @@ export const mutants = [
     test: "src/kinds/ceph-cluster/osd/remove-dead.test.ts",
     named: "never had it",
   },
+  {
+    name: "remove-command-always-forces",
+    what: "the command that removes OSDs does not wait for Ceph",
+    file: "src/cli/osd-removal/remove-osds.ts",
+    find: "uuid: found.uuid }, force)",
+    put: "uuid: found.uuid }, true)",
+    test: "src/cli/osd-removal/remove-osds.test.ts",
+    named: "waits until Ceph",
+  },
 ];

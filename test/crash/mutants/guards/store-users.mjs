@@ -213,4 +213,13 @@ export const mutants = [
     test: tests.users,
     named: "store is only deleted",
   },
+  {
+    name: "account-removes-others-root",
+    what: "an account removes a root user that is not its object's",
+    file: "src/kinds/ceph-object-store-account/observe.ts",
+    find: 'getUser(ceph, gateway, object.metadata.uid ?? "")',
+    put: 'getUser(ceph, gateway, "other")',
+    test: tests.users,
+    named: "loses its own root user",
+  },
 ];

@@ -186,7 +186,7 @@ spec:
             type: ceph_default
           annotations:
             summary: An OSD of Ceph cluster {{ $labels.cluster }} has a disk of another size than its metadata says
-            description: The OSD may crash later. `ceph health detail` names it. Replace it with the annotation `osd.rook.io/replace`, which waits until Ceph has its data elsewhere.
+            description: The OSD may crash later. `ceph health detail` names it. Replace it with the annotation `osd.rook.io/replace`, which waits until Ceph has its data elsewhere, and then for another disk.
         - alert: CephDeviceFailurePredicted
           expr: max by (cluster) (ceph_health_detail{name="DEVICE_HEALTH"}) == 1
           for: 1m
@@ -522,7 +522,7 @@ spec:
             oid: 1.3.6.1.4.1.50495.1.2.1.8.4
           annotations:
             summary: The file system {{ $labels.mountpoint }} of node {{ $labels.instance }} will be full within 5 days
-            description: The prediction continues the growth of the last two days. Delete files, or enlarge the file system.
+            description: The prediction continues the growth of the last two days. Enlarge the file system, or delete files outside `dataDirHostPath`.
         - alert: CephNodeInconsistentMTU
           expr: |-
             max by (instance, device) (node_network_mtu_bytes{device!="lo"} and node_network_up == 1)

@@ -57,9 +57,9 @@ function claimWithLostPassphrase(sim: SimCluster, { type, object, before }: Chan
   return passphrase === was && isAlive && !isInVault && !mayBeDestroyed(sim, namespace) ? claim.metadata.name : undefined;
 }
 
-/** The buckets whose owner's key the Secret of a claim contains, by `realm/bucket`. */
+/** The buckets whose owner's key the Secret of a claim or a user contains, by `realm/bucket`. */
 export function bucketsBehind(sim: SimCluster, secret: SimObject | undefined): Map<string, SimBucket> {
-  const key = atob(textIn(secret, "AWS_ACCESS_KEY_ID") ?? "");
+  const key = atob(textIn(secret, "AWS_ACCESS_KEY_ID") ?? textIn(secret, "AccessKey") ?? "");
   const realms = key === "" ? [] : sim.ceph.states().flatMap(({ realmData = [] }) => [...realmData]);
   return new Map(
     realms.flatMap(([realm, { users, buckets }]) => {

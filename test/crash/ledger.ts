@@ -6,6 +6,7 @@ import { CephObjectStore } from "../../src/api/ceph-object-store/ceph-object-sto
 import { CephObjectStoreAccount } from "../../src/api/ceph-object-store-account/ceph-object-store-account.ts";
 import { CephObjectZone } from "../../src/api/ceph-object-zone/ceph-object-zone.ts";
 import { isBoundTo, ObjectBucket, ObjectBucketClaim } from "../../src/api/object-bucket-claim/object-bucket-claim.ts";
+import { StorageClass } from "../../src/api/object-bucket-claim/storage-class.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
 import { isForced } from "../../src/reconcile/is-forced.ts";
 import { passphraseKeyOf } from "../../src/simceph/handlers/osd-handlers.ts";
@@ -134,13 +135,16 @@ function realmEntries({ state, store, wishes }: Books, realm: string, { buckets,
     store
       .list(ObjectBucket)
       .filter(({ spec }) => spec.endpoint?.bucketName === bucket && spec.reclaimPolicy === "Delete")
+      .filter(({ spec }) => store.get(StorageClass, { name: spec.storageClassName ?? "" })?.reclaimPolicy !== "Retain")
       .some((record) => wishes.deleted(ObjectBucketClaim).some((claim) => isBoundTo(record, claim)));
   const hasZone = [...(state.rgw?.zones.values() ?? [])].some(({ realm_id }) => realm_id === state.rgw?.realms.get(realm)?.id);
-  return [...buckets].flatMap(([path, { bucket, owner }]): Entry[] => {
+  return [...buckets].flatMap(([path, { bucket, owner, objects }]): Entry[] => {
     const isOfAccount = accounts.has(owner);
     const isGivenUp = () =>
       isRealmGivenUp() || isClaimGivenUp(bucket) || (isOfAccount && isAnyForced(wishes.deleted(CephObjectStoreAccount)));
-    const parts = ["", ...(isOfAccount || users.has(owner) ? ["the owner of "] : []), ...(hasZone ? ["the zone of "] : [])];
+    // another owner could not read the objects
+    const itsOwner = objects > 0 ? `the owner ${owner} of ` : "the owner of ";
+    const parts = ["", ...(isOfAccount || users.has(owner) ? [itsOwner] : []), ...(hasZone ? ["the zone of "] : [])];
     return parts.map((part) => [`${part}bucket ${path} in realm ${realm}`, isGivenUp]);
   });
 }

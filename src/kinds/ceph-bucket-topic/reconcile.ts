@@ -1,5 +1,4 @@
 import { type CephBucketTopic, storeOf } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
-import { adminOpsUser } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
 import { hasSettings, setTopic, type TopicSettings } from "../../ceph/gateway/topics.ts";
@@ -69,9 +68,7 @@ async function ensureTopic(
     const topic = await findOwnTopic(ceph, gateway, object);
     if (topic === "foreign") return taken;
     const marked = { ...wanted, options: { ...wanted.options, ...topicMark(namespace) } };
-    // a topic of the operator's user is not written again only for the mark
-    if (topic !== undefined && hasSettings(topic, topic.owner === adminOpsUser ? wanted : marked))
-      return { outcome: done, found: topic.arn };
+    if (topic !== undefined && hasSettings(topic, marked)) return { outcome: done, found: topic.arn };
     return { outcome: done, found: await setTopic(ceph, gateway, name, marked) };
   } catch (error) {
     const code = refusalCode(error);

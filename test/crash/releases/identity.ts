@@ -45,7 +45,10 @@ function ofGateways({ rgw, realmData }: SimState): Fact[] {
       ...named(users, ([name, { display_name: _name, placement_tags: _marks, ...user }]) => [`user ${name} of ${realm}`, user]),
       ...named(buckets, ([name, bucket]) => [`bucket ${name} of ${realm}`, bucket]),
       ...named(accounts, ([id, { email: _mark, ...account }]) => [`account ${id} of ${realm}`, account]),
-      ...named(topics, ([name, topic]) => [`topic ${name} of ${realm}`, topic]),
+      ...named(topics, ([name, topic]) => [
+        `topic ${name} of ${realm}`,
+        { ...topic, attributes: { ...topic.attributes, "managed-by": "a later release adds it" } },
+      ]),
     ]),
   ];
 }

@@ -22,6 +22,7 @@ function cephThatSays(answer: unknown) {
 }
 
 const mgr = { target: "mgr" } as const;
+const permit = { isPermitted: true } as const;
 
 describe("commands for file systems are sent in Ceph's format", () => {
   test.each<[string, unknown, (ceph: Ceph) => Promise<unknown>, CephCommand, CephCommandOptions?]>([
@@ -52,8 +53,8 @@ describe("commands for file systems are sent in Ceph's format", () => {
       fs.allowSeveralFilesystems,
       { prefix: "fs flag set", flag_name: "enable_multiple", val: "true", yes_i_really_mean_it: true },
     ],
-    ["fs fail", "", (c) => fs.failFilesystem(permitted(c), "f"), { prefix: "fs fail", fs_name: "f", yes_i_really_mean_it: true }],
-    ["fs rm", "", (c) => fs.removeFilesystem(permitted(c), "f"), { prefix: "fs rm", fs_name: "f", yes_i_really_mean_it: true }],
+    ["fs fail", "", (c) => fs.failFilesystem(permitted(c), "f"), { prefix: "fs fail", fs_name: "f", yes_i_really_mean_it: true }, permit],
+    ["fs rm", "", (c) => fs.removeFilesystem(permitted(c), "f"), { prefix: "fs rm", fs_name: "f", yes_i_really_mean_it: true }, permit],
     ["mds metadata", [], mdsVersions, { prefix: "mds metadata" }],
     ["mds ok-to-stop", "", (c) => mdsOkToStop(c, ["f-a"]), { prefix: "mds ok-to-stop", ids: ["f-a"] }],
     ["subvolumegroup ls", [], (c) => groups.subvolumeGroups(c, "f"), { prefix: "fs subvolumegroup ls", vol_name: "f" }, mgr],
@@ -77,14 +78,14 @@ describe("commands for file systems are sent in Ceph's format", () => {
       "",
       (c) => groups.removeSubvolumeSnapshot(permitted(c), "f", "g", "v", "s"),
       { prefix: "fs subvolume snapshot rm", vol_name: "f", group_name: "g", sub_name: "v", snap_name: "s", force: true },
-      mgr,
+      { ...mgr, ...permit },
     ],
     [
       "subvolume rm",
       "",
       (c) => groups.removeSubvolume(permitted(c), "f", "g", "v"),
       { prefix: "fs subvolume rm", vol_name: "f", group_name: "g", sub_name: "v", force: true },
-      mgr,
+      { ...mgr, ...permit },
     ],
     [
       "subvolumegroup create",
@@ -112,7 +113,7 @@ describe("commands for file systems are sent in Ceph's format", () => {
       "",
       (c) => groups.removeSubvolumeGroup(permitted(c), "f", "g"),
       { prefix: "fs subvolumegroup rm", vol_name: "f", group_name: "g", force: true },
-      mgr,
+      { ...mgr, ...permit },
     ],
   ])("%s", async (_name, answer, send, ...request) => {
     const { ceph, asked } = cephThatSays(answer);

@@ -20,7 +20,7 @@ export const mutants = [
     name: "takes-a-slow-answer-for-none",
     what: "a question that Ceph has not answered within 10 s counts as answered with nothing",
     file: "src/reconcile/guarded.ts",
-    find: "if (isMutation(command)) await assure();\n        return connection.command(command, options);",
+    find: "if (isMutation(command)) await assure();\n      return connection.command(command, options);",
     put: `if (isMutation(command)) await assure();
         const enough = new AbortController();
         const nothing = clock.sleep(10_000, enough.signal).then(() => []);
@@ -29,6 +29,10 @@ export const mutants = [
         const first = isMutation(command) ? await answer : await Promise.race([answer, nothing]);
         enough.abort();
         return first as never;`,
+    and: [
+      { file: "src/reconcile/guarded.ts", find: "guardedCeph(connection, assure)", put: "guardedCeph(connection, assure, clock)" },
+      { file: "src/reconcile/guarded.ts", find: "Promise<void>): Ceph", put: "Promise<void>, clock: Clock): Ceph" },
+    ],
     workload: "delete-pool",
     plan: "read:slow",
   },

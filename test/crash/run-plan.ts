@@ -100,19 +100,24 @@ async function readsOfAMinute(world: CrashWorld, problems: string[]): Promise<nu
 /**
  * A new operator that finds everything done does nothing at all, so no object rests while each pass writes the same thing again: to Kubernetes,
  * Ceph or an RGW. `surely`: not even where it looks again by itself, as long as any of its intervals. Returns what is not so.
- * `refused`: commands that Ceph refuses, and that an object which is not Ready may try again.
+ * `retried`: commands that may come again, as long as Ceph refuses each of them.
  */
-export async function judgeRestart(world: CrashWorld, surely: boolean, refused: readonly string[] = []): Promise<string[]> {
+export async function judgeRestart(world: CrashWorld, surely: boolean, retried: readonly string[] = []): Promise<string[]> {
   const problems: string[] = [];
   world.stopOperators();
   world.begin();
   const { writes, commands } = world.journal.counts();
+  const refusals = world.journal.entries().refusedCommands.length;
   world.startOperator(surely ? "on" : undefined);
   await settleOrSay(world, problems, "after a restart at the end", surely ? surelyMs : undefined);
   const after = world.journal.entries();
+  const sent = after.commands.slice(commands).map(({ prefix }) => prefix);
+  const refused = after.refusedCommands.slice(refusals).map(({ command }) => command.prefix);
+  const timesIn = (all: readonly string[], prefix: string) => all.filter((each) => each === prefix).length;
+  const isExcused = (prefix: string) => retried.includes(prefix) && timesIn(sent, prefix) === timesIn(refused, prefix);
   const more = [
     ...after.writes.slice(writes).map(({ verb, kind, name }) => `${verb} ${kind} ${name}`),
-    ...after.commands.slice(commands).flatMap(({ prefix }) => (refused.includes(prefix) ? [] : [`ceph ${prefix}`])),
+    ...sent.filter((prefix) => !isExcused(prefix)).map((prefix) => `ceph ${prefix}`),
   ];
   if (more.length > 0) problems.push(`a new operator still does: ${[...new Set(more)].slice(0, 5).join(", ")}`);
   return problems;

@@ -32,6 +32,8 @@ function ofRados({ mons, stretch, osds, pools, entities, configKeys, objects, fs
   ];
 }
 
+const isMark = (text: string) => /^ceph\.rook\.io\/(owner|adopted-by):/.test(text);
+
 /** A user's display name and the marks of owners are left out: no client depends on them. */
 function ofGateways({ rgw, realmData }: SimState): Fact[] {
   return [
@@ -42,9 +44,15 @@ function ofGateways({ rgw, realmData }: SimState): Fact[] {
     ...[...(realmData ?? [])].flatMap(([realm, { users, buckets, accounts, topics }]): Fact[] => [
       [`the set of users of ${realm}`, [...users.keys()].sort()],
       [`the set of buckets of ${realm}`, [...buckets.keys()].sort()],
-      ...named(users, ([name, { display_name: _name, placement_tags: _marks, ...user }]) => [`user ${name} of ${realm}`, user]),
+      ...named(users, ([name, { display_name: _name, placement_tags = [], ...user }]) => [
+        `user ${name} of ${realm}`,
+        { ...user, tags: placement_tags.filter((tag) => !isMark(tag)) },
+      ]),
       ...named(buckets, ([name, bucket]) => [`bucket ${name} of ${realm}`, bucket]),
-      ...named(accounts, ([id, { email: _mark, ...account }]) => [`account ${id} of ${realm}`, account]),
+      ...named(accounts, ([id, { email = "", ...account }]) => [
+        `account ${id} of ${realm}`,
+        { ...account, email: isMark(email) ? "" : email },
+      ]),
       ...named(topics, ([name, topic]) => [
         `topic ${name} of ${realm}`,
         { ...topic, attributes: { ...topic.attributes, "managed-by": "a later release adds it" } },

@@ -29,6 +29,8 @@ export interface DaemonOptions<Hold> {
   readonly restartOrder?: readonly string[];
   /** While false, a missing daemon gets the image of the others, not that of an update. */
   readonly mayMixReleases?: boolean;
+  /** Whether the daemons restart without waiting for those of earlier types. A new image and new keys still wait for their turn. */
+  readonly isUrgent?: boolean;
   /** Without it, a daemon may stop whenever all others are back. */
   readonly stopping?: {
     /** Decides without a request. */
@@ -172,7 +174,7 @@ function rollOutDaemons<T extends KubeObject, Hold>(
         const id = daemon.slice(type.type.length + 1);
         const hold = stopping?.holdOf?.(id);
         if (hold !== undefined) return { own: hold };
-        const first = await input.restartsFirst();
+        const first = input.isUrgent === true ? undefined : await input.restartsFirst();
         if (first !== undefined) return { first };
         const refusal = await stopping?.refusalOf?.(id);
         return refusal === undefined ? undefined : { own: refusal };

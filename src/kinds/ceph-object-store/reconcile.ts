@@ -1,4 +1,4 @@
-import { type CephObjectStore, gatewayOf, isExternal, joinedZoneOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { type CephObjectStore, gatewayOf, isExternal, joinedZoneOf, names, storeLabel } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { youngest } from "../../daemons/pod/pods.ts";
@@ -11,12 +11,13 @@ import type { Act } from "../../reconcile/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/steps.ts";
 import { findJoinedSite } from "../../rgw/joined-site.ts";
 import { ensureZonePools } from "../../rgw/zone-pools.ts";
-import { majorOf, rgwBudget, rgwDaemons, rgwService } from "./build.ts";
+import { hasOldSettings, majorOf, rgwBudget, rgwDaemons, rgwService } from "./build.ts";
 import { explainStore, type StoreFact } from "./explain.ts";
 import { readSecrets } from "./inputs.ts";
 import { type AdminOps, type Answers, adminOpsOf, askGateways, rgwsWith, servedZoneOf, type World, zoneToLeave } from "./observe.ts";
 import { ensureOptions } from "./options.ts";
 import type { StoreReason } from "./reasons.ts";
+import { replacementOf } from "./replacement.ts";
 import { checkMove, checkZoneName, ensureOwnSite, type ReadySite } from "./site.ts";
 import { statusOf } from "./status.ts";
 import { ensureAdminUser, ensureDashboardUser } from "./users.ts";
@@ -44,6 +45,8 @@ export async function reconcileStore(world: World, act: Act, steps: Steps): Prom
   const admin = adminOpsOf(answers);
 
   const { problems, filesHash } = secrets;
+  const pods = seen.pods.filter(({ metadata }) => metadata.labels?.[storeLabel] === name);
+  const replacement = replacementOf(deployment, pods);
   if (problems.length > 0) report(blocked("SecretUnusable", explainStore(object, { type: "secrets", problems })));
   // OpenShift issues a certificate for the Service; otherwise the Service keeps the ports of the RGWs that run
   if (
@@ -51,14 +54,16 @@ export async function reconcileStore(world: World, act: Act, steps: Steps): Prom
     deployment === undefined ||
     (await act.kube.get(Service, { namespace, name: names.service(name) })) === undefined
   )
-    await run("service", () => act.apply(Service, rgwService(seen.context, object, deployment)).then(() => done));
+    await run("service", () => act.apply(Service, rgwService(seen.context, object, deployment, replacement)).then(() => done));
   const site = await ensureZone(world, act, steps, { admin, isNew: deployment === undefined || former !== undefined });
 
   const image = (deployment && imageOfDeployment(deployment)) ?? seen.oldest;
   if (zone !== undefined && problems.length === 0 && (site ?? deployment) !== undefined) {
     if (image !== undefined) await run("options", () => ensureOptions(world, act, secrets, majorOf(image)));
     const budget = ({ context }: DaemonsSeen) => ({ name: names.budget(name), wanted: rgwBudget(context, object) });
-    await run("rgws", () => ensureDaemons(world, act, rgwsWith({ ...zone, filesHash }), { seen, budget }));
+    // a certificate or a token expires, however long the OSDs take
+    const isUrgent = deployment !== undefined && hasOldSettings(object, filesHash, deployment);
+    await run("rgws", () => ensureDaemons(world, act, rgwsWith({ ...zone, filesHash, replacement }), { seen, budget, isUrgent }));
   }
   const made = site && (await run("adminUser", () => ensureAdminUser(world, act, site, { ...seen, answers })));
   report(judge(world, answers, seen, image && majorOf(image)));

@@ -8,6 +8,7 @@ import { createReconciler } from "./reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "./reconcile/dependencies.ts";
 import { heldKinds } from "./reconcile/held-kinds.ts";
 import type { KindDefinition } from "./reconcile/kind-definition.ts";
+import { createTurns } from "./reconcile/turns.ts";
 import {
   type ControllerHandle,
   type ControllerManager,
@@ -141,6 +142,7 @@ function dependenciesOf(
     clock,
     log,
     random: randomBytes,
+    inTurn: createTurns(),
     daemonTypes,
     wantedDaemons,
     dependentKinds,

@@ -11,6 +11,7 @@ import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import type { IpFamily } from "../../src/kube/objects/ip-family.ts";
 import { createReconciler } from "../../src/reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "../../src/reconcile/dependencies.ts";
+import { createTurns } from "../../src/reconcile/turns.ts";
 import type { Condition } from "../../src/runtime/conditions.ts";
 import type { EventNote } from "../../src/runtime/event-recorder.ts";
 import type { Request, Result } from "../../src/runtime/reconciler.ts";
@@ -149,6 +150,7 @@ export async function createTestWorld({
     dependentKinds,
     operatorNamespace: "rook-ceph",
     hasCsi: () => isCsiInstalled(kube, "rook-ceph"),
+    inTurn: createTurns(),
     cephPatienceMs: 300,
     deviceIntervalMs: 3_600_000,
   };

@@ -7,7 +7,7 @@ import { decodeRadosgwAdmin, isRadosgwAdmin, radosgwAdminCall, rootPoolCheck } f
 import type { RunProgram } from "../exec/run-program.ts";
 import { readScriptAnswer, scriptCall } from "../exec/script-call.ts";
 import { exchange } from "../gateway/exchange.ts";
-import { sendDirectly } from "../gateway/send-directly.ts";
+import { createDirectSender } from "../gateway/send-directly.ts";
 import { isMutation } from "../is-mutation.ts";
 import { withinLimits } from "../limits.ts";
 import { needsOwnMgrSession, parseTarget } from "../target.ts";
@@ -70,9 +70,12 @@ export class RadosConnection implements CachedConnection {
     patience.abort();
   }
 
+  readonly #sendDirectly = createDirectSender();
+
   async #send(command: CephCommand, options: CephCommandOptions, givenUp: AbortSignal): Promise<unknown> {
     const { gateway, input } = options;
-    if (gateway !== undefined) return exchange(command, { gateway, input, now: this.#clock.now() }, (sent) => sendDirectly(sent, givenUp));
+    if (gateway !== undefined)
+      return exchange(command, { gateway, input, now: this.#clock.now() }, (sent) => this.#sendDirectly(sent, givenUp));
     const target = parseTarget(options.target);
     if (isRadosgwAdmin(command)) return this.#radosgwAdmins(givenUp, () => this.#runRadosgwAdmin(command, options, givenUp));
     if (target.type === "client" || (target.type === "mgr" && needsOwnMgrSession(command)))

@@ -1,16 +1,27 @@
-import { type CephObjectStore, gatewayOf, isExternal, joinedZoneOf, names, storeLabel } from "../../api/ceph-object-store/ceph-object-store.ts";
+import {
+  type CephObjectStore,
+  gatewayOf,
+  isExternal,
+  joinedZoneOf,
+  names,
+  storeLabel,
+} from "../../api/ceph-object-store/ceph-object-store.ts";
 import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
+import { givenPool } from "../../api/shared/zone-pools.ts";
+import { refusalCode } from "../../ceph/gateway/gateway.ts";
 import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { youngest } from "../../daemons/pod/pods.ts";
 import { Service } from "../../kube/index.ts";
+import { poolPassOf } from "../../pools/pool-pass.ts";
 import { type DaemonsSeen, observeDaemons } from "../../reconcile/child-daemons.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { ensureDaemons } from "../../reconcile/ensure-daemons.ts";
 import { blocked, done, doneFor, notYet, recheckDelay, waiting } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/steps.ts";
+import { whyNotDefault } from "../../rgw/default-realm.ts";
 import { findJoinedSite } from "../../rgw/joined-site.ts";
-import { ensureZonePools } from "../../rgw/zone-pools.ts";
+import { ensureZonePools, rootStateOf } from "../../rgw/zone-pools.ts";
 import { hasOldSettings, majorOf, rgwBudget, rgwDaemons, rgwService } from "./build.ts";
 import { explainStore, type StoreFact } from "./explain.ts";
 import { readSecrets } from "./inputs.ts";
@@ -77,16 +88,24 @@ export async function reconcileStore(world: World, act: Act, steps: Steps): Prom
 async function ensureZone(
   world: World,
   act: Act,
-  { run }: Steps,
+  { run, report }: Steps,
   { admin, isNew }: { readonly admin: AdminOps | undefined; readonly isNew: boolean },
 ): Promise<ReadySite | undefined> {
   const joined = joinedZoneOf(world.object);
   if (joined === undefined) {
     if (isNew && !isDone(await run("zone", () => checkZoneName(world, act)))) return undefined;
     const pools = await run("pools", () => ensureZonePools(world, act));
-    return pools.found && (await run("zone", () => ensureOwnSite(world, act, admin))).found;
+    const asksForDefault = world.object.spec.defaultRealm === true;
+    const whyNot = asksForDefault ? await whyNotDefault(act.kube, world.object) : undefined;
+    if (whyNot !== undefined) report({ outcome: done, remarks: [whyNot] });
+    return (
+      pools.found &&
+      (await run("zone", () => ensureOwnSite(world, act, { admin, isDefault: asksForDefault && whyNot === undefined }))).found
+    );
   }
   const zone = await run("zone", async (): Promise<StepResult<ReadySite, StoreReason>> => {
+    if ((await rootStateOf(poolPassOf(world, act))) === "unreadable")
+      return { outcome: waiting("WaitingForZone", explainStore(world.object, { type: "rootInactive", zone: joined }), 5000) };
     const found = await findJoinedSite(act.kube, act.ceph, world.namespace, joined);
     return "missing" in found ? { outcome: waiting("WaitingForZone", found.missing, 2000) } : { outcome: done, found };
   });
@@ -104,16 +123,24 @@ function judge(
   if (answers.type === "noKeys") return { outcome: answers.outcome };
   if (answers.type === "failed") {
     const since = seen && youngest(seen.pods.filter(({ metadata }) => metadata.labels?.["rgw"] === object.metadata.name));
-    const message = explainStore(object, { type: "noAnswer", url: answers.url, words: answers.error.words });
+    const { url, error } = answers;
+    const message = explainStore(object, {
+      type: refusalCode(error) === "NoSuchBucket" ? "unknownHost" : "noAnswer",
+      url,
+      words: error.words,
+    });
     return { outcome: waiting("GatewayUnreachable", message, recheckDelay(since ?? 0, now)) };
   }
   const { admin } = answers;
-  const { securePort, readAffinity } = gatewayOf(object);
+  const { securePort, readAffinity, instances } = gatewayOf(object);
   const facts: StoreFact[] = [];
   if (admin === undefined) facts.push({ type: "noAdminApi" });
   else if ("error" in admin) facts.push({ type: "noAdminOps", url: admin.url, words: admin.error.words });
   if (securePort && !isExternal(object) && tlsSecretOf(object) === undefined) facts.push({ type: "noCertificate" });
   if (readAffinity !== undefined && major < 20) facts.push({ type: "noReadAffinity" });
+  if ((instances ?? 0) < 0) facts.push({ type: "negativeInstances" });
+  const ownPools = (["metadataPool", "dataPool"] as const).filter((field) => givenPool(object.spec[field]) !== undefined);
+  if (joinedZoneOf(object) !== undefined && ownPools.length > 0) facts.push({ type: "poolsOfZone", fields: ownPools });
   // no watch reports that Admin Ops answer again
   return {
     outcome: admin !== undefined && "error" in admin ? doneFor(10_000) : done,

@@ -14,7 +14,7 @@ from uuid import UUID
 
 from .devices import COPIES, PATIENCE, WANTED, Device, Refused, last_error, log, read, run, uuids_at
 from .gate import Evidence, Unproven, Writable, erase, gate, hold, wipe, writing
-from .partitions import possible_labels
+from .partitions import possible_labels, run_checked
 from .program import Cluster, Json, Unreachable, place_device
 
 SECONDS = 1500  # after 1,800 s, which include pulling the image, Kubernetes ends the Job (see prepare-job.ts), and its findings are lost
@@ -26,6 +26,7 @@ EPOCH_AGES = (1, 2, 4, 8, 16, 32, 64, 128, 256, 499)
 # the request for all that the creation of an OSD overwrites
 SPEC = "spec.storage"
 TiB = 1024**4
+OSD_FOLDERS = "/var/lib/ceph/osd"
 
 Result = TypeVar("Result")
 
@@ -233,10 +234,14 @@ def mkfs(number: int, uuid: str, data: str, key: str, *flags: str) -> None:
 
 def create_store(number: int, uuid: str, key: str, parts: dict[str, Writable], *flags: str) -> None:
     """Writes a new OSD to its devices: `block`, and maybe `block.db` and `block.wal`. Raises Refused."""
-    data = f"/var/lib/ceph/osd/ceph-{number}"
+    # the container's root file system may allow no devices: CRI-O mounts it with nodev
+    if not os.path.ismount(OSD_FOLDERS):
+        os.makedirs(OSD_FOLDERS, exist_ok=True)
+        run_checked("mount", "-t", "tmpfs", "-o", "mode=750", "tmpfs", OSD_FOLDERS)
+    data = f"{OSD_FOLDERS}/ceph-{number}"
     shutil.rmtree(data, ignore_errors=True)
     os.makedirs(data)
-    shutil.chown("/var/lib/ceph/osd", "ceph", "ceph")
+    shutil.chown(OSD_FOLDERS, "ceph", "ceph")
     shutil.chown(data, "ceph", "ceph")
     for name, device in parts.items():
         place_device(f"{data}/{name}", device.target)

@@ -30,12 +30,13 @@ export const testCluster = {
 
   /**
    * Starts it with this many nodes, `node1` and so on, all Ready and without a disk; one that is up already is ended first. `isDualStack`: there are
-   * addresses of IPv6 too, behind those of IPv4.
+   * addresses of IPv6 too, behind those of IPv4. `isNodev`: the containers' root file systems allow no devices.
    */
-  async up(nodes: number, { isDualStack = false }: { readonly isDualStack?: boolean } = {}): Promise<void> {
+  async up(nodes: number, { isDualStack = false, isNodev = false } = {}): Promise<void> {
     if (process.env["E2E_LANE"] === "alone") throw new Error("this file needs the test cluster: take it out of `alone` in sequencer.cjs");
     await purge();
-    await run(script, ["up", String(nodes)], { seconds: 300, env: { CLUSTER_DUAL_STACK: isDualStack ? "1" : "" } });
+    const env = { CLUSTER_DUAL_STACK: isDualStack ? "1" : "", CLUSTER_NODEV: isNodev ? "1" : "" };
+    await run(script, ["up", String(nodes)], { seconds: 300, env });
   },
 
   /**

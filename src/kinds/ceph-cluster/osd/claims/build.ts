@@ -42,12 +42,15 @@ export function osdClaim(
   };
 }
 
-/** The claims as devices of a program; see claim_devices.py. */
+/**
+ * The claims as devices, which a program finds in /mnt; see claim_devices.py. They arrive in a folder that no node has: CRI-O refuses a
+ * privileged container whose device has a path that exists on the node.
+ */
 export function claimDevices(names: ClaimNames): Required<Pick<DevicePodParts, "volumes" | "volumeDevices">> {
   const used = claimRoles.flatMap((role) => (names[role] === undefined ? [] : [{ role, claimName: names[role] }]));
   return {
     volumes: used.map(({ role, claimName }) => ({ name: `claim-${role}`, persistentVolumeClaim: { claimName } })),
-    volumeDevices: used.map(({ role }) => ({ name: `claim-${role}`, devicePath: `/mnt/${role}` })),
+    volumeDevices: used.map(({ role }) => ({ name: `claim-${role}`, devicePath: `/osd-claim-devices/${role}` })),
   };
 }
 

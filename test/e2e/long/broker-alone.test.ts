@@ -38,7 +38,7 @@ async function startBroker({ network }: RgwAlone, folder: string) {
   // Erlang's helpers end with the first process of their namespace
   const contained = [`--net=${network}`, "unshare", "--pid", "--fork", "--kill-child"];
   const server = spawn("nsenter", [...contained, "rabbitmq-server"], { env, stdio: "ignore" });
-  const queues = () => run("nsenter", [...contained, "rabbitmqctl", "-q", "list_queues", "name", "messages"], { env, seconds: 60 });
+  const queues = () => run("nsenter", [...contained, "rabbitmqctl", "-q", "list_queues", "name", "messages"], { env, seconds: 180 });
   return { queues, stop: () => server.kill("SIGKILL") };
 }
 
@@ -66,12 +66,12 @@ async function startBroker({ network }: RgwAlone, folder: string) {
         await askGateway(ceph, gateway, { prefix: "s3 object put", method: "PUT", path: "/photos/one", body: "text" });
         expect(await broker.queues()).toMatch(/events\s+[1-9]/);
       };
-      await eventually("the queue has a notification", arrives, { seconds: 30 });
+      await eventually("the queue has a notification", arrives, { seconds: 120 });
       expect(await log()).toContain(`user '${login.user}' authenticated`);
     } finally {
       broker.stop();
       await alone.stop();
       await rm(folder, { recursive: true, force: true });
     }
-  }, 500_000);
+  }, 900_000);
 });

@@ -4,7 +4,7 @@ import { isCsiInstalled } from "../../src/csi/is-csi-installed.ts";
 import { fieldManager } from "../../src/daemons/names.ts";
 import { clusterKind } from "../../src/kinds/ceph-cluster/kind.ts";
 import { daemonTypes, dependentKinds, loadCrds, operatorKinds, wantedDaemons } from "../../src/kinds/index.ts";
-import { CustomResourceDefinition } from "../../src/kube/kinds.ts";
+import { CustomResourceDefinition, Deployment } from "../../src/kube/kinds.ts";
 import { KubeError } from "../../src/kube/kube-error.ts";
 import { silentLogger } from "../../src/kube/logger.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
@@ -20,6 +20,7 @@ import type { SimDisks } from "../../src/simceph/pods/sim-disks.ts";
 import type { SimFolders } from "../../src/simceph/pods/sim-folders.ts";
 import { createSimCluster, type SimCluster, type SimClusterState } from "../../src/simceph/sim-cluster.ts";
 import { createFakeKube, type FakeKube } from "../../src/simkube/api/fake-kube.ts";
+import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { createVirtualClock, type VirtualClock } from "../../src/simkube/virtual-clock.ts";
 
 export interface TestWorldOptions {
@@ -199,7 +200,8 @@ export async function createTestWorld({
           });
         // long enough for all retries, and for Ceph to notice changes
         await clock.advance(15_000);
-        if (store.version() === before) return;
+        const waitsForMinReady = ({ status }: Deployment) => (status?.readyReplicas ?? 0) > (status?.availableReplicas ?? 0);
+        if (store.version() === before && !typedStore(store).list(Deployment).some(waitsForMinReady)) return;
       }
       throw new Error("the world does not come to rest");
     },

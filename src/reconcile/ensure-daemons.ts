@@ -4,7 +4,7 @@ import type { Troubled } from "../daemons/diagnosis/trouble.ts";
 import { ensureDaemonKey } from "../daemons/ensure-daemon-key.ts";
 import { type BuiltImage, daemonFinder, imageOfDeployment } from "../daemons/image/daemon-images.ts";
 import { type KeyGenerations, withRecords } from "../daemons/key-record.ts";
-import type { CurrentKey, RotationFacts } from "../daemons/key-rotation.ts";
+import { type CurrentKey, commitBeforeStart, type RotationFacts } from "../daemons/key-rotation.ts";
 import { keyTypeOf } from "../daemons/key-type.ts";
 import { hasBudgets } from "../daemons/pod/has-budgets.ts";
 import { ownedBy } from "../daemons/pod/metadata.ts";
@@ -170,6 +170,7 @@ function rollOutDaemons<T extends KubeObject, Hold>(
       changesIdle: true,
       mayChange: true,
       asSeen: seen.isAsSeen,
+      afterChange: (daemon, change) => commitBeforeStart(act, type.user?.(daemon.slice(type.type.length + 1)) ?? daemon, change),
       mayStop: async (daemon) => {
         const id = daemon.slice(type.type.length + 1);
         const hold = stopping?.holdOf?.(id);

@@ -21,6 +21,8 @@ SECONDS = 1500  # after 1,800 s, which include pulling the image, Kubernetes end
 LEAST_SECONDS = 60  # with less time left, the script starts nothing on another device
 MKFS_SECONDS = 600
 ROOM = 4000  # bytes; the kubelet truncates an answer after 4,096 bytes
+# the characters of a uuid in the answer
+UUID_TOLD = 6
 # the earlier epochs of the OSD map in which `has_run` looks; the mons keep at least 500
 EPOCH_AGES = (1, 2, 4, 8, 16, 32, 64, 128, 256, 499)
 # the request for all that the creation of an OSD overwrites
@@ -270,12 +272,12 @@ def attempt(code: str, work: Callable[[], Result]) -> tuple[Optional[Result], Op
         return None, [code, str(e)]
 
 
-def told(osds: list[Json], refused: list[list[str]], more: int, volumes: dict[int, Json]) -> str:
-    short = [[osd[0], osd[1][:6]] + [word for word in osd[2:] if word] for osd in osds]
+def told(osds: list[Json], refused: list[list[str]], more: int, volumes: dict[str, Json]) -> str:
+    short = [[osd[0], osd[1][:UUID_TOLD]] + [word for word in osd[2:] if word] for osd in osds]
     return json.dumps({"osds": short, "refused": refused, "more": more, **({"lvm": volumes} if volumes else {})}, separators=(",", ":"))
 
 
-def fitted(osds: list[Json], refused: list[list[str]], volumes: dict[int, Json]) -> str:
+def fitted(osds: list[Json], refused: list[list[str]], volumes: dict[str, Json]) -> str:
     """
     Shortens the answer to the available space. It always contains what the operator needs: the id, the form and the beginning of the uuid
     of each OSD. First long reasons are shortened, then all but a few refused devices are only counted. Finally the devices and volumes of

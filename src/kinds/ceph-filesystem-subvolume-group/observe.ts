@@ -11,7 +11,7 @@ export type View =
   /** The file system does not exist. */
   | { readonly state: "missing" }
   /** Ceph can neither report nor change the group. */
-  | { readonly state: "unserved"; readonly why: string }
+  | { readonly state: "unserved"; readonly lacks: "mds" | "mgr"; readonly why: string }
   /** Undefined: the group does not exist. */
   | { readonly state: "served"; readonly group: SubvolumeGroup | undefined };
 
@@ -21,13 +21,13 @@ export async function look(world: World, act: Act): Promise<View> {
   const { ceph } = act;
   const filesystem = filesystemIn(await fsDump(ceph), object.spec.filesystemName);
   if (filesystem === undefined) return { state: "missing" };
-  if (!isServed(filesystem.mdsmap)) return { state: "unserved", why: "no MDS serves it" };
-  if (!world.ceph.status.mgrmap.available) return { state: "unserved", why: "no mgr is active" };
+  if (!isServed(filesystem.mdsmap)) return { state: "unserved", lacks: "mds", why: "no MDS serves it" };
+  if (!world.ceph.status.mgrmap.available) return { state: "unserved", lacks: "mgr", why: "no mgr is active" };
   try {
     return { state: "served", group: await subvolumeGroup(ceph, object.spec.filesystemName, groupNameOf(object)) };
   } catch (error) {
     if (!isCephError(error)) throw error;
-    return { state: "unserved", why: `the mgr module volumes does not respond: ${error.message}` };
+    return { state: "unserved", lacks: "mgr", why: `the mgr module volumes does not respond: ${error.message}` };
   }
 }
 

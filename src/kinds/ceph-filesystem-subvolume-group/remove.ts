@@ -27,6 +27,9 @@ type Outcome = StepOutcome<ChildReason<GroupReason>> | Refusal;
 /** Number of subvolumes to delete in one pass: each one takes the mgr a moment. */
 const atOnce = 50;
 
+/** A mgr that fails over, or fails one command, answers again within this time. */
+const mgrPatienceMs = 60_000;
+
 /** Removes the group from the file system, then its ClientProfile. Both stay if another object manages the group. */
 export async function removeGroup(world: World, act: Act): Promise<Outcome> {
   const { object } = world;
@@ -62,7 +65,8 @@ function whyForeign(object: CephFilesystemSubVolumeGroup, group: SubvolumeGroup 
 /**
  * Removes the group from the file system. Ceph refuses that while the group is not empty; with forced deletion, its contents are deleted
  * first. The group csi belongs to the CephFilesystem and only loses its quota. If no MDS serves the file system, and its CephFilesystem is
- * being deleted or does not exist, the group stays: the deletion of the file system checks its contents.
+ * being deleted or does not exist, the group stays: the deletion of the file system checks its contents. The same holds if no mgr answers a
+ * minute after the object's deletion began.
  */
 async function removeFromCeph(
   world: World,
@@ -77,8 +81,10 @@ async function removeFromCeph(
   if (view.state === "missing") return done;
   if (view.state === "unserved") {
     const filesystem = await live.get(CephFilesystem, { namespace, name: filesystemName });
-    if (filesystem === undefined || filesystem.metadata.deletionTimestamp !== undefined) return done;
     const since = Date.parse(object.metadata.deletionTimestamp ?? "");
+    const isFilesystemGoing = filesystem === undefined || filesystem.metadata.deletionTimestamp !== undefined;
+    const mayAnswerSoon = view.lacks === "mgr" && now - since < mgrPatienceMs;
+    if (isFilesystemGoing && !mayAnswerSoon) return done;
     return waiting("FilesystemNotServed", say({ type: "contentsUnknown", why: view.why }), recheckDelay(since, now));
   }
   if (view.group === undefined) return done;

@@ -9,6 +9,7 @@ import {
   quotaOf,
   sayPins,
 } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import { CephError } from "../../ceph/ceph-error.ts";
 import type { GroupPins } from "../../ceph/commands/subvolume-groups.ts";
 import { Deployment } from "../../kube/kinds.ts";
 
@@ -233,6 +234,20 @@ describe("a CephFilesystemSubVolumeGroup", () => {
     expect(await find("team")).toBeUndefined();
     expect(await world.kube.get(CephFilesystem, { namespace, name: "myfs" })).toBeUndefined();
     expect(groups()).toBeUndefined();
+  });
+
+  test("waits a minute for a mgr that fails, before it leaves the group to a file system that is being deleted", async () => {
+    world.ceph.intercept(({ prefix }) => {
+      if (prefix.startsWith("fs subvolumegroup")) throw new CephError("EINVAL", prefix, "the module is loading");
+    });
+    await world.kube.delete(CephFilesystem, { namespace, name: "myfs" });
+    await world.kube.delete(CephFilesystemSubVolumeGroup, { namespace, name: "team" });
+    await world.reconcileOthers();
+    expect(await ready("team")).toMatchObject({ reason: "FilesystemNotServed", message: expect.stringContaining("the module is loading") });
+
+    await world.clock.advance(60_000);
+    await world.settle();
+    expect(await find("team")).toBeUndefined();
   });
 
   test("waits while its contents are unknown, unless its file system is being deleted too", async () => {

@@ -47,6 +47,8 @@ export function printTotals(
     );
   }
   if (showExcess) out(excessTable(reports));
+  // each was printed when it was found, but a CI may show only the end of a long output
+  for (const { workload, failures: list } of reports) for (const { plan } of list) out(`\nFAILED  make crash ARGS="${workload} ${plan}"\n`);
   for (const each of wrong) out(`\nWRONG  ${each}\n`);
   const kinds = [...new Set(reports.flatMap((report) => Object.keys(report.kinds)))];
   const byKind = kinds.map((kind) => `${kind} ${sum(reports, (report) => report.kinds[kind] ?? 0)}`).join(", ");

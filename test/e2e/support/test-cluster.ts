@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { keepAudit } from "./keep-audit.ts";
-import { noteKill, type OperatorExit, unaskedExits } from "./operator-exits.ts";
+import { noteKill, unaskedExits } from "./operator-exits.ts";
 import { run } from "./run.ts";
 
 /** The repository. */
@@ -41,10 +41,10 @@ export const testCluster = {
 
   /**
    * Ends it and removes all that it had, but for what the operator asked of its API server. Then rejects if the operator's container exited
-   * unasked at any time, unless `isExcused` accepts that exit.
+   * unasked at any time.
    */
-  async down({ isExcused = () => false }: { readonly isExcused?: (exit: OperatorExit) => boolean } = {}): Promise<void> {
-    const exits = (await unaskedExits(state)).filter((exit) => !isExcused(exit));
+  async down(): Promise<void> {
+    const exits = await unaskedExits(state);
     await purge();
     if (exits.length > 0) throw new Error(`the operator exited unasked: ${JSON.stringify(exits)}`);
   },

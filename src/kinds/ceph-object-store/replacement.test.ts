@@ -96,9 +96,26 @@ describe("the RGWs of a store", () => {
 
   test("keep their strategy beside a Pod without a node, while Kubernetes has not seen the last change", () => {
     const status = { observedGeneration: 1, replicas: 2, updatedReplicas: 2 };
-    const pod = { apiVersion: "v1", kind: "Pod", metadata: {}, status: { conditions: [{ type: "PodScheduled", status: "False" }] } };
+    const pod = {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: {},
+      status: { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }] },
+    };
     const deployment = { apiVersion: "apps/v1", kind: "Deployment", metadata: { generation: 2 }, status };
     expect(replacementOf(deployment, [pod])).toMatchObject({ startsFirst: true });
+  });
+
+  test.each([
+    { reason: "Unschedulable", nominatedNodeName: "", startsFirst: false },
+    { reason: "Unschedulable", nominatedNodeName: "node2", startsFirst: true },
+    { reason: "SchedulingGated", nominatedNodeName: "", startsFirst: true },
+  ])("stop first only if the scheduler has found no room: %j", ({ reason, nominatedNodeName, startsFirst }) => {
+    const conditions = [{ type: "PodScheduled", status: "False", reason }];
+    const pod = { apiVersion: "v1", kind: "Pod", metadata: {}, status: { nominatedNodeName, conditions } };
+    const status = { observedGeneration: 2, replicas: 2, updatedReplicas: 1 };
+    const deployment = { apiVersion: "apps/v1", kind: "Deployment", metadata: { generation: 2 }, status };
+    expect(replacementOf(deployment, [pod])).toMatchObject({ startsFirst });
   });
 
   test("get a renewed certificate while a restart of the OSDs is held up, but no other change", async () => {

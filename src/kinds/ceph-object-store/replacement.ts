@@ -47,7 +47,10 @@ function startsFirst(deployment: Deployment, pods: readonly Pod[]): boolean {
 /** Only Kubernetes knows: Pods of other namespaces use the nodes, too. A Pod that fails for another reason must not cost the old one. */
 function lacksRoom({ status }: Deployment, pods: readonly Pod[]): boolean {
   if (status?.conditions?.some(({ type, message = "" }) => type === "ReplicaFailure" && message.includes("exceeded quota"))) return true;
-  const isUnschedulable = (pod: Pod) => pod.status?.conditions?.some((each) => each.type === "PodScheduled" && each.status === "False");
+  // a Pod behind a scheduling gate has not been tried, and one with a nominated node is about to get room
+  const isUnschedulable = (pod: Pod) =>
+    !pod.status?.nominatedNodeName &&
+    pod.status?.conditions?.some((each) => each.type === "PodScheduled" && each.reason === "Unschedulable");
   // a Pod that has just been replaced is about to make room
   const isLeaving = (pod: Pod) => pod.metadata.deletionTimestamp !== undefined && !hasEnded(pod) && isServing(pod);
   return pods.some(isUnschedulable) && !pods.some(isLeaving);

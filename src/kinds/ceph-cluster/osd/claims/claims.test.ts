@@ -312,3 +312,12 @@ test.each([true, false])("OSDs keep their Pods when their set leaves the spec (p
 
   expect(await podSpecs(world)).toEqual(before);
 });
+
+test("the rotation of a passphrase keeps its tolerations when the set leaves the spec", async () => {
+  const tolerations = [{ key: "storage", operator: "Exists" }];
+  const world = await start({ count: 1, encrypted: true, placement: { tolerations } }, { security: { keyRotation: { enabled: true } } });
+  await patchSpec(world, { storage: { storageClassDeviceSets: [] } });
+
+  const [cronJob] = await world.kube.list(CronJob, { namespace });
+  expect(cronJob?.spec?.jobTemplate.spec?.template.spec?.tolerations).toEqual(expect.arrayContaining(tolerations));
+});

@@ -25,7 +25,6 @@ export function shareAnswers(connector: CephConnector, clock: Clock): CephConnec
     },
     release: (namespace) => connector.release(namespace),
     close: () => connector.close(),
-    changesEnded: connector.changesEnded,
   };
 }
 

@@ -53,8 +53,8 @@ spec:
             - cp
             - --archive
             - --remove-destination
-            - /osd-claim-devices/data
-            - /osd-claim-devices/metadata
+            - /mnt/data
+            - /mnt/metadata
             - /claims
           terminationMessagePath: /tmp/termination-log
           terminationMessagePolicy: FallbackToLogsOnError
@@ -67,9 +67,9 @@ spec:
               mountPath: /claims
           volumeDevices:
             - name: claim-data
-              devicePath: /osd-claim-devices/data
+              devicePath: /mnt/data
             - name: claim-metadata
-              devicePath: /osd-claim-devices/metadata
+              devicePath: /mnt/metadata
       containers:
         - name: provision
           image: quay.io/ceph/ceph:v20.2.4

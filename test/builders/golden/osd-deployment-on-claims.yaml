@@ -102,8 +102,8 @@ spec:
             - cp
             - --archive
             - --remove-destination
-            - /osd-claim-devices/data
-            - /osd-claim-devices/metadata
+            - /mnt/data
+            - /mnt/metadata
             - /claims
           terminationMessagePath: /tmp/termination-log
           terminationMessagePolicy: FallbackToLogsOnError
@@ -116,9 +116,9 @@ spec:
               mountPath: /claims
           volumeDevices:
             - name: claim-data
-              devicePath: /osd-claim-devices/data
+              devicePath: /mnt/data
             - name: claim-metadata
-              devicePath: /osd-claim-devices/metadata
+              devicePath: /mnt/metadata
         - name: activate
           image: quay.io/ceph/ceph:v20.2.4
           imagePullPolicy: IfNotPresent

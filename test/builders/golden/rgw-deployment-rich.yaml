@@ -29,8 +29,8 @@ spec:
   strategy:
     type: RollingUpdate
     rollingUpdate:
-      maxSurge: 1
-      maxUnavailable: 0
+      maxSurge: 0
+      maxUnavailable: 1
   replicas: 3
   revisionHistoryLimit: 3
   selector:

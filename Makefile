@@ -34,6 +34,11 @@ test: install ## runs lint, types, unused code, spelling, unit and contract test
 	  [ -z "$$missing" ] || echo "make test: skips the checks that need these programs, which are not installed:$$missing"
 	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit
 
+.PHONY: test-python
+test-python: install ## runs the tests of the Pods' Python with the first python3 in PATH
+	@python3 --version
+	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit -- --runTestsByPath $$(grep -rl --include='*.test.ts' has-python.ts src)
+
 .PHONY: build
 build: dist/main.mjs ## bundles the operator: dist/main.mjs
 

@@ -8,6 +8,7 @@ import { createReconciler } from "./reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "./reconcile/dependencies.ts";
 import { heldKinds } from "./reconcile/held-kinds.ts";
 import type { KindDefinition } from "./reconcile/kind-definition.ts";
+import { createTurns } from "./reconcile/turns.ts";
 import {
   type ControllerHandle,
   type ControllerManager,
@@ -50,6 +51,8 @@ export interface OperatorParts {
   readonly identity?: string;
   /** The API server for the leader election; `kube` if absent. A connection of its own keeps renewals apart from slow writes. */
   readonly electionKube?: Kube;
+  /** Closes `kube`. With it, an operator that loses its Lease ends its work, so that its process may assemble another one. */
+  readonly closeKube?: () => Promise<void>;
   /** Milliseconds that a pass waits for Ceph's response while the mons form a quorum. */
   readonly cephPatienceMs: number;
   /** Milliseconds after which the operator scans a node's devices again; 0 disables periodic scans. Each pass reads it. */
@@ -75,7 +78,7 @@ export interface Operator {
 
 /** Assembles the operator: a cache, a controller for each kind, leader election and events. Nothing runs before `manager.run`. */
 export function assembleOperator(parts: OperatorParts): Operator {
-  const { kube, clock, random, log, metrics, namespace, watchNamespace, identity } = parts;
+  const { kube, clock, random, log, metrics, namespace, watchNamespace, identity, closeKube } = parts;
   const controllers: ControllerHandle[] = [];
   const triggerAll = (only?: string): void => controllers.forEach(({ enqueueAll }) => enqueueAll(only));
   const manager = createManager({
@@ -89,6 +92,7 @@ export function assembleOperator(parts: OperatorParts): Operator {
     freeze: parts.freeze === true,
     health: parts.health,
     election: identity === undefined ? undefined : { namespace, identity, kube: parts.electionKube },
+    closeClients: closeKube && ((): Promise<unknown> => Promise.all([closeKube(), closeCeph()])),
     // most kinds are cached only in namespaces with a CephCluster
     cache: (options) => {
       const cache = createScopedKube({
@@ -103,6 +107,7 @@ export function assembleOperator(parts: OperatorParts): Operator {
     },
   });
   const connector = parts.connect(manager.kube, triggerAll);
+  const closeCeph = (): Promise<unknown> => Promise.all([connector.close(), connector.changesEnded?.()]);
   const looksAgain = parts.intervals !== "off";
   const csi = createCsiProbe({ kube, clock, log, namespace, looksAgain, onInstalled: () => triggerAll() });
   const dependencies = dependenciesOf(parts, { kube: manager.kube, connector, events: manager.events, hasCsi: () => csi.hasCsi() });
@@ -141,6 +146,7 @@ function dependenciesOf(
     clock,
     log,
     random: randomBytes,
+    inTurn: createTurns(),
     daemonTypes,
     wantedDaemons,
     dependentKinds,

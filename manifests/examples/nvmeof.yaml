@@ -15,5 +15,6 @@ metadata:
   name: nvmeof
   namespace: rook-ceph
 spec:
+  image: quay.io/ceph/nvmeof:1.5
   group: group-a
   instances: 2

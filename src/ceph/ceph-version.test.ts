@@ -41,7 +41,10 @@ describe("versions of Ceph", () => {
   test.each([
     ["17.2.9", "tooOld"],
     ["18.1.9", "tooOld"],
-    ["18.2.0", "ok"],
+    ["18.2.0", "oldPython"],
+    ["18.2.2", "oldPython"],
+    ["18.2.1-229", "ok"],
+    ["18.2.4", "ok"],
     ["20.2.4", "ok"],
     ["20.3.0", "ok"],
     ["21.0.0", "tooNew"],

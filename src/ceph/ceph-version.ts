@@ -31,11 +31,13 @@ const atLeast = (version: CephVersion, major: number, minor: number, extra: numb
   compareCephVersions(version, { major, minor, extra, build: 0, name: "" }) >= 0;
 
 /**
- * Whether the operator supports this version. It runs a `tooNew` one only if the spec allows unsupported versions, and a `tooOld` one
- * never.
+ * Whether the operator supports this version. It runs a `tooNew` or `oldPython` one only if the spec allows unsupported versions, and a
+ * `tooOld` one never. `oldPython`: its official image has Python 3.6, which cannot run the programs in src/scripts.
  */
-export function cephVersionSupport(version: CephVersion): "ok" | "tooOld" | "tooNew" {
+export function cephVersionSupport(version: CephVersion): "ok" | "tooOld" | "oldPython" | "tooNew" {
   if (!atLeast(version, 18, 2, 0)) return "tooOld";
+  // vendors number their builds, and make their images from other systems
+  if (!atLeast(version, 18, 2, 4) && version.build === 0) return "oldPython";
   return version.major > 20 ? "tooNew" : "ok";
 }
 

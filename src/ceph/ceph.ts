@@ -73,4 +73,6 @@ export interface CephConnector {
   /** Closes the connection to a namespace's cluster, if any. Without this, librados would keep trying to reach a deleted cluster. */
   release(namespace: string): Promise<void>;
   close(): Promise<void>;
+  /** Resolves when the changes that were sent so far have returned. Absent if `close` cancels them. */
+  readonly changesEnded?: (() => Promise<unknown>) | undefined;
 }

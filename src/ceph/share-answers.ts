@@ -25,6 +25,7 @@ export function shareAnswers(connector: CephConnector, clock: Clock): CephConnec
     },
     release: (namespace) => connector.release(namespace),
     close: () => connector.close(),
+    changesEnded: connector.changesEnded,
   };
 }
 

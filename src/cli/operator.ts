@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { Registry } from "prom-client";
 import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
-import { assembleOperator, type OperatorParts } from "../assemble-operator.ts";
+import { assembleOperator, type Operator, type OperatorParts } from "../assemble-operator.ts";
 import type { CephIdentity } from "../ceph/ceph.ts";
 import { clientFiles, writeClientFiles } from "../ceph/client-config.ts";
 import { createSessionConnector } from "../ceph/exec/session-connector.ts";
@@ -13,6 +13,8 @@ import {
   createHttpKube,
   createPodSessions,
   explainFailure,
+  type HttpKube,
+  type HttpKubeOptions,
   isKubeError,
   type KubeReader,
   type Logger,
@@ -76,15 +78,9 @@ export async function runOperator(
   const settings = current();
   const usesLibrados = settings.cephTransport === "librados";
   const electionKube = createHttpKube({ ...client, patienceMs: electionPatienceMs });
-  const parts: Omit<OperatorParts, "deviceIntervalMs"> = {
-    ...{ kube: http, electionKube },
-    connect: (reader, triggerNamespace) =>
-      shareAnswers(
-        usesLibrados
-          ? createRadosConnector({ clock, log, onConnected: (identity) => afterConnecting(identity, { triggerNamespace, log }) })
-          : createSessionConnector({ open: createPodSessions(credentials), kube: reader, clock }),
-        clock,
-      ),
+  const parts: Omit<OperatorParts, "deviceIntervalMs" | "kube"> = {
+    electionKube,
+    connect: connectorOf(usesLibrados, client),
     clock,
     random: Math.random,
     randomBytes: (bytes) => randomBytes(bytes),
@@ -96,16 +92,52 @@ export async function runOperator(
     health: { port: settings.healthPort, metrics: metricsText },
     ...(settings.leaderElection ? { identity: `${env["POD_NAME"] ?? hostname()}_${randomBytes(4).toString("hex")}` } : {}),
   };
-  const operator = assembleOperator(withCurrentSettings(parts, current));
   log.info("Starting", { version, server: credentials.server, transport: settings.cephTransport });
-  void config.follow(http, operator.triggerAll, stop);
+  const assemble = (kube: HttpKube) => assembleOperator(withCurrentSettings({ ...parts, kube, closeKube: () => kube.close() }, current));
+  let operator: Operator | undefined;
+  void config.follow(http, () => operator?.triggerAll(), stop);
   try {
-    const { exitCode } = await operator.manager.run(stop);
-    return exitCode;
+    return await runTerms(
+      () => createHttpKube(client),
+      (kube) => (operator = assemble(kube)),
+      { stop, log },
+    );
   } finally {
-    await operator.close();
     await Promise.all([http.close(), electionKube.close()]);
   }
+}
+
+/**
+ * Runs an operator, and a new one after each lost Lease; resolves to the exit code. The operator has no state, so a new one in this process is
+ * as good as a restart, for which the kubelet may wait five minutes.
+ */
+async function runTerms(
+  connect: () => HttpKube,
+  assemble: (kube: HttpKube) => Operator,
+  { stop, log }: { readonly stop: AbortSignal; readonly log: Logger },
+): Promise<number> {
+  for (;;) {
+    const kube = connect();
+    const operator = assemble(kube);
+    try {
+      const { exitCode, mayStandAgain } = await operator.manager.run(stop);
+      if (mayStandAgain !== true) return exitCode;
+    } finally {
+      await Promise.all([operator.close(), kube.close()]);
+    }
+    log.info("All passes have ended; standing for election again");
+  }
+}
+
+/** The way to Ceph: librados, or the mons' Pods. */
+function connectorOf(usesLibrados: boolean, { credentials, clock, log }: HttpKubeOptions): OperatorParts["connect"] {
+  return (reader, triggerNamespace) =>
+    shareAnswers(
+      usesLibrados
+        ? createRadosConnector({ clock, log, onConnected: (identity) => afterConnecting(identity, { triggerNamespace, log }) })
+        : createSessionConnector({ open: createPodSessions(credentials), kube: reader, clock }),
+      clock,
+    );
 }
 
 /** Adds the settings that take effect at once. */

@@ -1,5 +1,6 @@
 import type { NormalizedClusterSpec } from "../api/ceph-cluster/defaults.ts";
 import type { ClientProfile } from "../api/shared/client-profile.ts";
+import { msgr1Port } from "../ceph/mon-host.ts";
 import { defineKind, isKubeError, type KubeObject } from "../kube/index.ts";
 import { type DriverSpec, driversIn } from "../reconcile/csi-drivers.ts";
 import type { CsiClients } from "./apply-own.ts";
@@ -14,6 +15,11 @@ export const OperatorConfig = defineKind<KubeObject & { readonly spec?: { readon
   plural: "operatorconfigs",
   namespaced: true,
 });
+
+/** The spec of an external cluster, for `mountOptionsOf`: it requires msgr2 if clients get only such ports of its mons, whatever it says. */
+export function withProtocolOf(mons: readonly { readonly port: number }[], spec: NormalizedClusterSpec): NormalizedClusterSpec {
+  return mons.some(({ port }) => port === msgr1Port) ? spec : { ...spec, network: { ...spec.network, requiresMsgr2: true } };
+}
 
 /**
  * The mount options of the cluster's CephFS volumes, for a ClientProfile. Those for the kernel client take precedence, as in Rook. Options

@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import type { CephIdentity } from "../ceph/ceph.ts";
 import { cephxKeyType } from "../ceph/cephx-key.ts";
 import type { MonMap } from "../ceph/commands/mon.ts";
-import { formatMonHost, hostPort, type MonAddress, msgr1Port, parseMonHost, usualMonAddress } from "../ceph/mon-host.ts";
+import { formatMonHost, hostPort, monAddressAt, msgr1Port, msgr2Port, parseMonHost } from "../ceph/mon-host.ts";
 import { ConfigMap, isDnsSubdomain, type KubeReader, Secret } from "../kube/index.ts";
 import { names } from "./names.ts";
 
@@ -51,7 +51,7 @@ export async function readImport(kube: KubeReader, namespace: string): Promise<E
     const expected = "a list of mons, such as a=192.0.2.1:6789,b=192.0.2.2:6789";
     return { type: "invalid", object: `ConfigMap ${names.endpoints}`, entry: "data", value: listed, expected };
   }
-  return { identity: { namespace, fsid, monHost: formatMonHost(mons.map(addressOf)), ...credentials }, mons, endpoints };
+  return { identity: { namespace, fsid, monHost: monHostOf(mons), ...credentials }, mons, endpoints };
 }
 
 /** Whether the Secret `rook-ceph-mon` was imported: it then has no key with which mons could start. */
@@ -87,9 +87,14 @@ function parseExternalMons(text: string): ExternalMon[] {
   });
 }
 
-/** As librados does, any port but that of the older protocol means msgr2. */
-const addressOf = ({ address, port }: ExternalMon): MonAddress =>
-  port === msgr1Port ? usualMonAddress(address) : { host: address, v2: port };
+/** Only in a list without protocols does librados resolve names, and try both protocols on an unusual port. */
+function monHostOf(mons: readonly ExternalMon[]): string {
+  const usual = mons.flatMap(({ address, port }) =>
+    isIP(address) !== 0 && (port === msgr1Port || port === msgr2Port) ? [monAddressAt(address, port)] : [],
+  );
+  if (usual.length === mons.length) return formatMonHost(usual);
+  return [...new Set(mons.map(({ address, port }) => hostPort(address, port)))].join(",");
+}
 
 async function readCredentials(
   kube: KubeReader,

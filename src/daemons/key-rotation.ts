@@ -2,7 +2,7 @@ import type { KeySettings } from "../api/shared/key-settings.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { formatCephVersion, knowsAes256k, rotatesKeys } from "../ceph/ceph-version.ts";
 import type { CephxKeyType } from "../ceph/cephx-key.ts";
-import { type AuthEntry, authCommitPending, authPendingKey } from "../ceph/commands/auth.ts";
+import { type AuthEntry, authCommitPending, authGet, authPendingKey } from "../ceph/commands/auth.ts";
 import { readCiphers, setCipher } from "../ceph/commands/ciphers.ts";
 import type { CephVersions } from "../ceph/commands/cluster.ts";
 import { versionsOf } from "../ceph/daemons-at-version.ts";
@@ -11,6 +11,7 @@ import { type Deployment, type KubeReader, Secret } from "../kube/index.ts";
 import type { VersionPlan } from "./image/plan-versions.ts";
 import { generationOf, type KeyRecord, keyIdOf, mounting, recordIn, recordOrRooks } from "./key-record.ts";
 import { hasOnlyNewPods } from "./pod/pods.ts";
+import type { DeploymentChange } from "./rollout/roll-out.ts";
 
 /** Why no key is rotated now. `tooOld`: the wanted version of Ceph cannot do it. `update`: an update has to come first. */
 export type RotationObstacle = "tooOld" | "update";
@@ -141,7 +142,25 @@ export async function currentKey(
   if (pending === undefined || (isWaiting && keyIn(secret, entity) !== pending)) return { key, record, isWaiting };
   if (record === undefined || record.isInherited === true) return { key, record };
   const hasKey = (each: Deployment) => keyIdOf(each)?.generation === record.keyGeneration && hasOnlyNewPods(each);
-  // a crash collector may not use its key for months; and a mgr or an MDS that starts with a pending key waits for the mons' tick, or aborts
+  // a crash collector may not use its key for months, and a pass may have ended before `commitBeforeStart`
   if (keyIn(secret, entity) === pending && mounting(deployments, place.name).every(hasKey)) await authCommitPending(ceph, entity);
   return { key: pending, record, isWaiting };
+}
+
+/**
+ * Commits the pending key of a mgr or an MDS whose Deployment has just got it. The mons encrypt their keys for tickets with the committed
+ * key, so such a daemon may abort if it starts first. Any earlier, an interrupted pass would leave a running daemon with an invalid key.
+ */
+export async function commitBeforeStart(
+  { live, ceph }: { readonly live: Pick<KubeReader, "get">; readonly ceph: Ceph },
+  entity: string,
+  { found, applied }: DeploymentChange,
+): Promise<void> {
+  const id = keyIdOf(applied);
+  const startsWithNewKey = id !== undefined && id.generation !== (found && keyIdOf(found))?.generation && applied.spec?.paused !== true;
+  // clients need no keys for tickets, and old gateways still need theirs during a rolling update
+  if (!startsWithNewKey || entity.startsWith("client.")) return;
+  const place = { namespace: applied.metadata.namespace ?? "", name: id.secret };
+  const [known, secret] = await Promise.all([authGet(ceph, entity), live.get(Secret, place)]);
+  if (known?.pending_key !== undefined && known.pending_key === keyIn(secret, entity)) await authCommitPending(ceph, entity);
 }

@@ -23,7 +23,11 @@ export function knownMons(endpoints: ConfigMap | undefined, deployments: readonl
   const ids = written.size > 0 ? [...written.keys()] : monDeployments.flatMap((d) => d.metadata.labels?.["mon"] ?? []);
   return [...new Set(ids)].sort(byIndex).map((id) => {
     const deployment = monDeployments.find((d) => d.metadata.labels?.["mon"] === id);
-    const address = clusterIpOf(services, id) ?? written.get(id)?.address ?? addressArgument(deployment);
+    const address = addressOf({
+      listed: written.get(id)?.address,
+      started: addressArgument(deployment),
+      served: clusterIpOf(services, id),
+    });
     const port = written.get(id)?.port ?? (deployment && monPortOf(deployment));
     const hostname = deployment?.spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"] ?? mapping.get(id);
     return {
@@ -50,7 +54,16 @@ export function byIndex(left: string, right: string): number {
   return daemonIndex(left) - daemonIndex(right);
 }
 
-function clusterIpOf(services: readonly Service[], id: string): string | undefined {
+/**
+ * A mon's address, from the endpoints, its Deployment and its Service. Backup tools restore a Service with a new address, and a user can
+ * mistype the endpoints. So the Service counts only if the Deployment confirms it, or if nothing else is left.
+ */
+function addressOf({ listed, started, served }: Readonly<Record<"listed" | "started" | "served", string | undefined>>): string | undefined {
+  return served !== undefined && served === started ? served : (listed ?? started ?? served);
+}
+
+/** The address of a mon's Service; undefined without one. */
+export function clusterIpOf(services: readonly Service[], id: string): string | undefined {
   const ip = services.find((s) => s.metadata.labels?.["app"] === apps.mon && s.metadata.labels["mon"] === id)?.spec?.clusterIP;
   return ip === undefined || ip === "" || ip === "None" ? undefined : ip;
 }

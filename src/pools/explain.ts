@@ -1,3 +1,4 @@
+import { stretchRule } from "../api/ceph-cluster/stretch.ts";
 import { shellWord, visible } from "../ceph/quote.ts";
 import type { PoolLeftover } from "./leftovers.ts";
 import type { CreationObstacle } from "./plan-creation.ts";
@@ -146,6 +147,8 @@ function sayWhyRuleStays(why: WhyRuleStays): string {
     case "erasureCoded":
       return "the placement of an erasure coded pool cannot change after its creation";
     case "ruleNamed":
+      // the operator has named this rule, and one for a device class would keep the pool from serving with one site
+      if (why.rule === stretchRule) return "stretch mode supports no device classes, and gives all pools one CRUSH rule";
       return `parameters.crush_rule: ${visible(why.rule)} takes precedence`;
     case "ruleOfOthers":
       return `the operator does not replace the custom CRUSH rule ${why.rule}; to keep it or to choose another one, set parameters.crush_rule`;

@@ -3,6 +3,7 @@ import { createTestWorld } from "../../test/support/test-world.ts";
 import { CephClient } from "../api/ceph-client/ceph-client.ts";
 import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import { clientKind } from "../kinds/ceph-client/kind.ts";
+import { clusterKind } from "../kinds/ceph-cluster/kind.ts";
 import type { Kube } from "../kube/kube.ts";
 import { createReconciler } from "./create-reconciler.ts";
 
@@ -48,4 +49,18 @@ test("an object with only finalizers of other controllers reports its deletion",
     message:
       "The operator has finished; Kubernetes deletes the object once these finalizers are removed: example.com/backup, example.com/audit",
   });
+});
+
+test("a pass that reaches its time limit says so, and one that is stopped writes nothing", async () => {
+  const key = { namespace: "rook-ceph", name: "rook-ceph" };
+  const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 1 });
+  const { kube, dependencies } = world;
+  const reconciler = createReconciler(clusterKind, dependencies);
+
+  await expect(reconciler.reconcile(key, AbortSignal.abort(new Error("The process stops")))).rejects.toThrow("The process stops");
+  expect((await kube.get(CephCluster, key))?.status).toBeUndefined();
+
+  const late = AbortSignal.abort(Object.assign(new Error("too long"), { name: "TimeoutError" }));
+  expect(await reconciler.reconcile(key, late)).toEqual({ requeueAfterMs: 200 });
+  expect(await world.condition("Progressing")).toMatchObject({ status: "True", message: expect.stringContaining("time limit") });
 });

@@ -32,7 +32,7 @@ export function createReconciler<T extends ManagedObject, Own extends string = n
       }
       try {
         const result = await work(kind, holdingOf(kind, deps, object, { request, signal })).catch((error: unknown) =>
-          refusedTo(deps, object, error),
+          isOutOfTime(signal) ? outOfTime(object, error) : refusedTo(deps, object, error),
         );
         if (result === "released" || result === undefined) return {};
         await report(kind, deps, result.latest ?? object, result);
@@ -55,6 +55,17 @@ async function work<T extends ManagedObject, Own extends string>(
   if (object.metadata.deletionTimestamp === undefined || hasFinalizer(kind.kind, object)) return kind.work(holding);
   const message = heldByOthers(kind.kind, object);
   return message === undefined ? undefined : { outcomes: [waiting("Deleting", message)], deletion: { state: "going" } };
+}
+
+const isOutOfTime = ({ reason }: AbortSignal): boolean => reason instanceof Error && reason.name === "TimeoutError";
+
+/** The result of a pass that has reached its time limit. Without it, an object whose passes all do so would keep an outdated status. */
+function outOfTime<T extends ManagedObject>({ metadata }: T, error: unknown): Worked<T> {
+  if (error instanceof ObjectGoneError) throw error;
+  const message =
+    "The operator's pass has reached its time limit, and the next one goes on; if this lasts, check that Ceph and Kubernetes answer";
+  const isDeleting = metadata.deletionTimestamp !== undefined;
+  return { outcomes: [waiting("StepFailed", message, 200)], ...(isDeleting ? { deletion: { state: "unknown" } } : {}) };
 }
 
 /** The result of a pass that failed because of a missing permission. @throws the error if it has another cause */

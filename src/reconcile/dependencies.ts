@@ -5,6 +5,7 @@ import type { HostAccess } from "../daemons/pod/host-access.ts";
 import type { WantedDaemon } from "../daemons/rollout/roll-out.ts";
 import type { Clock, Kind, Kube, KubeReader, Logger } from "../kube/index.ts";
 import type { EventRecorder } from "../runtime/index.ts";
+import type { InTurn } from "./turns.ts";
 
 /**
  * Lists the daemons of one kind in a CephCluster, each with the Deployment that it should have. Changes nothing. Daemons that do not exist yet
@@ -24,6 +25,8 @@ export interface OperatorDependencies {
   readonly log: Logger;
   /** Cryptographically strong random bytes, for keys. */
   readonly random: (bytes: number) => Uint8Array;
+  /** Shared by all passes of this operator. */
+  readonly inTurn: InTurn;
   /** All daemon types in update order. */
   readonly daemonTypes: readonly DaemonType[];
   /** For each kind with daemons: what lists them. */

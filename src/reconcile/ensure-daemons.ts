@@ -4,7 +4,7 @@ import type { Troubled } from "../daemons/diagnosis/trouble.ts";
 import { ensureDaemonKey } from "../daemons/ensure-daemon-key.ts";
 import { type BuiltImage, daemonFinder, imageOfDeployment } from "../daemons/image/daemon-images.ts";
 import { type KeyGenerations, withRecords } from "../daemons/key-record.ts";
-import type { CurrentKey, RotationFacts } from "../daemons/key-rotation.ts";
+import { type CurrentKey, commitBeforeStart, type RotationFacts } from "../daemons/key-rotation.ts";
 import { keyTypeOf } from "../daemons/key-type.ts";
 import { hasBudgets } from "../daemons/pod/has-budgets.ts";
 import { ownedBy } from "../daemons/pod/metadata.ts";
@@ -29,6 +29,8 @@ export interface DaemonOptions<Hold> {
   readonly restartOrder?: readonly string[];
   /** While false, a missing daemon gets the image of the others, not that of an update. */
   readonly mayMixReleases?: boolean;
+  /** Whether the daemons restart without waiting for those of earlier types. A new image and new keys still wait for their turn. */
+  readonly isUrgent?: boolean;
   /** Without it, a daemon may stop whenever all others are back. */
   readonly stopping?: {
     /** Decides without a request. */
@@ -168,11 +170,12 @@ function rollOutDaemons<T extends KubeObject, Hold>(
       changesIdle: true,
       mayChange: true,
       asSeen: seen.isAsSeen,
+      afterChange: (daemon, change) => commitBeforeStart(act, type.user?.(daemon.slice(type.type.length + 1)) ?? daemon, change),
       mayStop: async (daemon) => {
         const id = daemon.slice(type.type.length + 1);
         const hold = stopping?.holdOf?.(id);
         if (hold !== undefined) return { own: hold };
-        const first = await input.restartsFirst();
+        const first = input.isUrgent === true ? undefined : await input.restartsFirst();
         if (first !== undefined) return { first };
         const refusal = await stopping?.refusalOf?.(id);
         return refusal === undefined ? undefined : { own: refusal };

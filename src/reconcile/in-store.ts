@@ -1,6 +1,7 @@
 import { CephObjectStore } from "../api/ceph-object-store/ceph-object-store.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import type { Gateway } from "../ceph/gateway/gateway.ts";
+import { visible } from "../ceph/quote.ts";
 import { type KubeReader, type ObjectKey, Secret } from "../kube/index.ts";
 import { type Trigger, triggerViewed } from "../runtime/index.ts";
 import { findGateway } from "./find-gateway.ts";
@@ -23,7 +24,7 @@ export async function reachStore(
 ): Promise<StepResult<ReachedStore, "StoreMissing" | "StoreNotReady">> {
   const store = await kube.get(CephObjectStore, key);
   if (store === undefined)
-    return { outcome: waiting("StoreMissing", `There is no CephObjectStore ${key.name} in namespace ${key.namespace}`) };
+    return { outcome: waiting("StoreMissing", `There is no CephObjectStore ${visible(key.name)} in namespace ${visible(key.namespace)}`) };
   const { outcome, found: gateway } = await findGateway(kube, store);
   return { outcome, found: gateway && { store, gateway } };
 }

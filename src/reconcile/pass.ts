@@ -40,7 +40,7 @@ export interface ObservedCeph {
  * The clients through which a pass over one object acts. `kube` and `ceph` change nothing once the object is gone or has a newer spec; see
  * `guarded`. A kind may extend it.
  */
-export interface Act extends Pick<OperatorDependencies, "kube" | "live" | "log" | "random" | "hasCsi"> {
+export interface Act extends Pick<OperatorDependencies, "kube" | "live" | "log" | "random" | "hasCsi" | "inTurn"> {
   readonly signal: AbortSignal;
   /** Use it only if the world shows that Ceph answers. */
   readonly ceph: Ceph;
@@ -58,7 +58,7 @@ export function actOf(
   { object, cluster }: Pick<World, "object" | "cluster">,
   { kube, ceph, signal }: Pick<Act, "kube" | "ceph" | "signal">,
 ): Act {
-  const { live, log, random, hasCsi } = deps;
+  const { live, log, random, hasCsi, inTurn } = deps;
   return {
     signal,
     kube,
@@ -67,6 +67,7 @@ export function actOf(
     log,
     random,
     hasCsi,
+    inTurn,
     apply: async (kind, wanted) => {
       const { object, changed } = await applyWhenDifferent(kube, kind, wanted, applier);
       if (changed) log.info("applied", { kind: kind.kind, name: wanted.metadata.name });

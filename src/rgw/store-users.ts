@@ -7,6 +7,7 @@ import { isSameQuota, type RgwQuota } from "../ceph/gateway/admin-ops.ts";
 import { listBuckets } from "../ceph/gateway/buckets.ts";
 import type { Gateway } from "../ceph/gateway/gateway.ts";
 import {
+  activeKeysOf,
   createUser,
   getUser,
   keysOf,
@@ -69,7 +70,7 @@ export async function markAsFound(ceph: Ceph, gateway: Gateway, user: RgwUser, o
 
 /** Whether these are valid keys of the user. */
 export function hasKeys(user: RgwUser, { accessKey, secretKey }: { readonly [K in keyof S3Keys]: string | undefined }): boolean {
-  return keysOf(user).some((each) => each.accessKey === accessKey && each.secretKey === secretKey);
+  return activeKeysOf(user).some((each) => each.accessKey === accessKey && each.secretKey === secretKey);
 }
 
 /** Whether the operator, the dashboard, a realm or a claim relies on the user, whatever name has led to it. */

@@ -51,6 +51,8 @@ export interface ControllerManagerOptions {
   readonly cache?: (options: Required<Omit<CachedKubeOptions, "kinds">>) => CachedKube;
   /** How long running passes may continue after a stop was requested; 10 s if absent. */
   readonly drainMs?: number;
+  /** Lets a process outlive the loss of its Lease. */
+  readonly closeClients?: ManagerOptions["closeClients"];
 }
 
 /** Runs controllers with one shared cache. Declare everything before `run`. */
@@ -194,7 +196,8 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
       if (reported.length > 0) metrics.objects(() => readReadiness(running, reported, { namespace, now: clock.now() }));
       const controllers = [...registered.map(({ controller }) => controller), ...tasks];
       const surroundings = surroundingsOf({ ...options, clock, random, log, metrics, registry });
-      return manageParts({ clock, log, caches: [running], controllers, events, ...surroundings }).run(stop);
+      const { closeClients } = options;
+      return manageParts({ clock, log, caches: [running], controllers, events, closeClients, ...surroundings }).run(stop);
     },
   };
 }

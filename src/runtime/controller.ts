@@ -174,7 +174,8 @@ async function passOf(
   const onAbort = (): void => pass.abort(abort.reason);
   const cancelTimer = clock.after(limitMs, () => {
     onLate();
-    pass.abort(new Error(`The pass took longer than ${limitMs / 1000} s`));
+    // named like the reason of `AbortSignal.timeout`, so that a reconciler can tell it from a stop
+    pass.abort(Object.assign(new Error(`The pass took longer than ${limitMs / 1000} s`), { name: "TimeoutError" }));
   });
   abort.addEventListener("abort", onAbort, { once: true });
   try {

@@ -225,6 +225,21 @@ describe("the manager", () => {
     expect(story).not.toContain("releases the Lease");
   });
 
+  test.each([
+    { what: "passes and changes end", heedsAbort: true, changesEnd: true, mayStandAgain: true },
+    { what: "a pass goes on", heedsAbort: false, changesEnd: true, mayStandAgain: undefined },
+    { what: "a change is not answered", heedsAbort: true, changesEnd: false, mayStandAgain: undefined },
+  ])(
+    "after a lost Lease, says before another may lead whether to stand again: $what",
+    async ({ heedsAbort, changesEnd, mayStandAgain }) => {
+      const closeClients = () => (changesEnd ? Promise.resolve() : new Promise(() => {}));
+      const { clock, lose, end } = await leading({ heedsAbort, closeClients });
+      lose();
+      await clock.advance(4_000);
+      expect([end.value?.exitCode, end.value?.mayStandAgain]).toEqual([1, mayStandAgain]);
+    },
+  );
+
   test("fails when the Lease is lost while passes are finishing", async () => {
     const { clock, story, stop, lose, end } = await leading({ heedsAbort: false });
     stop.abort(new Error("got SIGTERM"));

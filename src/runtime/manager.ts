@@ -27,19 +27,26 @@ export interface ManagerOptions {
   };
   /** How long running passes may continue after a stop was requested; 10 s if absent. */
   drainMs?: number;
+  /**
+   * Called when the Lease is lost: closes the clients of the passes, and resolves when no change that they sent is under way. If that and all
+   * passes end within 4 s, `run` resolves with `mayStandAgain`. Absent: a lost Lease always needs an exit.
+   */
+  closeClients?: (() => Promise<unknown>) | undefined;
 }
 
 /** Why the manager stopped, and the exit code for the process. */
 export interface ManagerEnd {
   exitCode: 0 | 1;
   reason: string;
+  /** The Lease was lost, and nothing runs any more: instead of exiting, the process may run a new manager with new clients. */
+  mayStandAgain?: true;
 }
 
 /** Runs caches and controllers. */
 export interface Manager {
   /**
    * Runs until `stop` aborts or the Lease is lost. Must be called only once. With `exitCode` 1 a pass that ignores its signal may still be
-   * running, so the process must exit immediately.
+   * running, so the process must exit immediately, unless it `mayStandAgain`.
    *
    * @throws ConfigurationError if the health server's port is not available.
    */
@@ -48,6 +55,8 @@ export interface Manager {
 
 /** How long passes get to react to their aborted signal, and the time limit of each further shutdown step. */
 const lastStepMs = 2_000;
+/** A leader steps down 5 s before another may take over, and must have ended its work or exited by then. */
+const stepDownMs = 4_000;
 const complaintMs = 10_000;
 
 /**
@@ -56,7 +65,7 @@ const complaintMs = 10_000;
  * @example const { exitCode } = await manageParts({ clock, log, caches: [cache], controllers: [controller] }).run(signal);
  */
 export function manageParts(options: ManagerOptions): Manager {
-  const { clock, log, caches, controllers, election, events, drainMs = 10_000 } = options;
+  const { clock, log, caches, controllers, election, events, closeClients, drainMs = 10_000 } = options;
 
   const lead = async (stop: AbortSignal): Promise<ManagerEnd> => {
     const work = new AbortController();
@@ -74,7 +83,11 @@ export function manageParts(options: ManagerOptions): Manager {
     };
     try {
       const event = await Promise.race([lost, working.then(() => "ended" as const), abortOf(stop).then(() => "stop" as const)]);
-      if (event === "lost") return quit("Lost the Lease: another process may be the leader now.");
+      if (event === "lost") {
+        const end = quit("Lost the Lease: another process may be the leader now.");
+        const hasEnded = closeClients !== undefined && (await within(clock, Promise.all([working, closeClients()]), stepDownMs));
+        return hasEnded ? { ...end, mayStandAgain: true } : end;
+      }
 
       log.info("Stopping", { reason: reasonOf(stop) });
       work.abort(stop.reason);

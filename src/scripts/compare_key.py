@@ -4,11 +4,11 @@
 # connection. Answer (termination message), one word: same, missing (Ceph had no key and now has the disk's), other (the disk had
 # another key and now has Ceph's), purged (in Ceph, this id does not belong to this disk: nothing is changed), absent (no disk on this node
 # contains the OSD); or, if it fails, a code and its facts (see explain-exit.ts). The script never answers or logs a key.
-import errno, json, sys
+import errno, json
 
 import rados
 
-from .devices import ANSWER, WANTED, ceph_json, coded, device_at, devices, labels, log, run
+from .devices import ANSWER, WANTED, ceph_json, coded, device_at, devices, exit_now, labels, log, run
 
 OSD = "osd.%d" % WANTED["osd"]
 CAPS = ["mgr", "allow profile osd", "mon", "allow profile osd", "osd", "allow *"]
@@ -87,4 +87,5 @@ if __name__ == "__main__":
     except Exception as error:
         with open(ANSWER, "w") as f:
             f.write(str(error))
-        sys.exit(1)
+        exit_now(1)
+    exit_now(0)

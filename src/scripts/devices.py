@@ -1,7 +1,7 @@
 # Functions for all programs that inspect a node's block devices.
 #
 # Environment: WANTED (JSON) with at least fsid and node.
-import errno, glob, json, os, re, stat, subprocess, uuid
+import errno, glob, json, os, re, stat, subprocess, sys, uuid
 from concurrent.futures import ThreadPoolExecutor
 
 WANTED = json.loads(os.environ["WANTED"])
@@ -54,6 +54,16 @@ def run(*command, input=None, seconds=None):
 
 def log(*words):
     print(*words, flush=True)
+
+
+def exit_now(code: int) -> None:
+    """
+    Ends a program that may have connected to Ceph. The threads of librados still run, and a usual exit frees what they use: that can crash
+    a program that has done its work. Shutting librados down instead may hang after a timeout.
+    """
+    sys.stdout.flush()
+    sys.stderr.flush()
+    os._exit(code)
 
 
 def coded(code, **facts):

@@ -14,18 +14,21 @@ from uuid import UUID
 
 from .devices import COPIES, PATIENCE, WANTED, Device, Refused, last_error, log, read, run, uuids_at
 from .gate import Evidence, Unproven, Writable, erase, gate, hold, wipe, writing
-from .partitions import possible_labels
+from .partitions import possible_labels, run_checked
 from .program import Cluster, Json, Unreachable, place_device
 
 SECONDS = 1500  # after 1,800 s, which include pulling the image, Kubernetes ends the Job (see prepare-job.ts), and its findings are lost
 LEAST_SECONDS = 60  # with less time left, the script starts nothing on another device
 MKFS_SECONDS = 600
 ROOM = 4000  # bytes; the kubelet truncates an answer after 4,096 bytes
+# the characters of a uuid in the answer
+UUID_TOLD = 6
 # the earlier epochs of the OSD map in which `has_run` looks; the mons keep at least 500
 EPOCH_AGES = (1, 2, 4, 8, 16, 32, 64, 128, 256, 499)
 # the request for all that the creation of an OSD overwrites
 SPEC = "spec.storage"
 TiB = 1024**4
+OSD_FOLDERS = "/var/lib/ceph/osd"
 
 Result = TypeVar("Result")
 
@@ -233,10 +236,14 @@ def mkfs(number: int, uuid: str, data: str, key: str, *flags: str) -> None:
 
 def create_store(number: int, uuid: str, key: str, parts: dict[str, Writable], *flags: str) -> None:
     """Writes a new OSD to its devices: `block`, and maybe `block.db` and `block.wal`. Raises Refused."""
-    data = f"/var/lib/ceph/osd/ceph-{number}"
+    # the container's root file system may allow no devices: CRI-O mounts it with nodev
+    if not os.path.ismount(OSD_FOLDERS):
+        os.makedirs(OSD_FOLDERS, exist_ok=True)
+        run_checked("mount", "-t", "tmpfs", "-o", "mode=750", "tmpfs", OSD_FOLDERS)
+    data = f"{OSD_FOLDERS}/ceph-{number}"
     shutil.rmtree(data, ignore_errors=True)
     os.makedirs(data)
-    shutil.chown("/var/lib/ceph/osd", "ceph", "ceph")
+    shutil.chown(OSD_FOLDERS, "ceph", "ceph")
     shutil.chown(data, "ceph", "ceph")
     for name, device in parts.items():
         place_device(f"{data}/{name}", device.target)
@@ -265,12 +272,12 @@ def attempt(code: str, work: Callable[[], Result]) -> tuple[Optional[Result], Op
         return None, [code, str(e)]
 
 
-def told(osds: list[Json], refused: list[list[str]], more: int, volumes: dict[int, Json]) -> str:
-    short = [[osd[0], osd[1][:6]] + [word for word in osd[2:] if word] for osd in osds]
+def told(osds: list[Json], refused: list[list[str]], more: int, volumes: dict[str, Json]) -> str:
+    short = [[osd[0], osd[1][:UUID_TOLD]] + [word for word in osd[2:] if word] for osd in osds]
     return json.dumps({"osds": short, "refused": refused, "more": more, **({"lvm": volumes} if volumes else {})}, separators=(",", ":"))
 
 
-def fitted(osds: list[Json], refused: list[list[str]], volumes: dict[int, Json]) -> str:
+def fitted(osds: list[Json], refused: list[list[str]], volumes: dict[str, Json]) -> str:
     """
     Shortens the answer to the available space. It always contains what the operator needs: the id, the form and the beginning of the uuid
     of each OSD. First long reasons are shortened, then all but a few refused devices are only counted. Finally the devices and volumes of

@@ -27,9 +27,9 @@ def entry_name() -> str:
 
 
 def tls_context(authorities: Optional[str]) -> ssl.SSLContext:
-    """Like Go's clients, it also trusts an intermediate CA without its root."""
+    """Like Go's clients, it also trusts an intermediate CA without its root, and omits the strict checks that Python 3.13 adds."""
     context = ssl.create_default_context(cafile=authorities)
-    context.verify_flags = ssl.VerifyFlags(context.verify_flags | PARTIAL_CHAIN)
+    context.verify_flags = ssl.VerifyFlags(ssl.VERIFY_X509_TRUSTED_FIRST | PARTIAL_CHAIN)
     return context
 
 

@@ -4,7 +4,8 @@
 # Answer (termination message, compact JSON): {"osds": [[id, uuid, device, class]], "refused": [[device, code, arguments…]], "more": N} with
 # one entry for every OSD of this cluster on this node, new or old. The uuid is shortened to its beginning, which is enough to distinguish
 # the OSD from another one that had its id. If space is short, the answer omits device and class, and only counts refused devices. OSDs on
-# logical volumes are also in "lvm": {id: [isEncrypted, group?, volume?]}. If Ceph does not answer: a code and its facts (see explain-exit.ts).
+# logical volumes are also in "lvm": {id: [isEncrypted, group?, volume?]}, under "id-uuid" if several have the id. If Ceph does not answer:
+# a code and its facts (see explain-exit.ts).
 #
 # The script writes to a device only if it is empty: without a signature, partition table, partition, holder or mount. It holds the device
 # exclusively (O_EXCL) while it inspects it and creates the OSD, so that no other process can start to use it in between. The only exception
@@ -18,7 +19,7 @@ from .devices import (
 from .gate import Evidence, Unproven, unless_held, wipe, writing
 from .lvm import Lvm
 from .lvm_osds import add_osds, clear_unfinished, finished_osds, missing_osds, remove_foreign
-from .new_osd import attempt, begin, create_store, fitted, make_key, new_osd, secrets_of, taking
+from .new_osd import UUID_TOLD, attempt, begin, create_store, fitted, make_key, new_osd, secrets_of, taking
 from .partitions import (
     MINIMUM, divider_of, is_part_of, is_whole_disk, partitions_of, remove_table, share_of, wait_for_udev, write_table,
 )
@@ -213,7 +214,7 @@ class Findings:
         self.osds, self.refused, self.names, self.disks = [], [], set(), {}
         # why the labels of devices could not be read, by their kernel names
         self.unread = {}
-        # for OSDs on logical volumes, by id: whether they are encrypted, and where their volume is
+        # for OSDs on logical volumes, by id and uuid: whether they are encrypted, and where their volume is
         self.volumes = {}
 
     def add(self, device, osd, why=None):
@@ -230,7 +231,13 @@ class Findings:
 
     def add_on_volume(self, device, osd):
         self.add(device, [osd.id, osd.uuid, device.shown, osd.device_class])
-        self.volumes[osd.id] = osd.told()
+        self.volumes[osd.id, osd.uuid] = osd.told()
+
+    def told(self) -> str:
+        """The answer. The disk of a purged OSD may still be there when a new OSD has its id."""
+        ids = [osd[0] for osd in self.osds]
+        volumes = {(f"{n}-{uuid[:UUID_TOLD]}" if ids.count(n) > 1 else str(n)): form for (n, uuid), form in self.volumes.items()}
+        return fitted(self.osds, self.unused(), volumes)
 
     def add_unread(self, device: Device, why: list) -> None:
         self.unread[device.name] = "no answer within %s s" % why[-1] if why[0] == "silent" else why[-1]
@@ -441,7 +448,10 @@ class Volumes:
     def shares(self, device, entry, metadata):
         own, is_refused = metadata_device_of(entry), any(other is device for other, _ in self.findings.refused)
         is_raw = device.name in self.findings.names and self.lvm.owner_of(device) is None
-        return own and own.number == metadata.number and device.number not in self.metadata and not is_refused and not is_raw
+        # a filter also matches the volumes and decrypted views of the OSDs, whose disks count already
+        is_layer = device.kind() == "crypt" or (device.kind() == "lvm" and not WANTED["devices"])
+        has_osds = device.number not in self.metadata and not (is_refused or is_raw or is_layer)
+        return own and own.number == metadata.number and has_osds
 
     def take_metadata(self, metadata, name, cluster):
         """Returns the metadata device, which has passed the gate unless it is this cluster's already. Raises Refused."""
@@ -487,7 +497,7 @@ def main():
             _, why = attempt("unmade", lambda: volumes.use(device, entry, count_of(entry), cluster))
             if why:
                 findings.add(device, None, why)
-    answer(fitted(findings.osds, findings.unused(), findings.volumes))
+    answer(findings.told())
 
 
 if __name__ == "__main__":

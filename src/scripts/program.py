@@ -5,9 +5,10 @@ import json
 import os
 import shutil
 import stat
+import traceback
 from typing import Any, Callable
 
-from .devices import ANSWER, Refused, ceph_json, coded, log
+from .devices import ANSWER, Refused, ceph_json, coded, exit_now, log
 
 # in the label of an OSD on a volume claim, whose volume a node's Job may see as a disk
 CLAIM_MARK = "volume-claim"
@@ -62,12 +63,14 @@ class GivesUp(Exception):
 
 
 def answering(main: Callable[[], None]) -> None:
-    """Runs a program. If it fails, its answer says why: the operator reports that and retries."""
+    """Runs a program, and ends the process. If it fails, its answer says why: the operator reports that and retries."""
     try:
         main()
     except (Unreachable, GivesUp) as why:
         answer(str(why))
-        raise SystemExit(1) from None
+        exit_now(1)
     except Exception as e:
         answer(f"{type(e).__name__}: {e}")
-        raise
+        traceback.print_exc()
+        exit_now(1)
+    exit_now(0)

@@ -1,5 +1,6 @@
 import { CephBlockPoolRadosNamespace } from "../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../../src/api/ceph-cluster/defaults.ts";
 import { CephFilesystemSubVolumeGroup } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { cephConnection, clientProfile } from "../../src/csi/build.ts";
 import { daemonKeySecret } from "../../src/daemons/daemon-key-secret.ts";
@@ -187,7 +188,7 @@ export const builtObjects: BuiltObjects = {
   "csi-profile-of-subvolumegroup": built(
     clientProfile,
     inCsi(CephFilesystemSubVolumeGroup, "team", "0123456789abcdef0123456789abcdef"),
-    groupProfile(group, mounting, csiSecrets),
+    groupProfile(group, withDefaults(mounting.spec), csiSecrets),
   ),
   "csi-profile-of-radosnamespace": built(
     clientProfile,

@@ -52,7 +52,8 @@ export const ends: Readonly<Record<string, readonly string[]>> = {
   "077": [],
   // OSDs on volume claims alone
   "079": [],
-  "081": [],
+  // an image with Python 3.6
+  "081": ["CephCluster UnsupportedVersion"],
   "083": [],
   "085": [],
   // encrypted OSDs; a pool with more PGs than Ceph allows on three OSDs

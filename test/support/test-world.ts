@@ -4,13 +4,14 @@ import { isCsiInstalled } from "../../src/csi/is-csi-installed.ts";
 import { fieldManager } from "../../src/daemons/names.ts";
 import { clusterKind } from "../../src/kinds/ceph-cluster/kind.ts";
 import { daemonTypes, dependentKinds, loadCrds, operatorKinds, wantedDaemons } from "../../src/kinds/index.ts";
-import { CustomResourceDefinition } from "../../src/kube/kinds.ts";
+import { CustomResourceDefinition, Deployment } from "../../src/kube/kinds.ts";
 import { KubeError } from "../../src/kube/kube-error.ts";
 import { silentLogger } from "../../src/kube/logger.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import type { IpFamily } from "../../src/kube/objects/ip-family.ts";
 import { createReconciler } from "../../src/reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "../../src/reconcile/dependencies.ts";
+import { createTurns } from "../../src/reconcile/turns.ts";
 import type { Condition } from "../../src/runtime/conditions.ts";
 import type { EventNote } from "../../src/runtime/event-recorder.ts";
 import type { Request, Result } from "../../src/runtime/reconciler.ts";
@@ -19,6 +20,7 @@ import type { SimDisks } from "../../src/simceph/pods/sim-disks.ts";
 import type { SimFolders } from "../../src/simceph/pods/sim-folders.ts";
 import { createSimCluster, type SimCluster, type SimClusterState } from "../../src/simceph/sim-cluster.ts";
 import { createFakeKube, type FakeKube } from "../../src/simkube/api/fake-kube.ts";
+import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { createVirtualClock, type VirtualClock } from "../../src/simkube/virtual-clock.ts";
 
 export interface TestWorldOptions {
@@ -149,6 +151,7 @@ export async function createTestWorld({
     dependentKinds,
     operatorNamespace: "rook-ceph",
     hasCsi: () => isCsiInstalled(kube, "rook-ceph"),
+    inTurn: createTurns(),
     cephPatienceMs: 300,
     deviceIntervalMs: 3_600_000,
   };
@@ -197,7 +200,8 @@ export async function createTestWorld({
           });
         // long enough for all retries, and for Ceph to notice changes
         await clock.advance(15_000);
-        if (store.version() === before) return;
+        const waitsForMinReady = ({ status }: Deployment) => (status?.readyReplicas ?? 0) > (status?.availableReplicas ?? 0);
+        if (store.version() === before && !typedStore(store).list(Deployment).some(waitsForMinReady)) return;
       }
       throw new Error("the world does not come to rest");
     },

@@ -48,14 +48,17 @@ export function selectorProblems(network: Network): SpecProblem[] {
 
 /** Every attachment gets a known interface, so that a daemon finds its address there. Undefined for an invalid selector. */
 function parseSelector(network: CephNetwork, selector: string): Attachment | undefined {
-  const fields = /^\s*[[{]/.test(selector)
-    ? onlyObjectIn(selector)
-    : /^(?:(?<namespace>[^/]+)\/)?(?<name>[^/@]+)(?:@(?<interface>.+))?$/.exec(selector.trim())?.groups;
+  const fields = /^\s*[[{]/.test(selector) ? onlyObjectIn(selector) : selectorFields(selector);
   const { name, namespace, interface: named = `ceph-${network}`, ...others } = fields ?? {};
   // Linux allows 15 bytes
   if (typeof name !== "string" || !isDnsSubdomain(name) || typeof named !== "string" || !/^[\w.-]{1,15}$/.test(named)) return undefined;
   if (namespace === undefined || namespace === "") return { name, interface: named, ...others };
   return typeof namespace === "string" && isDnsLabel(namespace) ? { name, namespace, interface: named, ...others } : undefined;
+}
+
+/** The keys of `namespace/name@interface`, of which only the name is needed; undefined for another text. */
+export function selectorFields(selector: string): Readonly<Record<string, unknown>> | undefined {
+  return /^(?:(?<namespace>[^/]+)\/)?(?<name>[^/@]+)(?:@(?<interface>.+))?$/.exec(selector.trim())?.groups;
 }
 
 function onlyObjectIn(json: string): Readonly<Record<string, unknown>> | undefined {

@@ -23,6 +23,13 @@ export function nvmeofProblems(object: CephNVMeOFGateway): SpecProblem[] {
       value: ports,
       message: "the four ports must differ, also from the defaults of those that are not set",
     });
+  const { gateway, io, discovery } = portsOf(object);
+  if ([io, discovery].includes(gateway - 1))
+    problems.push({
+      field: "ports",
+      value: ports,
+      message: `the gateway also listens on ${gateway - 1}, one below gatewayPort; choose another ioPort, discoveryPort or gatewayPort`,
+    });
   for (const [section, options] of Object.entries(nvmeofConfig))
     for (const [name, value] of Object.entries(options))
       if (!isName(section) || !isName(name) || /[\r\n]/.test(value))

@@ -23,8 +23,17 @@ export function configOf(given: Readonly<Record<string, unknown>> | null | undef
 
 /** Paths of the keys of `additionalConfig` that the operator does not know. */
 export function unknownFields({ spec }: ObjectBucketClaim): string[] {
-  const known: readonly string[] = claimFields;
-  return Object.keys(spec.additionalConfig ?? {}).flatMap((key) => (known.includes(key) ? [] : [`additionalConfig.${key}`]));
+  return Object.keys(spec.additionalConfig ?? {}).flatMap((key) => (fieldMeantBy(key) === undefined ? [`additionalConfig.${key}`] : []));
+}
+
+const fieldMeantBy = (key: string) => claimFields.find((field) => field.toLowerCase() === key.trim().toLowerCase());
+
+/** The keys of `additionalConfig` that have no effect only because of their letter case or of blanks. */
+export function misspelledFields({ spec }: ObjectBucketClaim): { readonly key: string; readonly field: ClaimField }[] {
+  return Object.keys(spec.additionalConfig ?? {}).flatMap((key) => {
+    const field = fieldMeantBy(key);
+    return field === undefined || field === key ? [] : [{ key, field }];
+  });
 }
 
 /** Problems of a claim's `additionalConfig`, each with a remedy. */

@@ -52,6 +52,14 @@ export async function importFsPeer(ceph: Ceph, fs_name: string, token: string): 
   await ceph.command({ prefix: "fs snapshot mirror peer_bootstrap import", fs_name, token }, { target: "mgr", secretArguments: ["token"] });
 }
 
+/**
+ * Lets the mgr remove the mark `ceph.mirror.info` from a peer's file system, and then the peer with its key. A marked file system accepts no
+ * other source, and cannot become one. `timedOut` if the peer does not answer.
+ */
+export async function removeFsPeer(permit: Permit, fs_name: string, peer_uuid: string): Promise<void> {
+  await inMgr(permit, { prefix: "fs snapshot mirror peer_remove", fs_name, peer_uuid });
+}
+
 /** Where the mons store how to reach a peer. */
 const accessKey = (filesystem: string, uuid: string) => `cephfs/mirror/peer/${filesystem}/${uuid}`;
 

@@ -2,15 +2,16 @@ import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
+import { createSecureContext } from "node:tls";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import { afterAll, beforeAll, describe, expect, jest, test } from "@jest/globals";
 import { generate } from "selfsigned";
 import { hasPython } from "../../../test/support/has-python.ts";
 import { pythonProgram } from "../../scripts/python-program.ts";
 import type { Ceph, GatewayAccess } from "../ceph.ts";
 import { exchange, type HttpAnswer, type HttpRequest } from "./exchange.ts";
 import { askGateway, refusalCode } from "./gateway.ts";
-import { sendDirectly } from "./send-directly.ts";
+import { createDirectSender } from "./send-directly.ts";
 import { getUser } from "./users.ts";
 
 let server: Server;
@@ -37,6 +38,7 @@ async function sendInPython(request: HttpRequest): Promise<HttpAnswer> {
   return JSON.parse(stdout) as HttpAnswer;
 }
 
+const sendDirectly = createDirectSender();
 const senders: (readonly [string, (request: HttpRequest) => Promise<HttpAnswer>])[] = [
   ["the operator's Pod", (request) => sendDirectly(request, new AbortController().signal)],
   ...(hasPython ? [["a mon's Pod", sendInPython] as const] : []),
@@ -73,4 +75,16 @@ describe.each(senders)("a request from %s", (_where, send) => {
     );
     await expect(getUser(ceph, gateway, "proxied")).rejects.toThrow("the gateway answers 404");
   });
+});
+
+test("many connections share one secure context, and none serves a request that trusts other certificates", async () => {
+  const contextOf = jest.fn(createSecureContext);
+  const send = createDirectSender(contextOf);
+  const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const ask = (certificates?: string) =>
+    send({ url, certificates, method: "GET", path: "/", headers: {}, body: "" }, new AbortController().signal);
+
+  expect(await Promise.all([1, 2, 3].map(() => ask(certificate)))).toMatchObject([{ status: 200 }, { status: 200 }, { status: 200 }]);
+  expect(contextOf).toHaveBeenCalledTimes(1);
+  expect(await ask()).toEqual({ failure: expect.stringMatching(/self.signed/) });
 });

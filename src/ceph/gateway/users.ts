@@ -10,8 +10,8 @@ export interface RgwUser {
   readonly display_name: string;
   /** 0: any number; below 0: none. */
   readonly max_buckets: number;
-  /** Sorted by access key. `user` is `id:name` for the key of a subuser. */
-  readonly keys: readonly { readonly user: string; readonly access_key: string; readonly secret_key: string }[];
+  /** Sorted by access key. `user` is `id:name` for the key of a subuser. Ceph 18 cannot deactivate a key. */
+  readonly keys: readonly { readonly user: string; readonly access_key: string; readonly secret_key: string; readonly active?: boolean }[];
   /** `perm` is `read`, `write` or `*`. */
   readonly caps: readonly { readonly type: string; readonly perm: string }[];
   /** Such as `read, write, delete`, or `<none>`. */
@@ -41,6 +41,17 @@ export function keysOf({ keys }: RgwUser): S3Keys[] {
   return keys
     .filter(({ user }) => !user.includes(":"))
     .map(({ access_key, secret_key }) => ({ accessKey: access_key, secretKey: secret_key }));
+}
+
+/** Those of `keysOf` that RGW accepts. */
+export function activeKeysOf(user: RgwUser): S3Keys[] {
+  return keysOf({ ...user, keys: user.keys.filter(({ active }) => active !== false) });
+}
+
+/** The keys to hand out and to sign with: the active ones. A user whom an administrator has locked out keeps the others, and gets no new one. */
+export function usableKeysOf(user: RgwUser): S3Keys[] {
+  const active = activeKeysOf(user);
+  return active.length > 0 ? active : keysOf(user);
 }
 
 const path = "/admin/user";

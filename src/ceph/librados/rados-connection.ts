@@ -7,7 +7,7 @@ import { decodeRadosgwAdmin, isRadosgwAdmin, radosgwAdminCall, rootPoolCheck } f
 import type { RunProgram } from "../exec/run-program.ts";
 import { readScriptAnswer, scriptCall } from "../exec/script-call.ts";
 import { exchange } from "../gateway/exchange.ts";
-import { sendDirectly } from "../gateway/send-directly.ts";
+import { createDirectSender } from "../gateway/send-directly.ts";
 import { isMutation } from "../is-mutation.ts";
 import { withinLimits } from "../limits.ts";
 import { needsOwnMgrSession, parseTarget } from "../target.ts";
@@ -32,6 +32,7 @@ export class RadosConnection implements CachedConnection {
   readonly #clock: Clock;
   readonly #identity: CephIdentity;
   readonly #onConnected: () => void;
+  readonly #onChange: (call: Promise<unknown>) => void;
   readonly #runProgram: RunProgram;
   readonly #closing = new AbortController();
   readonly #mons = createLane(2);
@@ -43,11 +44,19 @@ export class RadosConnection implements CachedConnection {
   readonly #retiring = new Set<Promise<void>>();
   #session: RadosSession | undefined;
 
-  constructor(input: { rados: () => Rados; clock: Clock; identity: CephIdentity; onConnected: () => void; runProgram: RunProgram }) {
+  constructor(input: {
+    rados: () => Rados;
+    clock: Clock;
+    identity: CephIdentity;
+    onConnected: () => void;
+    onChange: (call: Promise<unknown>) => void;
+    runProgram: RunProgram;
+  }) {
     this.#rados = input.rados;
     this.#clock = input.clock;
     this.#identity = input.identity;
     this.#onConnected = input.onConnected;
+    this.#onChange = input.onChange;
     this.#runProgram = input.runProgram;
   }
 
@@ -70,9 +79,12 @@ export class RadosConnection implements CachedConnection {
     patience.abort();
   }
 
+  readonly #sendDirectly = createDirectSender();
+
   async #send(command: CephCommand, options: CephCommandOptions, givenUp: AbortSignal): Promise<unknown> {
     const { gateway, input } = options;
-    if (gateway !== undefined) return exchange(command, { gateway, input, now: this.#clock.now() }, (sent) => sendDirectly(sent, givenUp));
+    if (gateway !== undefined)
+      return exchange(command, { gateway, input, now: this.#clock.now() }, (sent) => this.#sendDirectly(sent, givenUp));
     const target = parseTarget(options.target);
     if (isRadosgwAdmin(command)) return this.#radosgwAdmins(givenUp, () => this.#runRadosgwAdmin(command, options, givenUp));
     if (target.type === "client" || (target.type === "mgr" && needsOwnMgrSession(command)))
@@ -83,7 +95,9 @@ export class RadosConnection implements CachedConnection {
     const answer = await lane(givenUp, () => {
       if (session.retired) throw new CephError("unreachable", command.prefix, "the connection was lost");
       // the mons pass commands on to the mgr, and librados forgets a command to the mons when it times out
-      return session.command(target.type === "mgr" ? { type: "mon" } : target, encodeCommand(command), options.input ?? "");
+      const call = session.command(target.type === "mgr" ? { type: "mon" } : target, encodeCommand(command), options.input ?? "");
+      if (isMutation(command)) this.#onChange(call);
+      return call;
     });
     if (answer.ret === -ETIMEDOUT && target.type === "mon") this.#retire(session);
     return decodeAnswer(command, answer);

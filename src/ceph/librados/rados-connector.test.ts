@@ -100,6 +100,22 @@ describe("the librados transport", () => {
     expect(rados.handles).toEqual([]);
   });
 
+  test("tells when an abandoned change has returned, and does not wait for a question", async () => {
+    const ceph = connector.connect(identity);
+    void failure(ceph.command({ prefix: "osd set", key: "noout" }));
+    void failure(ceph.command({ prefix: "status" }));
+    await rados.last.letIn();
+    void connector.close();
+    let hasEnded = false;
+    void connector.changesEnded?.().then(() => (hasEnded = true));
+    await clock.advance(10_000);
+    expect(hasEnded).toBe(false);
+
+    rados.last.commands.find(({ json }) => json.includes("noout"))?.end(answer(""));
+    await turn();
+    expect(hasEnded).toBe(true);
+  });
+
   test("connects to the mons with user and key, and returns the parsed answer", async () => {
     const status = connector.connect(identity).command({ prefix: "status" });
     await rados.last.letIn();

@@ -27,17 +27,25 @@ export function createRadosConnector(options: RadosConnectorOptions): CephConnec
   const { clock, log } = options;
   let loaded = options.rados;
   const rados = () => (loaded ??= loadRados(options.library));
-  return createConnectionCache(
+  // librados cannot cancel a command, and sends it again to each mon that it finds, also after its caller has left
+  const changes = new Set<Promise<unknown>>();
+  const onChange = (call: Promise<unknown>): void => {
+    changes.add(call);
+    void Promise.allSettled([call]).then(() => changes.delete(call));
+  };
+  const connections = createConnectionCache(
     (identity) =>
       new RadosConnection({
         rados,
         clock,
         identity,
         runProgram: options.runProgram ?? runProgram,
+        onChange,
         onConnected: () => {
           log.info("Connected to Ceph", { namespace: identity.namespace, fsid: identity.fsid });
           options.onConnected?.(identity);
         },
       }),
   );
+  return { ...connections, changesEnded: () => Promise.allSettled(changes) };
 }

@@ -24,6 +24,7 @@ import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { heldKinds } from "../../reconcile/held-kinds.ts";
 import { reachCeph } from "../../reconcile/reach-ceph.ts";
 import { whoIs } from "../../reconcile/report.ts";
+import { createTurns } from "../../reconcile/turns.ts";
 import type { Condition, EventRecorder } from "../../runtime/index.ts";
 import {
   createFakeKube,
@@ -252,6 +253,7 @@ function dependenciesFor(
     hasCsi: () => Promise.resolve(copied.has(`${CephConnection.apiVersion}/${CephConnection.plural}`)),
     events,
     log: silentLogger,
+    inTurn: createTurns(),
     cephPatienceMs: 15_000,
   };
 }

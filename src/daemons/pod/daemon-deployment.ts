@@ -37,6 +37,10 @@ export interface DaemonParts {
   readonly replicas?: 0;
   /** For a daemon whose Pods share one key and serve side by side: their number. Kubernetes then replaces them one at a time. */
   readonly instances?: number;
+  /** Whether a new one of these Pods is ready before an old one stops; false if absent. The additional Pod needs room. */
+  readonly startsFirst?: boolean;
+  /** Seconds for which a new Pod must be ready before the next old one stops; 0 if absent. */
+  readonly minReadySeconds?: number | undefined;
   /** Labels of the Deployment and its Pods. */
   readonly labels: Readonly<Record<string, string>>;
   /** Additional labels of the Deployment alone, whose change restarts no daemon; none if absent. */
@@ -63,8 +67,8 @@ export interface DaemonParts {
   readonly volumes: readonly Volume[];
 }
 
-/** Without an additional Pod, which may find no node. */
-const oneAtATime = { type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } } as const;
+const stopFirst = { type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } } as const;
+const startFirst = { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } as const;
 
 /**
  * A daemon's Deployment: one Pod with one container, which never runs at the same time as its successor, unless it has `instances`.
@@ -84,7 +88,8 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): De
     spec: {
       ...(parts.replicas === undefined ? {} : { replicas: parts.replicas }),
       strategy: { type: "Recreate" },
-      ...(parts.instances === undefined ? {} : { replicas: parts.instances, strategy: oneAtATime }),
+      ...(parts.instances === undefined ? {} : { replicas: parts.instances, strategy: parts.startsFirst ? startFirst : stopFirst }),
+      ...(parts.minReadySeconds === undefined ? {} : { minReadySeconds: parts.minReadySeconds }),
       revisionHistoryLimit: 3,
       selector: { matchLabels: { ...daemonSelector(type, context.namespace, id), ...parts.selector } },
       template: templateOf(

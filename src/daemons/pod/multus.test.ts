@@ -61,6 +61,17 @@ describe("a cluster with the provider multus", () => {
     });
   });
 
+  test.each([
+    ["lan, other/wan@eth7", [{ name: "lan" }, { namespace: "other", name: "wan", interface: "eth7" }]],
+    ['[{"name":"lan","ips":["192.0.2.7/24"]}]', [{ name: "lan", ips: ["192.0.2.7/24"] }]],
+    ["front@ceph-public,lan", [{ name: "lan" }]],
+    ["[no JSON", []],
+  ])("keeps Ceph's network beside those of a user's annotation %s", async (given, others) => {
+    const annotations = { mgr: { "k8s.v1.cni.cncf.io/networks": given } };
+    const { mgr } = await networksIn(await start({ annotations, network: { provider: "multus", selectors } }));
+    expect(mgr?.attached).toEqual([front, ...others]);
+  });
+
   test("attaches nothing to daemons on the host network", async () => {
     const onHost = { mgr: { count: 1, hostNetwork: true }, monitoring: { exporter: { hostNetwork: true } } };
     expect(await networksIn(await start({ ...onHost, network: { provider: "multus", selectors } }))).toMatchObject({

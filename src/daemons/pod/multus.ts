@@ -1,12 +1,40 @@
-import type { CephNetwork } from "../../api/ceph-cluster/attachments.ts";
+import { type CephNetwork, selectorFields } from "../../api/ceph-cluster/attachments.ts";
 import type { BuildContext } from "./context.ts";
 import type { TemplateParts } from "./pod-parts.ts";
 
 const annotation = "k8s.v1.cni.cncf.io/networks";
+
+type Annotations = Record<string, string>;
 
 /** Asks Multus to attach those of these networks that the spec selects. A Pod on the host network can have no attachments. */
 export function attachedTo({ spec, namespace }: BuildContext, networks: readonly CephNetwork[], parts: TemplateParts): TemplateParts {
   const selected = networks.flatMap((network) => spec.network.attachments[network] ?? []).map((each) => ({ namespace, ...each }));
   if (selected.length === 0 || parts.spec.hostNetwork === true) return parts;
   return { ...parts, annotations: { ...parts.annotations, [annotation]: JSON.stringify(selected) } };
+}
+
+/**
+ * A Pod's annotations, of which the user's take precedence. If both ask Multus for networks, the Pod gets those of both, because a daemon
+ * exits without Ceph's. Of the user's, one is left out that has the name of an interface of Ceph's.
+ */
+export function mergeAnnotations(own: Annotations = {}, ofUser: Annotations = {}): Annotations {
+  const [ofCeph, further] = [own[annotation], ofUser[annotation]];
+  if (ofCeph === undefined || further === undefined) return { ...own, ...ofUser };
+  const attached = networksIn(ofCeph);
+  const others = networksIn(further).filter((each) => !attached.some((taken) => taken["interface"] === each["interface"]));
+  return { ...own, ...ofUser, [annotation]: JSON.stringify([...attached, ...others]) };
+}
+
+/** The elements of Multus' annotation, which is a JSON list or `namespace/name@interface,…`. None if its JSON is invalid. */
+function networksIn(text: string): Readonly<Record<string, unknown>>[] {
+  if (!/^\s*[[{]/.test(text))
+    return text
+      .split(",")
+      .map(selectorFields)
+      .filter((each) => each !== undefined);
+  try {
+    return [JSON.parse(text) as unknown].flat().flatMap((each) => (typeof each === "object" && each !== null ? [{ ...each }] : []));
+  } catch {
+    return [];
+  }
 }

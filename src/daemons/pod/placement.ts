@@ -23,14 +23,14 @@ export function schedulingOf(
 }
 
 /**
- * Adds a preference for the node with the fewest Pods with these labels, unless the given constraints cover nodes. Unlike anti-affinity, it
- * does not count terminating Pods: with these, every node would seem as bad as the one with a new Pod.
+ * Adds a preference for the node, or other domain, with the fewest Pods with these labels, unless the given constraints cover it. Unlike
+ * anti-affinity, it does not count terminating Pods: with these, every node would seem as bad as the one with a new Pod.
  */
 export function preferEmptierNodes(
   labels: Record<string, string>,
   given: PodSpec["topologySpreadConstraints"] = [],
+  topologyKey = "kubernetes.io/hostname",
 ): NonNullable<PodSpec["topologySpreadConstraints"]> {
-  const topologyKey = "kubernetes.io/hostname";
   if (given.some((constraint) => constraint.topologyKey === topologyKey)) return given;
   return [...given, { maxSkew: 1, topologyKey, whenUnsatisfiable: "ScheduleAnyway", labelSelector: { matchLabels: labels } }];
 }

@@ -16,6 +16,7 @@ import { applier, names } from "../names.ts";
 import adminSocketScript from "./admin-socket.py";
 import awaitStartScript from "./await-start.py";
 import type { BuildContext, DaemonContext } from "./context.ts";
+import { mergeAnnotations } from "./multus.ts";
 
 /** A Ceph image and its pull policy, which all containers of the operator share. */
 export function imageOf(context: BuildContext, image: string): Pick<Container, "image" | "imagePullPolicy"> {
@@ -259,7 +260,7 @@ export interface TemplateParts {
 
 /** Adds a component's labels and annotations to a Pod's spec. The operator's labels take precedence, because selectors need them. */
 export function templateOf(settings: ComponentSettings, parts: TemplateParts): PodTemplateSpec {
-  const annotations = { ...parts.annotations, ...settings.annotations };
+  const annotations = mergeAnnotations(parts.annotations, settings.annotations);
   return {
     metadata: { labels: { ...settings.labels, ...parts.labels }, ...(Object.keys(annotations).length > 0 ? { annotations } : {}) },
     spec: { ...parts.spec, ...(settings.priorityClassName ? { priorityClassName: settings.priorityClassName } : {}) },

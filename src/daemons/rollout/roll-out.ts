@@ -50,6 +50,12 @@ export interface WantedDaemon {
   readonly build: (image: BuiltImage) => Deployment;
 }
 
+/** A Deployment before and after the API server has accepted its change; `found` is undefined for a new one. */
+export interface DeploymentChange {
+  readonly found: Deployment | undefined;
+  readonly applied: Deployment;
+}
+
 /** Progress of a change: `done` of `of` daemons; `label` is the version of an update, as in labels of Deployments: `20.2.4-0`. */
 export interface Progress {
   readonly done: number;
@@ -102,6 +108,8 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
   readonly asSeen?: () => Promise<boolean>;
   /** Runs just before a daemon's Deployment is created or changed. */
   readonly prepare?: (daemon: string) => Promise<void>;
+  /** Runs just afterwards, while Kubernetes replaces the daemon's Pod. */
+  readonly afterChange?: (daemon: string, change: DeploymentChange) => Promise<void>;
   /** Why the next daemon must not be stopped; undefined if it may. Use `choose` if several may be stopped together. */
   readonly mayStop?: (daemon: string) => Promise<Own | undefined>;
   readonly choose?: (candidates: readonly string[], states: readonly DaemonState[]) => Promise<StopChoice<Own>>;
@@ -252,13 +260,14 @@ async function refusesPod(
 async function applyOne(
   act: RolloutAct,
   { daemon, wanted, found }: BuiltDaemon,
-  { type, fieldsOf, prepare }: Pick<RolloutOptions<unknown>, "type" | "fieldsOf" | "prepare">,
+  { type, fieldsOf, prepare, afterChange }: Pick<RolloutOptions<unknown>, "type" | "fieldsOf" | "prepare" | "afterChange">,
   { asGiven, rejected }: Unmoved,
 ): Promise<void> {
   await prepare?.(daemon);
   const why = await rejectionOf(async () => {
-    const { metadata } = await act.apply(Deployment, wanted);
-    if (found !== undefined && metadata.resourceVersion === found.metadata.resourceVersion) asGiven.add(daemon);
+    const applied = (await act.apply(Deployment, wanted)) as Deployment;
+    if (found !== undefined && applied.metadata.resourceVersion === found.metadata.resourceVersion) asGiven.add(daemon);
+    else await afterChange?.(daemon, { found, applied });
   });
   if (why === undefined) return;
   const trouble = rejectionTrouble(why, fieldsOf?.(daemon) ?? type.fields);

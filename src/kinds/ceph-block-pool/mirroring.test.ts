@@ -173,6 +173,17 @@ describe("the peer's copies stay", () => {
   });
 });
 
+test("a peer does not get the key of another user", async () => {
+  const { setPool, setSecret, info } = await poolScene();
+  await setSecret();
+  await setPool(withPeer);
+  const { peers } = await info();
+  await setSecret({ client_id: "other", key: peerKeyAt(2000) });
+
+  expect(await setPool(withPeer)).toMatchObject({ reason: "PeerSecretUnusable", message: expect.stringContaining("client.other") });
+  expect((await info()).peers).toEqual(peers);
+});
+
 describe("a peer that has only copied from here", () => {
   test("is copied from once its token is there", async () => {
     const { world, setPool, setSecret, info, commandsOfPass } = await poolScene();

@@ -8,7 +8,7 @@ import {
   removeNotification,
   setNotification,
 } from "../../ceph/gateway/notifications.ts";
-import { getUser, keysOf } from "../../ceph/gateway/users.ts";
+import { getUser, usableKeysOf } from "../../ceph/gateway/users.ts";
 
 /** The notifications of a bucket that have one id, and the access with which to change them. */
 export interface BucketEntries {
@@ -24,7 +24,7 @@ export interface BucketEntries {
  */
 export async function readEntries(ceph: Ceph, admin: Gateway, { user, bucket }: Binding, id: string): Promise<BucketEntries | undefined> {
   const found = await getUser(ceph, admin, user);
-  const [keys] = found === undefined ? [] : keysOf(found);
+  const [keys] = found === undefined ? [] : usableKeysOf(found);
   if (keys === undefined) return undefined;
   const owner = { ...admin, keys };
   const all = await unlessRefused(listNotifications(ceph, owner, bucket), "NoSuchBucket");

@@ -106,8 +106,10 @@ describe("topics and notifications", () => {
     const login = { user: btoa("me"), password: btoa("p@ss$&") };
     await world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: { namespace: "shop", name: "login" }, data: login });
     await world.settle();
-    expect(world.ceph.mutations().at(-1)).toMatchObject({ "Attributes.entry.1.value": "kafka://me:p%40ss%24%26@kafka:9092" });
-    expect(await said(CephBucketTopic, "shop", "kafka")).toMatch(/^TopicRefused: RGW accepts the password of topic kafka only over TLS/);
+    expect(world.ceph.mutations().at(-1)).toMatchObject({ "Attributes.entry.1.value": "kafka://me:p%40ss$&@kafka:9092" });
+    expect(await said(CephBucketTopic, "shop", "kafka")).toMatch(
+      /^TopicRefused: RGW refuses topic kafka: .*400 InvalidArgument.*; it accepts a password only if/,
+    );
   });
 
   test("an unknown event is reported, and the bucket keeps what it has", async () => {

@@ -7,11 +7,14 @@ export interface Login {
   readonly password: string;
 }
 
+/** Like Rook, escapes only what a URI does not allow in a login: older RGWs give it to Kafka without decoding it. */
+const escaped = (text: string) => text.replaceAll(/[^\w.~!$&'()*+,;=-]+/g, encodeURIComponent);
+
 /** The settings of a valid topic, with the same options as Rook sets. `login` replaces the one in the URI. */
 export function topicSettings({ spec }: CephBucketTopic, login: Login | undefined): TopicSettings {
   const { http, amqp, kafka } = spec.endpoint;
   const { uri = "", disableVerifySSL } = http ?? amqp ?? kafka ?? {};
-  const userInfo = login && `//${encodeURIComponent(login.user)}:${encodeURIComponent(login.password)}@`;
+  const userInfo = login && `//${escaped(login.user)}:${escaped(login.password)}@`;
   return {
     uri: userInfo === undefined ? uri : uri.replace(/\/\/([^/]*@)?/, () => userInfo),
     isPersistent: spec.persistent === true,

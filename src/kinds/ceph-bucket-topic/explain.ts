@@ -1,3 +1,5 @@
+import { visible } from "../../ceph/quote.ts";
+
 /** Facts to report about a CephBucketTopic. */
 export type TopicFact =
   | { readonly type: "olderObject"; readonly namespace: string }
@@ -14,10 +16,11 @@ export function explainTopic(name: string, fact: TopicFact): string {
     case "otherOwner":
       return `The store has a topic ${name} that belongs to another S3 user or namespace, or has no owner and another destination; choose another name`;
     case "secretMissing":
-      return `spec.endpoint.kafka.${fact.field} names the key ${fact.key} of Secret ${fact.secret}, which is missing or empty; create it in this namespace`;
+      return `spec.endpoint.kafka.${fact.field} names the key ${visible(fact.key)} of Secret ${visible(fact.secret)}, which is missing or empty; create it in this namespace`;
     case "refused":
-      return fact.isCleartext
-        ? `RGW accepts the password of topic ${name} only over TLS; give the CephObjectStore a certificate, or set rgw_allow_notification_secrets_in_cleartext: "true" in its gateway.rgwConfig`
-        : `RGW refuses topic ${name}: ${fact.words}`;
+      return `RGW refuses topic ${name}: ${fact.words}${fact.isCleartext ? `; ${aboutPasswords}` : ""}`;
   }
 }
+
+const aboutPasswords =
+  'it accepts a password only if the CephObjectStore has a certificate, or rgw_allow_notification_secrets_in_cleartext: "true" in its gateway.rgwConfig';

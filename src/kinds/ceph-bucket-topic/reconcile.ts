@@ -46,7 +46,8 @@ async function readLogin({ object, namespace, name }: World, { kube }: Act): Pro
     if (reference === undefined) return { outcome: done, found: { secrets: [] } };
     const { name: secret = "", key } = reference;
     const found = await kube.get(Secret, { namespace, name: secret });
-    const text = secretText(found, key);
+    // `echo` ends a value with a line break
+    const text = secretText(found, key)?.replace(/\r?\n$/, "") || undefined;
     if (found === undefined || text === undefined)
       return { outcome: waiting("SecretMissing", explainTopic(name, { type: "secretMissing", field, secret, key }), 10_000) };
     secrets.set(secret, found);

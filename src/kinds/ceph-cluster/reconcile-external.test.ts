@@ -5,9 +5,11 @@ import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { CephCluster, type CephClusterSpec } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
 import { type Export, exportCluster } from "../../cli/export-external/export-cluster.ts";
 import { CephConnection } from "../../csi/ceph-connection.ts";
+import { readImport } from "../../daemons/external-import.ts";
 import {
   ConfigMap,
   CustomResourceDefinition,
@@ -58,6 +60,42 @@ beforeEach(async () => {
 });
 
 describe("an external cluster", () => {
+  test.each([
+    ["3300", "prefer-crc"],
+    ["6789", undefined],
+  ])("whose mons are imported with port %s has CephFS volumes with the ms_mode %s, also in subvolume groups", async (port, mode) => {
+    const pool = { replicated: { size: 1 } };
+    const spec = { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 } };
+    const metadata = { ...provider, name: "files" };
+    await world.kube.create(CephFilesystem, { apiVersion: CephFilesystem.apiVersion, kind: CephFilesystem.kind, metadata, spec });
+    await listMons((await listedMons()).replaceAll(":6789", `:${port}`));
+    await create(CephFilesystemSubVolumeGroup, { filesystemName: "files", clusterID: "group" });
+    await pass();
+    await world.settle();
+
+    const profiles = await Promise.all([namespace, "group"].map((name) => world.kube.get(ClientProfile, { ...provider, name })));
+    expect(profiles.map((each) => (each === undefined ? "missing" : each.spec.cephFs?.kernelMountOptions?.["ms_mode"]))).toEqual([
+      mode,
+      mode,
+    ]);
+  });
+
+  test.each([
+    ["a=192.0.2.3:44441", "192.0.2.3:44441"],
+    ["a=pve1.example.org:6789,b=[2001:db8::1]:3300,c=pve1.example.org", "pve1.example.org:6789,[2001:db8::1]:3300"],
+    ["a=192.0.2.3:6789,b=192.0.2.4:3300", "[v2:192.0.2.3:3300,v1:192.0.2.3:6789],[v2:192.0.2.4:3300]"],
+  ])("with the mons %s is reached at %s", async (listed, monHost) => {
+    await listMons(listed);
+    expect(await readImport(world.kube, namespace)).toMatchObject({ identity: { monHost } });
+  });
+
+  test("says that its cephConfig has no effect", async () => {
+    await change({ cephConfig: { global: { osd_pool_default_size: "2" } } });
+    await pass();
+
+    expect(await ready()).toMatchObject({ status: "True", message: expect.stringContaining("cephConfig has no effect") });
+  });
+
   test("is Connected with what export-external prints, without a daemon or a change in Ceph, and then rests", async () => {
     await pass();
 

@@ -9,7 +9,7 @@ import { ensureExternalCsi } from "./csi/step.ts";
 import { followMons } from "./external/follow-mons.ts";
 import { ensureExternalMetrics } from "./external/metrics.ts";
 import type { Observed } from "./observe.ts";
-import { blocked, type Outcome, waiting } from "./pass/outcome.ts";
+import { blocked, done, type Outcome, waiting } from "./pass/outcome.ts";
 import type { EventReason } from "./pass/reasons.ts";
 import type { World } from "./pass/world.ts";
 import type { ClusterFindings } from "./reconcile.ts";
@@ -24,13 +24,20 @@ export async function reconcileExternal(deps: OperatorDependencies, observed: Ob
   const act = { ...observed.act, ceph: guarded(CephCluster, cluster, deps, observed.act.signal).ceph(reached.connection) };
   const versions = await orUndefined(daemonVersions(act.ceph));
   const begun: World = { ...observed.world, ceph: versions === undefined ? { status } : { status, versions } };
-  const { run, seen, results } = stepsOf<World, EventReason>(begun, act, { patienceMs: deps.cephPatienceMs });
+  const { run, report, seen, results } = stepsOf<World, EventReason>(begun, act, { patienceMs: deps.cephPatienceMs });
 
   const mons = await run("mons", (world) => followMons(world, act, imported));
   await run("csi", (world) => ensureExternalCsi(world, act, mons.found));
   await run("monitoring", (world) => ensureExternalMetrics(world, act, status));
+  report({ outcome: done, remarks: ignoredOptions(cluster) });
 
   return { seen: seen(), steps: results(), identity };
+}
+
+/** Names the fields with options of Ceph, which only the provider sets. Those for daemons get no remark: charts always fill them in. */
+function ignoredOptions({ spec }: CephCluster): string[] {
+  const fields = (["cephConfig", "cephConfigFromSecret"] as const).filter((field) => Object.keys(spec?.[field] ?? {}).length > 0);
+  return fields.map((field) => `${field} has no effect in an external cluster; set these options in the provider`);
 }
 
 /** The imported objects have no owner, so that no watch reports their changes. */

@@ -28,7 +28,7 @@ import { notYet } from "./pass/outcome.ts";
 import type { EventReason } from "./pass/reasons.ts";
 import { daemonInputsOf, type Versions } from "./pass/versions.ts";
 import type { World } from "./pass/world.ts";
-import { ensureStretchMode, ensureTiebreaker } from "./stretch/step.ts";
+import { ensureFailureReports, ensureStretchMode, ensureTiebreaker } from "./stretch/step.ts";
 import { detectVersion } from "./version/step.ts";
 
 /** The findings of a pass. */
@@ -93,6 +93,7 @@ export async function reconcileCluster(
   const osdRelease = await run("osds", (world) => requireRelease(world, act, { osds: osds.found, versions }), { before: osds });
   const osdsAreDone = isDone(osds) && isDone(osdRelease);
   await run("stretchMode", (world) => ensureStretchMode(world, act, { state: stretch.found, osdsAreDone }));
+  await run("stretchMode", (world) => ensureFailureReports(world, act, stretch.found));
   // after the OSDs, which do not depend on it: setting up the dashboard takes seconds
   await run("mgrModules", (world) => ensureModules(world, act, { mgrsAreDone }));
   await run("crashCollectors", (world) => ensureCrashCollectors(world, act, { daemons, osdsAreDone }));

@@ -1,28 +1,32 @@
-import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
-import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
+import { isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { type NormalizedClusterSpec, withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { CephFilesystemSubVolumeGroup, clusterIdOf, groupNameOf } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import type { ProfileSecrets } from "../../api/shared/client-profile.ts";
 import { chosenSecret } from "../../csi/chosen-secret.ts";
 import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/ensure-client-profile.ts";
-import { driverMountOptions, type MountOptions, mountOptionsOf } from "../../csi/mount-options.ts";
+import { driverMountOptions, type MountOptions, mountOptionsOf, withProtocolOf } from "../../csi/mount-options.ts";
 import { removeClientProfile } from "../../csi/remove-client-profile.ts";
+import { readImport } from "../../daemons/external-import.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import type { World } from "./observe.ts";
 
 /** Ensures the ClientProfile with which the CSI drivers create volumes in the group. */
 export async function ensureProfile(world: World, act: Act): Promise<EnsuredProfile> {
   const { object, namespace, cluster } = world;
-  const ofDriver = await driverMountOptions(act, withDefaults(cluster.spec), world.operatorNamespace);
+  const imported = isExternal(cluster) ? await readImport(act.kube, namespace) : undefined;
+  const given = withDefaults(cluster.spec);
+  const clusterSpec = imported !== undefined && "mons" in imported ? withProtocolOf(imported.mons, given) : given;
+  const ofDriver = await driverMountOptions(act, clusterSpec, world.operatorNamespace);
   return ensureClientProfile(act, {
     ...placeOf(world),
-    spec: profileSpec(object, cluster, await chosenSecret(act.kube, namespace, "cephfsProvisioner"), ofDriver),
+    spec: profileSpec(object, clusterSpec, await chosenSecret(act.kube, namespace, "cephfsProvisioner"), ofDriver),
   });
 }
 
 /** What the ClientProfile says of the group. */
 export function profileSpec(
   object: CephFilesystemSubVolumeGroup,
-  cluster: Pick<CephCluster, "spec">,
+  clusterSpec: NormalizedClusterSpec,
   cephCsiSecrets: ProfileSecrets,
   ofDriver?: MountOptions,
 ): WantedProfile["spec"] {
@@ -31,7 +35,7 @@ export function profileSpec(
     cephFs: {
       subVolumeGroup: groupNameOf(object),
       ...(radosNamespace ? { radosNamespace } : {}),
-      ...mountOptionsOf(withDefaults(cluster.spec), ofDriver),
+      ...mountOptionsOf(clusterSpec, ofDriver),
       cephCsiSecrets,
     },
   };

@@ -92,6 +92,37 @@ describe("the mirroring of a file system", () => {
     expect(keys()).toEqual([]);
   });
 
+  test("reports a token with another user than its peer has", async () => {
+    const { world, put } = await createScene();
+    await world.kube.create(Secret, peerSecret());
+    await put(CephFilesystem, "myfs", { ...plain, mirroring });
+    await world.kube.apply(Secret, peerSecret({ user: "client.other" }), { fieldManager: "user" });
+
+    const message = expect.stringContaining("client.other");
+    expect(await put(CephFilesystem, "myfs", { ...plain, mirroring })).toMatchObject({ reason: "PeerSecretUnusable", message });
+  });
+
+  test.each([
+    ["releases a target that answers", "192.0.2.1:6789", false],
+    ["names the mark that stays on a silent target", "silent", true],
+  ])("%s when it ends", async (_what, mon_host, isNamed) => {
+    const { world, put } = await createScene();
+    await world.kube.create(Secret, peerSecret());
+    await put(CephFilesystem, "myfs", { ...plain, mirroring });
+    await world.kube.apply(Secret, peerSecret({ mon_host }), { fieldManager: "user" });
+    await put(CephFilesystem, "myfs", { ...plain, mirroring });
+    const sent: string[] = [];
+    world.ceph.surround((command, run) => {
+      sent.push(command.prefix);
+      return run();
+    });
+
+    expect(await put(CephFilesystem, "myfs", { ...plain, mirroring: { enabled: false } })).toMatchObject({ status: "True" });
+    expect(sent.filter((prefix) => /peer_remove|disable/.test(prefix))).toEqual(["fs snapshot mirror peer_remove", "fs mirror disable"]);
+    expect(JSON.stringify(world.events()).includes("ceph.mirror.info")).toBe(isNamed);
+    expect([...(world.ceph.state()?.configKeys.keys() ?? [])].filter((key) => key.includes("mirror"))).toEqual([]);
+  });
+
   test("keeps a period of retention that the spec does not name, and says how to remove it", async () => {
     const { world, put } = await createScene();
     const retention = () => world.ceph.state()?.fsMap.filesystems.get("myfs")?.scheduled?.["/"]?.retention;

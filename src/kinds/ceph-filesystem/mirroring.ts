@@ -14,6 +14,7 @@ import {
   fsPeerAccess,
   fsPeers,
   importFsPeer,
+  removeFsPeer,
   removeFsPeerAccess,
   type SnapSchedule,
   setFsPeerAccess,
@@ -137,10 +138,10 @@ async function ensurePeer(world: World, act: Act, secretName: string): Promise<S
     // this also waits for an earlier import, so that imports do not pile up in the mgr
     const peers = Object.entries(await fsPeers(ceph, name));
     const [uuid, peer] = peers.find(([, each]) => each.site_name === site_name && each.fs_name === filesystem) ?? [];
-    if (uuid === undefined) return importFsPeer(ceph, name, secret.token);
+    if (uuid === undefined || peer === undefined) return importFsPeer(ceph, name, secret.token);
     const access = await fsPeerAccess(ceph, name, uuid);
-    if (peer?.client_name !== user) return;
-    outdated = outdatedToken(secret, access?.key);
+    const present = peer.client_name;
+    outdated = present === user ? outdatedToken(secret, access?.key) : unusableSecret(secretName, { type: "otherUser", user, present });
     if (outdated === undefined && (access?.key !== key || access.mon_host !== mon_host))
       await setFsPeerAccess(ceph, name, uuid, { ...access, mon_host, key });
   };
@@ -208,8 +209,18 @@ export async function disableMirroring(
   permit: Permit,
   { filesystem, token }: { readonly filesystem: Filesystem; readonly token: Secret },
 ): Promise<void> {
-  for (const uuid of Object.keys(filesystem.mirror_info?.peers ?? {}))
-    if ((await fsPeerAccess(permit, name, uuid)) !== undefined) await removeFsPeerAccess(permit, name, uuid);
+  for (const uuid of Object.keys(filesystem.mirror_info?.peers ?? {})) {
+    // without the key, the mgr cannot reach the peer
+    if ((await fsPeerAccess(permit, name, uuid)) === undefined) continue;
+    try {
+      await removeFsPeer(permit, name, uuid);
+    } catch (error) {
+      // a lost peer is a reason to end mirroring, so it must not hold that up
+      if (!isCephError(error) || error.code === "aborted") throw error;
+      act.record({ type: "Normal", reason: "Preserved", message: explainMirroring({ type: "targetMarked", uuid, words: error.message }) });
+      await removeFsPeerAccess(permit, name, uuid);
+    }
+  }
   if (filesystem.mirror_info !== undefined) await disableFsMirror(permit, name);
   if ((await authGet(permit, peerUserOf(object))) !== undefined) await authRemove(permit, peerUserOf(object));
   await deleteTokenSecret(act, token);

@@ -5,13 +5,15 @@ import type { DaemonContext } from "../../daemons/pod/context.ts";
 import { daemonDeployment } from "../../daemons/pod/daemon-deployment.ts";
 import { movablePod, withHostNetwork } from "../../daemons/pod/movable-pod.ts";
 import { containerPorts, serverProbes, serverService, withContainers } from "../../daemons/pod/other-program.ts";
-import { keyringVolume } from "../../daemons/pod/pod-parts.ts";
+import { configVolume, keyringVolume } from "../../daemons/pod/pod-parts.ts";
 import { type Deployment, escapeReferences, type Service } from "../../kube/index.ts";
 import type { ChildDaemons } from "../../reconcile/child-daemons.ts";
 import configureScript from "./configure.sh";
 import { gatewayName, nvmeofType } from "./daemon-type.ts";
 import { confFolder, gatewayConf, type Sections } from "./gateway-conf.ts";
 import type { NvmeofReason } from "./reasons.ts";
+
+const confVolume = "gateway-conf";
 
 /** What gateways need besides their spec. */
 export interface GatewayInputs {
@@ -55,12 +57,12 @@ export function gatewayDeployment(
     ...movablePod(spec, { ...appLabels(nvmeofApp, context.namespace), ...gateways.labels(object) }),
     probes: {},
     script: configureScript,
-    container: { volumeMounts: [key.mount, { name: "gateway-conf", mountPath: confFolder }] },
-    volumes: [key.volume, { name: "gateway-conf", emptyDir: {} }],
+    container: { volumeMounts: [key.mount, { name: confVolume, mountPath: "/run/nvmeof" }] },
+    volumes: [key.volume, { name: confVolume, emptyDir: {} }],
   });
   return withContainers(deployment, (usual) => {
     // the gateway keeps the entry point and the working directory of its image
-    const { command: _command, workingDir: _workingDir, env = [], ...shared } = usual;
+    const { command: _command, workingDir: _workingDir, env = [], volumeMounts = [], ...shared } = usual;
     const conf = { name: "GATEWAY_CONF", value: escapeReferences(gatewayConf(object, id, base)) };
     return {
       initContainers: [{ ...usual, name: "configure", env: [...env, conf] }],
@@ -69,7 +71,12 @@ export function gatewayDeployment(
           ...shared,
           name: "nvmeof-gateway",
           args: ["-c", `${confFolder}/nvmeof.conf`],
-          env: [...env, { name: "CEPH_CONF", value: `${confFolder}/ceph.conf` }],
+          // ceph.conf has the mons of the Pod's start, and a container may restart much later
+          env: [...env, { name: "CEPH_ARGS", value: "--mon-host=$(ROOK_CEPH_MON_HOST)" }],
+          volumeMounts: [
+            { name: confVolume, mountPath: confFolder },
+            ...volumeMounts.filter(({ name }) => name !== confVolume && name !== configVolume.name),
+          ],
           ports: containerPorts(ports),
           // SPDK maps memory and sets the priorities of its threads
           securityContext: { ...shared.securityContext, privileged: true },

@@ -4,8 +4,8 @@ import { gatewayName } from "./daemon-type.ts";
 /** Options by section. */
 export type Sections = Readonly<Record<string, Readonly<Record<string, string | number>>>>;
 
-/** The volume in which `configure.sh` writes the files of a gateway. */
-export const confFolder = "/run/nvmeof";
+/** Where a gateway has the files that `configure.sh` writes. */
+export const confFolder = "/etc/ceph";
 
 /** The sections of an INI file; the number of the first line that is no section, option or comment. */
 export function parseSections(text: string): Sections | number {
@@ -56,8 +56,10 @@ export function gatewayConf(object: CephNVMeOFGateway, id: string, base = defaul
     gateway: { name: gatewayName(id), group },
     ceph: { id: `nvmeof.${id}`, pool: poolOf(object), config_file: `${confFolder}/ceph.conf` },
   };
+  // a gateway opens only the listeners with its host name, which would be that of its Pod or node
+  const host = { gateway: { override_hostname: gatewayName(id) } };
   const sections = Map.groupBy(
-    [base, nvmeofConfig, identity].flatMap((layer: Sections) => Object.entries(layer)),
+    [host, base, nvmeofConfig, identity].flatMap((layer: Sections) => Object.entries(layer)),
     ([section]) => section,
   );
   const texts = [...sections].map(([section, layers]) => {

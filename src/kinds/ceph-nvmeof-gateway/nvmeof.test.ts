@@ -1,3 +1,7 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { expect, test } from "@jest/globals";
 import { gatewayPool, gatewaySpec } from "../../../test/kinds/ceph-nvmeof-gateway/fixture.ts";
 import { createScene } from "../../../test/support/kind-scene.ts";
@@ -27,10 +31,41 @@ test("says what it lacks, and takes its configuration from the ConfigMap, the sp
 
   const [configure] = (await get(Deployment, "rook-ceph-nvmeof-nvme-a"))?.spec?.template.spec?.initContainers ?? [];
   expect(configure?.env?.at(-1)?.value?.split("\n\n")).toEqual([
-    "[ceph]\nid = nvmeof.nvme-a\npool = .nvmeof\nconfig_file = /run/nvmeof/ceph.conf",
-    "[spdk]\nMem_Size = 1\nrpc_socket = /tmp/rook-ceph-nvmeof-nvme-a",
-    "[gateway]\nname = rook-ceph-nvmeof-nvme-a\ngroup = a\n",
+    "[gateway]\noverride_hostname = rook-ceph-nvmeof-nvme-a\nname = rook-ceph-nvmeof-nvme-a\ngroup = a",
+    "[ceph]\nid = nvmeof.nvme-a\npool = .nvmeof\nconfig_file = /etc/ceph/ceph.conf",
+    "[spdk]\nMem_Size = 1\nrpc_socket = /tmp/rook-ceph-nvmeof-nvme-a\n",
   ]);
+});
+
+test("a gateway finds the mons and its key at the fixed paths of its monitor client, and has the host name of its listeners", async () => {
+  const { world, put, get } = await createScene();
+  await world.kube.create(CephBlockPool, gatewayPool);
+  const ready = await put(CephNVMeOFGateway, "nvme", { ...gatewaySpec, image: "quay.io/ceph/nvmeof:1.5", hostNetwork: true });
+  expect(ready?.message).toBe("Everything matches the spec");
+  const pod = (await get(Deployment, "rook-ceph-nvmeof-nvme-a"))?.spec?.template.spec;
+  const [configure, gateway] = [pod?.initContainers?.[0], pod?.containers[0]];
+  const root = mkdtempSync(join(tmpdir(), "nvmeof-"));
+  const volumeAt = (path: string) => join(root, gateway?.volumeMounts?.find(({ mountPath }) => mountPath === path)?.name ?? "none");
+  const read = (file: string) => readFileSync(join(volumeAt("/etc/ceph"), file), "utf8");
+  try {
+    // each volume is a folder, and the script gets these in place of its mounts
+    const folders = new Map(configure?.volumeMounts?.map(({ name, mountPath }) => [mountPath, join(root, name)]));
+    for (const folder of folders.values()) mkdirSync(folder);
+    writeFileSync(join(root, "rook-config-override/ceph.conf"), "[client]\ndebug_ms = 1\n");
+    writeFileSync(join(root, "rook-ceph-nvmeof-nvme-a-keyring/keyring"), "its key");
+    const script = configure?.command?.[2]?.replaceAll(/(?<=[ >])\/\w+\/\w+/g, (path) => folders.get(path) ?? join(root, "none")) ?? "";
+    const env = { ...process.env, GATEWAY_CONF: configure?.env?.at(-1)?.value, ROOK_POD_IP: "192.0.2.9", ROOK_CEPH_MON_HOST: "192.0.2.1" };
+    // Kubernetes may run an init container again
+    for (const _ of [1, 2]) execFileSync("bash", ["-c", script], { env });
+    symlinkSync(volumeAt("/etc/ceph/keyring-store/"), join(volumeAt("/etc/ceph"), "keyring-store"));
+
+    expect(read("ceph.conf")).toBe("[global]\nmon_host = 192.0.2.1\nkeyring = /etc/ceph/keyring\n[client]\ndebug_ms = 1\n");
+    expect(read("keyring")).toBe("its key");
+    expect(gateway?.args).toEqual(["-c", "/etc/ceph/nvmeof.conf"]);
+    expect(read("nvmeof.conf")).toContain("[gateway]\noverride_hostname = rook-ceph-nvmeof-nvme-a\naddr = 192.0.2.9\n");
+  } finally {
+    rmSync(root, { recursive: true });
+  }
 });
 
 test("refuses the values with a percent sign that the gateway cannot read", () => {
@@ -39,4 +74,12 @@ test("refuses the values with a percent sign that the gateway cannot read", () =
   const problems = nvmeofProblems(objectOf(CephNVMeOFGateway, "nvme", { ...gatewaySpec, nvmeofConfig }));
 
   expect(problems.map(({ value }) => value)).toEqual(["50%", "%%%", "%(a)"]);
+});
+
+test.each([
+  [{ gatewayPort: 4421 }, ["ports"]],
+  [{ gatewayPort: 8010 }, ["ports"]],
+  [{ gatewayPort: 6000 }, []],
+])("keeps the port below the gateway's free for its monitor client: %j", (ports, fields) => {
+  expect(nvmeofProblems(objectOf(CephNVMeOFGateway, "nvme", { ...gatewaySpec, ports })).map(({ field }) => field)).toEqual(fields);
 });

@@ -1,9 +1,5 @@
 /** Facts to report about a CephObjectRealm. */
-export type RealmFact =
-  | { readonly type: "noModelPool" }
-  | { readonly type: "rootNotServing" }
-  /** An older object also asks for the default realm. */
-  | { readonly type: "otherDefault"; readonly kind: string; readonly name: string };
+export type RealmFact = { readonly type: "noModelPool" } | { readonly type: "rootNotServing" };
 
 /** The sentence for a fact. */
 export function explainRealm(fact: RealmFact): string {
@@ -12,7 +8,5 @@ export function explainRealm(fact: RealmFact): string {
       return "The pool .rgw.root gets the settings of a CephObjectZone's metadataPool or of a replicated pool that serves, and neither exists yet";
     case "rootNotServing":
       return "Waiting for the placement groups of pool .rgw.root; a CephObjectZone's metadataPool sets its size";
-    case "otherDefault":
-      return `spec.defaultRealm has no effect, because the older ${fact.kind} ${fact.name} also sets it`;
   }
 }

@@ -1,17 +1,14 @@
-import { CephObjectRealm, keysSecretOf, pullEndpointOf, realmSpecOf } from "../../api/ceph-object-realm/ceph-object-realm.ts";
-import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { type CephObjectRealm, keysSecretOf, pullEndpointOf, realmSpecOf } from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { getPeriod, getRealm, listRealms, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import { localZonesOf, type SystemKeys } from "../../ceph/commands/rgw-multisite.ts";
-import { createOnce, type KubeObject, Secret } from "../../kube/index.ts";
-import { olderOf } from "../../reconcile/older-of.ts";
+import { createOnce, Secret } from "../../kube/index.ts";
 import { done, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/steps.ts";
+import { whyNotDefault } from "../../rgw/default-realm.ts";
 import type { PullReason } from "../../rgw/multisite-reasons.ts";
 import { pull, readRealmKeys } from "../../rgw/realm-keys.ts";
-import { listed } from "../../rgw/zone-pools.ts";
 import { realmKeysSecret } from "./build.ts";
-import { explainRealm } from "./explain.ts";
 import { ensureRootPool } from "./root-pool.ts";
 
 type World = ChildWorld<CephObjectRealm>;
@@ -57,15 +54,9 @@ function newKeys({ random }: Act): SystemKeys {
   return { access_key: hex(10).toUpperCase(), secret_key: hex(20) };
 }
 
-/** Ceph has one default realm, so of several objects that ask for it only the oldest gets it. */
-async function makeDefault({ name, namespace, object }: World, { ceph, kube }: Act): Promise<StepResult> {
-  const rivals: KubeObject[] = [
-    ...(await listed(kube, CephObjectRealm, namespace)).filter((each) => realmSpecOf(each).defaultRealm === true),
-    ...(await listed(kube, CephObjectStore, namespace)).filter(({ spec }) => spec.defaultRealm === true),
-  ];
-  const older = olderOf<KubeObject>(object, rivals, () => "default");
-  if (older !== undefined && older.metadata.name !== name)
-    return { outcome: done, remarks: [explainRealm({ type: "otherDefault", kind: older.kind, name: older.metadata.name ?? "" })] };
+async function makeDefault({ name, object }: World, { ceph, kube }: Act): Promise<StepResult> {
+  const why = await whyNotDefault(kube, object);
+  if (why !== undefined) return { outcome: done, remarks: [why] };
   if ((await listRealms(ceph)).default_info !== (await getRealm(ceph, name))?.id)
     await radosgwAdmin(ceph, "realm default", { realm: name });
   return { outcome: done };

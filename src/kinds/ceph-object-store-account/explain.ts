@@ -1,6 +1,6 @@
 /** Facts to report about a CephObjectStoreAccount. */
 export type AccountFact =
-  | { readonly type: "tooOld"; readonly store: string }
+  | { readonly type: "tooOld" | "denied"; readonly store: string }
   /** The account existed before the object, or an older object manages it. */
   | { readonly type: "idTaken"; readonly id: string }
   /** The object was restored with its finalizer, and the account is not its own. `mark` would make it so. */
@@ -13,7 +13,9 @@ export type AccountFact =
 export function explainAccount(fact: AccountFact): string {
   switch (fact.type) {
     case "tooOld":
-      return `The gateways of CephObjectStore ${fact.store} have no accounts; update Ceph to 19.2.3 or later`;
+      return `The gateways of CephObjectStore ${fact.store} have no accounts; update Ceph to 20.2 or later`;
+    case "denied":
+      return `The gateways of CephObjectStore ${fact.store} do not let the operator read accounts; Ceph 19.2.3 lets nobody, so update it to 20.2. For an external store, give the operator's user the capability accounts=*`;
     case "idTaken":
       return `The store already has an account ${fact.id}, which was not created for this object; create the object with another spec.accountID`;
     case "adopted":

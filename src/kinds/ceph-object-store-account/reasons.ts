@@ -5,7 +5,10 @@ import type { Meanings } from "../../reconcile/meanings.ts";
 /** Reasons of a CephObjectStoreAccount's conditions, in addition to those of every kind. */
 export const storeAccountReasons = {
   ...storeReasons,
-  AccountsNotSupported: { meaning: "the gateways run a Ceph version without accounts", helps: "update Ceph to 19.2.3 or later" },
+  AccountsNotSupported: {
+    meaning: "the gateways run a Ceph version without accounts, or do not let the operator read them",
+    helps: "update Ceph to 20.2 or later",
+  },
   AccountTaken: {
     meaning: "the store has another account with this id or name, or the account has another user with the name of the root user",
     helps: "change what the message names",

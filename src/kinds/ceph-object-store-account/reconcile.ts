@@ -1,7 +1,7 @@
 import { accountIdOf, CephObjectStoreAccount, rootSecretOf } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
 import { createAccount, renameAccount } from "../../ceph/gateway/accounts.ts";
-import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
-import { keysOf, type RgwUser } from "../../ceph/gateway/users.ts";
+import { type Gateway, refusalCode, unlessRefused } from "../../ceph/gateway/gateway.ts";
+import { type RgwUser, usableKeysOf } from "../../ceph/gateway/users.ts";
 import { isOwnedBy, Secret } from "../../kube/index.ts";
 import type { HoldingSteps, OwnStatus } from "../../reconcile/child-work.ts";
 import { hasFinalizer } from "../../reconcile/finalizer.ts";
@@ -45,7 +45,9 @@ const taken = (fact: AccountFact) => blocked("AccountTaken", explainAccount(fact
 /** Finds the account, if it exists; nothing if the object must not enter it, because a root user gets all its buckets. */
 async function admit({ object, namespace }: World, { kube, ceph }: Act, gateway: Gateway): Promise<StepResult<SeenAccount>> {
   const id = accountIdOf(object);
-  const found = await observeAccount(ceph, gateway, object);
+  const found = await unlessRefused(observeAccount(ceph, gateway, object), "AccessDenied");
+  if (found === undefined)
+    return { outcome: blocked("AccountsNotSupported", explainAccount({ type: "denied", store: gateway.store }), 10_000) };
   if (found === "unsupported")
     return { outcome: blocked("AccountsNotSupported", explainAccount({ type: "tooOld", store: gateway.store }), 30_000) };
   if (found.isOwn) return { outcome: done, found };
@@ -91,7 +93,7 @@ async function ensureRootUser(world: World, act: Act, { store, gateway }: Reache
       cephObjectStoreName: labelValue(gateway.store),
       cephObjectStoreNamespace: namespace,
     };
-    return await handOut(world, act, Secret, userSecret(store, keysOf(user), { name: rootSecretOf(object), labels }));
+    return await handOut(world, act, Secret, userSecret(store, usableKeysOf(user), { name: rootSecretOf(object), labels }));
   } catch (error) {
     if (refusalCode(error) !== "UserAlreadyExists") throw error;
     return taken({ type: "rootNameTaken", name: displayName });

@@ -3,7 +3,7 @@ import { CephObjectStoreUser } from "../../api/ceph-object-store-user/ceph-objec
 import { listAccountUsers, removeAccount } from "../../ceph/gateway/accounts.ts";
 import { listBuckets, purgeBucket } from "../../ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
-import { keysOf, type RgwUser, removeUser } from "../../ceph/gateway/users.ts";
+import { type RgwUser, removeUser, usableKeysOf } from "../../ceph/gateway/users.ts";
 import type { Dependents } from "../../reconcile/dependents.ts";
 import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/gate.ts";
 import { removeFromStore } from "../../reconcile/in-store.ts";
@@ -61,7 +61,7 @@ async function membersOf({ object, namespace, name }: World, act: Act, gateway: 
   const users = (await act.live.list(CephObjectStoreUser, { namespace }))
     .filter(({ spec }) => spec.accountRef?.name === name && spec.store === object.spec.store)
     .map(({ metadata }) => metadata.name ?? "");
-  const [keys] = root === undefined ? [] : keysOf(root);
+  const [keys] = root === undefined ? [] : usableKeysOf(root);
   const others = (keys === undefined ? [] : await listAccountUsers(act.ceph, { ...gateway, keys })).filter((id) => !users.includes(id));
   return [
     { what: CephObjectStoreUser.kind, count: users.length, names: users.sort() },

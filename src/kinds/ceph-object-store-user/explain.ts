@@ -1,3 +1,5 @@
+import { visible } from "../../ceph/quote.ts";
+
 /** Facts to report about a CephObjectStoreUser. */
 export type StoreUserFact =
   | { readonly type: "namespaceNotAllowed"; readonly store: string; readonly namespace: string }
@@ -13,6 +15,7 @@ export type StoreUserFact =
   | { readonly type: "accountMissing"; readonly account: string; readonly store: string }
   | { readonly type: "outsideAccount"; readonly account: string }
   | { readonly type: "keyMissing"; readonly secret: string; readonly key: string }
+  | { readonly type: "lockedOut" }
   /** `code` is RGW's. */
   | { readonly type: "refused"; readonly code: "KeyExists" | "InvalidCapability" | "UserAlreadyExists" };
 
@@ -32,11 +35,13 @@ export function explainStoreUser(fact: StoreUserFact): string {
     case "adopted":
       return `user ${fact.user} existed before this object, and stays in the store when the object is deleted`;
     case "accountMissing":
-      return `CephObjectStoreAccount ${fact.account} does not exist, or has no account in CephObjectStore ${fact.store} yet`;
+      return `CephObjectStoreAccount ${visible(fact.account)} does not exist, or has no account in CephObjectStore ${fact.store} yet`;
     case "outsideAccount":
       return `the user stays outside account ${fact.account}, because accountRef applies only to new users`;
     case "keyMissing":
-      return `Secret ${fact.secret} in spec.keys does not exist, or has no key ${fact.key}`;
+      return `Secret ${visible(fact.secret)} in spec.keys does not exist, or has no key ${visible(fact.key)}`;
+    case "lockedOut":
+      return "an administrator has deactivated all keys of the user, so RGW refuses the one in its Secret; activate one, or add another";
     case "refused":
       return refusals[fact.code];
   }

@@ -4,7 +4,7 @@ import { type CephObjectStoreUser, storeOfUser, userSecretOf } from "../../api/c
 import type { S3Keys } from "../../ceph/ceph.ts";
 import { getAccount } from "../../ceph/gateway/accounts.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
-import { changeCaps, keysOf, putKey, type RgwUser } from "../../ceph/gateway/users.ts";
+import { activeKeysOf, changeCaps, keysOf, putKey, type RgwUser, usableKeysOf } from "../../ceph/gateway/users.ts";
 import { isDnsSubdomain, Secret } from "../../kube/index.ts";
 import type { HoldingSteps, OwnStatus } from "../../reconcile/child-work.ts";
 import { hasFinalizer } from "../../reconcile/finalizer.ts";
@@ -42,7 +42,7 @@ export async function reconcileStoreUser(world: World, act: Act, { run, hold }: 
   if (seen.tenure === "borrowed") {
     const borrowed = await run("secret", async () => {
       await markAsFound(act.ceph, gateway, seen.user, object);
-      return handOutKeys(keysOf(seen.user));
+      return handOutKeys(usableKeysOf(seen.user));
     });
     return isDone(borrowed) ? { info } : {};
   }
@@ -51,14 +51,19 @@ export async function reconcileStoreUser(world: World, act: Act, { run, hold }: 
   const { found: user } = await run("user", () =>
     orRefused(async () => {
       const found = await ensureRgwUser(act.ceph, gateway, wanted, seen.user);
-      return { outcome: found === undefined ? notYet : done, found };
+      const isLockedOut = found !== undefined && keysOf(found).length > 0 && activeKeysOf(found).length === 0;
+      return {
+        outcome: found === undefined ? notYet : done,
+        found,
+        warnings: isLockedOut ? [explainStoreUser({ type: "lockedOut" })] : [],
+      };
     }),
   );
   if (user === undefined) return {};
   await run("capabilities", () => orRefused(() => ensureCapabilities(world, act, gateway, user)));
   const { found: given } = await run("keys", () => orRefused(() => ensureGivenKeys(world, act, gateway, user)));
   if (given === undefined) return {};
-  if (!isDone(await run("secret", () => handOutKeys(wanted.hasKey ? keysOf(user) : given.keys.slice(0, 1))))) return {};
+  if (!isDone(await run("secret", () => handOutKeys(wanted.hasKey ? usableKeysOf(user) : given.keys.slice(0, 1))))) return {};
   if (wanted.hasKey) return { info };
   await run("former keys", () => removeOtherKeys(world, act, reached, { user, wanted: given.keys }));
   return { info, keys: given.secrets };

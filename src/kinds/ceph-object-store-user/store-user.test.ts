@@ -4,6 +4,7 @@ import { createStoreScene } from "../../../test/support/store-scene.ts";
 import { CephObjectStoreAccount as Account } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
 import { CephObjectStoreUser as User } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
+import { gatewayRefusal } from "../../ceph/gateway/gateway.ts";
 import { Secret } from "../../kube/index.ts";
 import { newUser } from "../../simceph/state/sim-realm-data.ts";
 
@@ -148,4 +149,29 @@ describe("a CephObjectStoreAccount", () => {
     expect(await create(Account, "theirs", { store: "my-store" })).toMatch(/^AccountTaken: Another account/);
     expect([await remove(Account, "by-id"), await remove(Account, "theirs"), data]).toEqual(["gone", "gone", before]);
   });
+});
+
+test("the Secret of a user follows its active keys, and a user without any gets no new one", async () => {
+  const { create, pass, addUser, data, holder } = await createStoreScene();
+  const keyNamed = (id: string, active: boolean) => ({ user: "ann", access_key: id, secret_key: "secret", active });
+  const inSecret = async (keys: ReturnType<typeof keyNamed>[]) => {
+    addUser("ann", { ...data.users.get("ann"), keys });
+    return [await pass(User, "ann"), holder("rook-ceph-object-user-my-store-ann")?.keys.length];
+  };
+  await create(User, "ann", { store: "my-store" });
+  await inSecret([keyNamed("FIRST", true)]);
+
+  await inSecret([keyNamed("FIRST", false), keyNamed("SECOND", true)]);
+  addUser("ann", { ...data.users.get("ann"), keys: [keyNamed("SECOND", true)] });
+  expect(holder("rook-ceph-object-user-my-store-ann")?.user_id).toBe("ann");
+
+  expect(await inSecret([keyNamed("SECOND", false)])).toEqual([expect.stringContaining("has deactivated all keys"), 1]);
+});
+
+test("an account says what is wrong if RGW denies the operator its accounts, as Ceph 19.2.3 does", async () => {
+  const { create, world } = await createStoreScene();
+  world.ceph.intercept(({ prefix }) => {
+    if (prefix === "rgw account get") throw gatewayRefusal(prefix, 403, "AccessDenied");
+  });
+  expect(await create(Account, "team", { store: "my-store" })).toMatch(/^AccountsNotSupported: .*do not let the operator read accounts/);
 });

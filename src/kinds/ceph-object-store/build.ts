@@ -10,7 +10,7 @@ import {
 import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { vaultsOf } from "../../api/ceph-object-store/vault.ts";
 import type { S3Keys } from "../../ceph/ceph.ts";
-import type { BuiltImage } from "../../daemons/image/daemon-images.ts";
+import { type BuiltImage, imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { daemonLabels, daemonSelector } from "../../daemons/labels.ts";
 import { budgetOf } from "../../daemons/pod/budget.ts";
 import type { DaemonContext } from "../../daemons/pod/context.ts";
@@ -37,12 +37,15 @@ import { flagsOf, frontendsOf, listenPorts, opsLogFile, protocolOptionsOf, type 
 import { hashOf, vaultFilesOf } from "./inputs.ts";
 import opsLogScript from "./ops-log.sh";
 import type { StoreReason } from "./reasons.ts";
+import type { Replacement } from "./replacement.ts";
 import rgwScript from "./rgw.sh";
 
 /** What the RGWs' Deployment needs besides the spec. */
 export interface GatewayInputs extends ServedZone {
   /** See `SecretInputs`. */
   readonly filesHash: string;
+  /** Undefined where only the Pods' template matters. */
+  readonly replacement?: Replacement | undefined;
 }
 
 /** How the frame finds the RGWs of each CephObjectStore; `rgwDeployment` builds them. */
@@ -76,15 +79,19 @@ export function rgwDeployment(given: DaemonContext, store: CephObjectStore, inpu
   const mounted = volumesOf(store);
   // Vault's injector needs the token of a service account, and Vault's roles for RGW name Rook's
   const hasVaultAgent = Object.keys(settings.annotations).some((name) => name.startsWith("vault.hashicorp.com/"));
+  // a second Pod on another node might wait for such a volume for ever
+  const hasClaim = mounted.some(({ volume }) => volume.persistentVolumeClaim !== undefined);
   const deployment = daemonDeployment(context, {
     type: rgwType,
     id,
     name: names.deployment(id),
     image,
     instances: instancesOf(store),
+    startsFirst: inputs.replacement?.startsFirst !== false && !hasClaim,
+    minReadySeconds: inputs.replacement?.overlapSeconds,
     labels: labelsOf(context, id),
     podLabels: hostNetwork ? onHostsLabel : {},
-    annotations: { "ceph.rook.io/settings-hash": hashOf([inputs.filesHash, protocolOptionsOf(store, majorOf(image))]) },
+    annotations: { [settingsAnnotation]: settingsHash(store, inputs.filesHash, image) },
     settings,
     probes: {},
     pod: {
@@ -103,6 +110,17 @@ export function rgwDeployment(given: DaemonContext, store: CephObjectStore, inpu
   });
   const sidecars = gateway.opsLogSidecar ? [opsLog(context, image, gateway.opsLogSidecar)] : [];
   return withContainers(deployment, (usual) => ({ containers: [{ ...usual, ...servingOf(store, hostNetwork) }, ...sidecars] }));
+}
+
+const settingsAnnotation = "ceph.rook.io/settings-hash";
+
+const settingsHash = (store: CephObjectStore, filesHash: string, image: BuiltImage) =>
+  hashOf([filesHash, protocolOptionsOf(store, majorOf(image))]);
+
+/** Whether a certificate, a token or an option that RGWs read only when they start has changed. False for Rook's RGWs, which record none. */
+export function hasOldSettings(store: CephObjectStore, filesHash: string, deployment: Deployment): boolean {
+  const [image, recorded] = [imageOfDeployment(deployment), deployment.spec?.template.metadata?.annotations?.[settingsAnnotation]];
+  return image !== undefined && recorded !== undefined && recorded !== settingsHash(store, filesHash, image);
 }
 
 const onHostsLabel = { "ceph.rook.io/host-network": "true" } as const;
@@ -207,7 +225,12 @@ function volumesOf(store: CephObjectStore): { readonly volume: Volume; readonly 
 }
 
 /** The Service in front of a store's RGWs. It follows the network of their present Deployment, whose change may wait for the OSDs. */
-export function rgwService(context: DaemonContext, store: CephObjectStore, deployment: Deployment | undefined): Service {
+export function rgwService(
+  context: DaemonContext,
+  store: CephObjectStore,
+  deployment: Deployment | undefined,
+  replacement?: Replacement,
+): Service {
   const id = nameOf(store);
   const { port, securePort, service, hostNetwork } = gatewayOf(store);
   const isOnHosts = deployment ? deployment.spec?.template.spec?.hostNetwork === true : (hostNetwork ?? context.spec.network.hostNetwork);
@@ -223,7 +246,7 @@ export function rgwService(context: DaemonContext, store: CephObjectStore, deplo
       ...(Object.keys(annotations).length > 0 ? { annotations } : {}),
     },
     spec: {
-      selector: daemonSelector(rgwType, context.namespace, id),
+      selector: { ...daemonSelector(rgwType, context.namespace, id), ...replacement?.successors },
       ports: [...portOf("http", port, http), ...portOf("https", securePort, https)],
     },
   };

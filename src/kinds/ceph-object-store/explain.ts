@@ -1,4 +1,5 @@
-import { type CephObjectStore, nameOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { type CephObjectStore, gatewayOf, nameOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { visible } from "../../ceph/quote.ts";
 import type { SecretProblem } from "./inputs.ts";
 
 /** Facts to report about a store. `words` is the error of Ceph or of RGW. */
@@ -11,9 +12,11 @@ export type StoreFact =
   | { readonly type: "optionRefused"; readonly option: string; readonly words: string }
   /** Options in Ceph's configuration that the spec does not ask for. */
   | { readonly type: "optionsLeft"; readonly options: readonly string[] }
-  | { readonly type: "noAnswer"; readonly url: string; readonly words: string }
+  | { readonly type: "noAnswer" | "unknownHost"; readonly url: string; readonly words: string }
   | { readonly type: "noAdminOps"; readonly url: string; readonly words: string }
-  | { readonly type: "noCertificate" | "noReadAffinity" | "noAdminApi" }
+  | { readonly type: "noCertificate" | "noReadAffinity" | "noAdminApi" | "negativeInstances" }
+  | { readonly type: "poolsOfZone"; readonly fields: readonly string[] }
+  | { readonly type: "rootInactive"; readonly zone: string }
   | { readonly type: "endingGateways" };
 
 /** The sentence for a fact. */
@@ -34,6 +37,14 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
       return `options of the RGWs that are not in spec.gateway.rgwConfig stay in Ceph: ${fact.options.join(", ")}; to clear one, run ceph config rm ${names.entity(name)} ${fact.options[0]}`;
     case "noAnswer":
       return `Waiting for object store ${name} to answer an S3 request at ${fact.url}: ${fact.words}`;
+    case "unknownHost":
+      return `The RGWs of ${name} take the host name in ${fact.url} for that of a bucket (${fact.words}); add it to the option rgw_dns_name, or remove that option and use spec.hosting.dnsNames`;
+    case "negativeInstances":
+      return `spec.gateway.instances is ${gatewayOf(store).instances}, which counts as 1; use a positive number`;
+    case "poolsOfZone":
+      return `${fact.fields.map((field) => `spec.${field}`).join(", ")}: without effect, because the CephObjectZone in spec.zone.name has the pools`;
+    case "rootInactive":
+      return `Zone ${visible(fact.zone)} cannot be read, because placement groups of pool .rgw.root are inactive; see its CephObjectZone`;
     case "noAdminOps":
       return `the operator cannot manage users and claims at ${fact.url}: ${fact.words}`;
     case "noCertificate":
@@ -48,5 +59,5 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
 }
 
 function explainSecret({ field, secret, lacks }: SecretProblem): string {
-  return `Secret ${secret}, which spec.${field} names, ${lacks === undefined ? "does not exist" : `needs ${lacks}`}`;
+  return `Secret ${visible(secret)}, which spec.${field} names, ${lacks === undefined ? "does not exist" : `needs ${lacks}`}`;
 }

@@ -5,6 +5,7 @@ import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.t
 import { CephError } from "../../ceph/ceph-error.ts";
 import { configDump, configSet } from "../../ceph/commands/config.ts";
 import { commitPeriod, radosgwAdmin } from "../../ceph/commands/rgw.ts";
+import { gatewayRefusal } from "../../ceph/gateway/gateway.ts";
 import { Deployment, Secret, Service } from "../../kube/index.ts";
 import { makeCertificate } from "../../simkube/index.ts";
 
@@ -61,6 +62,32 @@ describe("a CephObjectStore", () => {
       reason: "GatewayUnreachable",
       message: "Waiting for object store it to answer an S3 request at http://rook-ceph-rgw-it.rook-ceph.svc:80: no answer within 5 s",
     });
+  });
+
+  test("names rgw_dns_name if its RGWs take the Service's name for that of a bucket", async () => {
+    const { world, ready } = await scene();
+    world.ceph.intercept(({ prefix }) => {
+      if (prefix === "s3 bucket ls") throw gatewayRefusal(prefix, 404, "NoSuchBucket");
+    });
+    await world.reconcileOthers();
+    expect((await ready())?.message).toContain("add it to the option rgw_dns_name");
+  });
+
+  test("reports a negative number of instances, and shows a blank in the name of a Secret", async () => {
+    const { ready, change } = await scene({ gateway: { port: 80, instances: -1 } });
+    expect((await ready())?.message).toContain("spec.gateway.instances is -1, which counts as 1");
+    await change({ gateway: { caBundleRef: "ca " } });
+    expect((await ready())?.message).toContain('Secret "ca ", which');
+  });
+
+  test("leaves the default realm to an older store", async () => {
+    const { world, create, ready } = await scene({ defaultRealm: true });
+    await create("other", { defaultRealm: true });
+    world.ceph.clearCommands();
+    await world.reconcileOthers();
+    const { defaultRealm, realms } = world.ceph.state()?.rgw ?? {};
+    expect([world.ceph.mutations(), defaultRealm]).toEqual([[], realms?.get("it")?.id]);
+    expect((await ready("other"))?.message).toContain("because the older CephObjectStore it also sets it");
   });
 
   test("gets new keys after a user has removed the operator's user", async () => {

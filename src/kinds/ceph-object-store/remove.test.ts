@@ -231,5 +231,5 @@ test("a change of zone.name moves the RGWs only once their zone has no bucket", 
 
   world.ceph.state()?.realmData?.get("single")?.buckets.clear();
   await create();
-  expect([await said(single), await servedZone()]).toEqual(["Everything matches the spec", "--rgw-zone=west"]);
+  expect([await said(single), await servedZone()]).toEqual([expect.stringMatching(/^Everything matches the spec/), "--rgw-zone=west"]);
 });

@@ -44,10 +44,10 @@ export interface ReadySite {
 export async function ensureOwnSite(
   { object }: World,
   { ceph, kube }: Act,
-  admin: AdminOps | undefined,
+  { admin, isDefault }: { readonly admin: AdminOps | undefined; readonly isDefault: boolean },
 ): Promise<StepResult<ReadySite, StoreReason>> {
   const site = ownSiteOf(object);
-  const { sharedPools, defaultRealm } = object.spec;
+  const { sharedPools } = object.spec;
   const period = (await periodByGateway(ceph, site, admin)) ?? (await getPeriod(ceph, site.realm));
   if (isOfOthers(period, site)) return refusal(object, "realm");
   const committed = period?.period_map.zonegroups.find(({ name }) => name === site.zonegroup);
@@ -55,7 +55,7 @@ export async function ensureOwnSite(
     site,
     isMaster: committed === undefined || committed.zones.some(({ id, name }) => name === site.zone && id === period?.master_zone),
   };
-  if (defaultRealm === true && period !== undefined && (await listRealms(ceph)).default_info !== period.realm_id)
+  if (isDefault && period !== undefined && (await listRealms(ceph)).default_info !== period.realm_id)
     await radosgwAdmin(ceph, "realm default", { realm: site.realm });
   const isMember = committed?.zones.some(({ name }) => name === site.zone) === true;
   if (isMember && (await isAdopted(kube, object))) return { outcome: done, found };
@@ -68,7 +68,11 @@ export async function ensureOwnSite(
   if (taken !== undefined) return refusal(object, taken);
   // an administrator may have taken the zone out, as in a failover
   if (oldGroup?.zones.length && oldGroup.zones.every(({ name }) => name !== site.zone)) return refusal(object, "members");
-  const made = await createMissing(ceph, object, { hasRealm: realmId !== undefined, group: oldGroup, zone: oldZone });
+  const made = await createMissing(
+    ceph,
+    { ...object, spec: { ...object.spec, defaultRealm: isDefault } },
+    { hasRealm: realmId !== undefined, group: oldGroup, zone: oldZone },
+  );
   if (made === undefined) return { outcome: notYet };
   const { group, remarks } = await ensurePlacements(ceph, site, made, sharedPools);
   const wanted = withEndpoints(group, object, period);
@@ -151,7 +155,7 @@ async function createMissing(
   const options = { master: (old.group?.zones.length ?? 0) === 0, endpoints: endpointsOf(store).join(",") || undefined };
   if (old.group !== undefined && old.zone !== undefined && old.group.zones.some(({ name }) => name === site.zone))
     return { group: old.group, zone: old.zone };
-  if (!old.hasRealm) await radosgwAdmin(ceph, "realm create", { realm }, { default: store.spec.defaultRealm });
+  if (!old.hasRealm) await radosgwAdmin(ceph, "realm create", { realm }, { default: store.spec.defaultRealm || undefined });
   if (old.group === undefined) await radosgwAdmin(ceph, "zonegroup create", { realm, zonegroup }, options);
   // `zone modify` adds a zone to its zonegroup, which `zone create` does last
   await radosgwAdmin(ceph, old.zone === undefined ? "zone create" : "zone modify", site, options);

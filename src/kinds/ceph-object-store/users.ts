@@ -6,7 +6,7 @@ import type { Ceph, S3Keys } from "../../ceph/ceph.ts";
 import { type ConfigSetting, configDump, configSet } from "../../ceph/commands/config.ts";
 import { findUser, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import type { Gateway } from "../../ceph/gateway/gateway.ts";
-import { getUser, keysOf, putKey, type RgwUser, removeUser } from "../../ceph/gateway/users.ts";
+import { getUser, keysOf, putKey, type RgwUser, removeUser, usableKeysOf } from "../../ceph/gateway/users.ts";
 import { Secret } from "../../kube/index.ts";
 import type { DaemonsSeen } from "../../reconcile/child-daemons.ts";
 import { secretText } from "../../reconcile/find-gateway.ts";
@@ -63,7 +63,7 @@ export async function ensureAdminUser(
       "gen-secret": true,
     });
   // a plan answers each change with ""
-  const [keys] = user === "" ? [] : keysOf(user);
+  const [keys] = user === "" ? [] : usableKeysOf(user);
   if (keys === undefined) return { outcome: notYet };
   await apply(Secret, adminOpsSecret(context, object, keys));
   return { outcome: done, found: isNew ? keys : undefined };

@@ -290,3 +290,15 @@ describe("a store with a realm of its own", () => {
     expect([commands(), committed?.endpoints]).toEqual([[], customEndpoints]);
   });
 });
+
+describe("the store of a zone", () => {
+  test("says that its own pools have no effect", async () => {
+    await patch(west.store, { spec: { dataPool: { replicated: { size: 1 } } } });
+    expect(await said(west.store)).toMatch(/^ReconcileSucceeded: .*spec.dataPool: without effect/);
+  });
+
+  test("names the pool that keeps it from reading its zone", async () => {
+    await patch(west.zone, { spec: { metadataPool: { replicated: { size: 3 } } } });
+    expect(await said(west.store)).toMatch(/^WaitingForZone: .*placement groups of pool .rgw.root are inactive/);
+  });
+});

@@ -7,7 +7,7 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import { isSameQuota, quotaOf } from "../../ceph/gateway/admin-ops.ts";
 import { createBucket, getDocument, type RgwBucket, setBucketQuota, setDocument } from "../../ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
-import { getUser, keysOf, type RgwUser } from "../../ceph/gateway/users.ts";
+import { getUser, type RgwUser, usableKeysOf } from "../../ceph/gateway/users.ts";
 import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
 import type { Act } from "../../reconcile/pass.ts";
 import { ensureMark, withKey } from "../../rgw/store-users.ts";
@@ -18,7 +18,7 @@ import { keepingAccess, type Policy, policyIn } from "./policy.ts";
 
 /** The gateway for requests of S3 as this user; undefined if it has no key. */
 export function asUser(gateway: Gateway, user: RgwUser | undefined): Gateway | undefined {
-  const [keys] = user === undefined ? [] : keysOf(user);
+  const [keys] = user === undefined ? [] : usableKeysOf(user);
   return keys && { ...gateway, keys };
 }
 
@@ -40,25 +40,29 @@ export function createOwnBucket(ceph: Ceph, owner: Gateway, bucket: string): Pro
   return orRefused("bucket", createBucket(ceph, owner, bucket));
 }
 
-async function changePolicy(ceph: Ceph, owner: Gateway, bucket: string, change: (current: Policy) => Policy): Promise<void> {
-  const current = (await getDocument(ceph, owner, bucket, "policy")) as Policy;
-  const wanted = change(current);
-  if (!isDeepStrictEqual(wanted, current)) await setDocument(ceph, owner, bucket, "policy", wanted && JSON.stringify(wanted));
+/** RGW can only replace a whole policy, so the claims of a bucket take turns. Several stores may serve it. */
+export function changePolicy({ ceph, inTurn }: Act, owner: Gateway, bucket: string, change: (current: Policy) => Policy): Promise<void> {
+  return inTurn(`policy of ${bucket}`, async () => {
+    const current = (await getDocument(ceph, owner, bucket, "policy")) as Policy;
+    const wanted = change(current);
+    if (!isDeepStrictEqual(wanted, current)) await setDocument(ceph, owner, bucket, "policy", wanted && JSON.stringify(wanted));
+  });
 }
 
 /** Changes the policy of a shared bucket, which only its owner can. False if that is no user with a key. */
 export async function changeSharedPolicy(
-  ceph: Ceph,
+  act: Act,
   gateway: Gateway,
   bucket: RgwBucket,
   change: (current: Policy) => Policy,
 ): Promise<boolean> {
+  const { ceph } = act;
   const found = await getUser(ceph, gateway, bucket.owner);
   // the owner of a retained bucket has lost its keys; with a new one, only a mark still says that it is retained
   const mark = found && markOfClaimUser(found);
   if (found !== undefined && mark !== undefined) await ensureMark(ceph, gateway, found, mark);
   const owner = asUser(gateway, found && isUidOfClaim(bucket.owner) ? await withKey(ceph, gateway, found) : found);
-  if (owner !== undefined) await changePolicy(ceph, owner, bucket.bucket, change);
+  if (owner !== undefined) await changePolicy(act, owner, bucket.bucket, change);
   return owner !== undefined;
 }
 
@@ -88,7 +92,7 @@ export async function ensureSettings(
   if (fields.includes("bucketPolicy")) {
     const wanted = await policyIn(config.bucketPolicy);
     const change = (current: Policy) => keepingAccess(wanted, current);
-    outcomes.push(await orRefused("bucketPolicy", changePolicy(ceph, owner, name, change)));
+    outcomes.push(await orRefused("bucketPolicy", changePolicy(act, owner, name, change)));
   }
   return outcomes;
 }

@@ -117,18 +117,18 @@ describe("the bucket of a claim", () => {
       "without effect",
     );
     const sids = () => data.buckets.get("photos")?.policy?.match(/(?<="Sid":")[^"]+/g);
-    const guest = holder("apps-two/guest")?.user_id;
+    const [owner, guest] = ["obc-bucket-owner", holder("apps-two/guest")?.user_id];
 
     expect(await patch(Claim, "apps/one", { additionalConfig: { bucketPolicy } })).toBe(ready);
-    expect(sids()).toEqual(["public", guest]);
+    expect(sids()).toEqual(["public", owner, guest]);
     expect(data.buckets.get("photos")).toMatchObject({ lifecycle: expect.stringContaining("<Days>3<"), bucket_quota: quotaOf(1024) });
     expect(await patch(Claim, "apps/one", { additionalConfig: { bucketPolicy: '{"Statement":[{"Effect":"No"}]}' } })).toMatch(
       /^InvalidSpec/,
     );
     await patch(Claim, "apps/one", { additionalConfig: null });
-    expect([sids(), data.buckets.get("photos")]).toMatchObject([[guest], { lifecycle: undefined, bucket_quota: quotaOf() }]);
+    expect([sids(), data.buckets.get("photos")]).toMatchObject([[owner, guest], { lifecycle: undefined, bucket_quota: quotaOf() }]);
     await remove(Claim, "apps-two/guest");
-    expect([sids(), data.buckets.size]).toEqual([undefined, 1]);
+    expect([sids(), data.buckets.size]).toEqual([[owner], 1]);
   });
 
   test("stays if bucketOwner had it before the claim", async () => {

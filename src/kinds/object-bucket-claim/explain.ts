@@ -1,3 +1,5 @@
+import { visible } from "../../ceph/quote.ts";
+
 /** Facts to report about an ObjectBucketClaim. They name nothing of other namespaces, which the reader may not be allowed to see. */
 export type ClaimFact =
   | { readonly type: "classMissing"; readonly storageClass: string }
@@ -14,6 +16,7 @@ export type ClaimFact =
   | { readonly type: "accessStays"; readonly bucket: string; readonly user: string }
   | { readonly type: "ownerMissing"; readonly user: string }
   | { readonly type: "ownerWithoutKey"; readonly bucket: string }
+  | { readonly type: "misspelled"; readonly key: string; readonly field: string }
   /** `words` are RGW's. */
   | { readonly type: "refused"; readonly what: "bucket" | "bucketPolicy" | "bucketLifecycle"; readonly words: string }
   /** RGW has stored a lifecycle rule without the elements `lost`. */
@@ -25,7 +28,7 @@ export type ClaimFact =
 export function explainClaim(fact: ClaimFact): string {
   switch (fact.type) {
     case "classMissing":
-      return fact.storageClass === "" ? "spec.storageClassName is not set" : `There is no StorageClass ${fact.storageClass}`;
+      return fact.storageClass === "" ? "spec.storageClassName is not set" : `There is no StorageClass ${visible(fact.storageClass)}`;
     case "classWithoutStore":
       return `StorageClass ${fact.storageClass} must name a CephObjectStore in the parameters objectStoreName and objectStoreNamespace`;
     case "storeDeleting":
@@ -35,7 +38,7 @@ export function explainClaim(fact: ClaimFact): string {
     case "bucketTaken":
       return `Bucket ${fact.bucket} belongs to another claim or user; create the claim with another spec.bucketName, or with spec.generateBucketName`;
     case "bucketMissing":
-      return `Bucket ${fact.bucket}, which the StorageClass names, does not exist`;
+      return `Bucket ${visible(fact.bucket)}, which the StorageClass names, does not exist`;
     case "bucketInUse":
       return `Bucket ${fact.bucket} belongs to a claim that may be in use in another Kubernetes cluster; choose another spec.bucketName, or restore that claim's Secret to use its keys; ${fact.handOver}`;
     case "borrowed":
@@ -53,13 +56,15 @@ export function explainClaim(fact: ClaimFact): string {
     case "accessStays":
       return `The owner of bucket ${fact.bucket} cannot change its policy, so user ${fact.user} would keep its access; an administrator must give the owner a key that may write`;
     case "ownerMissing":
-      return `The store has no user ${fact.user}, which spec.additionalConfig.bucketOwner names`;
+      return `The store has no user ${visible(fact.user)}, which spec.additionalConfig.bucketOwner names`;
     case "ownerWithoutKey":
       return `The owner of bucket ${fact.bucket} is no user with a key, so the operator cannot add the claim to the bucket's policy`;
     case "refused":
       return `${fact.what === "bucket" ? "The bucket cannot be created" : `spec.additionalConfig.${fact.what} cannot be set`}: ${fact.words}`;
     case "ruleChanged":
       return `Rule ${fact.rule} of spec.additionalConfig.bucketLifecycle stays disabled, because this RGW does not keep its ${fact.lost.join(", ") || "meaning"}, and the rule could hit other objects than intended; change the rule, or update Ceph`;
+    case "misspelled":
+      return `${visible(fact.key)} in additionalConfig has no effect; write ${fact.field}`;
     case "notOwn":
       return `${fact.fields.join(", ")} in additionalConfig: without effect, because the ${fact.what} does not belong to this claim`;
   }

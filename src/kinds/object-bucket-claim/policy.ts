@@ -37,9 +37,31 @@ function withStatements(policy: Policy, statements: readonly (Statement | null)[
 /** The policy with access for a user. As with Rook, the statement's `Sid` is the user's id; an existing one stays as it is. */
 export function withAccess(policy: Policy, bucket: string, uid: string): Policy {
   if (statementsOf(policy).some((statement) => statement?.["Sid"] === uid)) return policy;
+  return withStatements(policy, [...statementsOf(policy), accessOf(uid, bucket, uid)]);
+}
+
+function accessOf(Sid: string, bucket: string, uid: string): Statement {
   const Resource = [`arn:aws:s3:::${bucket}`, `arn:aws:s3:::${bucket}/*`];
-  const access = { Sid: uid, Effect: "Allow", Principal: { AWS: [`arn:aws:iam:::user/${uid}`] }, Action: sharedActions, Resource };
-  return withStatements(policy, [...statementsOf(policy), access]);
+  return { Sid, Effect: "Allow", Principal: { AWS: [`arn:aws:iam:::user/${uid}`] }, Action: sharedActions, Resource };
+}
+
+/** It has the form of a claim's user, so that `keepingAccess` keeps the statement. */
+const ownerSid = "obc-bucket-owner";
+
+/** The policy with access for the bucket's owner: an object belongs to the guest who has written it, also after that one has left. */
+export function withOwner(policy: Policy, bucket: string, owner: string): Policy {
+  const hasOwner = statementsOf(policy).some((statement) => statement?.["Sid"] === ownerSid);
+  return hasOwner
+    ? withNewOwner(policy, bucket, owner)
+    : withStatements(policy, [...statementsOf(policy), accessOf(ownerSid, bucket, owner)]);
+}
+
+/** The policy in which the statement of `withOwner`, if it has one, names this owner. */
+export function withNewOwner(policy: Policy, bucket: string, owner: string): Policy {
+  return withStatements(
+    policy,
+    statementsOf(policy).map((statement) => (statement?.["Sid"] === ownerSid ? accessOf(ownerSid, bucket, owner) : statement)),
+  );
 }
 
 /** The policy without the statement of `withAccess`. */

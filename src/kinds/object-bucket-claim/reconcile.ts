@@ -1,10 +1,10 @@
 import { advertisedEndpointOf } from "../../api/ceph-object-store/endpoints.ts";
-import { type ClaimConfig, type ClaimField, claimFields, configOf } from "../../api/object-bucket-claim/claim-config.ts";
+import { type ClaimConfig, type ClaimField, claimFields, configOf, misspelledFields } from "../../api/object-bucket-claim/claim-config.ts";
 import { ObjectBucket, ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { limitOf } from "../../api/shared/limit.ts";
 import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
 import { bucketPath, getBucket, linkBucket, objectsIn, type RgwBucket } from "../../ceph/gateway/buckets.ts";
-import { keysOf, type RgwUser } from "../../ceph/gateway/users.ts";
+import { type RgwUser, usableKeysOf } from "../../ceph/gateway/users.ts";
 import { ConfigMap, mergePatchTo, Secret } from "../../kube/index.ts";
 import type { HoldingSteps } from "../../reconcile/child-work.ts";
 import { gate } from "../../reconcile/gate.ts";
@@ -15,12 +15,12 @@ import type { Act, ChildWorld } from "../../reconcile/pass.ts";
 import { isDone, type StepResult } from "../../reconcile/steps.ts";
 import { explainHandOver, ownerMark } from "../../rgw/owner-mark.ts";
 import { ensureRgwUser, markAsFound } from "../../rgw/store-users.ts";
-import { asUser, changeSharedPolicy, createOwnBucket, ensureSettings, type OwnBucket } from "./bucket.ts";
+import { asUser, changePolicy, changeSharedPolicy, createOwnBucket, ensureSettings, type OwnBucket } from "./bucket.ts";
 import { claimConfigMap, claimSecret, objectBucket } from "./build.ts";
 import { type Choice, chooseUser } from "./choose-user.ts";
 import { explainClaim } from "./explain.ts";
 import { displayNameOf, isBoundBucket, ownershipOfBucket, owns } from "./ownership.ts";
-import { withAccess, withoutAccess } from "./policy.ts";
+import { withAccess, withNewOwner, withOwner, withoutAccess } from "./policy.ts";
 import { retireUser } from "./remove.ts";
 import type { Bound, Source } from "./source.ts";
 
@@ -37,11 +37,12 @@ interface Known extends Choice, ReachedStore {
 export async function reconcileClaim(
   world: World,
   act: Act,
-  { run, hold }: HoldingSteps<ObjectBucketClaim>,
+  { run, report, hold }: HoldingSteps<ObjectBucketClaim>,
   source: Source,
 ): Promise<void> {
   const { object: claim, name } = world;
   const config = configOf(claim.spec.additionalConfig);
+  report({ outcome: done, remarks: misspelledFields(claim).map((each) => explainClaim({ type: "misspelled", ...each })) });
   // a bound claim has keys to take away, whatever stops its pass
   const heldEarly = source.bound === undefined ? undefined : await hold();
   const { found: reached } = await run("store", () => reachStore(act.kube, source.store));
@@ -66,7 +67,7 @@ export async function reconcileClaim(
   if (updated === undefined) return;
   if (own !== undefined)
     await run("settings", async () => ({ outcome: done, parts: await ensureSettings(act, own, config, fieldsIn(config)) }));
-  const secret = await run("secret", () => handOut(world, act, Secret, claimSecret(name, source, keysOf(user))));
+  const secret = await run("secret", () => handOut(world, act, Secret, claimSecret(name, source, usableKeysOf(user))));
   const address = await run("config map", () => handOut(world, act, ConfigMap, claimConfigMap(name, source, endpoint)));
   if (isDone(secret) && isDone(address)) await bind(held, act, source, updated);
 }
@@ -150,7 +151,7 @@ async function moveBucket(act: Act, known: Known, bound: Bound, bucket: RgwBucke
 }
 
 /** Adds the user to the policy of a shared bucket, in the place of a former one. */
-async function ensureAccess({ ceph }: Act, { uid, bucket, source, config, gateway }: Known, user: RgwUser): Promise<StepResult<Opened>> {
+async function ensureAccess(act: Act, { uid, bucket, source, config, gateway }: Known, user: RgwUser): Promise<StepResult<Opened>> {
   const found = { bucketId: bucket?.marker, own: undefined };
   const former = source.bound?.user ?? uid;
   // RGW counts objects against the quota of the bucket's owner
@@ -163,8 +164,8 @@ async function ensureAccess({ ceph }: Act, { uid, bucket, source, config, gatewa
     "bucketLifecycle",
   ]);
   if (bucket === undefined || (owns(user, bucket) && former === uid)) return { outcome: done, found, remarks };
-  const isChanged = await changeSharedPolicy(ceph, gateway, bucket, (policy) =>
-    withAccess(former === uid ? policy : withoutAccess(policy, former), source.bucket, uid),
+  const isChanged = await changeSharedPolicy(act, gateway, bucket, (policy) =>
+    withAccess(withOwner(former === uid ? policy : withoutAccess(policy, former), source.bucket, bucket.owner), source.bucket, uid),
   );
   if (isChanged) return { outcome: done, found, remarks };
   return { outcome: blocked("OwnerUnusable", explainClaim({ type: "ownerWithoutKey", bucket: source.bucket }), 10_000) };
@@ -180,6 +181,8 @@ async function updateRecord(
   const { claim, uid, former, source, config } = known;
   if (source.bound?.isGenerated === true && source.bound.user !== uid && former !== undefined)
     await retireUser(act, known, { claim, bound: source.bound, user: former, request: { yes: "bucketOwner names another user" } });
+  if (own !== undefined && source.bound !== undefined && source.bound.user !== uid)
+    await changePolicy(act, own.owner, own.name, (policy) => withNewOwner(policy, own.name, uid));
   const removed = fieldsIn(configOf(record.spec.endpoint?.additionalConfig)).filter((field) => config[field] === undefined);
   const outcomes: StepOutcome<string>[] = own === undefined ? [] : await ensureSettings(act, own, config, removed);
   const refusal = outcomes.find((outcome) => !isDone({ outcome }));

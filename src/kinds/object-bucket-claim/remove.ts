@@ -41,7 +41,7 @@ export async function removeClaim(claim: ObjectBucketClaim, act: Act, source: So
   // the statement of a borrowed user belongs to the claim that has created it
   const isBorrowed = bound.isGenerated && user !== undefined && !isOwnUser(claim, bound, user);
   if (!isGuest || isBorrowed) return done;
-  const change = changeSharedPolicy(act.ceph, gateway, bucket, (policy) => withoutAccess(policy, bound.user));
+  const change = changeSharedPolicy(act, gateway, bucket, (policy) => withoutAccess(policy, bound.user));
   const isClosed = (await unlessRefused(change, "AccessDenied", "UserSuspended")) === true || bound.isGenerated;
   return isClosed ? done : blocked("OwnerUnusable", explainClaim({ type: "accessStays", bucket: source.bucket, user: bound.user }), 10_000);
 }

@@ -1,3 +1,4 @@
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import {
   type Binding,
   bindingOf,
@@ -71,7 +72,7 @@ export async function sourceOf(kube: KubeReader, claim: ObjectBucketClaim): Prom
   const { provisioner, reclaimPolicy = "Delete" } = storageClass;
   if (!isBucketProvisioner(provisioner)) return "foreign";
   if (found !== undefined) return { type: "objectBucketTaken", name };
-  const store = { namespace: objectStoreNamespace || provisioner.replace(/\.?ceph\.rook\.io\/bucket$/, ""), name: objectStoreName };
+  const store = { namespace: await storeNamespaceOf(kube, provisioner, objectStoreNamespace), name: objectStoreName };
   if (!isDnsLabel(store.namespace) || !isDnsSubdomain(store.name)) return { type: "classWithoutStore", storageClass: storageClassName };
   return {
     store,
@@ -82,6 +83,17 @@ export async function sourceOf(kube: KubeReader, claim: ObjectBucketClaim): Prom
     labels: { [provisionerLabel]: labelValue(provisioner.replace("/", "-")) },
   };
 }
+
+/** Rook goes by the provisioner alone, so a class that works there may have any `objectStoreNamespace`, such as that of an example. */
+async function storeNamespaceOf(kube: KubeReader, provisioner: string, given: string | undefined): Promise<string> {
+  const prefix = provisioner.replace(/\.?ceph\.rook\.io\/bucket$/, "");
+  if (!given || given === prefix) return prefix;
+  const namespaces = (await kube.list(CephCluster)).map(({ metadata }) => metadata.namespace);
+  return !namespaces.includes(given) && namespaces.includes(prefix) ? prefix : given;
+}
+
+/** RGW takes requests for these names for those of its other APIs. */
+const reservedNames: readonly string[] = ["admin", "auth", "swift"];
 
 /** It follows from the claim, so that an interrupted pass leaves no second bucket. 26 characters and a UID make the 63 that S3 allows. */
 function generatedName({ metadata, spec }: ObjectBucketClaim): string {
@@ -104,6 +116,8 @@ export function nameProblems(claim: ObjectBucketClaim, { bucket, storageClassNam
         message: "the name of the claim is too long for that of an ObjectBucket; choose a shorter one",
       },
     ];
+  if (!isShared && reservedNames.includes(bucket))
+    return [{ field: "bucketName", value: bucket, message: "RGW serves one of its APIs at this path; choose another name" }];
   if (isShared || (isDnsSubdomain(bucket) && /^(?!(\d+\.){3}\d+$).{3,63}$/.test(bucket))) return [];
   const field = spec.bucketName || !spec.generateBucketName ? "bucketName" : "generateBucketName";
   const message = spec[field]

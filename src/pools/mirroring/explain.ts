@@ -6,6 +6,8 @@ export type SecretFlaw =
   | { readonly type: "missing" | "noToken" | "ownToken" | "noPool" | "oldKey" }
   /** `fields` are missing in the token. */
   | { readonly type: "otherToken"; readonly fields: readonly string[] }
+  /** The token has `user`, and the peer in Ceph `present`. */
+  | { readonly type: "otherUser"; readonly user: string; readonly present: string }
   | { readonly type: "direction"; readonly value: string };
 
 /** What keeps mirroring from matching the spec, or differs from it. `place` is `pool` or `pool/namespace`. */
@@ -20,6 +22,7 @@ export type MirroringFact =
   | { readonly type: "images"; readonly place: string; readonly count: number; readonly mode: MirrorMode }
   | { readonly type: "namespaces"; readonly pool: string; readonly names: readonly string[] }
   | { readonly type: "poolNotMirrored" | "poolMirrorsItself" | "notForImages"; readonly pool: string }
+  | { readonly type: "targetMarked"; readonly uuid: string; readonly words: string }
   | { readonly type: "needsCeph20"; readonly field: string }
   /** A directory has the periods `counts` beyond its spec; with `holdsChange`, a new count of another period waits for that. */
   | {
@@ -66,6 +69,8 @@ export function explainMirroring(fact: MirroringFact): string {
       return `The CephBlockPool ${fact.pool} decides about its default namespace; set its mirroring.mode to init-only, or remove mirroring here`;
     case "notForImages":
       return `mirroring has no effect, because pool ${fact.pool} cannot list RBD images; for an erasure coded data pool, mirror the replicated pool of its images`;
+    case "targetMarked":
+      return `The mgr could not release the file system of peer ${fact.uuid} (${fact.words}), so Ceph may refuse to mirror from or to it; mount it, and run setfattr -x ceph.mirror.info on its root`;
     case "needsCeph20":
       return `${fact.field} needs Ceph 20 or later`;
     case "otherRetention":
@@ -95,6 +100,8 @@ function explainFlaw(flaw: SecretFlaw): string {
       return "has the token of this cluster; it needs that of the other cluster";
     case "oldKey":
       return "has another key than Ceph has for this peer, and not a newer one, so the operator leaves the peer as it is; copy the current token of the other cluster";
+    case "otherUser":
+      return `has a token of the user ${flaw.user}, but Ceph knows this peer as ${flaw.present}, so the operator leaves the peer as it is; remove the peer in the toolbox, and the operator adds it again with this token`;
     case "noPool":
       return "has no key pool; add it, or name the Secret in the CephBlockPool instead";
     case "direction":

@@ -39,6 +39,8 @@ export async function ensurePeer(
   const peer = peerOfToken(peers, secret.fields);
   if (peer === undefined)
     return (await tryImport(secret, () => importMirrorPeer(ceph, pool, secret.token, direction))) ?? receive(ceph, pool, secret);
+  const user = `client.${secret.fields.client_id}`;
+  if (peer.client_name !== user) return unusableSecret(secret.name, { type: "otherUser", user, present: peer.client_name });
   const outdated = outdatedToken(secret, peer.access.key);
   if (outdated !== undefined) return outdated;
   if (peer.access.key !== key || peer.access.mon_host !== mon_host) await setPeerAccess(ceph, pool, peer.uuid, { mon_host, key });

@@ -59,6 +59,15 @@ export const fsMirrorHandlers: Readonly<SimHandlers> = {
     call.state.configKeys.set(`cephfs/mirror/peer/${text(call, "fs_name")}/${uuid}`, JSON.stringify(access));
     return {};
   }),
+  "fs snapshot mirror peer_remove": inModule("mirroring", (call) => {
+    const [peers, uuid] = [peersOf(call), text(call, "peer_uuid")];
+    const key = `cephfs/mirror/peer/${text(call, "fs_name")}/${uuid}`;
+    // the mgr first connects to the peer, to remove its mark
+    tokenOf(call, btoa(call.state.configKeys.get(key) ?? "{}"));
+    filesystemOf(call, "fs_name").peers = Object.fromEntries(Object.entries(peers).filter(([each]) => each !== uuid));
+    call.state.configKeys.delete(key);
+    return {};
+  }),
   "fs snapshot mirror daemon status": inModule("mirroring", () => []),
   "fs snap-schedule status": inModule("snap_schedule", (call) => {
     const path = text(call, "path");

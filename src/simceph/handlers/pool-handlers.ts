@@ -125,14 +125,15 @@ function create(call: SimCall): string {
       "cannot determine the erasure code plugin because there is no 'plugin' entry in the erasure_code_profile {}",
     );
   const [k, m] = [Number(profile?.["k"]), Number(profile?.["m"])];
-  const size = isCoded ? k + m : (sizeOf(command) ?? Number(globalSetting(state, "osd_pool_default_size", ["mon"]) ?? 3));
+  const usualSize = state.stretch === undefined ? Number(globalSetting(state, "osd_pool_default_size", ["mon"]) ?? 3) : 4;
+  const size = isCoded ? k + m : (sizeOf(command) ?? usualSize);
   if (size === 1 && globalSetting(state, "mon_allow_pool_size_one", ["mon"]) !== "true")
     throw refuse(call, "EPERM", "configuring pool size as 1 is disabled by default.");
   if (state.stretch !== undefined && (isCoded || size !== 4))
     throw refuse(call, "EINVAL", "pools in stretch mode must be replicated, with mon_stretch_pool_size copies");
   const pgNum = Number(command["pg_num"] ?? 0) || 1;
   const given = command["rule"] === undefined ? undefined : ruleCalled(call, text(call, "rule"), isCoded ? 3 : 1);
-  const rule = given ?? (isCoded ? codedRule(call, name, profile ?? {}) : ruleCalled(call, "replicated_rule", 1));
+  const rule = given ?? (isCoded ? codedRule(call, name, profile ?? {}) : usualRule(call));
   checkPgNum(call, pgNum, size);
   state.poolMax += 1;
   state.pools.push({
@@ -163,6 +164,14 @@ function create(call: SimCall): string {
 function sizeOf(command: CephCommand): number | undefined {
   const size = Number(command["size"] ?? 0) & 0xff;
   return size === 0 ? undefined : size;
+}
+
+/** In stretch mode, Ceph takes the rule of a replicated pool from the existing pools. */
+function usualRule(call: SimCall): number {
+  const { stretch, pools } = call.state;
+  if (stretch === undefined) return ruleCalled(call, "replicated_rule", 1);
+  if (pools.length === 0) throw refuse(call, "ENOENT", "No suitable CRUSH rule exists");
+  return stretch.rule;
 }
 
 function ruleCalled(call: SimCall, name: string, type: 1 | 3): number {

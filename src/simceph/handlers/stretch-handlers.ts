@@ -1,6 +1,6 @@
 import { changeMonMap } from "../state/observe.ts";
 import { globalSetting, type SimMon } from "../state/sim-state.ts";
-import { refuse, type SimCall, type SimHandlers, text } from "./sim-command.ts";
+import { monVersion, refuse, type SimCall, type SimHandlers, text } from "./sim-command.ts";
 
 const strategies: readonly string[] = ["classic", "disallow", "connectivity"];
 
@@ -31,7 +31,9 @@ export const stretchHandlers: Readonly<SimHandlers> = {
     const sums = [...weights.values()].map((osds) => osds.reduce((sum, { crushWeight }) => sum + crushWeight, 0));
     if (sums.length !== 2)
       throw refuse(call, "EINVAL", `there are ${sums.length} ${domain}'s in the cluster but stretch mode only works with 2`);
-    if (sums[0] !== sums[1]) throw refuse(call, "EINVAL", `the 2 ${domain} instances in the cluster have differing weights`);
+    const tolerance = Number.parseInt(monVersion(call), 10) >= 20 ? 0.1 : 0;
+    if (Math.max(...sums) > Math.min(...sums) * (1 + tolerance))
+      throw refuse(call, "EINVAL", `the 2 ${domain} instances in the cluster have differing weights`);
     for (const [index, pool] of state.pools.entries()) state.pools[index] = { ...pool, size: 4, min_size: 2, crush_rule: rule };
     state.stretch = { tiebreaker, domain, rule };
     changeMonMap(state, now);

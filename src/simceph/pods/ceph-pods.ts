@@ -52,7 +52,8 @@ export function cephPods({
     // any other image exists, but does not contain Ceph
     if (app === "rook-ceph-detect-version" && !/ceph/.test(image))
       return { type: "end", afterMs: jobMs, exitCode: 127, log: "/bin/bash: line 3: ceph-mon: command not found\n" };
-    if (app.startsWith("rook-ceph-") && app !== "rook-ceph-operator" && (version === undefined || releaseName(version) === "unknown"))
+    const hasOwnImage = app === "rook-ceph-operator" || (app === "rook-ceph-nvmeof" && image.includes("/nvmeof:"));
+    if (app.startsWith("rook-ceph-") && !hasOwnImage && (version === undefined || releaseName(version) === "unknown"))
       return {
         type: "noImage",
         message: `Back-off pulling image "${image}": the simulated registry has only Ceph images with a version for a tag`,

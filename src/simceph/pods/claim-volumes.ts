@@ -20,7 +20,9 @@ export function volumesOf(pod: Pod, { disks, view }: ClaimSurroundings): Map<str
     const claimName = pod.spec?.volumes?.find((volume) => volume.name === name)?.persistentVolumeClaim?.claimName ?? "";
     const claim = view.claim(pod.metadata.namespace ?? "", claimName);
     // Rook's containers name the device after the claim
-    return claim === undefined ? [] : [[/^\/mnt\/(\w+)$/.exec(devicePath)?.[1] ?? claimName, disks.volume(claim)] as const];
+    return claim === undefined
+      ? []
+      : [[/^\/(?:mnt|osd-claim-devices)\/(\w+)$/.exec(devicePath)?.[1] ?? claimName, disks.volume(claim)] as const];
   });
   return new Map(volumes);
 }

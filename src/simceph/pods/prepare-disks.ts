@@ -64,7 +64,10 @@ export function prepareDisks(text: string, node: Node, maker: OsdMaker): string 
     const osd = chosen.some((each) => each.disk === disk) ? undefined : own(disk);
     if (osd) osds.push([osd.id, osd.uuid, `/dev/${disk.name}`, ""]);
   }
-  const lvm = all.flatMap((disk) => own(disk) ?? []).flatMap(({ id, lvm: on }) => (on ? [[id, [Number(on.isEncrypted)]] as const] : []));
+  const keyOf = (id: number, uuid: string) => (osds.filter(([other]) => other === id).length > 1 ? `${id}-${uuid.slice(0, 6)}` : id);
+  const lvm = all
+    .flatMap((disk) => own(disk) ?? [])
+    .flatMap(({ id, uuid, lvm: on }) => (on ? [[keyOf(id, uuid), [Number(on.isEncrypted)]] as const] : []));
   return answerOf(
     osds,
     refused.map((each) => withOsdPartitions(each, osds)),

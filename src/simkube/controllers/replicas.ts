@@ -46,10 +46,16 @@ export function reconcileDeployment(
   const recreates = spec?.strategy?.type === "Recreate";
 
   const revision = Math.max(0, ...sets.map((set) => Number(set.metadata.annotations?.[revisionAnnotation] ?? 0)));
-  const scale = (set: ReplicaSet, replicas: number): void => {
-    if (set.spec.replicas !== replicas) store.change(ReplicaSet, set, (s) => ({ ...s, spec: { ...s.spec, replicas } }));
+  const scale = (set: ReplicaSet, replicas: number, { minReadySeconds }: { minReadySeconds?: number | undefined } = set.spec): void => {
+    if (set.spec.replicas === replicas && (set.spec.minReadySeconds ?? 0) === (minReadySeconds ?? 0)) return;
+    store.change(ReplicaSet, set, (s) => ({ ...s, spec: { ...s.spec, replicas, minReadySeconds: minReadySeconds ?? 0 } }));
   };
-  const newReplicas = recreates && oldRunning > 0 ? 0 : wanted;
+  const byRevision = old.toSorted(
+    (a, b) => Number(a.metadata.annotations?.[revisionAnnotation]) - Number(b.metadata.annotations?.[revisionAnnotation]),
+  );
+  const { newReplicas, oldReplicas } = recreates
+    ? { newReplicas: oldRunning > 0 ? 0 : wanted, oldReplicas: [] }
+    : rollingStep(deployment, current, byRevision);
   const name = `${deployment.metadata.name ?? ""}-${hash}`;
   // belongs to a former Deployment of the same name; its deletion triggers this controller again
   if (current === undefined && store.get(ReplicaSet, { namespace: deployment.metadata.namespace ?? "", name }) !== undefined) return;
@@ -60,14 +66,36 @@ export function reconcileDeployment(
       ...s,
       metadata: { ...s.metadata, annotations: { ...s.metadata.annotations, [revisionAnnotation]: String(revision + 1) } },
     }));
-  scale(newest, newReplicas);
-  const newIsUp = (newest.status?.availableReplicas ?? 0) >= wanted;
-  for (const set of old) if (recreates || newIsUp) scale(set, 0);
-  const spent = old
-    .filter((set) => set.spec.replicas === 0 && (set.status?.replicas ?? 0) === 0)
-    .sort((a, b) => Number(a.metadata.annotations?.[revisionAnnotation]) - Number(b.metadata.annotations?.[revisionAnnotation]));
+  scale(newest, newReplicas, spec ?? {});
+  for (const [index, set] of byRevision.entries()) scale(set, oldReplicas[index] ?? 0);
+  const spent = byRevision.filter((set) => set.spec.replicas === 0 && (set.status?.replicas ?? 0) === 0);
   for (const set of spent.slice(0, Math.max(0, spent.length - (spec?.revisionHistoryLimit ?? 10)))) store.remove(ReplicaSet, set);
   store.setStatus(DeploymentKind, deployment, statusOf(deployment, wanted, [newest, ...old], now));
+}
+
+/** The next sizes of the ReplicaSets in a rolling update. `old` starts with the oldest; Pods that are not available go first. */
+function rollingStep(
+  { spec }: Deployment,
+  current: ReplicaSet | undefined,
+  old: readonly ReplicaSet[],
+): { readonly newReplicas: number; readonly oldReplicas: readonly number[] } {
+  const wanted = spec?.replicas ?? 1;
+  const { maxSurge = "25%", maxUnavailable = "25%" } = spec?.strategy?.rollingUpdate ?? {};
+  const podsIn = (limit: number | string) => (typeof limit === "number" ? limit : (Number.parseInt(limit, 10) * wanted) / 100);
+  const surge = Math.ceil(podsIn(maxSurge));
+  const fewest = wanted - (Math.floor(podsIn(maxUnavailable)) || Number(surge === 0));
+  const availableIn = (set: ReplicaSet | undefined) => Math.min(set?.spec.replicas ?? 0, set?.status?.availableReplicas ?? 0);
+  const ofOld = old.reduce((sum, set) => sum + set.spec.replicas, 0);
+  let spare = Math.max(0, ofOld + availableIn(current) - fewest);
+  const take = (most: number): number => {
+    const taken = Math.min(spare, most);
+    spare -= taken;
+    return taken;
+  };
+  return {
+    newReplicas: Math.min(wanted, Math.max(current?.spec.replicas ?? 0, wanted + surge - ofOld)),
+    oldReplicas: old.map((set) => set.spec.replicas - take(set.spec.replicas - availableIn(set))).map((left) => left - take(left)),
+  };
 }
 
 /** The ReplicaSet for a Deployment's current template. */
@@ -159,11 +187,18 @@ export function reconcileReplicaSet(
   store.setStatus(ReplicaSet, set, {
     replicas: staying.length,
     readyReplicas: ready,
-    availableReplicas: ready,
+    availableReplicas: staying.filter((pod) => availableAt(set, pod) <= now).length,
     observedGeneration: set.metadata.generation ?? 1,
     ...(refused === undefined ? {} : { conditions: [failureOf(set, refused, now)] }),
   });
   return refused !== undefined;
+}
+
+/** When a Pod counts as available, in milliseconds since 1970; never while it is not ready. */
+export function availableAt({ spec: { minReadySeconds = 0 } }: ReplicaSet, pod: Pod): number {
+  if (!isPodReady(pod)) return Number.POSITIVE_INFINITY;
+  const since = pod.status?.conditions?.find(({ type }) => type === "Ready")?.lastTransitionTime;
+  return minReadySeconds === 0 || !since ? 0 : Date.parse(since) + minReadySeconds * 1000;
 }
 
 /** Like the real controller, keeps the first message while the condition is true. */

@@ -6,7 +6,7 @@ import type { KubeStore } from "../api/store.ts";
 
 /** A ReplicaSet, only the fields that a Deployment uses. */
 export interface ReplicaSet extends KubeObject {
-  spec: { replicas: number; selector: { matchLabels?: Record<string, string> }; template: PodTemplateSpec };
+  spec: { replicas: number; minReadySeconds?: number; selector: { matchLabels?: Record<string, string> }; template: PodTemplateSpec };
   status?: {
     replicas: number;
     readyReplicas: number;

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../kube/object.ts";
 import type { Agenda } from "./agenda.ts";
 import { reconcileJob } from "./jobs.ts";
 import { podMaker } from "./make-pod.ts";
-import { createTemplateHash, reconcileDeployment, reconcileReplicaSet } from "./replicas.ts";
+import { availableAt, createTemplateHash, reconcileDeployment, reconcileReplicaSet } from "./replicas.ts";
 import type { SimFaults } from "./sim-faults.ts";
 import { ReplicaSet, type TypedStore } from "./sim-kinds.ts";
 
@@ -38,9 +38,12 @@ export function createWorkloads(options: {
       reconcileDeployment(store, now, clock.now(), { sets: setsOf, pods: podsOf, hashOf }),
     );
   const markSet = (set: ReplicaSet): void =>
-    agenda.markObject(ReplicaSet, set, (now) =>
-      again(set, reconcileReplicaSet(store, now, clock.now(), forSets), [5, 1_000_000], () => markSet(set)),
-    );
+    agenda.markObject(ReplicaSet, set, (now) => {
+      again(set, reconcileReplicaSet(store, now, clock.now(), forSets), [5, 1_000_000], () => markSet(set));
+      // no event says that a Pod has been ready for long enough
+      const waits = now.spec.minReadySeconds ? podsOf(now.metadata.uid ?? "").map((pod) => availableAt(now, pod) - clock.now()) : [];
+      for (const ms of waits) if (ms > 0 && Number.isFinite(ms)) clock.after(ms, () => markSet(set));
+    });
   const markJob = (job: Job): void =>
     agenda.markObject(Job, job, (now) => again(job, reconcileJob(store, now, clock.now(), forJobs), [1000, 60_000], () => markJob(job)));
   const markOwner = (object: KubeObject): void => {

@@ -91,24 +91,9 @@ spec:
             capabilities:
               drop:
                 - NET_RAW
-          volumeMounts:
-            - name: rook-config-override
-              mountPath: /etc/ceph
-              readOnly: true
-            - name: rook-ceph-log
-              mountPath: /var/log/ceph
-            - name: rook-ceph-crash
-              mountPath: /var/lib/ceph/crash
-            - name: ceph-daemons-sock-dir
-              mountPath: /run/ceph
-            - name: rook-ceph-nvmeof-nvme-a-keyring
-              mountPath: /etc/ceph/keyring-store/
-              readOnly: true
-            - name: gateway-conf
-              mountPath: /run/nvmeof
           args:
             - -c
-            - /run/nvmeof/nvmeof.conf
+            - /etc/ceph/nvmeof.conf
           env:
             - name: CONTAINER_IMAGE
               value: quay.io/ceph/ceph:v20.2.4
@@ -164,8 +149,20 @@ spec:
                 secretKeyRef:
                   name: rook-ceph-config
                   key: mon_initial_members
-            - name: CEPH_CONF
-              value: /run/nvmeof/ceph.conf
+            - name: CEPH_ARGS
+              value: --mon-host=$(ROOK_CEPH_MON_HOST)
+          volumeMounts:
+            - name: gateway-conf
+              mountPath: /etc/ceph
+            - name: rook-ceph-log
+              mountPath: /var/log/ceph
+            - name: rook-ceph-crash
+              mountPath: /var/lib/ceph/crash
+            - name: ceph-daemons-sock-dir
+              mountPath: /run/ceph
+            - name: rook-ceph-nvmeof-nvme-a-keyring
+              mountPath: /etc/ceph/keyring-store/
+              readOnly: true
           ports:
             - name: io
               containerPort: 4420
@@ -290,6 +287,7 @@ spec:
             - name: GATEWAY_CONF
               value: |
                 [gateway]
+                override_hostname = rook-ceph-nvmeof-nvme-a
                 addr = @@POD_IP@@
                 port = 5600
                 enable_auth = False
@@ -332,7 +330,7 @@ spec:
                 [ceph]
                 id = nvmeof.nvme-a
                 pool = .nvmeof
-                config_file = /run/nvmeof/ceph.conf
+                config_file = /etc/ceph/ceph.conf
           workingDir: /var/log/ceph
           terminationMessagePath: /tmp/termination-log
           terminationMessagePolicy: FallbackToLogsOnError

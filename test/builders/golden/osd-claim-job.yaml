@@ -53,8 +53,8 @@ spec:
             - cp
             - --archive
             - --remove-destination
-            - /mnt/data
-            - /mnt/metadata
+            - /osd-claim-devices/data
+            - /osd-claim-devices/metadata
             - /claims
           terminationMessagePath: /tmp/termination-log
           terminationMessagePolicy: FallbackToLogsOnError
@@ -67,9 +67,9 @@ spec:
               mountPath: /claims
           volumeDevices:
             - name: claim-data
-              devicePath: /mnt/data
+              devicePath: /osd-claim-devices/data
             - name: claim-metadata
-              devicePath: /mnt/metadata
+              devicePath: /osd-claim-devices/metadata
       containers:
         - name: provision
           image: quay.io/ceph/ceph:v20.2.4

@@ -42,8 +42,8 @@ spec:
             - cp
             - --archive
             - --remove-destination
-            - /mnt/data
-            - /mnt/metadata
+            - /osd-claim-devices/data
+            - /osd-claim-devices/metadata
             - /claims
           terminationMessagePath: /tmp/termination-log
           terminationMessagePolicy: FallbackToLogsOnError
@@ -56,9 +56,9 @@ spec:
               mountPath: /claims
           volumeDevices:
             - name: claim-data
-              devicePath: /mnt/data
+              devicePath: /osd-claim-devices/data
             - name: claim-metadata
-              devicePath: /mnt/metadata
+              devicePath: /osd-claim-devices/metadata
       containers:
         - name: wipe
           image: quay.io/ceph/ceph:v20.2.4

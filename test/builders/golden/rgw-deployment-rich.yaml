@@ -29,8 +29,8 @@ spec:
   strategy:
     type: RollingUpdate
     rollingUpdate:
-      maxSurge: 0
-      maxUnavailable: 1
+      maxSurge: 1
+      maxUnavailable: 0
   replicas: 3
   revisionHistoryLimit: 3
   selector:

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { CephConnection } from "../../../src/csi/ceph-connection.ts";
+import { type Policy, withoutAccess } from "../../../src/kinds/object-bucket-claim/policy.ts";
 import type { SimClusterState } from "../../../src/simceph/sim-cluster.ts";
 import type { SimState } from "../../../src/simceph/state/sim-state.ts";
 import { fieldsOf, type SimObject } from "../../../src/simkube/api/sim-object.ts";
@@ -48,7 +49,7 @@ function ofGateways({ rgw, realmData }: SimState): Fact[] {
         `user ${name} of ${realm}`,
         { ...user, tags: placement_tags.filter((tag) => !isMark(tag)) },
       ]),
-      ...named(buckets, ([name, bucket]) => [`bucket ${name} of ${realm}`, bucket]),
+      ...named(buckets, ([name, bucket]) => [`bucket ${name} of ${realm}`, { ...bucket, policy: withoutOwner(bucket.policy) }]),
       ...named(accounts, ([id, { email = "", ...account }]) => [
         `account ${id} of ${realm}`,
         { ...account, email: isMark(email) ? "" : email },
@@ -60,6 +61,9 @@ function ofGateways({ rgw, realmData }: SimState): Fact[] {
     ]),
   ];
 }
+
+/** An update gives the owner of a shared bucket access to the objects of its guests. */
+const withoutOwner = (policy: string | undefined) => policy && withoutAccess(JSON.parse(policy) as Policy, "obc-bucket-owner");
 
 /** By kind: the fields of the spec that clients or data depend on. An object of these kinds also keeps its UID. */
 const lastingFields: Readonly<Record<string, readonly string[]>> = {

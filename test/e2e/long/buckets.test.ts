@@ -143,7 +143,7 @@ describe("users, accounts and claims of an object store", () => {
     await setClaim("default", "two", { storageClassName: "ceph-bucket", bucketName: "archive" });
     await whenReady("default", "obc", "two", 40);
     const two = await clientOf("default", "two");
-    expect(await two("s3 get $B/old - | cmp - /etc/hostname; s3 info $B")).toMatch(/Policy: +none/);
+    expect(await two("s3 get $B/old - | cmp - /etc/hostname; s3 info $B")).toMatch(/Policy:(?!.*obc-guests).*obc-bucket-owner/s);
     await deleteCeph("default", "obc", "two");
   }, 300_000);
 

@@ -45,3 +45,45 @@ describe.each(["sid", "trixie"])("the Ceph of Debian %s", (suite) => {
     expect((await beside("bash", "-c", startMon, "start", monScript, key)).trim()).toBe(fsid);
   });
 });
+
+/**
+ * Replaces the key of a mgr and an MDS, in the operator's order and then without the commit. Prints whether each new process could read the
+ * mons' keys for tickets at its first attempt.
+ */
+const restartWithNextKeys = `
+start() {
+  ceph-$1 -f -i z --keyring /tmp/$1.keyring --log-file /tmp/$1.log --debug-auth 10 >/dev/null 2>&1 &
+  for ((tries = 0; tries < 300; tries++)); do
+    grep -qs 'could not set rotating key' /tmp/$1.log && { result=fails; return; }
+    grep -qs 'dump_rotating' /tmp/$1.log && { result=reads; return; }
+    sleep 0.1
+  done
+  result=silent
+}
+# at their tick, the mons would commit a pending key that was used
+ceph config set mon mon_tick_interval 600
+for type in mgr mds; do
+  mkdir -p /var/lib/ceph/$type/ceph-z
+  ceph auth get-or-create $type.z mon "allow profile $type" osd 'allow *' mds 'allow *' -o /tmp/$type.keyring
+  start $type
+  for order in commit commit pending; do
+    key=$(ceph auth get-or-create-pending $type.z -f json | jq -r '.[0].pending_key')
+    printf '[%s]\\nkey = %s\\n' $type.z "$key" >/tmp/$type.keyring
+    kill $!
+    [ $order = pending ] || ceph auth commit-pending $type.z >&2
+    wait $!
+    rm /tmp/$type.log
+    start $type
+    echo $type $order $result
+  done
+  kill -9 $!
+done
+`;
+
+test("a mgr and an MDS of Ceph 20 start cleanly only if their next keys are committed while the old processes end", async () => {
+  const said = await run(join(top, "test/cluster/ceph-alone"), ["sid", "bash", "-c", restartWithNextKeys], { seconds: 300 });
+
+  expect(said.trim().split("\n")).toEqual(
+    ["mgr", "mds"].flatMap((type) => [`${type} commit reads`, `${type} commit reads`, `${type} pending fails`]),
+  );
+});

@@ -6,7 +6,7 @@ import { eventually, rest } from "../support/eventually.ts";
 import { type PlannedFault, planFaults } from "../support/faults.ts";
 import { kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
-import { keepOperatorLogs, noteKill, type OperatorExit, unaskedExits } from "../support/operator-exits.ts";
+import { keepOperatorLogs, noteKill, unaskedExits } from "../support/operator-exits.ts";
 import { startOutsideClient } from "../support/outside-client.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
 
@@ -16,7 +16,6 @@ if (!(minutes > 0 && minutes <= 1440)) throw new Error(`MINUTES is "${process.en
 
 const kinds = "cephclusters,cephblockpools,cephfilesystems,cephfilesystemsubvolumegroups";
 const daemons = "app in (rook-ceph-mon,rook-ceph-mgr,rook-ceph-osd,rook-ceph-mds)";
-const hasLostLease = ({ exitCode, lastWords }: OperatorExit) => exitCode === 1 && lastWords.includes("Lost the Lease");
 const say = (line: string) => process.stderr.write(`${new Date().toISOString().slice(11, 19)} ${line}\n`);
 
 describe(`three nodes under real faults (make chaos MINUTES=${minutes} SEED=${seed})`, () => {
@@ -34,7 +33,17 @@ describe(`three nodes under real faults (make chaos MINUTES=${minutes} SEED=${se
     endClient = await startOutsideClient(1, "images");
   }, 700_000);
 
-  afterAll(() => testCluster.down({ isExcused: hasLostLease }));
+  afterAll(() => testCluster.down());
+
+  test("an operator that loses its Lease leads again, in the same process", async () => {
+    const lease = ["-n", namespace, "lease", "rook-ceph-operator"];
+    const holder = () => kubectl(["get", ...lease, "-o", "jsonpath={.spec.holderIdentity}"]);
+    const before = await holder();
+    await kubectl(["patch", ...lease, "--type=merge", "-p", '{"spec":{"holderIdentity":"another"}}']);
+
+    // each process has its own identity
+    await eventually("it holds the Lease again", async () => expect(await holder()).toBe(before), { seconds: 60 });
+  }, 90_000);
 
   test("the status says soon that every daemon is gone", async () => {
     await kubectl(["delete", "pods", "-n", namespace, "-l", daemons, "--wait=false"]);
@@ -79,11 +88,11 @@ describe(`three nodes under real faults (make chaos MINUTES=${minutes} SEED=${se
     expect(written).toBeGreaterThan(50);
   }, 700_000);
 
-  test("the operator exited only when it had lost its Lease", async () => {
+  test("the operator never exited by itself, also when it lost its Lease", async () => {
     const exits = await unaskedExits(testCluster.state);
 
     say(`the operator exited ${exits.length} times by itself`);
-    expect(exits.filter((exit) => !hasLostLease(exit))).toEqual([]);
+    expect(exits).toEqual([]);
   });
 
   test("a crash of the operator would have been noticed", async () => {

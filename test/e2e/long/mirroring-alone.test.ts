@@ -1,9 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { omapKeys } from "../../../src/ceph/commands/object.ts";
 import { endMirrorMode, mirrorInfo, receiveFromPeer, removeMirrorPeer } from "../../../src/ceph/commands/rbd-mirror.ts";
 import { permitted } from "../../../src/ceph/permit.ts";
 import { ensureMirroring } from "../../../src/kinds/ceph-block-pool/mirroring.ts";
+import { ensurePeer } from "../../../src/pools/mirroring/peers.ts";
+import type { PeerSecret } from "../../../src/pools/mirroring/tokens.ts";
 import type { Act, ChildWorld } from "../../../src/reconcile/pass.ts";
+import { eventually } from "../support/eventually.ts";
 import { type RgwAlone, startRgwAlone } from "../support/rgw-alone.ts";
 
 /** A pool in the mode pool with one mirrored image, and a peer that only copies from here. */
@@ -48,4 +52,53 @@ describe.each(["sid", "trixie"])("a mirrored pool in the Ceph of Debian %s", (su
     await endMirrorMode(permitted(ceph), place, "disabled");
     expect((await mirrorInfo(ceph, place)).states).toEqual({});
   });
+});
+
+/** A second cluster `b` with the image `back`. It only copies from the first one, whose config-key `token` has b's token. */
+const twoClusters = `
+fsid=$(cat /proc/sys/kernel/random/uuid) uuid=$(cat /proc/sys/kernel/random/uuid) address='[v2:127.0.0.1:3301]'
+sed -e "s/^fsid.*/fsid = $fsid/" -e "s/^mon_host.*/mon_host = $address/" /etc/ceph/ceph.conf >/etc/ceph/b.conf
+b() { "$1" --cluster b "\${@:2}"; }
+admin=/etc/ceph/b.client.admin.keyring
+mkdir -p /var/lib/ceph/mon/b-a /var/lib/ceph/osd/b-0
+ceph-authtool --create-keyring $admin --gen-key -n client.admin --cap mon 'allow *' --cap osd 'allow *' --cap mgr 'allow *'
+ceph-authtool --create-keyring /tmp/b-mon --gen-key -n mon. --cap mon 'allow *' --import-keyring $admin
+monmaptool --create --fsid "$fsid" --addv a "$address" /tmp/b-monmap
+b ceph-mon --mkfs -i a --monmap /tmp/b-monmap --keyring /tmp/b-mon
+b ceph-mon -i a
+b ceph osd new "$uuid"
+b ceph auth get-or-create osd.0 mon 'allow profile osd' osd 'allow *' -o /var/lib/ceph/osd/b-0/keyring
+b ceph-osd -i 0 --mkfs --osd-uuid "$uuid"
+b ceph-osd -i 0
+for run in env b; do $run ceph osd pool create images 1; $run rbd pool init images; $run rbd mirror pool enable images pool; done
+b rbd create images/back --size 4 --image-feature exclusive-lock,journaling
+rbd mirror pool peer bootstrap create images >/tmp/token
+b rbd mirror pool peer bootstrap import --direction rx-only images /tmp/token
+ceph config-key set token "$(b rbd mirror pool peer bootstrap create images | base64 -d)"
+for run in env b; do $run rbd-mirror -n client.admin --rbd-mirror-pool-replayers-refresh-interval=2; done`;
+
+describe("the source of one-way mirroring between two clusters", () => {
+  let alone: RgwAlone;
+  beforeAll(async () => {
+    alone = await startRgwAlone("sid", twoClusters);
+  }, 400_000);
+  afterAll(() => alone.stop());
+
+  test("gets the other cluster's image once it has its token", async () => {
+    const { ceph } = alone;
+    const peers = async () => (await mirrorInfo(ceph, place)).peers;
+    await eventually("the other daemon has announced itself", async () => expect(await peers()).toMatchObject([{ direction: "tx-only" }]), {
+      seconds: 90,
+    });
+    const fields = await ceph.command<PeerSecret<"client_id">["fields"]>({ prefix: "config-key get", key: "token" });
+    const secret = { name: "peer", fields, token: btoa(JSON.stringify(fields)), valueOf: () => undefined };
+    const world = { ceph: { status: {} } } as ChildWorld;
+
+    expect(await ensurePeer(world, { ceph } as Act, { ...place, peers: await peers() }, secret)).toEqual({ state: "done" });
+
+    expect(await peers()).toMatchObject([{ direction: "rx-tx", client_name: "client.rbd-mirror-peer" }]);
+    await eventually("the image has arrived", async () => expect(await omapKeys(ceph, "images", "rbd_directory")).toContain("name_back"), {
+      seconds: 120,
+    });
+  }, 300_000);
 });

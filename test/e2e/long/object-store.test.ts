@@ -1,11 +1,11 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Pod } from "../../../src/kube/index.ts";
-import { ceph, createCephCluster, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";
+import { ceph, clusterName, createCephCluster, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";
 import { applyCeph, deleteCeph, whenReady } from "../support/child-objects.ts";
 import { eventually } from "../support/eventually.ts";
 import { applyObjects, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
-import { createS3User, hostOf, radosgwAdmin, withS3 } from "../support/s3-client.ts";
+import { createS3User, hostOf, radosgwAdmin, startUploads, withS3 } from "../support/s3-client.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
 const pool = { replicated: { size: 1 } };
@@ -46,6 +46,28 @@ http.server.HTTPServer(("", 8200), Vault).serve_forever()`;
   return `http://${tools?.status?.podIP}:8200`;
 }
 
+const rgw = "deploy/rook-ceph-rgw-my-store-a";
+const rgwPods = async () => (await listObjects<Pod>(namespace, "pods", "rgw=my-store")).map(({ metadata }) => metadata.name);
+
+async function rotateKeys(): Promise<void> {
+  const spec = { security: { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } } };
+  await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", JSON.stringify({ spec })]);
+}
+
+/** Rook's RGW neither delays its end nor finishes its requests, and stops before its successor starts. */
+async function letRookRunTheRgw(): Promise<void> {
+  await kubectl(["label", "-n", namespace, rgw, "ceph.rook.io/do-not-reconcile=true"]);
+  const container = "/spec/template/spec/containers/0";
+  const patch = [
+    { op: "remove", path: `${container}/lifecycle` },
+    { op: "add", path: `${container}/args/-`, value: "--rgw-graceful-stop=false" },
+    { op: "replace", path: "/spec/strategy/rollingUpdate", value: { maxSurge: 0, maxUnavailable: 1 } },
+  ];
+  await kubectl(["patch", "-n", namespace, rgw, "--field-manager=rook", "--type=json", "-p", JSON.stringify(patch)]);
+  await kubectl(["rollout", "status", "-n", namespace, rgw], { seconds: 120 });
+  await eventually("only Rook's RGW runs", async () => expect(await rgwPods()).toHaveLength(1), { seconds: 90 });
+}
+
 describe("a CephObjectStore on one node", () => {
   beforeAll(async () => {
     await testCluster.up(1);
@@ -81,6 +103,30 @@ describe("a CephObjectStore on one node", () => {
       keys: [{ access_key: accessKey }],
     });
   });
+
+  test.each([
+    ["for a new setting", async () => {}, () => setOwnStore({ gateway: { port: 80, annotations: { changed: "true" } } })],
+    ["for a new key", async () => {}, rotateKeys],
+    ["that Rook has started", letRookRunTheRgw, () => kubectl(["label", "-n", namespace, rgw, "ceph.rook.io/do-not-reconcile-"])],
+  ])(
+    "replaces its only RGW %s, and no upload fails",
+    async (_, prepare, change) => {
+      await prepare();
+      const before = await rgwPods();
+      const stop = await startUploads("my-store");
+
+      await change();
+      const isReplaced = async () => expect((await rgwPods()).filter((name) => before.includes(name))).toEqual([]);
+      await eventually("the old RGW has ended", isReplaced, { seconds: 240, everyMs: 2000 });
+      await whenReady(namespace, "cephobjectstore", "my-store", 90);
+
+      const answers = await stop();
+      console.info(`${answers.length} uploads, the longest took ${Math.max(...answers.map((line) => Number(line.split(" ")[1])))} s`);
+      expect(answers.length).toBeGreaterThan(3);
+      expect(answers.filter((line) => !line.startsWith("200 "))).toEqual([]);
+    },
+    400_000,
+  );
 
   test("serves HTTPS under its DNS names with either form of Secret, and takes a renewed certificate", async () => {
     const first = await issueCertificate();

@@ -4,11 +4,11 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { parse } from "yaml";
 import type { CephObjectStore } from "../../../src/api/ceph-object-store/ceph-object-store.ts";
 import { apiRequests, operatorUser } from "../support/audit.ts";
-import { ceph, toolbox } from "../support/ceph-cluster.ts";
+import { ceph } from "../support/ceph-cluster.ts";
 import { applyCeph, whenReady } from "../support/child-objects.ts";
 import { eventually } from "../support/eventually.ts";
 import { namespace } from "../support/operator.ts";
-import { createS3User, hostOf, radosgwAdmin, withS3 } from "../support/s3-client.ts";
+import { createS3User, radosgwAdmin, startUploads, withS3 } from "../support/s3-client.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
 import { createOldCluster, setImage, waitForVersion } from "../support/upgrade.ts";
 
@@ -22,16 +22,6 @@ async function chartsStore(): Promise<CephObjectStore["spec"]> {
   const [{ spec }] = values.cephObjectStores;
   return { ...spec, gateway: { ...spec.gateway, instances: 2, resources: {} } };
 }
-
-/** Uploads that follow each other without a pause and without a retry. Each lasts about a second, so one is under way when an RGW stops. */
-const uploads = `
-cd /tmp; head -c 200000 /dev/urandom >sent
-for ((n = 1; ; n++)); do
-  [ ! -e stop ] || break
-  curl --silent --show-error --output /dev/null --write-out '%{http_code} %{time_total}\\n' --limit-rate 200k --upload-file sent \\
-    --aws-sigv4 aws:amz:${store}:s3 --user tester:tester-secret --header x-amz-content-sha256:UNSIGNED-PAYLOAD http://${hostOf(store)}/photos/$n
-done >answers 2>errors
-touch stopped`;
 
 describe("an update of Ceph from 18.2 to 20.2 with an object store of two RGWs", () => {
   beforeAll(async () => {
@@ -47,7 +37,7 @@ describe("an update of Ceph from 18.2 to 20.2 with an object store of two RGWs",
   test("reaches the RGWs after the OSDs, and no upload fails", async () => {
     await createS3User(store);
     await withS3(store, "s3 mb s3://photos");
-    await toolbox(["bash", "-c", 'bash -c "$0" >/dev/null 2>&1 </dev/null &', uploads]);
+    const stop = await startUploads(store);
     const began = Date.now();
 
     await setImage(await testCluster.cephImage("sid"));
@@ -59,12 +49,11 @@ describe("an update of Ceph from 18.2 to 20.2 with an object store of two RGWs",
     await eventually("both RGWs run the new version", areUpdated, { seconds: 300, everyMs: 5000 });
     await whenReady(namespace, "cephobjectstore", store);
 
-    const log = await toolbox(["bash", "-c", "cd /tmp; touch stop; until [ -e stopped ]; do sleep 1; done; cat answers errors"]);
-    const answers = log.trim().split("\n");
+    const answers = await stop();
     const longest = Math.max(...answers.map((line) => Number(line.split(" ")[1])));
     console.info(`updated after ${((Date.now() - began) / 1000).toFixed(0)} s; ${answers.length} uploads, the longest took ${longest} s`);
     expect(answers.filter((line) => !line.startsWith("200 "))).toEqual([]);
-    expect(await withS3(store, "s3 get s3://photos/1 - | cmp - sent; s3 ls s3://photos | wc -l")).toBe(`${answers.length}\n`);
+    expect(await withS3(store, "s3 get s3://photos/1 - | cmp - upload; s3 ls s3://photos | wc -l")).toBe(`${answers.length}\n`);
     const changed = (await apiRequests({ user: operatorUser, from: began }))
       .filter(({ verb, resource }) => verb === "patch" && resource === "apps/deployments")
       .map(({ name }) => name.split("-")[2] ?? "");

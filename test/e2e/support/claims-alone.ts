@@ -46,6 +46,7 @@ export function testClaims(alone: () => RgwAlone): void {
   test("gives no claim the keys of the operator or of a system user", () => checkReservedOwners(alone()));
   test("keeps a bucket from a second Kubernetes cluster, until it is retained or handed over", () => checkTwoClusters(alone()));
   test("deletes the bucket of a bucketOwner in a tenant", () => checkTenant(alone()));
+  test("lets all claims of a shared bucket read what any of them has written, also if they come at once", () => checkShared(alone()));
 }
 
 async function checkNewOwner(alone: RgwAlone): Promise<void> {
@@ -90,6 +91,19 @@ async function checkTwoClusters(alone: RgwAlone): Promise<void> {
   await radosgwAdmin(ceph, "user modify", site, { uid, tags });
   expect([await production.pass(Claim, "apps/back"), await production.remove(Claim, "apps/back")]).toEqual([ready, "gone"]);
   expect([await getBucket(ceph, gateway, "live"), await getUser(ceph, gateway, uid)]).toEqual([undefined, undefined]);
+}
+
+async function checkShared(alone: RgwAlone): Promise<void> {
+  const { create, remove, clientOf } = await createScene(alone);
+  await create(Claim, "owner", claimOf("photos"));
+  const guests = ["a", "b", "c", "d", "e"].map((name) => `apps/${name}`);
+  expect(await Promise.all(guests.map((path) => create(Claim, path, { storageClassName: "shared" })))).toEqual(guests.map(() => ready));
+
+  const [owner, clients] = [await clientOf("owner"), await Promise.all(guests.map(clientOf))];
+  expect(await Promise.all(clients.map((guest, index) => guest("PUT", `/photos/${index}`, "text")))).not.toContain("AccessDenied");
+  expect(await Promise.all([owner, ...clients].map((client) => client("GET", "/photos/0")))).toEqual(["text", ...guests.map(() => "text")]);
+  for (const path of guests) expect(await remove(Claim, path)).toBe("gone");
+  expect(await owner("GET", "/photos/4")).toBe("text");
 }
 
 async function checkTenant(alone: RgwAlone): Promise<void> {

@@ -15,6 +15,8 @@ export interface RgwAlone {
   readonly ceph: Ceph;
   /** As `rgw-admin-ops-user`. */
   readonly gateway: Gateway;
+  /** The path of its network namespace, for programs that its gateway has to reach. */
+  readonly network: string;
   readonly stop: () => Promise<void>;
 }
 
@@ -38,6 +40,7 @@ export async function startRgwAlone(suite: string, preparation = ":"): Promise<R
   return {
     ceph: createSessionConnector({ open, kube, clock: systemClock }).connect(identity),
     gateway: { store: "alone", url: "http://127.0.0.1:8080", keys: { accessKey: "admin", secretKey: "admin-secret" } },
+    network: `/proc/${child.pid}/ns/net`,
     stop: async () => {
       child.stdin.end();
       await exited;

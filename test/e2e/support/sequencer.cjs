@@ -11,6 +11,7 @@ const last = ["rights", "unused-rights"];
 const alone = [
   ...["chart-forms", "chart-objects", "chart-releases", "chart-values", "embedded", "package", "partitions", "release", "two-step-rule"],
   ...[
+    "broker-alone",
     "ceph-alone",
     "chart-surroundings",
     "claims-alone",

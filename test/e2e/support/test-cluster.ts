@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { keepAudit } from "./keep-audit.ts";
-import { noteKill, type OperatorExit, unaskedExits } from "./operator-exits.ts";
+import { noteKill, unaskedExits } from "./operator-exits.ts";
 import { run } from "./run.ts";
 
 /** The repository. */
@@ -30,20 +30,21 @@ export const testCluster = {
 
   /**
    * Starts it with this many nodes, `node1` and so on, all Ready and without a disk; one that is up already is ended first. `isDualStack`: there are
-   * addresses of IPv6 too, behind those of IPv4.
+   * addresses of IPv6 too, behind those of IPv4. `isNodev`: the containers' root file systems allow no devices.
    */
-  async up(nodes: number, { isDualStack = false }: { readonly isDualStack?: boolean } = {}): Promise<void> {
+  async up(nodes: number, { isDualStack = false, isNodev = false } = {}): Promise<void> {
     if (process.env["E2E_LANE"] === "alone") throw new Error("this file needs the test cluster: take it out of `alone` in sequencer.cjs");
     await purge();
-    await run(script, ["up", String(nodes)], { seconds: 300, env: { CLUSTER_DUAL_STACK: isDualStack ? "1" : "" } });
+    const env = { CLUSTER_DUAL_STACK: isDualStack ? "1" : "", CLUSTER_NODEV: isNodev ? "1" : "" };
+    await run(script, ["up", String(nodes)], { seconds: 300, env });
   },
 
   /**
    * Ends it and removes all that it had, but for what the operator asked of its API server. Then rejects if the operator's container exited
-   * unasked at any time, unless `isExcused` accepts that exit.
+   * unasked at any time.
    */
-  async down({ isExcused = () => false }: { readonly isExcused?: (exit: OperatorExit) => boolean } = {}): Promise<void> {
-    const exits = (await unaskedExits(state)).filter((exit) => !isExcused(exit));
+  async down(): Promise<void> {
+    const exits = await unaskedExits(state);
     await purge();
     if (exits.length > 0) throw new Error(`the operator exited unasked: ${JSON.stringify(exits)}`);
   },

@@ -2,7 +2,7 @@ import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.
 import { CephNVMeOFGateway } from "../../../src/api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
 import { it, type KindFixture, namespace, replicated } from "../fixture.ts";
 
-/** The simulated registry has only Ceph's images. */
+/** The simulated gateways run with any of Ceph's images. */
 export const gatewaySpec = { group: "a", instances: 1, image: "quay.io/ceph/ceph:v20.2.4" };
 
 /** The pool that gateways need. */

@@ -72,7 +72,11 @@ export const workloads: readonly Workload[] = [
       share(world);
     },
     act: remove("guest"),
-    wants: (world) => has(1, 1, 1)(world) ?? dataOf(world.sim).buckets.get("photos")?.policy,
+    wants: (world) =>
+      has(1, 1, 1)(world) ??
+      dataOf(world.sim)
+        .buckets.get("photos")
+        ?.policy?.match(/"Sid":"(?!obc-bucket-owner")[^"]*/)?.[0],
   },
   { name: "delete-bucket-claim", from, before: withClaim("deleted"), act: remove("own"), wants: has(0, 0, 0) },
   {

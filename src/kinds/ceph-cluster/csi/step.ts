@@ -7,7 +7,7 @@ import { cephConnection } from "../../../csi/build.ts";
 import { CephConnection } from "../../../csi/ceph-connection.ts";
 import { chosenSecret } from "../../../csi/chosen-secret.ts";
 import { ensureClientProfile } from "../../../csi/ensure-client-profile.ts";
-import { driverMountOptions } from "../../../csi/mount-options.ts";
+import { driverMountOptions, withProtocolOf } from "../../../csi/mount-options.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { Secret } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
@@ -73,7 +73,8 @@ export async function ensureExternalCsi(world: World, act: Act, mons: readonly L
   const secrets = await act.kube.list(Secret, { namespace });
   const hasImported = secrets.some((each) => each.metadata.name?.startsWith("rook-csi-"));
   const notes = hasImported ? [] : [explainCsi({ type: "notImported", namespace })];
-  const usual = defaultProfile(context, await driverMountOptions(act, context.spec, operatorNamespace));
+  const forMounts = withProtocolOf(mons, context.spec);
+  const usual = defaultProfile({ ...context, spec: forMounts }, await driverMountOptions(act, forMounts, operatorNamespace));
   const spec = { cephFs: { ...usual.cephFs, cephCsiSecrets: cephFs }, rbd: { cephCsiSecrets: rbd } };
   const owner = { kind: CephCluster, namespace, name };
   const { outcome, remarks } = await ensureClientProfile(act, { owner, operatorNamespace, clusterId: namespace, spec });

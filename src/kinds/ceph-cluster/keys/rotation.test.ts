@@ -4,6 +4,7 @@ import { createSettledWorld, type TestWorld } from "../../../../test/support/tes
 import { CephBlockPool } from "../../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephClient } from "../../../api/ceph-client/ceph-client.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem } from "../../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemMirror } from "../../../api/ceph-filesystem-mirror/ceph-filesystem-mirror.ts";
 import { CephNFS } from "../../../api/ceph-nfs/ceph-nfs.ts";
 import { CephObjectStore } from "../../../api/ceph-object-store/ceph-object-store.ts";
@@ -12,6 +13,7 @@ import { CephError } from "../../../ceph/ceph-error.ts";
 import { cephxKeyType } from "../../../ceph/cephx-key.ts";
 import { authGetOrCreate, authPendingKey, authRotate } from "../../../ceph/commands/auth.ts";
 import { keyIdAnnotation } from "../../../daemons/key-record.ts";
+import { commitBeforeStart } from "../../../daemons/key-rotation.ts";
 import { CustomResourceDefinition, Deployment, type Kind, Node, Pod, Secret } from "../../../kube/index.ts";
 import { typedStore } from "../../../simkube/controllers/sim-kinds.ts";
 
@@ -85,25 +87,50 @@ describe("keys of daemons", () => {
     expect((await world.cluster()).status?.cephx).toEqual({ admin: rooks, mon: rooks, mgr: rooks, osd: rooks });
   });
 
-  test("are no longer pending when a mgr starts with them: it could not read Ceph's keys for tickets", async () => {
+  test.each([
+    ["mgr.a", "rook-ceph-mgr-a"],
+    ["mds.myfs-a", "rook-ceph-mds-myfs-a"],
+  ])("are committed as soon as the Deployment of %s changes: with a pending key it may abort", async (user, name) => {
     const world = await start("20.2.4");
-    const running: number[] = [];
+    const pool = { replicated: { size: 1, requireSafeReplicaSize: false } };
+    const spec = { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 } };
+    const metadata = { namespace, name: "myfs" };
+    await world.kube.create(CephFilesystem, { apiVersion: "ceph.rook.io/v1", kind: "CephFilesystem", metadata, spec });
+    await world.settle();
+    const seen: object[] = [];
     world.ceph.intercept(({ prefix, entity }, when) => {
-      if (prefix !== "auth commit-pending" || entity !== "mgr.a" || when !== "before") return;
-      const pods = typedStore(world.sim.store).list(Pod, namespace);
-      running.push(
-        pods.filter(({ metadata, status }) => metadata.annotations?.[keyIdAnnotation]?.includes("mgr") && status?.phase === "Running")
-          .length,
-      );
+      if (prefix !== "auth commit-pending" || entity !== user || when !== "before") return;
+      const store = typedStore(world.sim.store);
+      const deployment = store.list(Deployment, namespace).find((each) => each.metadata.name === name);
+      const key = deployment?.spec?.template.metadata?.annotations?.[keyIdAnnotation];
+      const newPods = store.list(Pod, namespace).filter((each) => each.metadata.annotations?.[keyIdAnnotation] === key);
+      seen.push({ key, newPods: newPods.length });
     });
-    await world.kube.mergePatch(CephCluster, cluster, { spec: rotation });
-    // a pass follows each change of a Pod
-    for (let pass = 0; pass < 100 && running.length === 0; pass += 1) {
-      await world.reconcile(cluster);
-      await world.clock.advance(200);
-    }
+    await change(world, rotation);
 
-    expect(running).toEqual([0]);
+    expect(seen).toEqual([{ key: `${name}-keyring/2`, newPods: 0 }]);
+  });
+
+  test("of a mgr stay valid while its Secret lacks the next one, or its Deployment is paused", async () => {
+    const world = await start("20.2.4");
+    const before = keys(world).get("mgr.a");
+    const ceph = world.ceph.admin();
+    const key = await authPendingKey(ceph, "mgr.a");
+    const found = await world.kube.get(Deployment, { namespace, name: "rook-ceph-mgr-a" });
+    const template = { metadata: { annotations: { [keyIdAnnotation]: "rook-ceph-mgr-a-keyring/2" } } };
+    const commit = (paused: boolean) => {
+      const applied = { apiVersion: "apps/v1", kind: "Deployment", metadata: { namespace }, spec: { selector: {}, template, paused } };
+      return commitBeforeStart({ live: world.kube, ceph }, "mgr.a", { found, applied });
+    };
+
+    // the Secret lacks the pending key
+    await commit(false);
+    const data = { keyring: btoa(`[mgr.a]\nkey = ${key}\n`) };
+    await world.kube.mergePatch(Secret, { namespace, name: "rook-ceph-mgr-a-keyring" }, { data });
+    await commit(true);
+    expect(keys(world).get("mgr.a")).toBe(before);
+    await commit(false);
+    expect(keys(world).get("mgr.a")).toBe(key);
   });
 
   test("restart no daemon when the policy is disabled after a rotation", async () => {

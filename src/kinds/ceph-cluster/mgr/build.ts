@@ -7,7 +7,7 @@ import { daemonDeployment } from "../../../daemons/pod/daemon-deployment.ts";
 import { leaveLostNode } from "../../../daemons/pod/leave-lost-node.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { withHostNetwork } from "../../../daemons/pod/movable-pod.ts";
-import { spreadOverNodes } from "../../../daemons/pod/placement.ts";
+import { preferEmptierNodes, spreadOverNodes } from "../../../daemons/pod/placement.ts";
 import { daemonFlags, keyringVolume, rangeFlags } from "../../../daemons/pod/pod-parts.ts";
 import type { WantedDaemon } from "../../../daemons/rollout/roll-out.ts";
 import type { Deployment, Secret, Service } from "../../../kube/index.ts";
@@ -54,6 +54,16 @@ export function mgrDeployment(given: DaemonContext, id: string, image: BuiltImag
       tolerations: leaveLostNode(placement.tolerations),
       ...(spec.mgr.count > 1
         ? { affinity: spreadOverNodes(placement.affinity, appLabels(apps.mgr, namespace), !spec.mgr.allowMultiplePerNode) }
+        : {}),
+      // only a preference: placement.mgr may allow one zone, and the mgr of a lost zone needs another
+      ...(spec.mgr.count > 1 && spec.mon.zones !== undefined
+        ? {
+            topologySpreadConstraints: preferEmptierNodes(
+              appLabels(apps.mgr, namespace),
+              placement.topologySpreadConstraints,
+              spec.mon.zoneLabel,
+            ),
+          }
         : {}),
       serviceAccountName: serviceAccounts.mgr,
       automountServiceAccountToken: false,

@@ -2,6 +2,7 @@ import type { Ceph } from "../../../ceph/ceph.ts";
 import { removeDaemonUser } from "../../../ceph/commands/auth.ts";
 import { mgrStat } from "../../../ceph/commands/mgr.ts";
 import { daemonLetters } from "../../../ceph/daemon-letters.ts";
+import { commitBeforeStart } from "../../../daemons/key-rotation.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { isReady, newestRunning } from "../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
@@ -45,6 +46,7 @@ export async function ensureMgrs(
       ruleField: ruleFieldOf(context, "mgr"),
       ...followPlan(plan, mgrType.type, { ...world, image, mayChange: input.monsAreDone, versions: world.ceph?.versions }),
       serves: (daemon) => available && (running >= count || daemon === `mgr.${active}` || isMissedOther(world, daemon)),
+      afterChange: (daemon, change) => (world.ceph === undefined ? Promise.resolve() : commitBeforeStart(act, daemon, change)),
       mayStop: () => Promise.resolve(count === 1 || standbys > 0 || context.spec.upgrade.skipChecks ? undefined : "noStandby"),
     },
   );

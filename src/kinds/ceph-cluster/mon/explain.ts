@@ -76,7 +76,12 @@ export function explainMons(fact: MonsFact): string {
 
 /** A mon whose Service the API server rejects with this message. Without a Service it gets no address. */
 export function explainRejectedService(id: string, family: IpFamily, message: string): Troubled {
-  if (!message.includes("ipFamilies")) return { object: `Service ${names.mon(id)}`, trouble: rejectionTrouble(message) };
+  const object = `Service ${names.mon(id)}`;
+  if (message.includes("failed to allocate IP")) {
+    const help = "a mon cannot change its address, so delete the Service that has taken it, or add it to Kubernetes' range for Services";
+    return { object, trouble: { ...rejectionTrouble(message), help } };
+  }
+  if (!message.includes("ipFamilies")) return { object, trouble: rejectionTrouble(message) };
   const trouble: Trouble = {
     what: "gets no address",
     since: undefined,

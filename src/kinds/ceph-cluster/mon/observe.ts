@@ -1,6 +1,6 @@
 import { daemonIndex } from "../../../ceph/daemon-letters.ts";
 import type { MonPort } from "../../../ceph/mon-host.ts";
-import { byIndex, isMonDeployment, knownMons } from "../../../daemons/known-mons.ts";
+import { byIndex, clusterIpOf, isMonDeployment, type KnownMon, knownMons } from "../../../daemons/known-mons.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { hasEnded, isReady, readySince, runningSince } from "../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
@@ -35,6 +35,8 @@ export interface MonQuorum {
 export interface MonView extends MonLocation {
   readonly id: string;
   readonly address?: string;
+  /** The address of a member's Service, if it is not the mon's. Nothing reaches the mon then. */
+  readonly wrongServiceAddress?: string;
   /** The port in the monmap, or as recorded while Ceph has not been asked; undefined for a new mon. */
   readonly port?: MonPort;
   /** On the host network: the new address of its node. Clients cannot reach the mon at its old address. */
@@ -127,20 +129,20 @@ export function monViews(input: {
       const pods = objects.pods.filter((pod) => isPodOf(pod, id) && !hasEnded(pod));
       const recorded = known.get(id)?.hostname ?? hostnameSelector(deployment);
       const location = locationOf({ deployment, recorded, pods, nodes: objects.nodes, zoneLabel: input.zoneLabel });
-      const address = known.get(id)?.address ?? quorum?.map.get(id)?.address;
+      const addresses = addressesOf(known.get(id), quorum?.map.get(id)?.address, clusterIpOf(objects.services, id));
       const port = quorum?.map.get(id)?.port ?? known.get(id)?.port;
       const node = location.hostname === undefined ? undefined : objects.nodes.find((n) => hostnameOf(n) === location.hostname);
-      const network = networkOfMon({ address, hasService: services.has(id), deployment, node });
+      const network = networkOfMon({ address: addresses.address, hasService: services.has(id), deployment, node });
       const otherNetwork = outdatedBy(asked, network);
       const outdated = otherNetwork ?? outdatedByData(asked, location, input.claimsIn(location.zone));
       const isInQuorum = quorum?.inQuorum.has(id) === true;
       const overdue = pods.find((pod) => overdueSince(pod, now) !== undefined)?.metadata.name;
       return {
         id,
-        ...(address === undefined ? {} : { address }),
+        ...addresses,
         ...(port === undefined ? {} : { port }),
         ...location,
-        ...movedTo(address, network, node),
+        ...movedTo(addresses.address, network, node),
         ...(network === undefined ? {} : { network }),
         ...(outdated === undefined ? {} : { outdated, ...(otherNetwork === undefined ? { hasOtherData: true } : {}) }),
         isMember: isLost ? quorum.map.has(id) : known.has(id),
@@ -198,6 +200,18 @@ function keepsMonsOff(spec: Pod["spec"]): boolean {
 
 function hostnameSelector(deployment: Deployment | undefined): string | undefined {
   return deployment?.spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"];
+}
+
+/** A Service that the monmap confirms is right, whatever is recorded. */
+function addressesOf(
+  known: KnownMon | undefined,
+  inMap: string | undefined,
+  served: string | undefined,
+): Pick<MonView, "address" | "wrongServiceAddress"> {
+  const address = served !== undefined && served === inMap ? served : (known?.address ?? inMap);
+  if (address === undefined) return {};
+  const isServedElsewhere = known !== undefined && served !== undefined && served !== address;
+  return isServedElsewhere ? { address, wrongServiceAddress: served } : { address };
 }
 
 function movedTo(address: string | undefined, network: MonNetwork | undefined, node: Node | undefined): Pick<MonView, "movedTo"> {

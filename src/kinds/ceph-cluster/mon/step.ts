@@ -40,6 +40,7 @@ import type { MonView } from "./observe.ts";
 import { lacksAddress } from "./place.ts";
 import { type MonPlan, planMons } from "./plan.ts";
 import { removeCanaries } from "./remove-canaries.ts";
+import { removeWrongServices } from "./remove-wrong-services.ts";
 import { zonesIn } from "./zones.ts";
 
 /** The decision about the mons, and the place of each. */
@@ -53,6 +54,7 @@ export interface PlannedMons {
 /** Determines the wanted mons with node and address. `mayStart`: the facts needed to create mons are known. */
 export async function placeMons(world: World, act: Act, { mayStart }: { mayStart: boolean }): Promise<StepResult<PlannedMons>> {
   const plan = await planMons(world, act, { mayChange: mayStart });
+  await removeWrongServices(act, plan);
   const { spec } = world.context;
   const members = membersOf(world, plan);
   const asked = askedNetwork(spec);

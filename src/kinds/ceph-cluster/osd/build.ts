@@ -55,7 +55,7 @@ export function osdDeployment(context: DaemonContext, osd: PlacedOsd, image: Bui
     probes: { livenessProbe: spec.healthCheck.livenessProbe.osd, startupProbe: spec.healthCheck.startupProbe.osd },
     pod: {
       ...(claims
-        ? claimPlacement(context, claims, hostname)
+        ? (osd.kept?.scheduling ?? claimPlacement(context, claims, hostname))
         : { ...placementOf(context, "osd"), nodeSelector: { "kubernetes.io/hostname": hostname } }),
       serviceAccountName: serviceAccounts.osd,
       automountServiceAccountToken: false,
@@ -82,7 +82,7 @@ export function osdDeployment(context: DaemonContext, osd: PlacedOsd, image: Bui
   });
 }
 
-function osdArguments(context: DaemonContext, { id, crushLocation, initialWeight, claims }: PlacedOsd): string[] {
+function osdArguments(context: DaemonContext, { id, crushLocation, initialWeight, claims, kept }: PlacedOsd): string[] {
   return [
     "--foreground",
     `--id=${id}`,
@@ -91,7 +91,7 @@ function osdArguments(context: DaemonContext, { id, crushLocation, initialWeight
     "--setgroup=ceph",
     `--crush-location=${crushLocation}`,
     ...(initialWeight === undefined ? [] : [`${initialWeightFlag}${initialWeight}`]),
-    ...tuningFlags(setOf(context, claims)),
+    ...(kept?.flags ?? tuningFlags(setOf(context, claims))),
     ...loggingFlags,
     // not in CEPH_ARGS, with which `ceph daemon osd.0 …` fails in the OSD's Pod
     "--mon-host=$(ROOK_CEPH_MON_HOST)",

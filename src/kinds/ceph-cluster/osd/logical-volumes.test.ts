@@ -165,3 +165,15 @@ describe("the place of an OSD in CRUSH", () => {
     expect(await readiness(world)).toMatch(/^ClusterCreated: .*devices\[1\].config.primaryAffinity is "50%".* from 0 to 1/);
   });
 });
+
+test("a plain OSD starts although a purged OSD on logical volumes had its id, and that disk is still there", async () => {
+  const world = await osdWorld(["sdb#a"], encrypted);
+  await world.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-osd-0" }, { spec: { replicas: 0 } });
+  await world.settle();
+  await world.ceph.admin().command({ prefix: "osd purge-actual", id: 0, yes_i_really_mean_it: true });
+  await world.kube.delete(Deployment, { namespace, name: "rook-ceph-osd-0" });
+  await patchSpec(world, { storage: { config: { encryptedDevice: null } } });
+  await setDisks(world, "node1", "sdb#a sdc#b");
+
+  expect((await placedOsds(world)).map(({ id, device, volume }) => [id, device, volume])).toEqual([[0, "/dev/sdc", undefined]]);
+});

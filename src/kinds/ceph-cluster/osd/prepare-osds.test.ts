@@ -406,3 +406,22 @@ def make(device, entry, cluster, taken):
     });
   });
 });
+
+withPython("the answer tells a logical volume from a plain device whose OSD has the same id", () => {
+  const run = `
+class Old:
+    id, uuid, device_class, told = 0, "aaaaaa-old", "", lambda _: [1]
+class Disk:
+    name, shown, serial = "sdb", "/dev/sdb", lambda _: ""
+findings = Findings()
+findings.add_on_volume(Disk(), Old())
+findings.add(Disk(), [0, "bbbbbb-new", "/dev/sdc", ""])
+print(findings.told())`;
+  const env = { ...process.env, WANTED: JSON.stringify(everything) };
+  const { stdout } = spawnSync("python3", ["-S", "-c", pythonScene("prepare_osds", { standIns: "", run })], { env, encoding: "utf8" });
+
+  expect(parseFindings(stdout)?.osds.map(({ uuid, lvm }) => [uuid, lvm?.isEncrypted])).toEqual([
+    ["aaaaaa", true],
+    ["bbbbbb", undefined],
+  ]);
+});

@@ -1,3 +1,4 @@
+import type { DeviceSet } from "../../../api/ceph-cluster/device-sets.ts";
 import { type OsdMap, type OsdMapEntry, osdTree } from "../../../ceph/commands/osd.ts";
 import { withOsdId } from "../../../daemons/lookups.ts";
 import { Deployment, Job } from "../../../kube/index.ts";
@@ -13,8 +14,11 @@ import { begunRemovals } from "./removal/wipe-job.ts";
 export interface FreeIds {
   /** Those that were on a node's devices. */
   readonly onNode: (hostname: string) => readonly number[];
-  /** The others, for a claim of this device class; Ceph keeps the class with the id. Empty stands for any class. */
-  readonly onClaim: (deviceClass: string) => readonly number[];
+  /**
+   * Those for a claim of this set; Ceph keeps the class with the id. An OSD that is not portable is in its node's CRUSH host, where nothing
+   * tells its id from a disk's: so such a set also gets those of nodes, if there are no others.
+   */
+  readonly onClaim: (set: Pick<DeviceSet, "deviceClass" | "isPortable">) => readonly number[];
 }
 
 /** An id stays free until its new OSD has a Deployment, so that the request to the Job that takes it does not change meanwhile. */
@@ -38,7 +42,11 @@ export async function freeIds(
   });
   return {
     onNode: (hostname) => free.filter((each) => each.hostname === hostname).map(({ id }) => id),
-    onClaim: (wanted) => free.filter((each) => each.hostname === undefined && [each.deviceClass, ""].includes(wanted)).map(({ id }) => id),
+    onClaim: ({ deviceClass, isPortable }) => {
+      const fitting = free.filter((each) => [each.deviceClass, ""].includes(deviceClass));
+      const ofNoNode = fitting.filter(({ hostname }) => hostname === undefined);
+      return (isPortable || ofNoNode.length > 0 ? ofNoNode : fitting).map(({ id }) => id);
+    },
   };
 }
 

@@ -35,7 +35,7 @@ export const clusterReasons = {
   },
   UnsupportedVersion: {
     meaning:
-      "the image contains a Ceph version older than 18.2; or, without `allowUnsupported`, one that is newer than 20.2 or known to damage data",
+      "the image contains a Ceph version older than 18.2; or, without `allowUnsupported`, one that is newer than 20.2, known to damage data, or from 18.2.0 to 18.2.3, whose official images lack Python 3.9",
     helps: "choose another image",
   },
   DowngradeRefused: {

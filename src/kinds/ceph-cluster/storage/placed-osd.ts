@@ -1,7 +1,7 @@
 import { keyIdAnnotation, keyRecordAnnotation, keyRecordOf } from "../../../daemons/key-record.ts";
 import { isDue, type Rotation } from "../../../daemons/key-rotation.ts";
 import { lookupBy, onceFor } from "../../../daemons/lookups.ts";
-import { type Deployment, expandReferences, type ResourceRequirements } from "../../../kube/index.ts";
+import { type Deployment, expandReferences, type PodSpec, type ResourceRequirements } from "../../../kube/index.ts";
 import { claimLabels, claimNamesOf, type OsdClaims } from "./osd-claims.ts";
 
 /** An OSD with everything that its Deployment contains. */
@@ -25,6 +25,8 @@ export interface PlacedOsd {
   readonly crushLocation: string;
   /** Its own resources, instead of those of all OSDs, and the field of the spec that contains them. */
   readonly own?: { readonly resources: ResourceRequirements; readonly field: string };
+  /** What its Deployment has from a set that has left the spec. */
+  readonly kept?: { readonly scheduling: Partial<PodSpec>; readonly flags: readonly string[] };
   /** The record of its key's generation, as Rook writes it into the OSD's Pods. */
   readonly keyRecord?: string;
   /** The operator has rotated its key, so its Pods take over a pending key when they start. */

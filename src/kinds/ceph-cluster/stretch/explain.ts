@@ -5,7 +5,8 @@ export type StretchFact =
   /** `zones`: the buckets of the zones' type in CRUSH. */
   | { readonly type: "otherZones"; readonly zones: readonly string[] }
   | { readonly type: "refused"; readonly words: string }
-  | { readonly type: "enabled" };
+  | { readonly type: "oneHost"; readonly zones: readonly string[] }
+  | { readonly type: "enabled" | "noPool" };
 
 /** The sentence for a fact. */
 export function explainStretch(fact: StretchFact, { label, domain, dataZones, arbiter }: Stretch): string {
@@ -14,6 +15,10 @@ export function explainStretch(fact: StretchFact, { label, domain, dataZones, ar
       return `Stretch mode needs OSDs in exactly the zones ${dataZones.join(" and ")}, but CRUSH has ${fact.zones.join(", ") || `no ${domain}`}; give the storage nodes the label ${label}, and keep OSDs out of ${arbiter} with placement.osd`;
     case "refused":
       return `Ceph refuses to enable stretch mode: ${fact.words}; it needs the same capacity in both zones, and only replicated pools with the default size`;
+    case "oneHost":
+      return `pools lack a copy, because only one host has OSDs in ${fact.zones.join(" and ")}; add a storage node there, or use a CRUSH rule for two OSDs of one host, as subFailureDomain: osd gives a new cluster`;
+    case "noPool":
+      return "Enabling stretch mode: waiting for the first pool, which the mgr creates once the OSDs are up";
     case "enabled":
       return "Enabling stretch mode: the mons elect a leader";
   }

@@ -1,7 +1,9 @@
 import { type Stretch, stretchRule } from "../../../api/ceph-cluster/stretch.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
-import { createReplicatedRule, crushDump } from "../../../ceph/commands/crush.ts";
+import { configDump, configSet } from "../../../ceph/commands/config.ts";
+import { type CrushBucket, createReplicatedRule, crushDump } from "../../../ceph/commands/crush.ts";
 import { connectivity, electByConnectivity, enableStretchMode, quorumStatus, setTiebreaker } from "../../../ceph/commands/mon.ts";
+import { poolDetails } from "../../../ceph/commands/pool.ts";
 import { isMonDeployment } from "../../../daemons/known-mons.ts";
 import { daemonContainer } from "../../../daemons/pod/daemon-container.ts";
 import type { Act } from "../pass/act.ts";
@@ -56,12 +58,41 @@ export async function ensureStretchMode(
   try {
     if (!rules.some(({ rule_name }) => rule_name === stretchRule))
       await createReplicatedRule(act.ceph, { name: stretchRule, root, failureDomain: domain, within: { copies: 2, type: subDomain } });
+    // in stretch mode, Ceph takes the rule of a new pool from the existing ones: without any, the mgr could not create its own
+    if ((await poolDetails(act.ceph)).length === 0)
+      return waiting("EnablingStretchMode", explainStretch({ type: "noPool" }, mon.stretch), 2000);
     await enableStretchMode(act.ceph, { tiebreaker: state.arbiter, rule: stretchRule, domain });
   } catch (error) {
     if (!isCephError(error, "EINVAL", "ENOENT")) throw error;
     return blocked("EnablingStretchMode", explainStretch({ type: "refused", words: error.words }, mon.stretch), 10_000);
   }
   return waiting("EnablingStretchMode", explainStretch({ type: "enabled" }, mon.stretch), 1000);
+}
+
+const reporterLevel = "mon_osd_reporter_subtree_level";
+
+/**
+ * Lets Ceph notice the loss of a zone if the other zone has only one host. Ceph marks an OSD down after reports from two hosts, and otherwise
+ * only after 15 minutes, during which all writes wait. A user's own setting stays.
+ */
+export async function ensureFailureReports(world: World, act: Act, state: StretchState | undefined): Promise<StepResult<never>> {
+  const { stretch } = world.context.spec.mon;
+  if (stretch === undefined || state?.isEnabled !== true) return { outcome: done };
+  const { buckets } = await crushDump(act.ceph);
+  const hostsIn = (zone: string) => buckets.filter(({ name }) => name === crushName(zone)).flatMap((each) => hostsBelow(each, buckets));
+  const zones = stretch.dataZones.filter((zone) => hostsIn(zone).length === 1);
+  if (zones.length === 0) return { outcome: done };
+  const isChosen = (await configDump(act.ceph)).some(
+    ({ section, name }) => /^(global|mon)\b/.test(section) && [reporterLevel, "mon_osd_min_down_reporters"].includes(name),
+  );
+  if (!isChosen) await configSet(act.ceph, "mon", reporterLevel, "osd");
+  return { outcome: done, warnings: stretch.subDomain === "osd" ? [] : [explainStretch({ type: "oneHost", zones }, stretch)] };
+}
+
+/** The hosts with OSDs in a bucket. */
+function hostsBelow(bucket: CrushBucket, all: readonly CrushBucket[]): CrushBucket[] {
+  if (bucket.type_name === "host") return bucket.items.length > 0 ? [bucket] : [];
+  return all.filter(({ id }) => bucket.items.some((item) => item.id === id)).flatMap((child) => hostsBelow(child, all));
 }
 
 function areDataZones(buckets: readonly string[], { dataZones }: Stretch): boolean {

@@ -4,7 +4,8 @@ import { createTestWorld, type TestWorld, type TestWorldState } from "../../../.
 import { CephBlockPool } from "../../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { stretchProblems } from "../../../api/ceph-cluster/stretch.ts";
-import { Deployment, Node } from "../../../kube/index.ts";
+import { configDump } from "../../../ceph/commands/config.ts";
+import { Deployment, Node, Pod } from "../../../kube/index.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"], node4: ["sdb"] };
@@ -14,17 +15,21 @@ let world: TestWorld;
 const state = () => world.ceph.state();
 const zonesOfMons = () => (state()?.mons ?? []).map(({ location }) => location?.slice("zone=".length) ?? "").sort();
 const tiebreaker = () => state()?.mons.find(({ name }) => name === state()?.stretch?.tiebreaker);
+const reporterLevels = async () =>
+  (await configDump(world.ceph.admin())).flatMap(({ name, value }) => (name === "mon_osd_reporter_subtree_level" ? [value] : []));
 
 async function start(
   spec: CephClusterSpec,
   storage: Readonly<Record<string, readonly string[]>> = devices,
   zones: readonly string[] = stretchZones,
+  prepare?: () => unknown,
 ): Promise<void> {
   world = await createTestWorld({ devices: storage, nodes: 6, spec });
   for (const [index, zone] of zones.entries()) {
     const taints = zone === "middle" && spec.placement ? [taint] : [];
     await world.kube.mergePatch(Node, { name: `node${index + 1}` }, { metadata: { labels: { [zoneLabel]: zone } }, spec: { taints } });
   }
+  prepare?.();
   await world.settle();
 }
 
@@ -50,6 +55,27 @@ describe("a stretch cluster whose arbiter zone has a taint", () => {
     expect(zonesOfMons()).toEqual(["east", "east", "middle", "west", "west"]);
     expect(tiebreaker()?.location).toBe("zone=middle");
     expect([await world.reconcile(key), world.ceph.mutations()]).toEqual([{}, []]);
+  });
+
+  test("asks the scheduler to run its mgrs in different zones", async () => {
+    const mgrs = await world.kube.list(Pod, { namespace: key.namespace, labels: { app: "rook-ceph-mgr" } });
+    const labelSelector = { matchLabels: { app: "rook-ceph-mgr" } };
+    const spread = [{ topologyKey: zoneLabel, maxSkew: 1, whenUnsatisfiable: "ScheduleAnyway", labelSelector }];
+    expect(mgrs.map(({ spec }) => spec?.topologySpreadConstraints)).toMatchObject([spread, spread]);
+  });
+
+  test("lets Ceph create a pool without a size or a rule", async () => {
+    await world.ceph.admin().command({ prefix: "osd pool create", pool: "plain" });
+    expect(state()?.pools.at(-1)).toMatchObject({ pool_name: "plain", size: 4, crush_rule: state()?.stretch?.rule });
+  });
+
+  test("tells a pool with a device class that stretch mode has none", async () => {
+    const message = expect.stringContaining("stretch mode supports no device classes");
+    expect(await createPool({ replicated: { size: 4 }, deviceClass: "hdd" })).toMatchObject({ status: "True", message });
+  });
+
+  test("still needs reports from two hosts to mark an OSD down", async () => {
+    expect(await reporterLevels()).toEqual([]);
   });
 
   test("replaces a lost tie-breaker in its zone", async () => {
@@ -123,4 +149,53 @@ test.each<[CephClusterSpec["mon"], string]>([
   [{ stretchCluster: { ...stretchMons.stretchCluster, failureDomainLabel: "site" } }, "mon.stretchCluster.failureDomainLabel"],
 ])("%j is invalid in %s", (mon, field) => {
   expect(stretchProblems(mon).map((problem) => problem.field)).toEqual([field]);
+});
+
+describe("with one storage node in each zone", () => {
+  const storage = { node1: ["sdb", "sdc"], node3: ["sdb", "sdc"] };
+  const byOsd = { ...stretchMons, stretchCluster: { ...stretchMons.stretchCluster, subFailureDomain: "osd" } };
+
+  test("the OSDs of one host suffice to report the loss of a zone", async () => {
+    await start({ mon: byOsd }, storage);
+
+    expect(await reporterLevels()).toEqual(["osd"]);
+    expect(await world.condition("Ready")).toMatchObject({ status: "True", message: "Cluster created successfully" });
+  });
+
+  test("a user's choice of reporters stays", async () => {
+    await start({ mon: byOsd, cephConfig: { global: { mon_osd_min_down_reporters: "1" } } }, storage);
+
+    expect(await reporterLevels()).toEqual([]);
+  });
+
+  test("the status warns if the two copies of a zone need two hosts", async () => {
+    await start({ mon: stretchMons }, storage);
+
+    expect(await reporterLevels()).toEqual(["osd"]);
+    expect((await world.conditionOf(CephCluster, key.name, "Ready"))?.message).toMatch(
+      /warning: .*only one host .*east and west.*subFailureDomain/,
+    );
+  });
+});
+
+test("stretch mode waits for the first pool, from which Ceph takes the rule of later ones", async () => {
+  let hasPool = false;
+  await start({ mon: stretchMons }, devices, stretchZones, () =>
+    world.ceph.surround(async ({ prefix }, run) => (prefix === "osd pool ls" && !hasPool ? [] : run())),
+  );
+  expect([state()?.stretch, (await world.conditionOf(CephCluster, key.name, "Ready"))?.message]).toEqual([
+    undefined,
+    expect.stringContaining("first pool"),
+  ]);
+
+  hasPool = true;
+  await world.reconcile(key);
+  expect(state()?.stretch).toBeDefined();
+});
+
+test("zones whose capacities differ by less than a tenth are enough", async () => {
+  const disks = (count: number) => Array.from({ length: count }, (_, index) => `sd${"bcdefghijklm".charAt(index)}`);
+  await start({ mon: stretchMons }, { node1: disks(11), node2: disks(1), node3: disks(10), node4: disks(1) });
+
+  expect(state()?.stretch).toBeDefined();
 });

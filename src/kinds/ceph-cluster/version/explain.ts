@@ -17,11 +17,13 @@ export function sayDetecting(image: string, trouble?: { readonly words: string; 
 }
 
 /** Why the operator rejects an image, whatever version is running. */
-export function sayUnsupported(support: "tooOld" | "tooNew", found: CephImage): string {
+export function sayUnsupported(support: "tooOld" | "oldPython" | "tooNew", found: CephImage): string {
   const holds = sayHolds(found);
   switch (support) {
     case "tooOld":
       return `${holds}; the oldest supported version is 18.2`;
+    case "oldPython":
+      return `${holds}, whose official image has Python 3.6, and the operator's programs need 3.9; use 18.2.7 or later, or set cephVersion.allowUnsupported if this image has Python 3.9`;
     case "tooNew":
       return `${holds}, newer than the supported 20.2; set cephVersion.allowUnsupported to use it anyway`;
   }

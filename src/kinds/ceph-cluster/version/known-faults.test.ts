@@ -25,6 +25,32 @@ async function images(world: TestWorld): Promise<unknown[]> {
 
 const regression = "whose BlueStore has a critical regression (https://github.com/ceph/ceph/pull/61653)";
 
+describe("an official image with Python 3.6", () => {
+  const refusal = `cephVersion.image ${imageOf("18.2.2")} contains Ceph 18.2.2, whose official image has Python 3.6, and the operator's programs need 3.9; use 18.2.7 or later, or set cephVersion.allowUnsupported if this image has Python 3.9`;
+
+  test("is refused for a new cluster", async () => {
+    const world = await start("18.2.2");
+
+    expect(await world.condition("Ready")).toMatchObject({ reason: "UnsupportedVersion", message: refusal });
+    expect(await images(world)).toEqual([]);
+  });
+
+  test("keeps the daemons that run it as they are, until an update replaces it", async () => {
+    const world = await start("18.2.2", true);
+    const templates = async () => (await world.kube.list(Deployment)).map(({ spec }) => spec?.template);
+    const before = await templates();
+
+    await world.kube.mergePatch(CephCluster, key, { spec: { cephVersion: { allowUnsupported: false }, labels: { all: { team: "a" } } } });
+    await world.settle();
+    expect(await world.condition("Ready")).toMatchObject({ reason: "UnsupportedVersion", message: refusal });
+    expect(await templates()).toEqual(before);
+
+    await change(world, { image: imageOf("18.2.7") });
+    expect(await world.condition("Ready")).toMatchObject({ status: "True" });
+    expect(await images(world)).toEqual([imageOf("18.2.7")]);
+  });
+});
+
 describe("a version that damages data", () => {
   test.each(["18.2.5", "18.2.6"])("is refused for a new cluster: %s", async (version) => {
     const world = await start(version);

@@ -44,7 +44,9 @@ export async function detectVersion(world: World, act: Act): Promise<StepResult<
   const rotation = rotationOf(world.context.spec.security.cephx.daemon, plan, world.ceph?.versions);
   if (found !== undefined && refusal === undefined) return { outcome, found: { plan, image: found, rotation }, remarks };
   const running = runningImage(plan);
-  if (running === undefined) return { outcome: refusal ?? outcome, found: { plan }, remarks };
+  // a daemon that restarts with this operator's Pod spec would not come back
+  const lacksPython = running !== undefined && cephVersionSupport(running.version) === "oldPython" && !world.context.spec.allowUnsupported;
+  if (running === undefined || lacksPython) return { outcome: refusal ?? outcome, found: { plan }, remarks };
   const image = { ...running, hasCrash: agents(world, apps.crashCollector).length > 0, hasExporter: hasExporters(world) || undefined };
   return { outcome: goingOn(refusal ?? outcome, running.label), found: { plan, image }, remarks };
 }
@@ -103,7 +105,7 @@ async function ask(world: World, act: Act, job: Job | undefined, isAnswered: boo
 async function refusalFor(world: World, act: Act, found: FoundVersion): Promise<Outcome | undefined> {
   const { spec, namespace } = world.context;
   const support = cephVersionSupport(found.version);
-  if (support === "tooOld" || (support === "tooNew" && !spec.allowUnsupported))
+  if (support === "tooOld" || (support !== "ok" && !spec.allowUnsupported))
     return blocked("UnsupportedVersion", sayUnsupported(support, found));
   const daemons = daemonImages(world.deployments, updatedTypes);
   const refusal = refusalOf({

@@ -6,10 +6,11 @@ import { leaveLostNode } from "../../../../daemons/pod/leave-lost-node.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../../daemons/pod/node-object-name.ts";
 import { schedulingOf } from "../../../../daemons/pod/placement.ts";
-import type { Job, PersistentVolumeClaim, PodSpec } from "../../../../kube/index.ts";
+import type { Job, PersistentVolumeClaim, PodSpec, ResourceRequirements } from "../../../../kube/index.ts";
 import { lazyProgram } from "../../../../scripts/python-program.ts";
 import { apps } from "../../pass/names.ts";
 import { type ClaimNames, claimLabels, inOrderOfRoles, type OsdClaims } from "../../storage/osd-claims.ts";
+import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { type DevicePodParts, devicePodTemplate, prepareDeadlineSeconds } from "../device-pod.ts";
 import { passphraseAccess } from "./passphrase.ts";
 import { claimNameOf } from "./slots.ts";
@@ -42,12 +43,15 @@ export function osdClaim(
   };
 }
 
-/** The claims as devices of a program; see claim_devices.py. */
+/**
+ * The claims as devices, which a program finds in /mnt; see claim_devices.py. They arrive in a folder that no node has: CRI-O refuses a
+ * privileged container whose device has a path that exists on the node.
+ */
 export function claimDevices(names: ClaimNames): Required<Pick<DevicePodParts, "volumes" | "volumeDevices">> {
   const used = claimRoles.flatMap((role) => (names[role] === undefined ? [] : [{ role, claimName: names[role] }]));
   return {
     volumes: used.map(({ role, claimName }) => ({ name: `claim-${role}`, persistentVolumeClaim: { claimName } })),
-    volumeDevices: used.map(({ role }) => ({ name: `claim-${role}`, devicePath: `/mnt/${role}` })),
+    volumeDevices: used.map(({ role }) => ({ name: `claim-${role}`, devicePath: `/osd-claim-devices/${role}` })),
   };
 }
 
@@ -113,6 +117,18 @@ const tunings = {
 /** The flags of the OSDs in a set. */
 export function tuningFlags(set: DeviceSet | undefined): string[] {
   return set?.tuning === undefined ? [] : Object.entries(tunings[set.tuning]).map(([name, value]) => `--${name}=${value}`);
+}
+
+type SetSettings = NonNullable<PlacedOsd["kept"]> & { readonly resources: ResourceRequirements };
+
+/** What an OSD's Pods have from their set. */
+export function settingsOfSetIn(pod: PodSpec): SetSettings {
+  const { affinity, tolerations, topologySpreadConstraints, nodeSelector, schedulerName = "default-scheduler" } = pod;
+  const given = Object.entries({ affinity, tolerations, topologySpreadConstraints, nodeSelector }).filter(([, value]) => value);
+  const scheduling = { ...Object.fromEntries(given), ...(schedulerName !== "default-scheduler" && { schedulerName }) };
+  const { args = [], resources = {} } = pod.containers.find(({ name }) => name === "osd") ?? {};
+  const tuned = Object.keys({ ...tunings.slow, ...tunings.fast });
+  return { scheduling, resources, flags: args.filter((flag) => tuned.some((name) => flag.startsWith(`--${name}=`))) };
 }
 
 /** The request to the Job for the claims of one OSD. */

@@ -292,3 +292,32 @@ describe("an encrypted device set", () => {
     expect(await schedules()).toEqual([]);
   });
 });
+
+test("a rotation leaves no old key of the lockbox that ceph-volume has created for an encrypted claim", async () => {
+  const world = await osdWorld([""], withSet({ count: 1, encrypted: true }));
+  const entity = `client.osd-lockbox.${(await placedOsds(world))[0]?.uuid}`;
+  await world.ceph.admin().command({ prefix: "auth get-or-create", entity, caps: ["mon", "allow r"] });
+  const key = () => world.ceph.state()?.entities.get(entity)?.key;
+  const before = key();
+  await patchSpec(world, { security: { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } } });
+
+  expect([undefined, before]).not.toContain(key());
+});
+
+test.each([true, false])("OSDs keep their Pods when their set leaves the spec (portable: %s)", async (portable) => {
+  const placement = { tolerations: [{ key: "storage", operator: "Exists" }] };
+  const world = await start({ count: 1, portable, placement, tuneDeviceClass: true, resources: { requests: { cpu: "100m" } } });
+  const before = await podSpecs(world);
+  await patchSpec(world, { storage: { storageClassDeviceSets: [] } });
+
+  expect(await podSpecs(world)).toEqual(before);
+});
+
+test("the rotation of a passphrase keeps its tolerations when the set leaves the spec", async () => {
+  const tolerations = [{ key: "storage", operator: "Exists" }];
+  const world = await start({ count: 1, encrypted: true, placement: { tolerations } }, { security: { keyRotation: { enabled: true } } });
+  await patchSpec(world, { storage: { storageClassDeviceSets: [] } });
+
+  const [cronJob] = await world.kube.list(CronJob, { namespace });
+  expect(cronJob?.spec?.jobTemplate.spec?.template.spec?.tolerations).toEqual(expect.arrayContaining(tolerations));
+});

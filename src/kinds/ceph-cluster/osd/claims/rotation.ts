@@ -34,7 +34,7 @@ export function rotationCronJob(
   const { name = "", uid = "" } = deployment.metadata;
   const labels = { ...appLabels(apps.osdKeyRotation, namespace), "ceph-osd-id": String(osd.id) };
   const { wanted, volume, mount } = passphraseAccess(context, osd.claims.names.data);
-  const { tolerations } = claimPlacement(context, osd.claims, osd.hostname);
+  const { tolerations } = osd.kept?.scheduling ?? claimPlacement(context, osd.claims, osd.hostname);
   const nextToOsd = { labelSelector: { matchLabels: { ...labels, app: apps.osd } }, topologyKey: "kubernetes.io/hostname" };
   const template = devicePodTemplate(context, {
     ...{

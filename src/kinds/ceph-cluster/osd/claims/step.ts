@@ -26,6 +26,7 @@ import { topologyTypes } from "../../storage/topology.ts";
 import { askedOf, findingsOf, reuseOf } from "../devices/findings.ts";
 import { refusedAgainMs } from "../devices/next-look.ts";
 import { followJob, isPrepareJob, type Preparation, type PrepareSettings, removeJob, startJob } from "../devices/prepare.ts";
+import type { FreeIds } from "../reuse.ts";
 import { claimJob, claimJobName, osdClaim } from "./build.ts";
 import { passphraseSecret } from "./passphrase.ts";
 import { type Slot, slotsOf } from "./slots.ts";
@@ -52,8 +53,8 @@ export interface ClaimFindings {
 
 /** What the Jobs of claims depend on. */
 interface ClaimSettings extends Omit<PrepareSettings, "kept" | "reuse"> {
-  /** The ids that an OSD of a device class may take; undefined while Ceph does not answer. */
-  readonly reuse: ((deviceClass: string) => readonly number[]) | undefined;
+  /** The ids that an OSD of a set may take; undefined while Ceph does not answer. */
+  readonly reuse: FreeIds["onClaim"] | undefined;
 }
 
 /** Ensures the claims of the device sets, and a Job for each slot whose OSD has no Deployment. It never deletes a claim. */
@@ -138,7 +139,7 @@ async function prepareSlot(world: World, act: Act, settings: ClaimSettings, slot
     ...{ set, index, names, claimUid, image: image.image, mkfsDefaults: mkfsDefaultsOf(image.version) },
     keyType,
     // another claim's Job may take an id meanwhile, which is no reason to interrupt this one
-    reuse: found === undefined ? (settings.reuse?.(set.deviceClass) ?? []) : reuseOf(found),
+    reuse: found === undefined ? (settings.reuse?.(set) ?? []) : reuseOf(found),
   });
   if (found !== undefined) return [{ name, ...(await follow(world, act, { slot, names, found, wanted })) }];
   if (settings.reuse === undefined || !settings.isConfigured) return [{ name, preparation: { state: "preparing", hasStarted: false } }];

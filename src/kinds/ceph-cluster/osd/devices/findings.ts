@@ -49,6 +49,7 @@ interface Answer {
   readonly osds: readonly [id: number, uuid: string, device?: string, deviceClass?: string][];
   readonly refused: readonly [device: string, code: string, ...facts: string[]][];
   readonly more?: number;
+  /** By id; by `id-uuid` if several OSDs have the id. */
   readonly lvm?: Readonly<Record<string, [isEncrypted: number, group?: string, volume?: string]>>;
 }
 
@@ -64,7 +65,7 @@ export function parseFindings(text: string): Omit<Findings, "at"> | undefined {
     if (refused.length < raw.refused.length) return undefined;
     return {
       osds: raw.osds.map(([id, uuid, device, deviceClass = ""]) => {
-        const [isEncrypted, group, volume] = raw.lvm?.[id] ?? [];
+        const [isEncrypted, group, volume] = raw.lvm?.[`${id}-${uuid}`] ?? raw.lvm?.[id] ?? [];
         return {
           id,
           uuid,

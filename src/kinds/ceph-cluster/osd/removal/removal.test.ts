@@ -357,3 +357,33 @@ describe("a migration", () => {
     expect(await readiness(world)).toMatch(isReady);
   });
 });
+
+describe("a cancellation", () => {
+  test.each([
+    ["leaves an OSD out that a user had marked out", true],
+    ["marks an OSD in that the operator has marked out", false],
+  ])("%s, also after the goal has changed", async (_, wasOut) => {
+    const world = await osdWorld(three, all);
+    if (wasOut) await world.ceph.admin().command({ prefix: "osd out", ids: ["1"] });
+    await request(world, "remove", 1);
+    await request(world, "replace", 1);
+    await annotate(world, [1], "remove", null);
+    await annotate(world, [1], "replace", null);
+    await rest(world);
+
+    expect([inCeph(world, 1)?.in, await wipeJobs(world)]).toEqual([!wasOut, []]);
+  });
+});
+
+test("a set migrates with its ids on nodes that also have OSDs on their disks", async () => {
+  const world = await osdWorld(four, { ...all, ...withSet({ count: 2 }) });
+  const ids = async () => (await placedOsds(world)).map(({ id }) => id);
+  const before = await ids();
+  await patchSpec(world, {
+    storage: { ...withSet({ count: 2, encrypted: true }), migration: { confirmation: "yes-really-migrate-osds" } },
+  });
+  await rest(world, 8);
+
+  expect(await readiness(world)).toMatch(isReady);
+  expect(await ids()).toEqual(before);
+}, 60_000);

@@ -25,7 +25,7 @@ import { uncleanPgs } from "../rollout/roll-out.ts";
 import { decideRemoval, type LossRisk, lossRiskOf, type RemovalAction } from "./decide.ts";
 import { sayEnded } from "./explain.ts";
 import { isToMigrate, type RemovalGoal, requestOn, type UnconfirmedRequest } from "./request.ts";
-import { type BegunRemoval, begunRemovals, wipeJob, wipeReportOf } from "./wipe-job.ts";
+import { type BegunRemoval, begunRemovals, relabelled, wipeJob, wipeReportOf } from "./wipe-job.ts";
 
 /** How far the removal of one OSD is. */
 export type RemovalStage =
@@ -104,9 +104,11 @@ function isSound(world: World, { deployed, dump }: RemovalInput): boolean {
   return deployed.every(({ id }) => serving.has(id)) && uncleanPgs(world) === undefined;
 }
 
+const isOut = ({ osds }: OsdMap, uuid: string) => osds.some((osd) => osd.uuid === uuid && osd.in === 0);
+
 /** Deletes a Job whose Deployment is gone: at the end, or because a user has deleted it and the request with it. */
-async function forget(world: World, act: Act, { job, id, uuid }: BegunRemoval, dump: OsdMap): Promise<void> {
-  if (dump.osds.some((osd) => osd.uuid === uuid && osd.in === 0)) await markOsdsIn(act.ceph, [id]);
+async function forget(world: World, act: Act, { job, id, uuid, wasOut }: BegunRemoval, dump: OsdMap): Promise<void> {
+  if (!wasOut && isOut(dump, uuid)) await markOsdsIn(act.ceph, [id]);
   await removeJob(world, act, job);
 }
 
@@ -138,7 +140,7 @@ async function begin(world: World, act: Act, subject: Subject): Promise<RemovalS
   // an older cache may lack the Job of the OSD that migrates now, or have an OSD that is gone
   const others = goal === "migrate" ? await act.live.list(Job, { namespace: context.namespace, labels: { app: apps.osdWipe } }) : [];
   if (others.length > 0 || !(await isAsSeen(act, subject))) return { type: "beginning" };
-  const job = wipeJob(context, osd, { goal, image, hostname: lastNodeOf(world, osd) });
+  const job = wipeJob(context, osd, { goal, image, hostname: lastNodeOf(world, osd), wasOut: isOut(subject.dump, osd.uuid) });
   const why = await rejectionOf(() => createOnce(() => act.kube.create(Job, job)));
   return why === undefined ? { type: "beginning" } : { type: "wiping", trouble: rejectionTrouble(why, prepareFields) };
 }
@@ -177,22 +179,23 @@ type Begun = Subject & { readonly begun: BegunRemoval };
 
 async function perform(world: World, act: Act, action: Exclude<RemovalAction, "begin">, subject: Begun): Promise<RemovalStage> {
   const { osd, deployment, begun, context } = subject;
-  const patchJob = (spec: object) =>
-    act.kube.mergePatch(
-      Job,
-      { namespace: context.namespace, name: begun.job.metadata.name ?? "" },
-      { metadata: { uid: begun.job.metadata.uid }, spec },
-    );
+  const place = { namespace: context.namespace, name: begun.job.metadata.name ?? "" };
+  const patchJob = (spec: object) => act.kube.mergePatch(Job, place, { metadata: { uid: begun.job.metadata.uid }, spec });
   switch (action) {
     case "cancel":
       if (!(await isAsSeen(act, subject))) return { type: "cancelling" };
       if (deployment.spec?.replicas === 0) await scale(act, deployment, 1);
       await forget(world, act, begun, subject.dump);
       return { type: "cancelling" };
-    case "changeGoal":
-      await removeJob(world, act, begun.job);
+    case "changeGoal": {
+      // a migration's Job has another Pod; the next Job must not take the operator's mark for a user's
+      const { requested: goal = begun.goal } = subject;
+      if (goal === "migrate" || begun.goal === "migrate") await forget(world, act, begun, subject.dump);
+      else await act.kube.mergePatch(Job, place, relabelled(begun, { ...begun, goal }));
       return { type: "beginning" };
+    }
     case "markOut":
+      if (begun.wasOut) await act.kube.mergePatch(Job, place, relabelled(begun, { ...begun, wasOut: false }));
       if (await isAsSeen(act, subject)) await markOsdsOut(act.ceph, [osd.id]);
       return { type: "beginning" };
     case "stopIfSafe":

@@ -1,7 +1,7 @@
 import { appLabels, appOf } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
-import type { Job, Pod } from "../../../../kube/index.ts";
+import type { Job, MergePatch, Pod } from "../../../../kube/index.ts";
 import { lazyProgram } from "../../../../scripts/python-program.ts";
 import { apps } from "../../pass/names.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
@@ -15,10 +15,14 @@ const program = lazyProgram("wipe_osd");
 /** Labels of the Job with its input. */
 const [goalLabel, uuidLabel] = ["osd.rook.io/goal", "osd.rook.io/uuid"] as const;
 
+/** Label of a Job whose OSD was out before the Job was created. */
+const wasOutLabel = "osd.rook.io/was-out";
+
 /** What a Job depends on besides its OSD. */
 interface WipeInput {
   readonly goal: RemovalGoal;
   readonly image: string;
+  readonly wasOut?: boolean;
   /** Undefined for a portable OSD without a node. */
   readonly hostname: string | undefined;
 }
@@ -30,7 +34,7 @@ interface WipeInput {
 export function wipeJob(
   context: DaemonContext,
   { id, uuid, claims, volume, isEncrypted }: PlacedOsd,
-  { goal, image, hostname }: WipeInput,
+  { goal, image, hostname, wasOut }: WipeInput,
 ): Job {
   const labels = appLabels(apps.osdWipe, context.namespace);
   // claims that are deleted afterwards may have lost their volumes, and a Pod that mounts them would never start
@@ -57,7 +61,13 @@ export function wipeJob(
   return {
     apiVersion: "batch/v1",
     kind: "Job",
-    metadata: ownedBy(context, `${apps.osdWipe}-${id}`, { ...labels, "ceph-osd-id": String(id), [goalLabel]: goal, [uuidLabel]: uuid }),
+    metadata: ownedBy(context, `${apps.osdWipe}-${id}`, {
+      ...labels,
+      "ceph-osd-id": String(id),
+      [goalLabel]: goal,
+      [uuidLabel]: uuid,
+      ...(wasOut && { [wasOutLabel]: "true" }),
+    }),
     spec: { suspend: true, backoffLimit: 2_147_483_647, template },
   };
 }
@@ -68,13 +78,20 @@ export interface BegunRemoval {
   readonly id: number;
   readonly uuid: string;
   readonly goal: RemovalGoal;
+  /** A user or Ceph has marked the OSD out, so a cancellation leaves it out. */
+  readonly wasOut: boolean;
+}
+
+/** A merge patch that corrects what a Job says. The Jobs for `replace` and `remove` differ only in their labels. */
+export function relabelled({ job }: BegunRemoval, { goal, wasOut }: Pick<BegunRemoval, "goal" | "wasOut">): MergePatch {
+  return { metadata: { uid: job.metadata.uid, labels: { [goalLabel]: goal, [wasOutLabel]: wasOut ? "true" : null } } };
 }
 
 export function begunRemovals(jobs: readonly Job[]): BegunRemoval[] {
   return jobs.flatMap((job) => {
-    const { [goalLabel]: given, [uuidLabel]: uuid = "", "ceph-osd-id": id } = job.metadata.labels ?? {};
+    const { [goalLabel]: given, [uuidLabel]: uuid = "", "ceph-osd-id": id, [wasOutLabel]: out } = job.metadata.labels ?? {};
     const goal = (["replace", "remove", "migrate"] as const).find((each) => each === given);
-    return appOf(job) === apps.osdWipe && goal !== undefined ? [{ job, id: Number(id), uuid, goal }] : [];
+    return appOf(job) === apps.osdWipe && goal !== undefined ? [{ job, id: Number(id), uuid, goal, wasOut: out === "true" }] : [];
   });
 }
 

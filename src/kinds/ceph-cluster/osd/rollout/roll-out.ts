@@ -1,4 +1,5 @@
 import { isCephError } from "../../../../ceph/ceph-error.ts";
+import { authCommitPending, authGet } from "../../../../ceph/commands/auth.ts";
 import { crushRules } from "../../../../ceph/commands/crush.ts";
 import { type OsdMap, osdMapTime } from "../../../../ceph/commands/osd.ts";
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
@@ -69,7 +70,7 @@ export async function rollOutOsds(world: World, act: Act, input: RolloutInput): 
   const up = new Set(dump.osds.filter((osd) => osd.up === 1).map(({ osd }) => `osd.${osd}`));
   // apart from the OSD's own name and location, the template depends only on settings for all OSDs and on these
   const resources = new Map(wanted.map((osd) => [`osd.${osd.id}`, JSON.stringify(osd.own?.resources ?? {}) + formOf(osd)]));
-  const lockboxes = new Map(wanted.filter(({ volume, isEncrypted }) => volume && isEncrypted).map(({ id, uuid }) => [`osd.${id}`, uuid]));
+  const encrypted = new Map(wanted.filter(({ isEncrypted }) => isEncrypted).map((osd) => [`osd.${osd.id}`, osd]));
   const isIn = new Set(dump.osds.filter((osd) => osd.in === 1).map(({ osd }) => `osd.${osd}`));
   const fields = new Map(wanted.map((osd) => [`osd.${osd.id}`, fieldsOfOsd(osd)]));
   const built = wanted.map((osd) => ({
@@ -96,7 +97,8 @@ export async function rollOutOsds(world: World, act: Act, input: RolloutInput): 
     prepare: async (daemon) => {
       if (rotation === undefined || !due.has(daemon)) return;
       await nextOsdKey(act, daemon, rotation);
-      if (lockboxes.has(daemon)) await nextOsdKey(act, `client.osd-lockbox.${lockboxes.get(daemon) ?? ""}`, rotation);
+      const osd = encrypted.get(daemon);
+      if (osd !== undefined) await nextLockboxKey(act, osd, rotation);
     },
     choose: (candidates, states) => choose(world, act, { candidates, states, wanted, dump, lockedOut }),
   });
@@ -118,6 +120,15 @@ async function nextOsdKey({ ceph }: Act, daemon: string, rotation: Rotation): Pr
   } catch (error) {
     if (!isCephError(error, "ENOENT")) throw error;
   }
+}
+
+/** On claims, only ceph-volume creates this user, and nothing keeps its key: so no Pod has to take the next one over. */
+async function nextLockboxKey(act: Act, { uuid, claims }: PlacedOsd, rotation: Rotation): Promise<void> {
+  const user = `client.osd-lockbox.${uuid}`;
+  if (claims === undefined) return nextOsdKey(act, user, rotation);
+  if ((await authGet(act.ceph, user)) === undefined) return;
+  await nextKey(act.ceph, user, rotation);
+  await authCommitPending(act.ceph, user);
 }
 
 interface Choosing extends Pick<RolloutInput, "wanted" | "dump" | "lockedOut"> {

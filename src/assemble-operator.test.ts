@@ -8,7 +8,7 @@ import { Namespace, Node } from "./kube/kinds.ts";
 import type { Kube } from "./kube/kube.ts";
 import { silentLogger } from "./kube/logger.ts";
 import type { Kind } from "./kube/object.ts";
-import { createRuntimeMetrics } from "./runtime/metrics.ts";
+import { createRuntimeMetrics } from "./runtime/metrics/metrics.ts";
 
 /** The same client, which adds the namespace of each request for a namespaced kind to `asked`; `*` stands for all namespaces. */
 function noting(kube: Kube, asked: Set<string>): Kube {

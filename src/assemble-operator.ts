@@ -1,14 +1,14 @@
 import { CephCluster } from "./api/ceph-cluster/ceph-cluster.ts";
 import type { CephConnector } from "./ceph/ceph.ts";
-import { createCsiProbe } from "./csi/csi-probe.ts";
+import { createCsiProbe } from "./csi/configure/csi-probe.ts";
 import type { HostAccess } from "./daemons/pod/host-access.ts";
 import { daemonTypes, dependentKinds, operatorKinds, wantedDaemons } from "./kinds/index.ts";
 import { type Clock, createScopedKube, type Kube, type KubeReader, type Logger } from "./kube/index.ts";
 import { createReconciler } from "./reconcile/create-reconciler.ts";
+import { heldKinds } from "./reconcile/deletion/held-kinds.ts";
 import type { OperatorDependencies } from "./reconcile/dependencies.ts";
-import { heldKinds } from "./reconcile/held-kinds.ts";
 import type { KindDefinition } from "./reconcile/kind-definition.ts";
-import { createTurns } from "./reconcile/turns.ts";
+import { createTurns } from "./reconcile/pass/turns.ts";
 import {
   type ControllerHandle,
   type ControllerManager,

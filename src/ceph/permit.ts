@@ -7,7 +7,7 @@ export interface Permit extends Ceph {
   readonly [checked]: true;
 }
 
-/** Makes a permit without any check. Lint allows this only in the gate, `src/reconcile/gate.ts`, and in tests. */
+/** Makes a permit without any check. Lint allows this only in the gate, `src/reconcile/deletion/gate.ts`, and in tests. */
 export function permitted(ceph: Ceph): Permit {
   const connection: Ceph = {
     command: (command, options) => ceph.command(command, { ...options, isPermitted: true }),

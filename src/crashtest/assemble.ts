@@ -1,6 +1,6 @@
 import { CustomResourceDefinition, defineKind, type Kube } from "../kube/index.ts";
 import { type ControllerManager, createManager, type Manager } from "../runtime/index.ts";
-import { isResource } from "../runtime/resource.ts";
+import { isResource } from "../runtime/program/resource.ts";
 import { authorizedKube, type FakeKube, type SimObject, typedStore } from "../simkube/index.ts";
 import type { OperatorParts, Scenario } from "./scenario.ts";
 

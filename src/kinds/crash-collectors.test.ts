@@ -3,7 +3,7 @@ import { createTestWorld, type TestWorld, type TestWorldState } from "../../test
 import { CephFilesystem } from "../api/ceph-filesystem/ceph-filesystem.ts";
 import { Deployment, Node, Pod } from "../kube/kinds.ts";
 import { KubeError } from "../kube/kube-error.ts";
-import type { Condition } from "../runtime/conditions.ts";
+import type { Condition } from "../runtime/pass/conditions.ts";
 
 const namespace = "rook-ceph";
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };

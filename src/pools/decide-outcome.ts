@@ -1,4 +1,4 @@
-import { blocked, type StepOutcome, waiting } from "../reconcile/outcome.ts";
+import { blocked, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
 import { sayObstacle, sayTrouble } from "./explain.ts";
 import type { CreationObstacle } from "./plan-creation.ts";
 import type { SettingsObstacle } from "./plan-settings.ts";

@@ -1,5 +1,5 @@
 import { stretchOf } from "../api/ceph-cluster/stretch.ts";
-import type { Act, ChildWorld } from "../reconcile/pass.ts";
+import type { Act, ChildWorld } from "../reconcile/pass/pass.ts";
 import type { PoolPass } from "./ensure-pool.ts";
 
 /** Milliseconds for which a cluster is new: OSDs will then probably add what is missing in CRUSH. */

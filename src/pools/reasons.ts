@@ -1,4 +1,4 @@
-import type { Meanings } from "../reconcile/meanings.ts";
+import type { Meanings } from "../reconcile/status/meanings.ts";
 
 /** Condition reasons of every kind with pools. */
 export const poolReasons = {

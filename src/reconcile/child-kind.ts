@@ -3,8 +3,8 @@ import { fieldsWithoutEffect, fieldTable } from "../api/shared/field-table.ts";
 import { ConfigMap, Deployment, Pod, Secret, Service } from "../kube/index.ts";
 import { triggerOwner, triggerViewed } from "../runtime/index.ts";
 import { type ChildSteps, workOnChild } from "./child-work.ts";
-import type { CommonReason } from "./common-reasons.ts";
 import type { KindDefinition, ManagedObject, ReadKind, StatusTraits } from "./kind-definition.ts";
+import type { CommonReason } from "./status/common-reasons.ts";
 
 /** An object that belongs to the CephCluster of its namespace: a pool, a file system, a client. */
 export type ChildObject = ManagedObject;

@@ -1,24 +1,24 @@
 import { type CephCluster, isExternal } from "../api/ceph-cluster/ceph-cluster.ts";
 import type { SpecProblem } from "../api/shared/spec-problem.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
+import { volumesOf } from "../csi/observe/volumes.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
 import { Deployment, isKubeError, type KubeReader, missingRight } from "../kube/index.ts";
-import { type Dependents, sayAllDependents } from "./dependents.ts";
-import type { Refusal } from "./gate.ts";
-import { guarded } from "./guarded.ts";
-import { isNamespaceGoing } from "./is-namespace-going.ts";
+import { reachCeph } from "./cluster/reach-ceph.ts";
+import { takeOverRefusal } from "./cluster/take-over-refusal.ts";
+import { tenantOf } from "./cluster/tenant.ts";
+import { type Dependents, sayAllDependents } from "./deletion/dependents.ts";
+import type { Refusal } from "./deletion/gate.ts";
+import { isNamespaceGoing } from "./deletion/is-namespace-going.ts";
 import type { Holding, KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
 import { problemsOf, refusalByCount } from "./limits.ts";
-import { blocked, done, recheckDelay, type StepOutcome, waiting } from "./outcome.ts";
-import { type Act, actOf, type ChildWorld } from "./pass.ts";
-import type { DeletionState, PassResult } from "./pass-result.ts";
-import { reachCeph } from "./reach-ceph.ts";
-import { whoIs } from "./report.ts";
-import { sayProblems } from "./say-problems.ts";
-import { combine, failed, isDone, type StepResult, type Steps, stepsOf, unanswered } from "./steps.ts";
-import { takeOverRefusal } from "./take-over-refusal.ts";
-import { tenantOf } from "./tenant.ts";
-import { volumesOf } from "./volumes.ts";
+import { guarded } from "./pass/guarded.ts";
+import { blocked, done, recheckDelay, type StepOutcome, waiting } from "./pass/outcome.ts";
+import { type Act, actOf, type ChildWorld } from "./pass/pass.ts";
+import type { DeletionState, PassResult } from "./pass/pass-result.ts";
+import { combine, failed, isDone, type StepResult, type Steps, stepsOf, unanswered } from "./pass/steps.ts";
+import { whoIs } from "./status/report.ts";
+import { sayProblems } from "./status/say-problems.ts";
 
 /** The status fields that are specific to a kind. Missing or undefined ones are removed from the status, except `keptFields`. */
 export type OwnStatus<T extends ManagedObject> = Omit<NonNullable<T["status"]>, keyof ManagedStatus>;

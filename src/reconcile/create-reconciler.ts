@@ -1,15 +1,15 @@
 import { doNotReconcileLabel } from "../daemons/labels.ts";
 import { isKubeError, missingRight } from "../kube/index.ts";
 import type { Reconciler, Request, Result } from "../runtime/index.ts";
+import { hasFinalizer, heldByOthers, withFinalizer, withoutFinalizer } from "./deletion/finalizer.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
-import { hasFinalizer, heldByOthers, withFinalizer, withoutFinalizer } from "./finalizer.ts";
-import { ObjectGoneError } from "./guarded.ts";
 import type { Holding, KindDefinition, ManagedObject, Worked } from "./kind-definition.ts";
-import { waiting } from "./outcome.ts";
-import type { PassResult } from "./pass-result.ts";
-import { report } from "./report.ts";
-import { tellNotReconciled } from "./tell-not-reconciled.ts";
-import { withoutRight } from "./without-right.ts";
+import { ObjectGoneError } from "./pass/guarded.ts";
+import { waiting } from "./pass/outcome.ts";
+import type { PassResult } from "./pass/pass-result.ts";
+import { withoutRight } from "./pass/without-right.ts";
+import { report } from "./status/report.ts";
+import { tellNotReconciled } from "./status/tell-not-reconciled.ts";
 
 /**
  * The reconciler of a kind, with the parts that all kinds share. It skips unmanaged objects, calls the kind, and reports the result in

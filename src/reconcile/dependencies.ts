@@ -5,7 +5,7 @@ import type { HostAccess } from "../daemons/pod/host-access.ts";
 import type { WantedDaemon } from "../daemons/rollout/roll-out.ts";
 import type { Clock, Kind, Kube, KubeReader, Logger } from "../kube/index.ts";
 import type { EventRecorder } from "../runtime/index.ts";
-import type { InTurn } from "./turns.ts";
+import type { InTurn } from "./pass/turns.ts";
 
 /**
  * Lists the daemons of one kind in a CephCluster, each with the Deployment that it should have. Changes nothing. Daemons that do not exist yet

@@ -8,9 +8,9 @@ import {
   missingRight,
   type Secret,
 } from "../kube/index.ts";
-import type { Meanings } from "./meanings.ts";
-import { blocked, done, type StepOutcome, waiting } from "./outcome.ts";
-import type { Act, ChildWorld } from "./pass.ts";
+import { blocked, done, type StepOutcome, waiting } from "./pass/outcome.ts";
+import type { Act, ChildWorld } from "./pass/pass.ts";
+import type { Meanings } from "./status/meanings.ts";
 
 /** Reasons of the kinds that call `handOut`. */
 export const handOutReasons = {

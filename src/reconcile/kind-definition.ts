@@ -2,11 +2,11 @@ import type { CrdDefinition } from "../api/crd/crd.ts";
 import type { DaemonType } from "../daemons/daemon-type.ts";
 import type { Kind, KubeObject, KubeReader } from "../kube/index.ts";
 import type { Condition, Request, Trigger } from "../runtime/index.ts";
-import type { CommonEvent } from "./common-reasons.ts";
 import type { OperatorDependencies, WantedDaemons } from "./dependencies.ts";
-import type { EventMeanings, Meanings } from "./meanings.ts";
-import type { DeletionState, PassResult } from "./pass-result.ts";
-import type { Verdict } from "./verdict.ts";
+import type { DeletionState, PassResult } from "./pass/pass-result.ts";
+import type { CommonEvent } from "./status/common-reasons.ts";
+import type { EventMeanings, Meanings } from "./status/meanings.ts";
+import type { Verdict } from "./status/verdict.ts";
 
 /** A kind that reconcilers read. The operator caches all objects of its own kinds, and of other kinds those described here. */
 export interface ReadKind {

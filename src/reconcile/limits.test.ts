@@ -9,7 +9,7 @@ import { regexSize } from "../api/shared/go-regex.ts";
 import { sizeProblems } from "../api/shared/size-problems.ts";
 import { Deployment, type KubeObject, type KubeReader } from "../kube/index.ts";
 import { refusalByCount } from "./limits.ts";
-import { sayProblems } from "./say-problems.ts";
+import { sayProblems } from "./status/say-problems.ts";
 
 const namespace = "rook-ceph";
 const apiVersion = "ceph.rook.io/v1";

@@ -1,8 +1,8 @@
 import { sizeProblems } from "../api/shared/size-problems.ts";
 import type { SpecProblem } from "../api/shared/spec-problem.ts";
 import type { Kind, KubeObject, KubeReader } from "../kube/index.ts";
-import { hasFinalizer } from "./finalizer.ts";
-import { blocked, type StepOutcome } from "./outcome.ts";
+import { hasFinalizer } from "./deletion/finalizer.ts";
+import { blocked, type StepOutcome } from "./pass/outcome.ts";
 
 /** The objects of one kind that the operator manages in one namespace. */
 const mostObjects = 10_000;

@@ -1,4 +1,4 @@
-import { forceDeletion } from "../reconcile/is-forced.ts";
+import { forceDeletion } from "../reconcile/deletion/is-forced.ts";
 
 /** Facts to report about the pools of a zone. */
 export type ZonePoolFact =

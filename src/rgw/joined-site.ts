@@ -6,7 +6,7 @@ import { CephObjectZoneGroup } from "../api/ceph-object-zone-group/ceph-object-z
 import type { Ceph } from "../ceph/ceph.ts";
 import { getPeriod, getZone, type RgwPeriod, type RgwSite, type RgwZoneGroup } from "../ceph/commands/rgw.ts";
 import type { Kind, KubeObject, KubeReader } from "../kube/index.ts";
-import type { Dependents } from "../reconcile/dependents.ts";
+import type { Dependents } from "../reconcile/deletion/dependents.ts";
 import type { TriggerContext } from "../reconcile/kind-definition.ts";
 import { type Trigger, triggerViewed } from "../runtime/index.ts";
 import { explainMultisite } from "./explain-multisite.ts";

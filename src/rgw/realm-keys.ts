@@ -3,9 +3,9 @@ import { isCephError } from "../ceph/ceph-error.ts";
 import type { RgwPeriod } from "../ceph/commands/rgw.ts";
 import { pullRealm, type SystemKeys } from "../ceph/commands/rgw-multisite.ts";
 import { type KubeReader, Secret } from "../kube/index.ts";
-import { blocked, done, type StepOutcome, waiting } from "../reconcile/outcome.ts";
-import type { Act } from "../reconcile/pass.ts";
-import type { StepResult } from "../reconcile/steps.ts";
+import { blocked, done, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
+import type { Act } from "../reconcile/pass/pass.ts";
+import type { StepResult } from "../reconcile/pass/steps.ts";
 import { explainMultisite } from "./explain-multisite.ts";
 import type { PullReason } from "./multisite-reasons.ts";
 

@@ -1,7 +1,7 @@
 import { getRealm } from "../ceph/commands/rgw.ts";
 import { deleteRealm, deleteZoneGroup, localZonesOf, zoneGroupsOf } from "../ceph/commands/rgw-multisite.ts";
-import { deletionOf, gate, leaveOrWait, nothing } from "../reconcile/gate.ts";
-import type { Act, ChildWorld } from "../reconcile/pass.ts";
+import { deletionOf, gate, leaveOrWait, nothing } from "../reconcile/deletion/gate.ts";
+import type { Act, ChildWorld } from "../reconcile/pass/pass.ts";
 
 /**
  * Removes the realm with the name of the object, and its zonegroups, from this cluster. They stay while a zone of this cluster lives in

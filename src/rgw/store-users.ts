@@ -20,9 +20,9 @@ import {
 } from "../ceph/gateway/users.ts";
 import type { Permit } from "../ceph/permit.ts";
 import type { KubeObject } from "../kube/index.ts";
-import type { Dependents } from "../reconcile/dependents.ts";
+import type { Dependents } from "../reconcile/deletion/dependents.ts";
 import type { Handout } from "../reconcile/hand-out.ts";
-import type { ReachedStore } from "../reconcile/in-store.ts";
+import type { ReachedStore } from "./in-store.ts";
 import { adoptionMark, hasMark, markIn, withMark } from "./owner-mark.ts";
 
 /** A user as it has to be. Undefined settings stay as they are. */

@@ -3,7 +3,40 @@
  * manager that starts and stops all of them. Users write only reconcilers. Anything that is not exported here is internal and may change.
  */
 
-export type { Children, Draft } from "./children.ts";
+export { type Controller, type ControllerOptions, createController } from "./controller/controller.ts";
+export type { Index, IndexValues } from "./controller/indexes.ts";
+export { changed, matching, type Predicate } from "./controller/predicates.ts";
+export type { Reconciler, Request, Result } from "./controller/reconciler.ts";
+export { TerminalError } from "./controller/terminal-error.ts";
+export { createTokenBucket, type TokenBucket, type TokenBucketOptions } from "./controller/token-bucket.ts";
+export { type Trigger, triggerMapped, triggerOwner, triggerSelf, triggerViewed } from "./controller/triggers.ts";
+export {
+  createWorkQueue,
+  type WorkQueue,
+  type WorkQueueObserver,
+  type WorkQueueOptions,
+  type WorkQueueState,
+} from "./controller/work-queue.ts";
+export { createLeaderElection, type LeaderElection, type LeaderElectionOptions } from "./election/leader-election.ts";
+export type { EventNote, EventRecorder } from "./events/event-recorder.ts";
+export { createKubeEventRecorder, type KubeEventRecorder, type KubeEventRecorderOptions } from "./events/kube-event-recorder.ts";
+export { logValue, redactText } from "./logging/log-value.ts";
+export { createWinstonLogger, type LogLevel, type WinstonLoggerOptions } from "./logging/logging.ts";
+export type { ControllerBuilder, ControllerHandle, ControllerSettings, WatchSettings } from "./manager/controller-builder.ts";
+export { type ControllerManager, type ControllerManagerOptions, createManager } from "./manager/controller-manager.ts";
+export type { CacheSettings, PolicyRule, Verb } from "./manager/declarations.ts";
+export {
+  type HealthCheck,
+  type HealthServer,
+  type HealthServerOptions,
+  type MetricsText,
+  startHealthServer,
+} from "./manager/health-server.ts";
+export { type ManagedCache, type Manager, type ManagerEnd, type ManagerOptions } from "./manager/manager.ts";
+export { createRuntimeMetrics, type EventOutcome, type RuntimeMetrics } from "./metrics/metrics.ts";
+export { registerProcessMetrics } from "./metrics/process-metrics.ts";
+export { type ConditionedObject, notReadyMs, type Readiness, readReadiness } from "./metrics/readiness.ts";
+export type { Children, Draft } from "./pass/children.ts";
 export {
   type Condition,
   type ConditionUpdate,
@@ -11,29 +44,13 @@ export {
   isConditionTrue,
   setCondition,
   type WithConditions,
-} from "./conditions.ts";
-export { type Controller, type ControllerOptions, createController } from "./controller.ts";
-export type { ControllerBuilder, ControllerHandle, ControllerSettings, WatchSettings } from "./controller-builder.ts";
-export { type ControllerManager, type ControllerManagerOptions, createManager } from "./controller-manager.ts";
-export type { CacheSettings, PolicyRule, Verb } from "./declarations.ts";
-export type { EventNote, EventRecorder } from "./event-recorder.ts";
-export { hasFinalizer, withFinalizer, withoutFinalizer } from "./finalizers.ts";
-export { type HealthCheck, type HealthServer, type HealthServerOptions, type MetricsText, startHealthServer } from "./health-server.ts";
-export type { Index, IndexValues } from "./indexes.ts";
-export { createKubeEventRecorder, type KubeEventRecorder, type KubeEventRecorderOptions } from "./kube-event-recorder.ts";
-export { createLeaderElection, type LeaderElection, type LeaderElectionOptions } from "./leader-election.ts";
-export { logValue, redactText } from "./log-value.ts";
-export { createWinstonLogger, type LogLevel, type WinstonLoggerOptions } from "./logging.ts";
-export { type ManagedCache, type Manager, type ManagerEnd, type ManagerOptions } from "./manager.ts";
-export { describeOperator, type ManifestOptions, manifestsOf } from "./manifests.ts";
-export { createRuntimeMetrics, type EventOutcome, type RuntimeMetrics } from "./metrics.ts";
-export { defineOperator, type Operator } from "./operator.ts";
-export { controllerOf, controllerReference } from "./owners.ts";
-export type { ConditionInput, Pass, ReconcileFunction, StatusInput } from "./pass.ts";
-export { changed, matching, type Predicate } from "./predicates.ts";
-export { registerProcessMetrics } from "./process-metrics.ts";
-export { type ConditionedObject, notReadyMs, type Readiness, readReadiness } from "./readiness.ts";
-export type { Reconciler, Request, Result } from "./reconciler.ts";
+} from "./pass/conditions.ts";
+export { hasFinalizer, withFinalizer, withoutFinalizer } from "./pass/finalizers.ts";
+export { controllerOf, controllerReference } from "./pass/owners.ts";
+export type { ConditionInput, Pass, ReconcileFunction, StatusInput } from "./pass/pass.ts";
+export { patchStatus } from "./pass/status.ts";
+export { describeOperator, type ManifestOptions, manifestsOf } from "./program/manifests.ts";
+export { defineOperator, type Operator } from "./program/operator.ts";
 export {
   type CustomObject,
   defineResource,
@@ -42,11 +59,6 @@ export {
   type Resource,
   type ResourceOptions,
   type Schema,
-} from "./resource.ts";
-export { runOperator } from "./run-operator.ts";
-export { patchStatus } from "./status.ts";
-export { type Structural, toStructural } from "./structural-schema.ts";
-export { TerminalError } from "./terminal-error.ts";
-export { createTokenBucket, type TokenBucket, type TokenBucketOptions } from "./token-bucket.ts";
-export { type Trigger, triggerMapped, triggerOwner, triggerSelf, triggerViewed } from "./triggers.ts";
-export { createWorkQueue, type WorkQueue, type WorkQueueObserver, type WorkQueueOptions, type WorkQueueState } from "./work-queue.ts";
+} from "./program/resource.ts";
+export { runOperator } from "./program/run-operator.ts";
+export { type Structural, toStructural } from "./program/structural-schema.ts";

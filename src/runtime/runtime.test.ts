@@ -6,15 +6,15 @@ import type { Kube } from "../kube/kube.ts";
 import { silentLogger } from "../kube/logger.ts";
 import { createFakeKube, type FakeKube } from "../simkube/api/fake-kube.ts";
 import { createVirtualClock, type VirtualClock } from "../simkube/virtual-clock.ts";
-import { type Controller, createController } from "./controller.ts";
-import { createManager } from "./controller-manager.ts";
-import type { EventRecorder } from "./event-recorder.ts";
-import { createKubeEventRecorder } from "./kube-event-recorder.ts";
-import { createLeaderElection } from "./leader-election.ts";
-import type { ManagerEnd } from "./manager.ts";
-import { createRuntimeMetrics } from "./metrics.ts";
-import type { Reconciler } from "./reconciler.ts";
-import { triggerOwner, triggerSelf } from "./triggers.ts";
+import { type Controller, createController } from "./controller/controller.ts";
+import type { Reconciler } from "./controller/reconciler.ts";
+import { triggerOwner, triggerSelf } from "./controller/triggers.ts";
+import { createLeaderElection } from "./election/leader-election.ts";
+import type { EventRecorder } from "./events/event-recorder.ts";
+import { createKubeEventRecorder } from "./events/kube-event-recorder.ts";
+import { createManager } from "./manager/controller-manager.ts";
+import type { ManagerEnd } from "./manager/manager.ts";
+import { createRuntimeMetrics } from "./metrics/metrics.ts";
 
 /** A complete operator: every ConfigMap gets a Secret with the same name and data. */
 function createCopier({ kube, events }: { kube: Kube; events: EventRecorder }): Reconciler {

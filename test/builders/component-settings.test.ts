@@ -7,7 +7,7 @@ import { exporter } from "../../src/kinds/ceph-cluster/agents/exporter.ts";
 import { logCollector } from "../../src/kinds/ceph-cluster/agents/log-collectors.ts";
 import { cleanupJob } from "../../src/kinds/ceph-cluster/deletion/build.ts";
 import { mgrDeployment } from "../../src/kinds/ceph-cluster/mgr/build.ts";
-import { monDeployment } from "../../src/kinds/ceph-cluster/mon/build.ts";
+import { monDeployment } from "../../src/kinds/ceph-cluster/mon/pod/build.ts";
 import { osdDeployment } from "../../src/kinds/ceph-cluster/osd/build.ts";
 import { prepareJob } from "../../src/kinds/ceph-cluster/osd/devices/prepare-job.ts";
 import { versionJob } from "../../src/kinds/ceph-cluster/version/build.ts";

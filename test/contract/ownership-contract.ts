@@ -1,6 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import { ClientProfile } from "../../src/api/shared/client-profile.ts";
-import { CephConnection } from "../../src/csi/ceph-connection.ts";
+import { CephConnection } from "../../src/csi/configure/ceph-connection.ts";
 import { ServiceMonitor } from "../../src/kinds/ceph-cluster/metrics/service-monitor.ts";
 import { applyWhenDifferent } from "../../src/kube/apply/apply-when-different.ts";
 import { type Applier, isApplied } from "../../src/kube/apply/is-applied.ts";

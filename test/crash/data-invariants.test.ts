@@ -8,7 +8,7 @@ import { ObjectBucketClaim } from "../../src/api/object-bucket-claim/object-buck
 import type { CephCommand } from "../../src/ceph/ceph.ts";
 import { Secret } from "../../src/kube/kinds.ts";
 import type { Kind } from "../../src/kube/object.ts";
-import { forceDeletion } from "../../src/reconcile/is-forced.ts";
+import { forceDeletion } from "../../src/reconcile/deletion/is-forced.ts";
 import { makeNamespace } from "../../src/simceph/sim-cluster.ts";
 import { fixtureOf } from "../kinds/kind-fixtures.ts";
 import { giveBucketRights } from "../support/give-rights.ts";

@@ -8,7 +8,7 @@ import { CephObjectZone } from "../../src/api/ceph-object-zone/ceph-object-zone.
 import { isBoundTo, ObjectBucket, ObjectBucketClaim } from "../../src/api/object-bucket-claim/object-bucket-claim.ts";
 import { StorageClass } from "../../src/api/object-bucket-claim/storage-class.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
-import { isForced } from "../../src/reconcile/is-forced.ts";
+import { isForced } from "../../src/reconcile/deletion/is-forced.ts";
 import { passphraseKeyOf } from "../../src/simceph/handlers/osd-handlers.ts";
 import type { SimFilesystem } from "../../src/simceph/state/sim-filesystem.ts";
 import type { SimRealmData } from "../../src/simceph/state/sim-realm-data.ts";

@@ -4,7 +4,7 @@ import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { type Fault, pathOf } from "../../src/crashtest/index.ts";
 import { Deployment, Event, Pod, Secret } from "../../src/kube/kinds.ts";
 import { KubeError } from "../../src/kube/kube-error.ts";
-import { cephIdentity } from "../../src/reconcile/ceph-identity.ts";
+import { cephIdentity } from "../../src/reconcile/cluster/ceph-identity.ts";
 import { allowances } from "./allowances.ts";
 import { differences } from "./compare.ts";
 import { type CrashWorld, clusterKey } from "./crash-world.ts";

@@ -4,7 +4,7 @@ import type { FaultKind } from "../../src/crashtest/index.ts";
 import type { ConditionReason } from "../../src/kinds/ceph-cluster/pass/reasons.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import type { IpFamily } from "../../src/kube/objects/ip-family.ts";
-import type { Condition } from "../../src/runtime/conditions.ts";
+import type { Condition } from "../../src/runtime/pass/conditions.ts";
 import { type CrashWorld, type CrashWorldState, clusterKey, clusterOf } from "./crash-world.ts";
 import type { Otherwise } from "./otherwise.ts";
 

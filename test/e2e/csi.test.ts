@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { CephFilesystemSubVolumeGroup } from "../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import type { ClientProfile } from "../../src/api/shared/client-profile.ts";
-import type { CephConnection } from "../../src/csi/ceph-connection.ts";
+import type { CephConnection } from "../../src/csi/configure/ceph-connection.ts";
 import { doNotReconcileLabel } from "../../src/daemons/labels.ts";
 import type { Secret } from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/object.ts";

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import type { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
-import type { Condition } from "../../src/runtime/conditions.ts";
+import type { Condition } from "../../src/runtime/pass/conditions.ts";
 import { find, whyNotRows } from "../why-not/table.ts";
 import { cephCluster, clusterName, deployToolbox, toolbox, waitForReady } from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";

@@ -3,7 +3,7 @@ import { operatorKinds } from "../../src/kinds/index.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import { createReconciler } from "../../src/reconcile/create-reconciler.ts";
 import type { KindDefinition } from "../../src/reconcile/kind-definition.ts";
-import type { Condition } from "../../src/runtime/conditions.ts";
+import type { Condition } from "../../src/runtime/pass/conditions.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../support/test-world.ts";
 import { fixtureOf, kindFixtures, oneNodeSpec } from "./kind-fixtures.ts";
 

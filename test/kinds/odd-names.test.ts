@@ -5,7 +5,7 @@ import { isMutation } from "../../src/ceph/is-mutation.ts";
 import { Node } from "../../src/kube/kinds.ts";
 import { isKubeError } from "../../src/kube/kube-error.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
-import type { Condition } from "../../src/runtime/conditions.ts";
+import type { Condition } from "../../src/runtime/pass/conditions.ts";
 import { misfit } from "../support/misfit.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../support/test-world.ts";
 import { fixtureOf, kindFixtures, oneNodeSpec } from "./kind-fixtures.ts";

@@ -3,7 +3,7 @@ import { expect, test } from "@jest/globals";
 import { addressCodes } from "../../src/daemons/diagnosis/pod-trouble.ts";
 import type { AnswerCodes } from "../../src/daemons/diagnosis/script-answer.ts";
 import { failureCodes } from "../../src/kinds/ceph-cluster/deletion/explain.ts";
-import { monCodes } from "../../src/kinds/ceph-cluster/mon/explain-exit.ts";
+import { monCodes } from "../../src/kinds/ceph-cluster/mon/pod/explain-exit.ts";
 import { osdCodes } from "../../src/kinds/ceph-cluster/osd/explain-exit.ts";
 
 const src = new URL("../../src/", import.meta.url);

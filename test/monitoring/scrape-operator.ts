@@ -2,8 +2,8 @@ import { randomBytes } from "node:crypto";
 import { Registry } from "prom-client";
 import { assembleOperator } from "../../src/assemble-operator.ts";
 import { silentLogger } from "../../src/kube/logger.ts";
-import { createRuntimeMetrics } from "../../src/runtime/metrics.ts";
-import { registerProcessMetrics } from "../../src/runtime/process-metrics.ts";
+import { createRuntimeMetrics } from "../../src/runtime/metrics/metrics.ts";
+import { registerProcessMetrics } from "../../src/runtime/metrics/process-metrics.ts";
 import { createTestWorld } from "../support/test-world.ts";
 
 /** Runs the whole operator on a simulated cluster, and scrapes it after these seconds of simulated time. */

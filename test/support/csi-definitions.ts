@@ -1,5 +1,5 @@
 import { ClientProfile } from "../../src/api/shared/client-profile.ts";
-import { CephConnection } from "../../src/csi/ceph-connection.ts";
+import { CephConnection } from "../../src/csi/configure/ceph-connection.ts";
 import type { CustomResourceDefinition } from "../../src/kube/kinds.ts";
 import { defineCrd } from "./define-crd.ts";
 

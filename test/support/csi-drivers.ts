@@ -1,7 +1,7 @@
-import { OperatorConfig } from "../../src/csi/mount-options.ts";
+import { OperatorConfig } from "../../src/csi/configure/mount-options.ts";
+import { Driver, type DriverSpec } from "../../src/csi/observe/drivers.ts";
 import { CustomResourceDefinition } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
-import { Driver, type DriverSpec } from "../../src/reconcile/csi-drivers.ts";
 import { defineCrd } from "./define-crd.ts";
 
 const driverSpec = { type: "object", properties: { kernelMountOptions: { type: "object", additionalProperties: { type: "string" } } } };

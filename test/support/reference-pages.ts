@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { Registry } from "prom-client";
 import { parseAllDocuments } from "yaml";
 import { loadCrds, operatorKinds } from "../../src/kinds/index.ts";
-import { finalizerOf } from "../../src/reconcile/finalizer.ts";
+import { finalizerOf } from "../../src/reconcile/deletion/finalizer.ts";
 import { createRuntimeMetrics, registerProcessMetrics } from "../../src/runtime/index.ts";
 import { code, markdownTable } from "./markdown-table.ts";
 import { alertsPage } from "./render-alerts-page.ts";

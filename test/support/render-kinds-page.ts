@@ -1,6 +1,6 @@
-import { commonEvents, commonReasons } from "../../src/reconcile/common-reasons.ts";
 import type { KindDefinition } from "../../src/reconcile/kind-definition.ts";
-import type { EventMeanings, Meanings } from "../../src/reconcile/meanings.ts";
+import { commonEvents, commonReasons } from "../../src/reconcile/status/common-reasons.ts";
+import type { EventMeanings, Meanings } from "../../src/reconcile/status/meanings.ts";
 
 /** The text of docs/reference/reasons.md: what each kind is, and every reason that it may give. */
 export function kindsPage(kinds: readonly KindDefinition[]): string {

@@ -2,7 +2,7 @@ import type { CephObjectStore } from "../../src/api/ceph-object-store/ceph-objec
 import type { StorageClass } from "../../src/api/object-bucket-claim/storage-class.ts";
 import type { RgwUser } from "../../src/ceph/gateway/users.ts";
 import { type Kind, type KubeObject, type ObjectKey, Secret } from "../../src/kube/index.ts";
-import { secretText } from "../../src/reconcile/find-gateway.ts";
+import { secretText } from "../../src/rgw/find-gateway.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { realmData, type SimRealmData } from "../../src/simceph/state/sim-realm-data.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";

@@ -13,7 +13,7 @@ import { loadCredentials } from "../../src/kube/credentials/credentials.ts";
 import type { Kube } from "../../src/kube/kube.ts";
 import { silentLogger } from "../../src/kube/logger.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
-import { createRuntimeMetrics } from "../../src/runtime/metrics.ts";
+import { createRuntimeMetrics } from "../../src/runtime/metrics/metrics.ts";
 import { cephCluster, readCephCluster, waitForReady } from "../e2e/support/ceph-cluster.ts";
 import { applyObjects } from "../e2e/support/kubectl.ts";
 import { operator as manifests } from "../e2e/support/operator.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
-import type { Condition } from "../../src/runtime/conditions.ts";
+import type { Condition } from "../../src/runtime/pass/conditions.ts";
 import { type CrashWorld, type CrashWorldState, clusterKey, clusterOf, createCrashWorld } from "../crash/crash-world.ts";
 import { whyNotCases } from "./cases/index.ts";
 import { find } from "./table.ts";

@@ -6,7 +6,7 @@ import { createSessionConnector } from "../../ceph/exec/session-connector.ts";
 import { parseKeyring } from "../../ceph/keyring.ts";
 import { createRadosConnector } from "../../ceph/librados/rados-connector.ts";
 import { createHttpKube, createPodSessions, Deployment, loadCredentials, silentLogger, systemClock } from "../../kube/index.ts";
-import { cephIdentity } from "../../reconcile/ceph-identity.ts";
+import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
 import { version } from "../../version.ts";
 import { readFlags, SettingsError } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";

@@ -4,7 +4,7 @@ import { ConfigurationError } from "../../kube/credentials/configuration-error.t
 import { ConfigMap } from "../../kube/kinds.ts";
 import { KubeError } from "../../kube/kube-error.ts";
 import type { Logger } from "../../kube/logger.ts";
-import { logValue } from "../../runtime/log-value.ts";
+import { logValue } from "../../runtime/logging/log-value.ts";
 import { createFakeKube } from "../../simkube/api/fake-kube.ts";
 import { createKubeStore } from "../../simkube/api/store.ts";
 import { createVirtualClock } from "../../simkube/virtual-clock.ts";

@@ -2,8 +2,8 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import { removeBucket } from "../../ceph/commands/crush.ts";
 import { markOsdsOut, osdDump, osdTree, purgeOsd } from "../../ceph/commands/osd.ts";
 import { type Clock, Deployment, type Kube } from "../../kube/index.ts";
-import type { Permission, Refusal } from "../../reconcile/gate.ts";
-import { gateOsd, isWaitingForData } from "../../reconcile/gate-osd.ts";
+import type { Permission, Refusal } from "../../reconcile/deletion/gate.ts";
+import { gateOsd, isWaitingForData } from "../../reconcile/deletion/gate-osd.ts";
 import type { RemovalOptions } from "./read-options.ts";
 
 /** Milliseconds between two questions to Ceph whether an OSD is safe to destroy. */

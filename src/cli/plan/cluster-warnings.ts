@@ -4,7 +4,7 @@ import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { inputRemarks } from "../../kinds/ceph-cluster/input-remarks.ts";
 import { Deployment, type KubeReader } from "../../kube/index.ts";
-import { olderRookOf } from "../../reconcile/take-over-refusal.ts";
+import { olderRookOf } from "../../reconcile/cluster/take-over-refusal.ts";
 import { newReleaseWarning } from "./new-release.ts";
 
 /**

@@ -17,7 +17,7 @@ import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import type { CephConnector } from "../../ceph/ceph.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import { isMutation } from "../../ceph/is-mutation.ts";
-import { CephConnection } from "../../csi/ceph-connection.ts";
+import { CephConnection } from "../../csi/configure/ceph-connection.ts";
 import { ServiceMonitor } from "../../kinds/ceph-cluster/metrics/service-monitor.ts";
 import { Deployment, PersistentVolumeClaim, Pod, Secret } from "../../kube/kinds.ts";
 import type { Kind } from "../../kube/object.ts";

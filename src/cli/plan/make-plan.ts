@@ -2,8 +2,8 @@ import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { crdOf } from "../../api/crd/crd.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
 import type { CephCommand, CephConnector } from "../../ceph/ceph.ts";
-import { CephConnection } from "../../csi/ceph-connection.ts";
-import { isCsiInstalled } from "../../csi/is-csi-installed.ts";
+import { CephConnection } from "../../csi/configure/ceph-connection.ts";
+import { isCsiInstalled } from "../../csi/configure/is-csi-installed.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { fieldManager } from "../../daemons/names.ts";
 import { daemonTypes, dependentKinds, loadCrds, operatorKinds, wantedDaemons } from "../../kinds/index.ts";
@@ -19,12 +19,12 @@ import {
   type KubeReader,
   silentLogger,
 } from "../../kube/index.ts";
+import { reachCeph } from "../../reconcile/cluster/reach-ceph.ts";
 import { createReconciler } from "../../reconcile/create-reconciler.ts";
+import { heldKinds } from "../../reconcile/deletion/held-kinds.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
-import { heldKinds } from "../../reconcile/held-kinds.ts";
-import { reachCeph } from "../../reconcile/reach-ceph.ts";
-import { whoIs } from "../../reconcile/report.ts";
-import { createTurns } from "../../reconcile/turns.ts";
+import { createTurns } from "../../reconcile/pass/turns.ts";
+import { whoIs } from "../../reconcile/status/report.ts";
 import type { Condition, EventRecorder } from "../../runtime/index.ts";
 import {
   createFakeKube,

@@ -1,7 +1,7 @@
 import { namespaceProblems } from "../../api/ceph-block-pool-rados-namespace/problems.ts";
 import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
-import { done } from "../../reconcile/outcome.ts";
+import { done } from "../../reconcile/pass/outcome.ts";
 import { removeProfile } from "./profile.ts";
 import { namespaceReasons } from "./reasons.ts";
 import { reconcileNamespace, referToNamespace } from "./reconcile.ts";

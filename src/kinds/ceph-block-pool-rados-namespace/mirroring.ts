@@ -15,10 +15,10 @@ import {
   withRefusals,
 } from "../../pools/mirroring/place.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act } from "../../reconcile/pass.ts";
-import { sayProblems } from "../../reconcile/say-problems.ts";
-import type { StepResult } from "../../reconcile/steps.ts";
+import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
+import type { StepResult } from "../../reconcile/pass/steps.ts";
+import { sayProblems } from "../../reconcile/status/say-problems.ts";
 import { explainNamespace } from "./explain.ts";
 import { thingOf, type World } from "./observe.ts";
 import type { NamespaceReason } from "./reasons.ts";

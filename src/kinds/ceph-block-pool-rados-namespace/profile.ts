@@ -1,10 +1,10 @@
 import { CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import type { ProfileSecrets } from "../../api/shared/client-profile.ts";
-import { chosenSecret } from "../../csi/chosen-secret.ts";
-import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/ensure-client-profile.ts";
-import { removeClientProfile } from "../../csi/remove-client-profile.ts";
+import { chosenSecret } from "../../csi/configure/chosen-secret.ts";
+import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/configure/ensure-client-profile.ts";
+import { removeClientProfile } from "../../csi/configure/remove-client-profile.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import type { Act } from "../../reconcile/pass.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
 import type { World } from "./observe.ts";
 
 /**

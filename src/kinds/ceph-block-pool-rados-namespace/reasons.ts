@@ -1,6 +1,6 @@
-import { profileReasons } from "../../csi/reasons.ts";
+import { profileReasons } from "../../csi/configure/reasons.ts";
 import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
-import type { Meanings } from "../../reconcile/meanings.ts";
+import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephBlockPoolRadosNamespace's conditions, in addition to those of every kind. */
 export const namespaceReasons = {

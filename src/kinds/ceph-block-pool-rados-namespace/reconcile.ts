@@ -2,10 +2,10 @@ import { type CephBlockPoolRadosNamespace, clusterIdOf, placeOf } from "../../ap
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { createRbdNamespace, removeRbdNamespace } from "../../ceph/commands/rbd.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
-import { gate, type Refusal } from "../../reconcile/gate.ts";
-import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act } from "../../reconcile/pass.ts";
-import { isDone, type Steps } from "../../reconcile/steps.ts";
+import { gate, type Refusal } from "../../reconcile/deletion/gate.ts";
+import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
+import { isDone, type Steps } from "../../reconcile/pass/steps.ts";
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
 import { ensureMirroring } from "./mirroring.ts";
 import { imagesOf, look, thingOf, type World } from "./observe.ts";

@@ -3,11 +3,11 @@ import { CephBlockPoolRadosNamespace, placeOf } from "../../api/ceph-block-pool-
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { emptyRbdNamespace, rbdContents, removeRbdLeftovers, removeRbdNamespace } from "../../ceph/commands/rbd.ts";
 import type { ChildReason } from "../../reconcile/child-kind.ts";
-import { deletionOf, gate, leaveOrWait, type Proof, type Refusal } from "../../reconcile/gate.ts";
-import { isForced as isForcedObject } from "../../reconcile/is-forced.ts";
-import { asLastManager } from "../../reconcile/last-manager.ts";
-import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act } from "../../reconcile/pass.ts";
+import { deletionOf, gate, leaveOrWait, type Proof, type Refusal } from "../../reconcile/deletion/gate.ts";
+import { isForced as isForcedObject } from "../../reconcile/deletion/is-forced.ts";
+import { asLastManager } from "../../reconcile/deletion/last-manager.ts";
+import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
 import { stopMirroring } from "./mirroring.ts";
 import { imagesOf, look, thingOf, type World } from "./observe.ts";

@@ -37,10 +37,10 @@ import {
   ownTokenSecret,
   readPeerSecret,
 } from "../../pools/mirroring/tokens.ts";
-import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
-import { sayProblems } from "../../reconcile/say-problems.ts";
-import type { StepResult } from "../../reconcile/steps.ts";
+import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import type { StepResult } from "../../reconcile/pass/steps.ts";
+import { sayProblems } from "../../reconcile/status/say-problems.ts";
 
 type World = ChildWorld<CephBlockPool>;
 

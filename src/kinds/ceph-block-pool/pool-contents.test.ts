@@ -4,7 +4,7 @@ import type { PoolSpec } from "../../api/shared/pool-spec.ts";
 import { clusterStatus } from "../../ceph/commands/cluster.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
 import { ensurePool } from "../../pools/ensure-pool.ts";
-import { sayDependents } from "../../reconcile/dependents.ts";
+import { sayDependents } from "../../reconcile/deletion/dependents.ts";
 import { poolContents } from "./pool-contents.ts";
 
 const coded: PoolSpec = { erasureCoded: { dataChunks: 2, codingChunks: 1 } };

@@ -6,7 +6,7 @@ import { type PoolDetail, poolUsage } from "../../ceph/commands/pool.ts";
 import { hasFlag } from "../../pools/plan-settings.ts";
 import { sayUncounted } from "../../pools/say-uncounted.ts";
 import { whyUncounted } from "../../pools/why-uncounted.ts";
-import type { Dependents } from "../../reconcile/dependents.ts";
+import type { Dependents } from "../../reconcile/deletion/dependents.ts";
 
 /** Objects in which RBD and its CSI driver store their metadata. They stay in a pool after its last image is deleted. */
 const books: readonly string[] = [

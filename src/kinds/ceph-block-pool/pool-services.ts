@@ -3,7 +3,7 @@ import { CephNVMeOFGateway, poolOf } from "../../api/ceph-nvmeof-gateway/ceph-nv
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import type { KubeReader } from "../../kube/index.ts";
-import { type Dependents, dependentObjects } from "../../reconcile/dependents.ts";
+import { type Dependents, dependentObjects } from "../../reconcile/deletion/dependents.ts";
 import { namedPools } from "../../rgw/placements.ts";
 
 /** The object stores, zones, NFS clusters and NVMe-oF gateways that keep their data in a pool. They need it also while it is empty. */

@@ -1,7 +1,7 @@
 import { CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { configDump, configRemove, configSet } from "../../ceph/commands/config.ts";
-import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainBlockPool } from "./explain.ts";
 
 /** The mgr option with the pools whose images have metrics, separated by commas. */

@@ -1,7 +1,7 @@
 import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
 import { poolReasons } from "../../pools/reasons.ts";
 import { handOutReasons } from "../../reconcile/hand-out.ts";
-import type { Meanings } from "../../reconcile/meanings.ts";
+import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephBlockPool's conditions, in addition to those of every kind. */
 export const blockPoolReasons = {

@@ -4,9 +4,9 @@ import { CephBucketTopic } from "../../api/ceph-bucket-topic/ceph-bucket-topic.t
 import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { workOnChild } from "../../reconcile/child-work.ts";
-import { storeTriggers } from "../../reconcile/in-store.ts";
 import type { Holding, Worked } from "../../reconcile/kind-definition.ts";
-import { waiting } from "../../reconcile/outcome.ts";
+import { waiting } from "../../reconcile/pass/outcome.ts";
+import { storeTriggers } from "../../rgw/in-store.ts";
 import { triggerNeighbors } from "../../rgw/joined-site.ts";
 import { triggerViewed } from "../../runtime/index.ts";
 import { explainNotification } from "./explain.ts";

@@ -6,10 +6,10 @@ import { type Gateway, refusalCode, unlessRefused } from "../../ceph/gateway/gat
 import type { RgwNotification } from "../../ceph/gateway/notifications.ts";
 import { getTopic, hasSettings } from "../../ceph/gateway/topics.ts";
 import type { ObjectKey } from "../../kube/index.ts";
-import { reachStore, reachStoreIfAny } from "../../reconcile/in-store.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
-import type { StepResult, Steps } from "../../reconcile/steps.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import type { StepResult, Steps } from "../../reconcile/pass/steps.ts";
+import { reachStore, reachStoreIfAny } from "../../rgw/in-store.ts";
 import { named } from "../../rgw/joined-site.ts";
 import { findOwnTopic, olderTopic } from "../../rgw/topic-owner.ts";
 import { ensureEntry, readEntries, removeEntries } from "./buckets.ts";

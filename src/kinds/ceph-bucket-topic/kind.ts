@@ -3,7 +3,7 @@ import { CephBucketTopic } from "../../api/ceph-bucket-topic/ceph-bucket-topic.t
 import { topicProblems } from "../../api/ceph-bucket-topic/problems.ts";
 import { Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
-import { storeTriggers } from "../../reconcile/in-store.ts";
+import { storeTriggers } from "../../rgw/in-store.ts";
 import { triggerNeighbors } from "../../rgw/joined-site.ts";
 import { triggerViewed } from "../../runtime/index.ts";
 import { topicReasons } from "./reasons.ts";

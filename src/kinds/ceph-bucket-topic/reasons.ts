@@ -1,5 +1,5 @@
-import { storeReasons } from "../../reconcile/find-gateway.ts";
-import type { Meanings } from "../../reconcile/meanings.ts";
+import type { Meanings } from "../../reconcile/status/meanings.ts";
+import { storeReasons } from "../../rgw/find-gateway.ts";
 
 /** Reasons of a CephBucketTopic's conditions, in addition to those of every kind. */
 export const topicReasons = {

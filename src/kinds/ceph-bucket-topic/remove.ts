@@ -1,11 +1,11 @@
 import { CephBucketNotification } from "../../api/ceph-bucket-notification/ceph-bucket-notification.ts";
 import { type CephBucketTopic, storeOf } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
 import { removeTopic } from "../../ceph/gateway/topics.ts";
-import { type Dependents, objectDependents } from "../../reconcile/dependents.ts";
-import { deletionOf, gate, leaveOrWait, nothing } from "../../reconcile/gate.ts";
-import { reachStoreIfAny } from "../../reconcile/in-store.ts";
-import { done, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { type Dependents, objectDependents } from "../../reconcile/deletion/dependents.ts";
+import { deletionOf, gate, leaveOrWait, nothing } from "../../reconcile/deletion/gate.ts";
+import { done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import { reachStoreIfAny } from "../../rgw/in-store.ts";
 import { findOwnTopic, olderTopic } from "../../rgw/topic-owner.ts";
 import { listed } from "../../rgw/zone-pools.ts";
 

@@ -15,9 +15,9 @@ import { type Rotatable, recordFirstKey, rotateUserKey, type UserKey } from "../
 import { createOnce, isOwnedBy, Secret } from "../../kube/index.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
-import { isDone, type StepResult, type Steps } from "../../reconcile/steps.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
 import { clientSecret } from "./build.ts";
 import type { KeyTypeRefusal } from "./explain.ts";
 import { explainClient } from "./explain.ts";

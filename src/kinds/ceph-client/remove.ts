@@ -5,11 +5,11 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import { type AuthEntry, authCaps, authGet, authRemove } from "../../ceph/commands/auth.ts";
 import { removeKeyRecord } from "../../daemons/rotate-user-key.ts";
 import { Secret } from "../../kube/index.ts";
-import { hasFinalizer } from "../../reconcile/finalizer.ts";
-import { deletionOf, gate, leaveOrWait, nothing, type Proof, type Refusal } from "../../reconcile/gate.ts";
-import { asLastManager } from "../../reconcile/last-manager.ts";
-import { done, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
+import { deletionOf, gate, leaveOrWait, nothing, type Proof, type Refusal } from "../../reconcile/deletion/gate.ts";
+import { asLastManager } from "../../reconcile/deletion/last-manager.ts";
+import { done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 
 type World = ChildWorld<CephClient>;
 

@@ -1,7 +1,7 @@
 import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import type { UnsupportedDaemon, UnsupportedStorage } from "../../daemons/unsupported-daemons.ts";
-import type { TakeOverRefusal } from "../../reconcile/take-over-refusal.ts";
+import type { TakeOverRefusal } from "../../reconcile/cluster/take-over-refusal.ts";
 import type { IgnoredInput } from "./takeover/ignored-inputs.ts";
 
 /** The message while Kubernetes deletes the objects of a CephCluster before the operator may. */

@@ -1,5 +1,5 @@
 import type { ClusterProblem, ProblemScope } from "../../api/ceph-cluster/cluster-problem.ts";
-import { sayProblems } from "../../reconcile/say-problems.ts";
+import { sayProblems } from "../../reconcile/status/say-problems.ts";
 
 /** What to report about the invalid fields of a CephCluster; a message is undefined if it would name no field. */
 export interface SpecVerdict {

@@ -8,7 +8,7 @@ import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
 import { type Export, exportCluster } from "../../cli/export-external/export-cluster.ts";
-import { CephConnection } from "../../csi/ceph-connection.ts";
+import { CephConnection } from "../../csi/configure/ceph-connection.ts";
 import { readImport } from "../../daemons/external-import.ts";
 import {
   ConfigMap,

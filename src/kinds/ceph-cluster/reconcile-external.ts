@@ -1,10 +1,10 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { daemonVersions } from "../../ceph/commands/cluster.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
+import { type ExternalObstacle, reachExternal, sayExternalObstacle } from "../../reconcile/cluster/reach-external.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
-import { guarded } from "../../reconcile/guarded.ts";
-import { type ExternalObstacle, reachExternal, sayExternalObstacle } from "../../reconcile/reach-external.ts";
-import { stepsOf } from "../../reconcile/steps.ts";
+import { guarded } from "../../reconcile/pass/guarded.ts";
+import { stepsOf } from "../../reconcile/pass/steps.ts";
 import { ensureExternalCsi } from "./csi/step.ts";
 import { followMons } from "./external/follow-mons.ts";
 import { ensureExternalMetrics } from "./external/metrics.ts";

@@ -1,6 +1,6 @@
 import type { ClusterIdentity } from "../../daemons/identity.ts";
 import { readKeyGenerations, withRecords } from "../../daemons/key-record.ts";
-import { isDone, type StepResult, stepsOf } from "../../reconcile/steps.ts";
+import { isDone, type StepResult, stepsOf } from "../../reconcile/pass/steps.ts";
 import { ensureCrashCollectors } from "./agents/crash-collectors.ts";
 import { ensureExporters } from "./agents/exporters.ts";
 import { ensureLogCollectors } from "./agents/log-collectors.ts";
@@ -17,7 +17,7 @@ import { ensureKeyrings } from "./keys/step.ts";
 import { ensureModules } from "./mgr/modules.ts";
 import { ensureMonitoring } from "./mgr/services.ts";
 import { ensureMgrs } from "./mgr/step.ts";
-import { ensureProtocols } from "./mon/protocols.ts";
+import { ensureProtocols } from "./mon/network/protocols.ts";
 import { ensureMons, placeMons } from "./mon/step.ts";
 import type { Observed } from "./observe.ts";
 import { requireRelease } from "./osd/rollout/require-release.ts";

@@ -1,6 +1,6 @@
 import { type CephCluster, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { StatusTraits } from "../../reconcile/kind-definition.ts";
-import type { DeletionState } from "../../reconcile/pass-result.ts";
+import type { DeletionState } from "../../reconcile/pass/pass-result.ts";
 import type { Condition } from "../../runtime/index.ts";
 import type { ConditionReason, DeletionReason, EventReason } from "./pass/reasons.ts";
 import { stateOf, tellsTheSame } from "./status.ts";

@@ -7,7 +7,7 @@ import { isMsgr2Only } from "../../daemons/msgr2-only.ts";
 import type { WantedDaemon } from "../../daemons/rollout/roll-out.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { wantedMgrs } from "./mgr/build.ts";
-import { wantedMons } from "./mon/wanted-mons.ts";
+import { wantedMons } from "./mon/pod/wanted-mons.ts";
 import { observe } from "./observe.ts";
 import { wantedOsds } from "./osd/wanted-osds.ts";
 import { updatedTypes } from "./pods/daemon-types.ts";

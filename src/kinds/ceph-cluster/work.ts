@@ -7,12 +7,12 @@ import { harmfulFields, sayHarmfulField } from "../../daemons/diagnosis/harmful-
 import { isImported } from "../../daemons/external-import.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { missingRight, Secret } from "../../kube/index.ts";
+import { takeOverRefusal } from "../../reconcile/cluster/take-over-refusal.ts";
+import { isNamespaceGoing } from "../../reconcile/deletion/is-namespace-going.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
-import { ObjectGoneError } from "../../reconcile/guarded.ts";
-import { isNamespaceGoing } from "../../reconcile/is-namespace-going.ts";
 import type { Holding, Worked } from "../../reconcile/kind-definition.ts";
-import { combine, failed } from "../../reconcile/steps.ts";
-import { takeOverRefusal } from "../../reconcile/take-over-refusal.ts";
+import { ObjectGoneError } from "../../reconcile/pass/guarded.ts";
+import { combine, failed } from "../../reconcile/pass/steps.ts";
 import { removeCsi } from "./csi/remove.ts";
 import { askToDelete, deletion } from "./deletion/step.ts";
 import { foregroundDeletion, sayModeChanged, sayObsolete, sayRefusal, sayUnmanaged } from "./explain.ts";

@@ -2,7 +2,7 @@ import type { CephCOSIDriver } from "../../api/ceph-cosi-driver/ceph-cosi-driver
 import { leaveLostNode } from "../../daemons/pod/leave-lost-node.ts";
 import { schedulingOf } from "../../daemons/pod/placement.ts";
 import type { Deployment, KubeObject } from "../../kube/index.ts";
-import type { ChildWorld } from "../../reconcile/pass.ts";
+import type { ChildWorld } from "../../reconcile/pass/pass.ts";
 
 const component = "ceph-cosi-driver";
 

@@ -1,4 +1,4 @@
-import type { Meanings } from "../../reconcile/meanings.ts";
+import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephCOSIDriver's conditions, in addition to those of every kind. */
 export const cosiDriverReasons = {

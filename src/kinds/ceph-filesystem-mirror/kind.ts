@@ -1,9 +1,9 @@
 import { CephFilesystemMirror } from "../../api/ceph-filesystem-mirror/ceph-filesystem-mirror.ts";
 import { podSettingsProblems } from "../../api/shared/daemon-problems.ts";
 import { Deployment, Pod, Secret } from "../../kube/index.ts";
-import { wantedDaemonsOf } from "../../reconcile/child-daemons.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
-import { mirrorDaemonReasons, removeMirrors } from "../../reconcile/mirror-daemons.ts";
+import { wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
+import { mirrorDaemonReasons, removeMirrors } from "../../reconcile/daemons/mirror-daemons.ts";
 import { filesystemMirrors } from "./build.ts";
 import { reconcileFilesystemMirror } from "./reconcile.ts";
 

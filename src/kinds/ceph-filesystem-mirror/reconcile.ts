@@ -1,8 +1,8 @@
 import { CephFilesystemMirror } from "../../api/ceph-filesystem-mirror/ceph-filesystem-mirror.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
-import { ensureMirrors, olderMirror } from "../../reconcile/mirror-daemons.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
-import type { Steps } from "../../reconcile/steps.ts";
+import { ensureMirrors, olderMirror } from "../../reconcile/daemons/mirror-daemons.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import type { Steps } from "../../reconcile/pass/steps.ts";
 import { filesystemMirrors } from "./build.ts";
 
 /** Runs the daemon. What it mirrors is in each CephFilesystem. */

@@ -1,7 +1,7 @@
 import { groupProblems } from "../../api/ceph-filesystem-subvolume-group/problems.ts";
 import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
-import { done } from "../../reconcile/outcome.ts";
+import { done } from "../../reconcile/pass/outcome.ts";
 import { removeProfile } from "./profile.ts";
 import { groupReasons } from "./reasons.ts";
 import { reconcileGroup, referToGroup } from "./reconcile.ts";

@@ -2,7 +2,7 @@ import { type CephFilesystemSubVolumeGroup, groupNameOf } from "../../api/ceph-f
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { filesystemIn, fsDump, isServed } from "../../ceph/commands/fs.ts";
 import { type SubvolumeGroup, subvolumeGroup } from "../../ceph/commands/subvolume-groups.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 
 export type World = ChildWorld<CephFilesystemSubVolumeGroup>;
 

@@ -2,12 +2,12 @@ import { isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { type NormalizedClusterSpec, withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { CephFilesystemSubVolumeGroup, clusterIdOf, groupNameOf } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import type { ProfileSecrets } from "../../api/shared/client-profile.ts";
-import { chosenSecret } from "../../csi/chosen-secret.ts";
-import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/ensure-client-profile.ts";
-import { driverMountOptions, type MountOptions, mountOptionsOf, withProtocolOf } from "../../csi/mount-options.ts";
-import { removeClientProfile } from "../../csi/remove-client-profile.ts";
+import { chosenSecret } from "../../csi/configure/chosen-secret.ts";
+import { type EnsuredProfile, ensureClientProfile, type WantedProfile } from "../../csi/configure/ensure-client-profile.ts";
+import { driverMountOptions, type MountOptions, mountOptionsOf, withProtocolOf } from "../../csi/configure/mount-options.ts";
+import { removeClientProfile } from "../../csi/configure/remove-client-profile.ts";
 import { readImport } from "../../daemons/external-import.ts";
-import type { Act } from "../../reconcile/pass.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
 import type { World } from "./observe.ts";
 
 /** Ensures the ClientProfile with which the CSI drivers create volumes in the group. */

@@ -1,5 +1,5 @@
-import { profileReasons } from "../../csi/reasons.ts";
-import type { Meanings } from "../../reconcile/meanings.ts";
+import { profileReasons } from "../../csi/configure/reasons.ts";
+import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephFilesystemSubVolumeGroup's conditions, in addition to those of every kind. */
 export const groupReasons = {

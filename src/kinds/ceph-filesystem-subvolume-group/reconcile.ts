@@ -16,9 +16,9 @@ import {
 } from "../../ceph/commands/subvolume-groups.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act } from "../../reconcile/pass.ts";
-import { isDone, type StepResult, type Steps } from "../../reconcile/steps.ts";
+import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
+import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
 import { explainGroup, type GroupFact } from "./explain.ts";
 import { fullNameOf, look, type World } from "./observe.ts";
 import { ensureProfile } from "./profile.ts";

@@ -13,10 +13,10 @@ import {
 } from "../../ceph/commands/subvolume-groups.ts";
 import type { Permit } from "../../ceph/permit.ts";
 import type { ChildReason } from "../../reconcile/child-kind.ts";
-import { deletionOf, gate, leaveOrWait, type Proof, type Refusal } from "../../reconcile/gate.ts";
-import { asLastManager, isCreatedSince } from "../../reconcile/last-manager.ts";
-import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act } from "../../reconcile/pass.ts";
+import { deletionOf, gate, leaveOrWait, type Proof, type Refusal } from "../../reconcile/deletion/gate.ts";
+import { asLastManager, isCreatedSince } from "../../reconcile/deletion/last-manager.ts";
+import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
 import { explainGroup, type GroupFact } from "./explain.ts";
 import { fullNameOf, look, type View, type World } from "./observe.ts";
 import { removeProfile } from "./profile.ts";

@@ -17,7 +17,7 @@ import { leaveLostNode } from "../../daemons/pod/leave-lost-node.ts";
 import { preferEmptierNodes, schedulingOf, spreadOverNodes } from "../../daemons/pod/placement.ts";
 import { daemonFlags, keyringVolume, rangeFlags } from "../../daemons/pod/pod-parts.ts";
 import type { Deployment, PodDisruptionBudget } from "../../kube/index.ts";
-import type { ChildDaemons } from "../../reconcile/child-daemons.ts";
+import type { ChildDaemons } from "../../reconcile/daemons/child-daemons.ts";
 import { mdsType } from "./daemon-type.ts";
 import mdsScript from "./mds.sh";
 import type { FilesystemReason } from "./reasons.ts";

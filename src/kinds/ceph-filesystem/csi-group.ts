@@ -1,9 +1,9 @@
 import { nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { createSubvolumeGroup, csiGroup, subvolumeGroups } from "../../ceph/commands/subvolume-groups.ts";
-import { done, waiting } from "../../reconcile/outcome.ts";
-import type { Act } from "../../reconcile/pass.ts";
-import type { StepResult } from "../../reconcile/steps.ts";
+import { done, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
+import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { explainFilesystem } from "./explain.ts";
 import type { World } from "./observe.ts";
 import type { FilesystemReason } from "./reasons.ts";

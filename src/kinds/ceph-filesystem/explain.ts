@@ -8,8 +8,8 @@ import {
 } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import type { MdsMap } from "../../ceph/commands/fs.ts";
 import { csiGroup } from "../../ceph/commands/subvolume-groups.ts";
-import { type Dependents, sayAllDependents } from "../../reconcile/dependents.ts";
-import { forceDeletion } from "../../reconcile/is-forced.ts";
+import { type Dependents, sayAllDependents } from "../../reconcile/deletion/dependents.ts";
+import { forceDeletion } from "../../reconcile/deletion/is-forced.ts";
 import type { MdsHold, MdsVersions } from "./decide.ts";
 
 /** Facts to report about a file system. `words` is Ceph's error. */

@@ -1,8 +1,8 @@
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { filesystemProblems } from "../../api/ceph-filesystem/problems.ts";
 import { Deployment, Pod, PodDisruptionBudget, Secret } from "../../kube/index.ts";
-import { wantedDaemonsOf } from "../../reconcile/child-daemons.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
 import { mdsDaemons } from "./build.ts";
 import { mdsType } from "./daemon-type.ts";
 import { filesystemReasons } from "./reasons.ts";

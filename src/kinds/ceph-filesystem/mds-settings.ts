@@ -2,7 +2,7 @@ import { type CephFilesystem, nameOf } from "../../api/ceph-filesystem/ceph-file
 import { type ConfigSetting, configSet, settingOwner } from "../../ceph/commands/config.ts";
 import { sameValue } from "../../ceph/config-value.ts";
 import { parseQuantity } from "../../kube/index.ts";
-import type { Act } from "../../reconcile/pass.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
 import type { World } from "./observe.ts";
 
 /** Settings in Ceph that the spec does not contain; a user may have set them by hand. */

@@ -38,12 +38,12 @@ import {
   tryImport,
   unusableSecret,
 } from "../../pools/mirroring/tokens.ts";
-import { ensureMgrModule } from "../../reconcile/ensure-mgr-module.ts";
-import { gate, nothing } from "../../reconcile/gate.ts";
-import { blocked, done, doneFor, notYet, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act } from "../../reconcile/pass.ts";
-import { sayProblems } from "../../reconcile/say-problems.ts";
-import type { StepResult } from "../../reconcile/steps.ts";
+import { ensureMgrModule } from "../../reconcile/daemons/ensure-mgr-module.ts";
+import { gate, nothing } from "../../reconcile/deletion/gate.ts";
+import { blocked, done, doneFor, notYet, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
+import type { StepResult } from "../../reconcile/pass/steps.ts";
+import { sayProblems } from "../../reconcile/status/say-problems.ts";
 import type { World } from "./observe.ts";
 import { otherRetention, planRetention, planSchedules } from "./plan-snapshots.ts";
 

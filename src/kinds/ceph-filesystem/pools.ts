@@ -5,9 +5,9 @@ import { addDataPool, allowSeveralFilesystems, type Filesystem, filesystemIn, fs
 import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
 import { ensurePool } from "../../pools/ensure-pool.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
-import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act } from "../../reconcile/pass.ts";
-import type { StepResult } from "../../reconcile/steps.ts";
+import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
+import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { explainFilesystem, type FilesystemFact } from "./explain.ts";
 import type { View, World } from "./observe.ts";
 import { poolsOfOthers } from "./own-pools.ts";

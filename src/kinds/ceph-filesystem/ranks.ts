@@ -1,8 +1,8 @@
 import { nameOf, ranksOf, standbysOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { type Filesystem, type MdsInfo, type MdsMap, setFilesystem, takenAway } from "../../ceph/commands/fs.ts";
-import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act } from "../../reconcile/pass.ts";
+import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
 import { type FilesystemSettings, hasSettled, type MdsVersions, missingSettings, wantedSettings } from "./decide.ts";
 import { explainFilesystem, sayRanks } from "./explain.ts";
 import type { World } from "./observe.ts";

@@ -2,7 +2,7 @@ import { isMdsOf, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { removeDaemonUser } from "../../ceph/commands/auth.ts";
 import { type ConfigSetting, configRemove } from "../../ceph/commands/config.ts";
 import { Deployment, isOwnedBy, Pod, Secret } from "../../kube/index.ts";
-import type { Act } from "../../reconcile/pass.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
 import { mdsType } from "./daemon-type.ts";
 import { mdsSettingNames } from "./mds-settings.ts";
 import type { World } from "./observe.ts";

@@ -7,7 +7,7 @@ import { movablePod, withHostNetwork } from "../../daemons/pod/movable-pod.ts";
 import { containerPorts, serverProbes, serverService, withContainers } from "../../daemons/pod/other-program.ts";
 import { keyringVolume } from "../../daemons/pod/pod-parts.ts";
 import { type Deployment, isDnsLabel, type Service } from "../../kube/index.ts";
-import type { ChildDaemons } from "../../reconcile/child-daemons.ts";
+import type { ChildDaemons } from "../../reconcile/daemons/child-daemons.ts";
 import { nfsType, userIdOf } from "./daemon-type.ts";
 import ganeshaScript from "./ganesha.sh";
 import { cephConf, ganeshaConf, portOf } from "./ganesha-conf.ts";

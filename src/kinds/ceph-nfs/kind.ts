@@ -1,9 +1,9 @@
 import { CephNFS } from "../../api/ceph-nfs/ceph-nfs.ts";
 import { nfsProblems } from "../../api/ceph-nfs/problems.ts";
 import { Deployment, Pod, Secret, Service } from "../../kube/index.ts";
-import { wantedDaemonsOf } from "../../reconcile/child-daemons.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
-import { removeDaemons } from "../../reconcile/remove-daemons.ts";
+import { wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
+import { removeDaemons } from "../../reconcile/daemons/remove-daemons.ts";
 import { nfsServers } from "./build.ts";
 import { nfsType } from "./daemon-type.ts";
 import { nfsReasons } from "./reasons.ts";

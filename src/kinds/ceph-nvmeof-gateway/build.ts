@@ -7,7 +7,7 @@ import { movablePod, withHostNetwork } from "../../daemons/pod/movable-pod.ts";
 import { containerPorts, serverProbes, serverService, withContainers } from "../../daemons/pod/other-program.ts";
 import { configVolume, keyringVolume } from "../../daemons/pod/pod-parts.ts";
 import { type Deployment, escapeReferences, type Service } from "../../kube/index.ts";
-import type { ChildDaemons } from "../../reconcile/child-daemons.ts";
+import type { ChildDaemons } from "../../reconcile/daemons/child-daemons.ts";
 import configureScript from "./configure.sh";
 import { gatewayName, nvmeofType } from "./daemon-type.ts";
 import { confFolder, gatewayConf, type Sections } from "./gateway-conf.ts";

@@ -2,7 +2,7 @@ import { CephNVMeOFGateway } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gat
 import { nvmeofProblems } from "../../api/ceph-nvmeof-gateway/problems.ts";
 import { Deployment, Pod, Secret, Service } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
-import { removeDaemons } from "../../reconcile/remove-daemons.ts";
+import { removeDaemons } from "../../reconcile/daemons/remove-daemons.ts";
 import { gateways } from "./build.ts";
 import { nvmeofReasons } from "./reasons.ts";
 import { forgetGateway, reconcileNvmeof } from "./reconcile.ts";

@@ -1,5 +1,5 @@
-import type { Meanings } from "../../reconcile/meanings.ts";
-import { removalReasons } from "../../reconcile/remove-daemons.ts";
+import { removalReasons } from "../../reconcile/daemons/remove-daemons.ts";
+import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephNVMeOFGateway's conditions, in addition to those of every kind. */
 export const nvmeofReasons = {

@@ -2,9 +2,9 @@ import { type CephObjectRealm, keysSecretOf, pullEndpointOf, realmSpecOf } from 
 import { getPeriod, getRealm, listRealms, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import { localZonesOf, type SystemKeys } from "../../ceph/commands/rgw-multisite.ts";
 import { createOnce, Secret } from "../../kube/index.ts";
-import { done, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
-import { isDone, type StepResult, type Steps } from "../../reconcile/steps.ts";
+import { done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
 import { whyNotDefault } from "../../rgw/default-realm.ts";
 import type { PullReason } from "../../rgw/multisite-reasons.ts";
 import { pull, readRealmKeys } from "../../rgw/realm-keys.ts";

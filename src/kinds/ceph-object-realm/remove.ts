@@ -1,9 +1,9 @@
 import type { CephObjectRealm } from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
-import { type Dependents, objectDependents } from "../../reconcile/dependents.ts";
-import type { StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { type Dependents, objectDependents } from "../../reconcile/deletion/dependents.ts";
+import type { StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { removeRealmOf } from "../../rgw/remove-realm.ts";
 import { listed, removeRootPool, rootStateOf } from "../../rgw/zone-pools.ts";
 

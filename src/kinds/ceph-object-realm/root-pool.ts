@@ -6,8 +6,8 @@ import { poolDetails } from "../../ceph/commands/pool.ts";
 import { rootPool } from "../../ceph/commands/rgw.ts";
 import { ensurePool, isServing, specOfCopies } from "../../pools/ensure-pool.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
-import { done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { listed } from "../../rgw/zone-pools.ts";
 import { explainRealm } from "./explain.ts";
 

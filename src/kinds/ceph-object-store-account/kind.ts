@@ -1,7 +1,7 @@
 import { CephObjectStoreAccount, rootSecretOf } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
 import { isDnsSubdomain, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
-import { storeTriggers } from "../../reconcile/in-store.ts";
+import { storeTriggers } from "../../rgw/in-store.ts";
 import { storeAccountReasons } from "./reasons.ts";
 import { reconcileAccount } from "./reconcile.ts";
 import { removeStoreAccount } from "./remove.ts";

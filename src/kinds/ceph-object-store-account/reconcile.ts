@@ -4,13 +4,13 @@ import { type Gateway, refusalCode, unlessRefused } from "../../ceph/gateway/gat
 import { type RgwUser, usableKeysOf } from "../../ceph/gateway/users.ts";
 import { isOwnedBy, Secret } from "../../kube/index.ts";
 import type { HoldingSteps, OwnStatus } from "../../reconcile/child-work.ts";
-import { hasFinalizer } from "../../reconcile/finalizer.ts";
+import { hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
-import { type ReachedStore, reachStore } from "../../reconcile/in-store.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import { blocked, done, notYet, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
-import { isDone, type StepResult } from "../../reconcile/steps.ts";
+import { blocked, done, notYet, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import { isDone, type StepResult } from "../../reconcile/pass/steps.ts";
+import { type ReachedStore, reachStore } from "../../rgw/in-store.ts";
 import { adoptionMark, ownerMark } from "../../rgw/owner-mark.ts";
 import { ensureRgwUser, labelValue, userSecret } from "../../rgw/store-users.ts";
 import { type AccountFact, explainAccount } from "./explain.ts";

@@ -4,12 +4,12 @@ import { listAccountUsers, removeAccount } from "../../ceph/gateway/accounts.ts"
 import { listBuckets, purgeBucket } from "../../ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
 import { type RgwUser, removeUser, usableKeysOf } from "../../ceph/gateway/users.ts";
-import type { Dependents } from "../../reconcile/dependents.ts";
-import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/gate.ts";
-import { removeFromStore } from "../../reconcile/in-store.ts";
-import { isForced } from "../../reconcile/is-forced.ts";
-import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import type { Dependents } from "../../reconcile/deletion/dependents.ts";
+import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/deletion/gate.ts";
+import { isForced } from "../../reconcile/deletion/is-forced.ts";
+import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import { removeFromStore } from "../../rgw/in-store.ts";
 import { bucketsOf } from "../../rgw/store-users.ts";
 import { explainAccount } from "./explain.ts";
 import { observeAccount } from "./observe.ts";

@@ -3,7 +3,7 @@ import { CephObjectStoreUser, storeOfUser } from "../../api/ceph-object-store-us
 import { storeUserProblems } from "../../api/ceph-object-store-user/problems.ts";
 import { type KubeObject, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
-import { storeTriggers } from "../../reconcile/in-store.ts";
+import { storeTriggers } from "../../rgw/in-store.ts";
 import { triggerViewed } from "../../runtime/index.ts";
 import { storeUserReasons } from "./reasons.ts";
 import { reconcileStoreUser } from "./reconcile.ts";

@@ -3,13 +3,13 @@ import { CephObjectStoreUser, storeOfUser, userSecretOf } from "../../api/ceph-o
 import { isReservedUid } from "../../api/shared/reserved-uid.ts";
 import { getUser, keysOf, type RgwUser } from "../../ceph/gateway/users.ts";
 import { isKubeError, isOwnedBy, type KubeReader, Secret } from "../../kube/index.ts";
-import { hasFinalizer } from "../../reconcile/finalizer.ts";
-import { secretText } from "../../reconcile/find-gateway.ts";
+import { hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
 import { explainMissingRole } from "../../reconcile/hand-out.ts";
-import type { ReachedStore } from "../../reconcile/in-store.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import { blocked, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { blocked, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import { secretText } from "../../rgw/find-gateway.ts";
+import type { ReachedStore } from "../../rgw/in-store.ts";
 import { adoptionMark, explainHandOver, hasMark, markIn, ownerMark } from "../../rgw/owner-mark.ts";
 import { hasKeys, isReservedUser } from "../../rgw/store-users.ts";
 import { explainStoreUser, type StoreUserFact } from "./explain.ts";

@@ -1,6 +1,6 @@
-import { storeReasons } from "../../reconcile/find-gateway.ts";
 import { handOutReasons } from "../../reconcile/hand-out.ts";
-import type { Meanings } from "../../reconcile/meanings.ts";
+import type { Meanings } from "../../reconcile/status/meanings.ts";
+import { storeReasons } from "../../rgw/find-gateway.ts";
 
 /** Reasons of a CephObjectStoreUser's conditions, in addition to those of every kind. */
 export const storeUserReasons = {

@@ -30,7 +30,7 @@ import {
   type Service,
   type Volume,
 } from "../../kube/index.ts";
-import type { ChildDaemons } from "../../reconcile/child-daemons.ts";
+import type { ChildDaemons } from "../../reconcile/daemons/child-daemons.ts";
 import { rgwType } from "./daemon-type.ts";
 import drainScript from "./drain.sh";
 import { flagsOf, frontendsOf, listenPorts, opsLogFile, protocolOptionsOf, type ServedZone } from "./flags.ts";

@@ -3,7 +3,7 @@ import { type CephObjectStore, gatewayOf } from "../../api/ceph-object-store/cep
 import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { type Vault, vaultsOf } from "../../api/ceph-object-store/vault.ts";
 import { type KubeReader, Secret } from "../../kube/index.ts";
-import { secretText } from "../../reconcile/find-gateway.ts";
+import { secretText } from "../../rgw/find-gateway.ts";
 
 /** A Secret that a field of the spec names and that cannot be used. */
 export interface SecretProblem {

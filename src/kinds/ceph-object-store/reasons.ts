@@ -1,4 +1,4 @@
-import type { Meanings } from "../../reconcile/meanings.ts";
+import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { zonePoolReasons } from "../../rgw/reasons.ts";
 
 /** Reasons of a CephObjectStore's conditions, in addition to those of every kind. */

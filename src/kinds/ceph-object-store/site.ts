@@ -19,9 +19,9 @@ import {
 import { askGateway } from "../../ceph/gateway/gateway.ts";
 import type { KubeReader } from "../../kube/index.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
-import { blocked, done, notYet, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act } from "../../reconcile/pass.ts";
-import type { StepResult } from "../../reconcile/steps.ts";
+import { blocked, done, notYet, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
+import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { findSite, named } from "../../rgw/joined-site.ts";
 import { commitIfDifferent, ensurePlacements } from "../../rgw/period.ts";
 import { namedPools } from "../../rgw/placements.ts";

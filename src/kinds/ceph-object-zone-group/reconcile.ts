@@ -2,9 +2,9 @@ import { CephObjectRealm, pullEndpointOf } from "../../api/ceph-object-realm/cep
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
 import { getPeriod, getZone, getZoneGroup, type RgwPeriod, type RgwZoneGroup, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import { zoneGroupsOf } from "../../ceph/commands/rgw-multisite.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
-import type { Steps } from "../../reconcile/steps.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import type { Steps } from "../../reconcile/pass/steps.ts";
 import { explainMultisite } from "../../rgw/explain-multisite.ts";
 import { earlierMaster, named } from "../../rgw/joined-site.ts";
 import { pullAgain } from "../../rgw/realm-keys.ts";

@@ -3,10 +3,10 @@ import type { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-
 import { getRealm, getZoneGroup, type RgwZoneGroup } from "../../ceph/commands/rgw.ts";
 import { deleteZoneGroup } from "../../ceph/commands/rgw-multisite.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
-import { type Dependents, objectDependents } from "../../reconcile/dependents.ts";
-import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/gate.ts";
-import { done, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { type Dependents, objectDependents } from "../../reconcile/deletion/dependents.ts";
+import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/deletion/gate.ts";
+import { done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { listed, rootStateOf } from "../../rgw/zone-pools.ts";
 
 type World = ChildWorld<CephObjectZoneGroup>;

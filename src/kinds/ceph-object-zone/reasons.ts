@@ -1,4 +1,4 @@
-import type { Meanings } from "../../reconcile/meanings.ts";
+import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { pullReasons, siteReasons } from "../../rgw/multisite-reasons.ts";
 import { zonePoolReasons } from "../../rgw/reasons.ts";
 

@@ -5,9 +5,9 @@ import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-objec
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { findUser, type RgwSite, type RgwZone, radosgwAdmin, setZoneGroup } from "../../ceph/commands/rgw.ts";
 import { keyOptions } from "../../ceph/commands/rgw-multisite.ts";
-import { blocked, done, notYet, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
-import type { StepResult, Steps } from "../../reconcile/steps.ts";
+import { blocked, done, notYet, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import type { StepResult, Steps } from "../../reconcile/pass/steps.ts";
 import { explainMultisite } from "../../rgw/explain-multisite.ts";
 import { earlierMaster, findSite, isNameOfStore } from "../../rgw/joined-site.ts";
 import { ensurePlacements } from "../../rgw/period.ts";

@@ -6,11 +6,11 @@ import { getPeriod, getZone, type RgwZone, radosgwAdmin, setZoneGroup } from "..
 import { deleteZone, deleteZoneGroup } from "../../ceph/commands/rgw-multisite.ts";
 import type { Permit } from "../../ceph/permit.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
-import { type Dependents, objectDependents } from "../../reconcile/dependents.ts";
-import { deletionOf, gate, leaveOrWait, nothing, type Proof, type Refusal } from "../../reconcile/gate.ts";
-import { isForced } from "../../reconcile/is-forced.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { type Dependents, objectDependents } from "../../reconcile/deletion/dependents.ts";
+import { deletionOf, gate, leaveOrWait, nothing, type Proof, type Refusal } from "../../reconcile/deletion/gate.ts";
+import { isForced } from "../../reconcile/deletion/is-forced.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainMultisite } from "../../rgw/explain-multisite.ts";
 import { committedGroupOf, findSite, followerDependents, followersOf, isNameOfStore, storesOfZone } from "../../rgw/joined-site.ts";
 import { bucketDependents, bucketPlaces, bucketsIn, waitForDependents } from "../../rgw/zone-buckets.ts";

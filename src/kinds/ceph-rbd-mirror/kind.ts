@@ -2,9 +2,9 @@ import { CephRBDMirror } from "../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
 import { countProblems, podSettingsProblems } from "../../api/shared/daemon-problems.ts";
 import { Deployment, Pod, Secret } from "../../kube/index.ts";
 import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
-import { wantedDaemonsOf } from "../../reconcile/child-daemons.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
-import { mirrorDaemonReasons, removeMirrors } from "../../reconcile/mirror-daemons.ts";
+import { wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
+import { mirrorDaemonReasons, removeMirrors } from "../../reconcile/daemons/mirror-daemons.ts";
 import { rbdMirrors } from "./build.ts";
 import { reconcileRbdMirror } from "./reconcile.ts";
 

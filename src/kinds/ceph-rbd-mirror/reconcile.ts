@@ -5,11 +5,11 @@ import { ensurePeer } from "../../pools/mirroring/peers.ts";
 import { mirroringWaits, withRefusals } from "../../pools/mirroring/place.ts";
 import { readPeerSecret, unusableSecret } from "../../pools/mirroring/tokens.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
-import { ensureMirrors, olderMirror } from "../../reconcile/mirror-daemons.ts";
-import type { StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
-import { removeSurplusDaemons } from "../../reconcile/remove-daemons.ts";
-import type { Steps } from "../../reconcile/steps.ts";
+import { ensureMirrors, olderMirror } from "../../reconcile/daemons/mirror-daemons.ts";
+import { removeSurplusDaemons } from "../../reconcile/daemons/remove-daemons.ts";
+import type { StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import type { Steps } from "../../reconcile/pass/steps.ts";
 import { rbdMirrors } from "./build.ts";
 
 type World = ChildWorld<CephRBDMirror>;

@@ -3,7 +3,7 @@ import type { ClaimConfig } from "../../api/object-bucket-claim/claim-config.ts"
 import { ObjectBucket, ObjectBucketClaim, objectBucketNameOf } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import type { S3Keys } from "../../ceph/ceph.ts";
-import { finalizerOf } from "../../reconcile/finalizer.ts";
+import { finalizerOf } from "../../reconcile/deletion/finalizer.ts";
 import type { Handout } from "../../reconcile/hand-out.ts";
 import { keysToHandOut } from "../../rgw/store-users.ts";
 import type { Source } from "./source.ts";

@@ -3,11 +3,11 @@ import { bindingOf, ObjectBucket, type ObjectBucketClaim, objectBucketNameOf } f
 import { bucketPath, getBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import { getUser, type RgwUser } from "../../ceph/gateway/users.ts";
 import { isKubeError, Secret } from "../../kube/index.ts";
-import { secretText } from "../../reconcile/find-gateway.ts";
-import type { ReachedStore } from "../../reconcile/in-store.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act } from "../../reconcile/pass.ts";
-import type { StepResult } from "../../reconcile/steps.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
+import type { StepResult } from "../../reconcile/pass/steps.ts";
+import { secretText } from "../../rgw/find-gateway.ts";
+import type { ReachedStore } from "../../rgw/in-store.ts";
 import { explainHandOver } from "../../rgw/owner-mark.ts";
 import { hasKeys, isReservedUser } from "../../rgw/store-users.ts";
 import { type ClaimFact, explainClaim } from "./explain.ts";

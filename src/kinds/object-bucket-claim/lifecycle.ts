@@ -2,9 +2,9 @@ import type { LifecycleRule } from "../../api/object-bucket-claim/documents.ts";
 import type { Gateway } from "../../ceph/gateway/gateway.ts";
 import { getLifecycle, removeLifecycle, setLifecycle } from "../../ceph/gateway/lifecycle.ts";
 import { element, textOf, type XmlElement } from "../../ceph/gateway/xml.ts";
-import { gate, nothing } from "../../reconcile/gate.ts";
-import { blocked, done, notYet, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act } from "../../reconcile/pass.ts";
+import { gate, nothing } from "../../reconcile/deletion/gate.ts";
+import { blocked, done, notYet, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act } from "../../reconcile/pass/pass.ts";
 import { explainClaim } from "./explain.ts";
 
 /**

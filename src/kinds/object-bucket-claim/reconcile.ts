@@ -7,12 +7,12 @@ import { bucketPath, getBucket, linkBucket, objectsIn, type RgwBucket } from "..
 import { type RgwUser, usableKeysOf } from "../../ceph/gateway/users.ts";
 import { ConfigMap, mergePatchTo, Secret } from "../../kube/index.ts";
 import type { HoldingSteps } from "../../reconcile/child-work.ts";
-import { gate } from "../../reconcile/gate.ts";
+import { gate } from "../../reconcile/deletion/gate.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
-import { type ReachedStore, reachStore } from "../../reconcile/in-store.ts";
-import { blocked, done, notYet, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
-import { isDone, type StepResult } from "../../reconcile/steps.ts";
+import { blocked, done, notYet, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import { isDone, type StepResult } from "../../reconcile/pass/steps.ts";
+import { type ReachedStore, reachStore } from "../../rgw/in-store.ts";
 import { explainHandOver, ownerMark } from "../../rgw/owner-mark.ts";
 import { ensureRgwUser, markAsFound } from "../../rgw/store-users.ts";
 import { asUser, changePolicy, changeSharedPolicy, createOwnBucket, ensureSettings, type OwnBucket } from "./bucket.ts";

@@ -1,7 +1,7 @@
 import type { Ceph } from "../../ceph/ceph.ts";
 import { importMirrorPeer, type MirrorPeer, mirrorInfo, receiveFromPeer, setPeerAccess } from "../../ceph/commands/rbd-mirror.ts";
-import { blocked, done, type StepOutcome } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainMirroring } from "./explain.ts";
 import type { MirroringReason } from "./reasons.ts";
 import { outdatedToken, type PeerSecret, type TokenField, tryImport, unusableSecret } from "./tokens.ts";

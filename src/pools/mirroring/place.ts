@@ -12,10 +12,10 @@ import {
   poolReports,
   removeMirrorSchedule,
 } from "../../ceph/commands/rbd-mirror.ts";
-import { type Evidence, gate, type Permission } from "../../reconcile/gate.ts";
-import { blocked, done, doneFor, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
-import type { StepResult } from "../../reconcile/steps.ts";
+import { type Evidence, gate, type Permission } from "../../reconcile/deletion/gate.ts";
+import { blocked, done, doneFor, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { explainMirroring, type MirroringFact } from "./explain.ts";
 import { mirrorStatusOf } from "./summary.ts";
 

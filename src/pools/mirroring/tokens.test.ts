@@ -1,6 +1,6 @@
 import { expect, test } from "@jest/globals";
 import { Secret } from "../../kube/index.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { createFakeKube } from "../../simkube/index.ts";
 import { ownsMirroring } from "./tokens.ts";
 

@@ -1,11 +1,11 @@
 import { CephError, isCephError } from "../../ceph/ceph-error.ts";
 import { isNewerKey } from "../../ceph/cephx-key.ts";
 import { isOwnedBy, Secret } from "../../kube/index.ts";
-import { cephIdentity } from "../../reconcile/ceph-identity.ts";
-import type { Proof } from "../../reconcile/gate.ts";
+import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
+import type { Proof } from "../../reconcile/deletion/gate.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
-import { blocked, type StepOutcome, waiting } from "../../reconcile/outcome.ts";
-import type { Act, ChildWorld } from "../../reconcile/pass.ts";
+import { blocked, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainMirroring, type SecretFlaw } from "./explain.ts";
 import type { MirroringReason } from "./reasons.ts";
 

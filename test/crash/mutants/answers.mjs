@@ -19,7 +19,7 @@ export const mutants = [
   {
     name: "takes-a-slow-answer-for-none",
     what: "a question that Ceph has not answered within 10 s counts as answered with nothing",
-    file: "src/reconcile/guarded.ts",
+    file: "src/reconcile/pass/guarded.ts",
     find: "if (isMutation(command)) await assure();\n      return connection.command(command, options);",
     put: `if (isMutation(command)) await assure();
         const enough = new AbortController();
@@ -30,8 +30,8 @@ export const mutants = [
         enough.abort();
         return first as never;`,
     and: [
-      { file: "src/reconcile/guarded.ts", find: "guardedCeph(connection, assure)", put: "guardedCeph(connection, assure, clock)" },
-      { file: "src/reconcile/guarded.ts", find: "Promise<void>): Ceph", put: "Promise<void>, clock: Clock): Ceph" },
+      { file: "src/reconcile/pass/guarded.ts", find: "guardedCeph(connection, assure)", put: "guardedCeph(connection, assure, clock)" },
+      { file: "src/reconcile/pass/guarded.ts", find: "Promise<void>): Ceph", put: "Promise<void>, clock: Clock): Ceph" },
     ],
     workload: "delete-pool",
     plan: "read:slow",
@@ -107,7 +107,7 @@ export const mutants = [
         find: "const settings = settingsOf(object);",
         put: "const settings = settingsOf(object); const { clock } = act as any;",
       },
-      { file: "src/reconcile/pass.ts", find: "restartsBefore: (turn) =>", put: "clock: deps.clock, restartsBefore: (turn) =>" },
+      { file: "src/reconcile/pass/pass.ts", find: "restartsBefore: (turn) =>", put: "clock: deps.clock, restartsBefore: (turn) =>" },
     ],
     workload: "create-client",
     plan: "command:slow",

@@ -28,7 +28,7 @@ export const mutants = [
   {
     name: "changes-ranks-by-an-old-view",
     what: "ranks and MDSs are changed by what the cache shows, whatever the API server has",
-    file: "src/reconcile/child-daemons.ts",
+    file: "src/reconcile/daemons/child-daemons.ts",
     find: "return versions.size === seen.length && seen.every((each) => versions.has(each));",
     put: "return versions.size + seen.length > 0;",
     workload: "upgrade-filesystem",
@@ -73,7 +73,7 @@ export const mutants = [
   {
     name: "trusts-the-guard-for-ever",
     what: "the API server is asked once a pass whether the object is still there",
-    file: "src/reconcile/guarded.ts",
+    file: "src/reconcile/pass/guarded.ts",
     find: "const trustedMs = 2000;",
     put: "const trustedMs = 600_000;",
     workload: "delete-filesystem-in-the-pause",

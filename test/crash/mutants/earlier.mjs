@@ -96,7 +96,7 @@ export const mutants = [
   {
     name: "is-ready-too-early",
     what: "what is still waited for does not count",
-    file: "src/reconcile/verdict.ts",
+    file: "src/reconcile/status/verdict.ts",
     find: 'if (outcomes.every(({ state }) => state === "done"))',
     put: 'if (outcomes.every(({ state }) => state !== "blocked"))',
     workload: "create-3-mons",
@@ -230,7 +230,7 @@ export const mutants = [
   {
     name: "stops-mdss-together",
     what: "all MDSs of a file system are changed at once",
-    file: "src/reconcile/ensure-daemons.ts",
+    file: "src/reconcile/daemons/ensure-daemons.ts",
     find: "serves: (daemon) => serves(views.get(daemon)),",
     put: "serves: () => views.size < 0,",
     workload: "change-mds-template",

@@ -60,7 +60,7 @@ export const mutants = [
   {
     name: "tells-an-event-on-each-pass",
     what: "an event is recorded on each pass",
-    file: "src/reconcile/report.ts",
+    file: "src/reconcile/status/report.ts",
     find: 'if (tellsTheSame(kind, object.status, wanted as NonNullable<T["status"]>)) return;',
     put: 'if (tellsTheSame(kind, object.status, wanted as NonNullable<T["status"]>)) return deps.events.record(object, { type: "Normal", reason: "ReconcileSucceeded", message: "Reconciled" });',
     workload: "create-1-mon",
@@ -69,7 +69,7 @@ export const mutants = [
   {
     name: "writes-the-endpoints-over-others",
     what: "the endpoints ConfigMap is written without its resourceVersion",
-    file: "src/kinds/ceph-cluster/mon/endpoints.ts",
+    file: "src/kinds/ceph-cluster/mon/network/endpoints.ts",
     find: "const version = resourceVersion === undefined ? {} : { resourceVersion };",
     put: "const version = resourceVersion === undefined ? {} : {};",
     workload: "edit-endpoints-while-a-mon-comes",
@@ -132,12 +132,12 @@ export const mutants = [
   {
     name: "guards-the-uid-only",
     what: "that the object is being deleted meanwhile does not end a pass",
-    file: "src/reconcile/guarded.ts",
+    file: "src/reconcile/pass/guarded.ts",
     find: "if (found?.metadata.uid !== uid || (found?.metadata.deletionTimestamp === undefined) !== (deletionTimestamp === undefined))",
     put: "if (found?.metadata.uid !== uid || deletionTimestamp === null)",
     and: [
       {
-        file: "src/reconcile/guarded.ts",
+        file: "src/reconcile/pass/guarded.ts",
         find: "if (found?.metadata.generation !== generation)",
         put: "if (generation === null)",
       },
@@ -148,7 +148,7 @@ export const mutants = [
   {
     name: "writes-finalizers-over-others",
     what: "finalizers are patched without the resourceVersion",
-    file: "src/runtime/finalizers.ts",
+    file: "src/runtime/pass/finalizers.ts",
     find: "return { metadata: { uid, resourceVersion, finalizers } };",
     put: "return { metadata: { uid, ...(resourceVersion === undefined ? {} : {}), finalizers } };",
     workload: "hold-client-while-it-is-taken",

@@ -13,7 +13,7 @@ export const mutants = [
         put: "decideFrom({ ...world, failures: (act.live as any).failures } as any, now, mayChange)",
       },
       {
-        file: "src/reconcile/steps.ts",
+        file: "src/reconcile/pass/steps.ts",
         find: "const outcome = failed(name, seen, act, error);",
         put: 'if (name === "mons") (act.live as any).failures = 1;\n        const outcome = failed(name, seen, act, error);',
       },
@@ -42,7 +42,7 @@ export const mutants = [
   {
     name: "gives-up-after-a-server-error",
     what: "a pass that the API server answered with 503 is not tried again",
-    file: "src/runtime/controller.ts",
+    file: "src/runtime/controller/controller.ts",
     find: 'if (error instanceof TerminalError) return { type: "terminal", error };',
     put: 'if (error instanceof TerminalError || isKubeError(error, "serverError")) return { type: "terminal", error: error as TerminalError };',
     workload: "create-client",
@@ -60,7 +60,7 @@ export const mutants = [
   {
     name: "works-on-after-its-lease-is-lost",
     what: "that the Lease is lost is logged, and nothing ends",
-    file: "src/runtime/manager.ts",
+    file: "src/runtime/manager/manager.ts",
     find: 'const lost = holding.then((end) => (end === "lost" ? ("lost" as const) : new Promise<never>(() => {})));',
     put: "const lost = holding.then(() => new Promise<never>(() => {}));",
     workload: "upgrade",

@@ -4,7 +4,7 @@ import { ObjectBucketClaim } from "../../../src/api/object-bucket-claim/object-b
 import { Secret } from "../../../src/kube/kinds.ts";
 import { isKubeError } from "../../../src/kube/kube-error.ts";
 import type { Kind, KubeObject } from "../../../src/kube/object.ts";
-import { forceDeletion } from "../../../src/reconcile/is-forced.ts";
+import { forceDeletion } from "../../../src/reconcile/deletion/is-forced.ts";
 import { mergePatch } from "../../../src/simkube/api/merge-patch.ts";
 import { type CrashWorld, type CrashWorldState, createCrashWorld } from "../crash-world.ts";
 import { bucketsBehind } from "../data-invariants.ts";

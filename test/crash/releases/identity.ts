@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { CephConnection } from "../../../src/csi/ceph-connection.ts";
+import { CephConnection } from "../../../src/csi/configure/ceph-connection.ts";
 import { type Policy, withoutAccess } from "../../../src/kinds/object-bucket-claim/policy.ts";
 import type { SimClusterState } from "../../../src/simceph/sim-cluster.ts";
 import type { SimState } from "../../../src/simceph/state/sim-state.ts";

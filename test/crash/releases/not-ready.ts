@@ -1,5 +1,5 @@
 import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
-import type { Condition } from "../../../src/runtime/conditions.ts";
+import type { Condition } from "../../../src/runtime/pass/conditions.ts";
 import { fieldsOf } from "../../../src/simkube/api/sim-object.ts";
 import type { CrashWorld } from "../crash-world.ts";
 

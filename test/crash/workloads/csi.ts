@@ -4,7 +4,7 @@ import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup } from "../../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { ClientProfile } from "../../../src/api/shared/client-profile.ts";
-import { CephConnection } from "../../../src/csi/ceph-connection.ts";
+import { CephConnection } from "../../../src/csi/configure/ceph-connection.ts";
 import { Node, Secret, Service } from "../../../src/kube/kinds.ts";
 import { poolOf, radosNamespaceOf } from "../children.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../crash-world.ts";

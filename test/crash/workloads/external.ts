@@ -1,5 +1,5 @@
 import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
-import { CephConnection } from "../../../src/csi/ceph-connection.ts";
+import { CephConnection } from "../../../src/csi/configure/ceph-connection.ts";
 import { ConfigMap, Secret } from "../../../src/kube/index.ts";
 import { makeCephNamespace } from "../../../src/simceph/sim-cluster.ts";
 import { giveHomeRights } from "../../support/give-rights.ts";

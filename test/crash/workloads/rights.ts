@@ -2,7 +2,7 @@ import { CephBlockPoolRadosNamespace } from "../../../src/api/ceph-block-pool-ra
 import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Namespace } from "../../../src/kube/kinds.ts";
 import type { ObjectKey } from "../../../src/kube/object.ts";
-import type { Condition } from "../../../src/runtime/conditions.ts";
+import type { Condition } from "../../../src/runtime/pass/conditions.ts";
 import { makeCephNamespace } from "../../../src/simceph/sim-cluster.ts";
 import { child as poolChild } from "../../kinds/ceph-block-pool/child.ts";
 import { child as clientChild } from "../../kinds/ceph-client/child.ts";

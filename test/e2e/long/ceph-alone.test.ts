@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
 import { makeCephxKey } from "../../../src/ceph/cephx-key.ts";
-import monScript from "../../../src/kinds/ceph-cluster/mon/mon.sh";
+import monScript from "../../../src/kinds/ceph-cluster/mon/pod/mon.sh";
 import { storedValues } from "../../contract/stored-values.ts";
 import { run } from "../support/run.ts";
 import { top } from "../support/test-cluster.ts";

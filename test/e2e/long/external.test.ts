@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
-import type { CephConnection } from "../../../src/csi/ceph-connection.ts";
+import type { CephConnection } from "../../../src/csi/configure/ceph-connection.ts";
 import type { ConfigMap, EndpointSlice, KubeObject } from "../../../src/kube/index.ts";
 import { csiDefinitions } from "../../support/csi-definitions.ts";
 import { clusterName, createCephCluster, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";

@@ -6,7 +6,7 @@ import { permitted } from "../../../src/ceph/permit.ts";
 import { ensureMirroring } from "../../../src/kinds/ceph-block-pool/mirroring.ts";
 import { ensurePeer } from "../../../src/pools/mirroring/peers.ts";
 import type { PeerSecret } from "../../../src/pools/mirroring/tokens.ts";
-import type { Act, ChildWorld } from "../../../src/reconcile/pass.ts";
+import type { Act, ChildWorld } from "../../../src/reconcile/pass/pass.ts";
 import { eventually } from "../support/eventually.ts";
 import { type RgwAlone, startRgwAlone } from "../support/rgw-alone.ts";
 

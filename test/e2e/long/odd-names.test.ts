@@ -4,7 +4,7 @@ import type { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-files
 import type { OsdTree } from "../../../src/ceph/commands/osd.ts";
 import type { Pod, PodDisruptionBudget } from "../../../src/kube/kinds.ts";
 import type { KubeObject } from "../../../src/kube/object.ts";
-import type { Condition } from "../../../src/runtime/conditions.ts";
+import type { Condition } from "../../../src/runtime/pass/conditions.ts";
 import { ceph, cephCluster, deployToolbox, readCephCluster, toolbox, waitForReady } from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { applyObjects, getObject, kubectl, listObjects } from "../support/kubectl.ts";

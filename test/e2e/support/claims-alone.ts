@@ -6,7 +6,7 @@ import { getBucket } from "../../../src/ceph/gateway/buckets.ts";
 import { askGateway, refusalCode } from "../../../src/ceph/gateway/gateway.ts";
 import { createUser, getUser } from "../../../src/ceph/gateway/users.ts";
 import { Secret } from "../../../src/kube/index.ts";
-import { secretText } from "../../../src/reconcile/find-gateway.ts";
+import { secretText } from "../../../src/rgw/find-gateway.ts";
 import { keyOf } from "../../support/store-objects.ts";
 import { createStoreScene } from "../../support/store-scene.ts";
 import type { RgwAlone } from "./rgw-alone.ts";

@@ -1,5 +1,5 @@
 import type { ClientProfile } from "../../../src/api/shared/client-profile.ts";
-import type { CephConnection } from "../../../src/csi/ceph-connection.ts";
+import type { CephConnection } from "../../../src/csi/configure/ceph-connection.ts";
 import type { Secret } from "../../../src/kube/index.ts";
 import type { CsiUserName } from "./csi-client.ts";
 import { kernelNode } from "./kernel-node.ts";

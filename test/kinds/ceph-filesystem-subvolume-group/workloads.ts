@@ -1,6 +1,6 @@
 import { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup, sayPins } from "../../../src/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
-import { forceDeletion } from "../../../src/reconcile/is-forced.ts";
+import { forceDeletion } from "../../../src/reconcile/deletion/is-forced.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
 import { notReady, type Workload } from "../../crash/workload.ts";
 import { exampleFilesystem } from "../../support/example-filesystem.ts";

@@ -1,10 +1,10 @@
 import { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
 import { hostPort, msgr1Port, msgr2Port } from "../../../ceph/mon-host.ts";
-import { csiSecrets } from "../../../csi/chosen-secret.ts";
+import { csiSecrets } from "../../../csi/configure/chosen-secret.ts";
+import { type Driver, driversIn } from "../../../csi/observe/drivers.ts";
+import { monsInCsiConfig } from "../../../csi/observe/rooks-config.ts";
+import { driverSuffix } from "../../../csi/observe/volumes.ts";
 import { isKubeError, type Node, Secret } from "../../../kube/index.ts";
-import { type Driver, driversIn } from "../../../reconcile/csi-drivers.ts";
-import { monsInCsiConfig } from "../../../reconcile/rooks-csi-config.ts";
-import { driverSuffix } from "../../../reconcile/volumes.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
 import type { ListedMon } from "./build.ts";

@@ -6,10 +6,10 @@ import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/cep
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
 import { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
 import { ClientProfile } from "../../../api/shared/client-profile.ts";
-import { mountOptionsOf, OperatorConfig } from "../../../csi/mount-options.ts";
+import { mountOptionsOf, OperatorConfig } from "../../../csi/configure/mount-options.ts";
+import { Driver } from "../../../csi/observe/drivers.ts";
 import { ConfigMap, CustomResourceDefinition, Node } from "../../../kube/kinds.ts";
 import { KubeError } from "../../../kube/kube-error.ts";
-import { Driver } from "../../../reconcile/csi-drivers.ts";
 
 const namespace = "rook-ceph";
 const key = { namespace, name: "rook-ceph" };

@@ -7,7 +7,7 @@ import type { KeyringEntry } from "../../../ceph/keyring.ts";
 import { explainObstacle } from "../../../daemons/explain-rotation.ts";
 import { keySupport } from "../../../daemons/key-rotation.ts";
 import { Secret } from "../../../kube/index.ts";
-import { gate, nothing } from "../../../reconcile/gate.ts";
+import { gate, nothing } from "../../../reconcile/deletion/gate.ts";
 import type { Act } from "../pass/act.ts";
 import type { KeyStatus } from "../pass/key-status.ts";
 import { nodesWithOldKernels } from "../pass/old-kernels.ts";

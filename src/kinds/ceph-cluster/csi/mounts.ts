@@ -1,9 +1,9 @@
 import { BlockList, isIP } from "node:net";
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { type ClientSession, clientSessions, quorumStatus, reconnectMs } from "../../../ceph/commands/mon.ts";
+import { driverSuffix } from "../../../csi/observe/volumes.ts";
 import { isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node } from "../../../kube/index.ts";
-import { driverSuffix } from "../../../reconcile/volumes.ts";
 
 /** What Ceph and Kubernetes show of mounted volumes. */
 export interface Mounts {

@@ -1,6 +1,6 @@
 import { ClientProfile } from "../../../api/shared/client-profile.ts";
-import { CephConnection } from "../../../csi/ceph-connection.ts";
-import { isOfCluster } from "../../../csi/profile-owner.ts";
+import { CephConnection } from "../../../csi/configure/ceph-connection.ts";
+import { isOfCluster } from "../../../csi/configure/profile-owner.ts";
 import { isKubeError, type Kind, type KubeObject, missingRight } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { done, type Outcome, waiting } from "../pass/outcome.ts";

@@ -4,7 +4,7 @@ import { createTestWorld, type TestWorld, type TestWorldState } from "../../../.
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephRBDMirror } from "../../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
 import { ClientProfile } from "../../../api/shared/client-profile.ts";
-import { CephConnection } from "../../../csi/ceph-connection.ts";
+import { CephConnection } from "../../../csi/configure/ceph-connection.ts";
 import { ConfigMap, CustomResourceDefinition, Secret, Service } from "../../../kube/kinds.ts";
 
 const namespace = "rook-ceph";

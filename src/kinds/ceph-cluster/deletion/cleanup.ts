@@ -10,7 +10,7 @@ import {
   PersistentVolumeClaim,
   Secret,
 } from "../../../kube/index.ts";
-import { deletionOf, gate, leaveOrWait, nothing, type Permission } from "../../../reconcile/gate.ts";
+import { deletionOf, gate, leaveOrWait, nothing, type Permission } from "../../../reconcile/deletion/gate.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";

@@ -3,7 +3,7 @@ import type { AnswerCodes, ScriptAnswer } from "../../../daemons/diagnosis/scrip
 import { sayTrouble, type Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { doNotReconcileLabel } from "../../../daemons/labels.ts";
 import { timeOfDay } from "../../../daemons/pod/pods.ts";
-import { type Dependents, sayDependents } from "../../../reconcile/dependents.ts";
+import { type Dependents, sayDependents } from "../../../reconcile/deletion/dependents.ts";
 import { names } from "../pass/names.ts";
 
 /** Why a CephCluster is not deleted yet. */

@@ -1,4 +1,5 @@
 import { CephCluster, isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { volumesOf } from "../../../csi/observe/volumes.ts";
 import {
   ConfigMap,
   isKubeError,
@@ -10,11 +11,10 @@ import {
   PersistentVolume,
   Secret,
 } from "../../../kube/index.ts";
-import { type Dependents, dependentObjects } from "../../../reconcile/dependents.ts";
-import { hasFinalizer, isHeldBy, releasedBy } from "../../../reconcile/finalizer.ts";
-import { deletionOf, gate, nothing, type Permission } from "../../../reconcile/gate.ts";
-import { tenantOf } from "../../../reconcile/tenant.ts";
-import { volumesOf } from "../../../reconcile/volumes.ts";
+import { tenantOf } from "../../../reconcile/cluster/tenant.ts";
+import { type Dependents, dependentObjects } from "../../../reconcile/deletion/dependents.ts";
+import { hasFinalizer, isHeldBy, releasedBy } from "../../../reconcile/deletion/finalizer.ts";
+import { deletionOf, gate, nothing, type Permission } from "../../../reconcile/deletion/gate.ts";
 import type { Act } from "../pass/act.ts";
 import type { Deletion } from "../pass/deletion.ts";
 import { apps, disasterProtection, names } from "../pass/names.ts";

@@ -4,7 +4,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
 import { type Deployment, isOwnedBy, type Pod, PodDisruptionBudget, rejectionOf } from "../../../kube/index.ts";
-import { withRejections } from "../../../reconcile/with-rejections.ts";
+import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import { done, notYet, type Outcome } from "../pass/outcome.ts";

@@ -5,7 +5,7 @@ import { firstRecord } from "../../../daemons/key-rotation.ts";
 import { keyTypeOf } from "../../../daemons/key-type.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { ConfigMap, createOnce, mergePatchTo, rejectionOf, Secret } from "../../../kube/index.ts";
-import { withRejections } from "../../../reconcile/with-rejections.ts";
+import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";

@@ -10,7 +10,7 @@ import { type CurrentKey, currentKey, firstRecord, keyIn, type RotationFacts, re
 import { keyTypeOf } from "../../../daemons/key-type.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { createOnce, rejectionOf, Secret } from "../../../kube/index.ts";
-import { withRejections } from "../../../reconcile/with-rejections.ts";
+import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import { wantsExporters } from "../metrics/wants-exporters.ts";
 import type { Act } from "../pass/act.ts";
 import type { KeyStatus } from "../pass/key-status.ts";

@@ -9,7 +9,7 @@ import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { followPlan } from "../../../daemons/rollout/follow-plan.ts";
 import { rollOut } from "../../../daemons/rollout/roll-out.ts";
 import { Deployment, Pod, Secret } from "../../../kube/index.ts";
-import { withRejections } from "../../../reconcile/with-rejections.ts";
+import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
 import { apps, names } from "../pass/names.ts";

@@ -2,17 +2,17 @@ import { isCephError } from "../../../ceph/ceph-error.ts";
 import { removeMon } from "../../../ceph/commands/mon.ts";
 import { isMonDeployment } from "../../../daemons/known-mons.ts";
 import { Deployment, type KubeObject, PersistentVolumeClaim, Service } from "../../../kube/index.ts";
-import { gate, leaveOrWait, nothing } from "../../../reconcile/gate.ts";
+import { gate, leaveOrWait, nothing } from "../../../reconcile/deletion/gate.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
 import { ownsClaim } from "../pass/owns-claim.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import { removeClaim } from "../pass/remove-own.ts";
 import type { World } from "../pass/world.ts";
-import { isOnClaim } from "./claim.ts";
 import { type MonChange, sayMonChange } from "./explain-changes.ts";
-import type { MonFields } from "./explain-placement.ts";
+import type { MonFields } from "./placement/explain-placement.ts";
 import type { MonPlan } from "./plan.ts";
+import { isOnClaim } from "./pod/claim.ts";
 
 /**
  * Carries out the part of the decision that goes beyond the endpoints: removes a mon from the monmap, or deletes its remaining objects.

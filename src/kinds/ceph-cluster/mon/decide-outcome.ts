@@ -1,12 +1,11 @@
 import { unansweredAgainMs } from "../../../ceph/or-undefined.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { newestRunning } from "../../../daemons/pod/pods.ts";
-import { withRejections } from "../../../reconcile/with-rejections.ts";
+import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
 import { apps } from "../pass/names.ts";
 import { blocked, done, type Outcome, recheckDelay, type StepResult, waiting } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
-import { settledQuorumMs } from "./endpoints.ts";
 import {
   type MonFindings,
   quorumIsChanging,
@@ -24,8 +23,9 @@ import {
   sayStranded,
   sayUnanswered,
 } from "./explain.ts";
+import { settledQuorumMs } from "./network/endpoints.ts";
 import { isOnlyOutdated, type MonView } from "./observe.ts";
-import type { RefusingNode } from "./place.ts";
+import type { RefusingNode } from "./placement/place.ts";
 
 /** Delay after a change by the operator whose result triggers no watch event. */
 const afterChangeMs = 200;

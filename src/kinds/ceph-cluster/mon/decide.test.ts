@@ -2,7 +2,7 @@ import { describe, expect, test } from "@jest/globals";
 import { daemonIndex, daemonLetters } from "../../../ceph/daemon-letters.ts";
 import { decideMons, type MonDecision, makingRoom, type ObservedMons } from "./decide.ts";
 import type { MonView } from "./observe.ts";
-import type { RefusingNode } from "./place.ts";
+import type { RefusingNode } from "./placement/place.ts";
 
 const minute = 60_000;
 const now = 100 * minute;

@@ -1,7 +1,7 @@
 import { daemonIndex } from "../../../ceph/daemon-letters.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { MonView } from "./observe.ts";
-import type { MonPlace, RefusingNode } from "./place.ts";
+import type { MonPlace, RefusingNode } from "./placement/place.ts";
 
 /** The facts from which the operator decides the next change to the mons. Ceph has just answered, so there is a quorum. */
 export interface ObservedMons {

@@ -1,7 +1,7 @@
 import type { ClusterEvent } from "../pass/reasons.ts";
 import { nameMon, sayOut } from "./explain.ts";
-import { fieldOfMisplaced, type MonFields } from "./explain-placement.ts";
 import type { MonView } from "./observe.ts";
+import { fieldOfMisplaced, type MonFields } from "./placement/explain-placement.ts";
 
 /** A change to the set of mons that the operator has just made. */
 export type MonChange =

@@ -11,16 +11,16 @@ import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { World } from "../pass/world.ts";
 import { monType } from "../pods/daemon-types.ts";
 import { type HoldReason, lostAt } from "./decide.ts";
-import { explainMonExit } from "./explain-exit.ts";
-import { sayOutdated, sayWayOut } from "./explain-network.ts";
-import { fieldOfMisplaced, monFields, sayMisplaced } from "./explain-placement.ts";
 import type { MonHold } from "./hold.ts";
-import { askedNetwork } from "./network.ts";
-import { monIpAnnotation } from "./node-address.ts";
+import { sayOutdated, sayWayOut } from "./network/explain-network.ts";
+import { askedNetwork } from "./network/network.ts";
+import { monIpAnnotation } from "./network/node-address.ts";
 import { isOnlyOutdated, type MonOut, type MonView, podOfMon } from "./observe.ts";
-import type { RefusingNode } from "./place.ts";
+import { fieldOfMisplaced, monFields, sayMisplaced } from "./placement/explain-placement.ts";
+import type { RefusingNode } from "./placement/place.ts";
+import { mostNodesNamed, sayNodes } from "./placement/say-nodes.ts";
 import type { MonPlan } from "./plan.ts";
-import { mostNodesNamed, sayNodes } from "./say-nodes.ts";
+import { explainMonExit } from "./pod/explain-exit.ts";
 
 /** Milliseconds that mons with running Pods get to form a quorum. */
 const patienceMs = 15_000;

@@ -7,10 +7,10 @@ import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { ConfigMap, Deployment, Node, Pod, Service } from "../../../kube/index.ts";
 import { apps } from "../pass/names.ts";
-import { locationOf, type MonLocation } from "./location.ts";
-import type { Misplaced } from "./misplaced.ts";
-import { type MonNetwork, networkOfMon, type Outdated, outdatedBy, outdatedByData } from "./network.ts";
-import { nodeAddress, nodeAddresses } from "./node-address.ts";
+import { type MonNetwork, networkOfMon, type Outdated, outdatedBy, outdatedByData } from "./network/network.ts";
+import { nodeAddress, nodeAddresses } from "./network/node-address.ts";
+import { locationOf, type MonLocation } from "./placement/location.ts";
+import type { Misplaced } from "./placement/misplaced.ts";
 
 /** The mons' objects in Kubernetes, from a cache or from the API server. */
 export interface MonObjects {

@@ -6,15 +6,15 @@ import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
 import { placementOf } from "../pods/placement.ts";
-import { requestedClaim } from "./claim.ts";
 import { decideMons, type MonDecision, type ObservedMons } from "./decide.ts";
-import { newMonIds } from "./known.ts";
-import { askedNetwork } from "./network.ts";
+import { askedNetwork } from "./network/network.ts";
 import { lastMonIndex, type MonObjects, type MonQuorum, type MonView, monViews } from "./observe.ts";
-import { placeForMon } from "./place.ts";
-import { judgePlaces } from "./placement-rules.ts";
+import { newMonIds } from "./placement/known.ts";
+import { placeForMon } from "./placement/place.ts";
+import { judgePlaces } from "./placement/placement-rules.ts";
+import { zonesIn } from "./placement/zones.ts";
+import { requestedClaim } from "./pod/claim.ts";
 import { monQuorum } from "./quorum.ts";
-import { zonesIn } from "./zones.ts";
 
 /** The observed mons and the decision that follows. */
 export interface MonPlan {

@@ -1,6 +1,6 @@
 import { appOf } from "../../../daemons/labels.ts";
 import { newestRunning } from "../../../daemons/pod/pods.ts";
-import { withRejections } from "../../../reconcile/with-rejections.ts";
+import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
 import { apps } from "../pass/names.ts";
 import { blocked, done, notYet, type Outcome, recheckDelay, waiting } from "../pass/outcome.ts";

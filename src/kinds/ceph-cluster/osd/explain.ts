@@ -7,7 +7,7 @@ import { timeOfDay } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { sayHold, sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../../daemons/rollout/roll-out.ts";
-import { sayProblems } from "../../../reconcile/say-problems.ts";
+import { sayProblems } from "../../../reconcile/status/say-problems.ts";
 import { names } from "../pass/names.ts";
 import type { ClusterEvent } from "../pass/reasons.ts";
 import type { World } from "../pass/world.ts";

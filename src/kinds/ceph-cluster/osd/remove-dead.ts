@@ -3,7 +3,7 @@ import { hasHadOsd, type OsdMap, osdTree, purgeOsd } from "../../../ceph/command
 import { withOsdId } from "../../../daemons/lookups.ts";
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
 import { Deployment } from "../../../kube/index.ts";
-import { gateOsd } from "../../../reconcile/gate-osd.ts";
+import { gateOsd } from "../../../reconcile/deletion/gate-osd.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";

@@ -1,5 +1,5 @@
 import type { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
-import type { Act as CommonAct } from "../../../reconcile/pass.ts";
+import type { Act as CommonAct } from "../../../reconcile/pass/pass.ts";
 import type { ClusterEvent } from "./reasons.ts";
 
 /** How a pass over a CephCluster acts. Its `apply` leaves a Deployment unchanged that a user excluded from reconciliation. */

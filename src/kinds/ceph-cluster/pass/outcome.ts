@@ -1,8 +1,8 @@
-import type { StepOutcome } from "../../../reconcile/outcome.ts";
-import type { StepResult as CommonResult } from "../../../reconcile/steps.ts";
+import type { StepOutcome } from "../../../reconcile/pass/outcome.ts";
+import type { StepResult as CommonResult } from "../../../reconcile/pass/steps.ts";
 import type { ConditionReason, EventReason } from "./reasons.ts";
 
-export { blocked, done, doneFor, notYet, recheckDelay, waiting } from "../../../reconcile/outcome.ts";
+export { blocked, done, doneFor, notYet, recheckDelay, waiting } from "../../../reconcile/pass/outcome.ts";
 
 /** The progress of a CephCluster's step. */
 export type Outcome = StepOutcome<ConditionReason>;

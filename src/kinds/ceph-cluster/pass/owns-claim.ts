@@ -1,6 +1,6 @@
 import { type KubeObject, Secret } from "../../../kube/index.ts";
-import type { Proof } from "../../../reconcile/gate.ts";
-import { isCreatedSince } from "../../../reconcile/last-manager.ts";
+import type { Proof } from "../../../reconcile/deletion/gate.ts";
+import { isCreatedSince } from "../../../reconcile/deletion/last-manager.ts";
 import type { Act } from "./act.ts";
 import { names } from "./names.ts";
 

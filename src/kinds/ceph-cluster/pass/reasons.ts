@@ -1,6 +1,6 @@
-import { profileReasons } from "../../../csi/reasons.ts";
-import { commonEvents, commonReasons } from "../../../reconcile/common-reasons.ts";
-import type { EventMeanings, Meanings } from "../../../reconcile/meanings.ts";
+import { profileReasons } from "../../../csi/configure/reasons.ts";
+import { commonEvents, commonReasons } from "../../../reconcile/status/common-reasons.ts";
+import type { EventMeanings, Meanings } from "../../../reconcile/status/meanings.ts";
 import type { EventNote } from "../../../runtime/index.ts";
 
 /** Reasons of the conditions `Ready` and `Progressing`. */

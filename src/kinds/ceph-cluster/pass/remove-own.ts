@@ -1,5 +1,5 @@
 import { isOwnedBy, type Kind, type KubeObject, type ObjectKey, PersistentVolumeClaim } from "../../../kube/index.ts";
-import type { Permission } from "../../../reconcile/gate.ts";
+import type { Permission } from "../../../reconcile/deletion/gate.ts";
 import type { Act } from "./act.ts";
 import type { World } from "./world.ts";
 

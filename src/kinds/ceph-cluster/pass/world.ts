@@ -3,7 +3,7 @@ import type { DaemonType } from "../../../daemons/daemon-type.ts";
 import type { Warnings } from "../../../daemons/diagnosis/warnings.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import type { Job, Node, Pod } from "../../../kube/index.ts";
-import type { World as CommonWorld } from "../../../reconcile/pass.ts";
+import type { World as CommonWorld } from "../../../reconcile/pass/pass.ts";
 
 /** The state of a CephCluster's objects and of Ceph at one moment, as one pass sees it. Steps do not change it. */
 export interface World extends CommonWorld<CephCluster> {

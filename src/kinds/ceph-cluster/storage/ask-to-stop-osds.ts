@@ -1,7 +1,7 @@
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import type { OsdStopReport } from "../../../ceph/commands/osd.ts";
 import { osdOkToStop } from "../../../ceph/commands/osd.ts";
-import type { ObservedCeph } from "../../../reconcile/pass.ts";
+import type { ObservedCeph } from "../../../reconcile/pass/pass.ts";
 import type { Act } from "../pass/act.ts";
 
 /** How long Ceph gets to answer whether OSDs may stop. */

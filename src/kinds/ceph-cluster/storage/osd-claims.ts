@@ -1,6 +1,6 @@
 import { type ClaimRole, claimRoles } from "../../../api/ceph-cluster/device-sets.ts";
 import { type Deployment, PersistentVolumeClaim, Secret } from "../../../kube/index.ts";
-import type { Permission } from "../../../reconcile/gate.ts";
+import type { Permission } from "../../../reconcile/deletion/gate.ts";
 import type { Act } from "../pass/act.ts";
 import { removeClaim } from "../pass/remove-own.ts";
 

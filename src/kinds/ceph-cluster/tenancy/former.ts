@@ -10,7 +10,7 @@ import {
   Secret,
   Service,
 } from "../../../kube/index.ts";
-import { isHeldBy } from "../../../reconcile/finalizer.ts";
+import { isHeldBy } from "../../../reconcile/deletion/finalizer.ts";
 import { apps, disasterProtection, names } from "../pass/names.ts";
 import { type Outcome, waiting } from "../pass/outcome.ts";
 import { explainTenancy } from "./explain.ts";

@@ -159,7 +159,7 @@ export const mutants = [
     ["kills-a-slot-unread", "if the store loses its write", "if store.read() != passphrase:", "if False:"],
     ["kills-a-users-slot", "never kills a user", "lambda: slot in SLOTS", "lambda: True"],
   ]),
-  ...inFile("src/reconcile/gate-osd.ts", "src/reconcile/gate-osd.test.ts", [
+  ...inFile("src/reconcile/deletion/gate-osd.ts", "src/reconcile/deletion/gate-osd.test.ts", [
     ["destroys-what-the-maps-never-had", "that the maps never had", "!hasHadOsd(dump, id)", "false"],
     ["wipes-what-was-lost-with-others", "mons have lost with others", "[osd, ...deployed]", "[osd]"],
     ["purges-the-next-osd-of-an-id", "spares another one with its id", 'target === "id" && holder !== own', "false"],

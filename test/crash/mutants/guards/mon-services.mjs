@@ -1,4 +1,4 @@
-const test = "src/kinds/ceph-cluster/mon/restored-services.test.ts";
+const test = "src/kinds/ceph-cluster/mon/network/restored-services.test.ts";
 
 export const mutants = [
   {
@@ -22,7 +22,7 @@ export const mutants = [
   {
     name: "mon-service-of-unmanaged-mon",
     what: "the operator replaces the Service of a mon that is excluded from reconciliation",
-    file: "src/kinds/ceph-cluster/mon/remove-wrong-services.ts",
+    file: "src/kinds/ceph-cluster/mon/network/remove-wrong-services.ts",
     find: "ownership: isUnmanaged",
     put: "ownership: false",
     test,

@@ -198,7 +198,7 @@ export const mutants = [
   {
     name: "store-user-leaves-keys-in-outage",
     what: "a user leaves its keys in a store that is not deleted",
-    file: "src/reconcile/in-store.ts",
+    file: "src/rgw/in-store.ts",
     find: "store?.metadata.deletionTimestamp !== undefined &&",
     put: "store !== undefined &&",
     test: tests.users,
@@ -207,7 +207,7 @@ export const mutants = [
   {
     name: "store-user-leaves-keys-without-force",
     what: "a user leaves its keys in a store that is deleted without force",
-    file: "src/reconcile/in-store.ts",
+    file: "src/rgw/in-store.ts",
     find: " && isForced(store)",
     put: "",
     test: tests.users,

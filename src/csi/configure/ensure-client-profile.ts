@@ -1,0 +1,53 @@
+import { ClientProfile } from "../../api/shared/client-profile.ts";
+import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { applyOwn, type CsiClients } from "./apply-own.ts";
+import { clientProfile } from "./build.ts";
+import { explainProfile } from "./explain.ts";
+import type { ProfileOwner } from "./profile-owner.ts";
+import type { ProfileReason } from "./reasons.ts";
+
+/** The ClientProfile of an object. */
+export interface WantedProfile {
+  readonly owner: ProfileOwner;
+  /** The namespace of the drivers. */
+  readonly operatorNamespace: string;
+  /** The `clusterID` of its StorageClasses. */
+  readonly clusterId: string;
+  /** The connection is that of the owner's cluster. */
+  readonly spec: Omit<ClientProfile["spec"], "cephConnectionRef">;
+}
+
+/** The result for the owner's status. */
+export interface EnsuredProfile {
+  readonly outcome: StepOutcome<ProfileReason>;
+  /** Appended to the owner's message when it is Ready. */
+  readonly remarks: readonly string[];
+}
+
+/**
+ * Ensures the ClientProfile of an object, with one request if nothing has to change. It takes over one that Rook wrote, and never changes
+ * that of a user or of another object. Done without a ClientProfile if Kubernetes does not have that kind.
+ *
+ * @throws KubeError `forbidden` if a permission is missing, `invalid` if the API server rejects the spec
+ */
+export async function ensureClientProfile(
+  clients: CsiClients,
+  { owner, operatorNamespace, clusterId, spec }: WantedProfile,
+): Promise<EnsuredProfile> {
+  const key = { namespace: operatorNamespace, name: clusterId };
+  const place = { owner, ...key };
+  const applied = await applyOwn(clients, ClientProfile, place, () => clientProfile(place, spec));
+  switch (applied.type) {
+    case "applied":
+    case "noKind":
+      return { outcome: done, remarks: [] };
+    case "raced":
+      return { outcome: { state: "done", recheckAfterMs: 500 }, remarks: [] };
+    case "foreign":
+      return { outcome: done, remarks: [explainProfile(key, applied)] };
+    case "other":
+      return { outcome: blocked("ClusterIdTaken", explainProfile(key, applied), 10_000), remarks: [] };
+    case "terminating":
+      return { outcome: waiting("ClusterIdTaken", explainProfile(key, applied), 1000), remarks: [] };
+  }
+}

@@ -1,0 +1,35 @@
+import { ConfigMap, isKubeError, type KubeReader } from "../../kube/index.ts";
+
+/** The ConfigMap in the operator's namespace from which the CSI drivers of Rook before 1.20 read the addresses of the mons. */
+export const rooksCsiConfig = "rook-ceph-csi-config";
+
+/**
+ * The addresses of mons that this ConfigMap lists for the cluster in `namespace`, with ports; empty if it has no entry for the cluster, and
+ * undefined if the operator may not read it.
+ */
+export async function monsInCsiConfig(
+  kube: Pick<KubeReader, "get">,
+  { namespace, operatorNamespace }: { readonly namespace: string; readonly operatorNamespace: string },
+): Promise<readonly string[] | undefined> {
+  try {
+    const found = await kube.get(ConfigMap, { namespace: operatorNamespace, name: rooksCsiConfig });
+    const entries = entriesIn(found?.data?.["csi-cluster-config-json"] ?? "[]");
+    const own = entries.filter((entry) => entry?.clusterID === namespace || entry?.namespace === namespace);
+    return [...new Set(own.flatMap((entry) => (Array.isArray(entry?.monitors) ? entry.monitors.map(String) : [])))];
+  } catch (error) {
+    if (isKubeError(error, "forbidden")) return undefined;
+    throw error;
+  }
+}
+
+type Entry = { readonly clusterID?: unknown; readonly namespace?: unknown; readonly monitors?: unknown } | null;
+
+/** Empty for a text that the drivers could not read either. */
+function entriesIn(text: string): readonly Entry[] {
+  try {
+    const parsed: unknown = JSON.parse(text);
+    return Array.isArray(parsed) ? (parsed as Entry[]) : [];
+  } catch {
+    return [];
+  }
+}

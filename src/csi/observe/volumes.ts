@@ -1,0 +1,35 @@
+import { ClientProfile } from "../../api/shared/client-profile.ts";
+import type { BuildContext } from "../../daemons/pod/context.ts";
+import { isKubeError, type KubeReader, PersistentVolume } from "../../kube/index.ts";
+
+/** How the names of Ceph's CSI drivers end, such as `rook-ceph.rbd.csi.ceph.com`. Each user chooses the prefix. */
+export const driverSuffix = ".csi.ceph.com";
+
+/**
+ * The PersistentVolumes with data in a Ceph cluster, from the API server, whichever of Ceph's CSI drivers created them. Their cluster id is
+ * the cluster's namespace, or the name of another ClientProfile for it: those of subvolume groups and RADOS namespaces. With `fsName`,
+ * only those in that file system.
+ */
+export async function volumesOf(
+  live: KubeReader,
+  { namespace, operatorNamespace }: Pick<BuildContext, "namespace" | "operatorNamespace">,
+  fsName?: string,
+): Promise<string[]> {
+  const ids = [namespace, ...(await profilesFor(live, namespace, operatorNamespace))];
+  return (await live.list(PersistentVolume))
+    .filter(({ spec }) => spec?.csi?.driver.endsWith(driverSuffix) && ids.includes(spec.csi.volumeAttributes?.["clusterID"] ?? ""))
+    .filter(({ spec }) => fsName === undefined || spec?.csi?.volumeAttributes?.["fsName"] === fsName)
+    .map(({ metadata }) => metadata.name ?? "")
+    .sort();
+}
+
+/** Names of the ClientProfiles for the cluster; none if their kind is not installed. Without permission, volumes could be missed: it throws. */
+async function profilesFor(live: KubeReader, connection: string, namespace: string): Promise<string[]> {
+  try {
+    const profiles = await live.list(ClientProfile, { namespace });
+    return profiles.filter(({ spec }) => spec.cephConnectionRef.name === connection).map(({ metadata }) => metadata.name ?? "");
+  } catch (error) {
+    if (isKubeError(error, "notFound")) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,110 @@
+import { formatMonEndpoints, formatMonHost, hostPort, monAddressAt } from "../../../../ceph/mon-host.ts";
+import { clusterSecret } from "../../../../daemons/pod/cluster-secret.ts";
+import type { BuildContext } from "../../../../daemons/pod/context.ts";
+import { ownedBy } from "../../../../daemons/pod/metadata.ts";
+import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
+import type { ConfigMap, Node, Secret } from "../../../../kube/index.ts";
+import { disasterProtection, names } from "../../pass/names.ts";
+import type { PlacedMon } from "../../pass/placed-mon.ts";
+import { withClusterMetadata } from "../../pods/cluster-metadata.ts";
+import { nodeAddresses } from "./node-address.ts";
+
+/**
+ * The Secret with the mons' endpoints for the daemons. `joining` are mons that are not in the monmap yet; `exists`: the cluster has data
+ * that is lost without the mons' maps.
+ */
+export function configSecret(
+  context: BuildContext,
+  mons: readonly PlacedAddress[],
+  { joining, exists }: { readonly joining: readonly string[]; readonly exists: boolean },
+): Secret {
+  return clusterSecret(context, names.config, {
+    mon_host: formatMonHost(mons.map(({ address, port }) => monAddressAt(address, port))),
+    mon_initial_members: mons.map((mon) => mon.id).join(","),
+    [joiningKey]: joining.join(","),
+    [clusterExistsKey]: exists ? "true" : "",
+    [initialModulesKey]: initialModules(context),
+  });
+}
+
+type PlacedAddress = Pick<PlacedMon, "id" | "address" | "port">;
+
+/** What the ConfigMap of endpoints contains in addition to the mons. */
+export interface EndpointsFacts {
+  /** The highest index of any mon so far: 2 for `c`. */
+  readonly maxMonId: number;
+  readonly outOfQuorum: readonly string[];
+  /** The nodes of the Kubernetes cluster. */
+  readonly nodes: readonly Node[];
+}
+
+/**
+ * The ConfigMap with the mons and their endpoints for the toolbox, the kubectl plugin and CSI. Rook reads the nodes and zones of mons from
+ * it.
+ */
+export function endpointsConfigMap(
+  context: BuildContext,
+  mons: readonly PlacedMon[],
+  { maxMonId, outOfQuorum, nodes }: EndpointsFacts,
+): ConfigMap {
+  const nodeOf = ({ hostname, address, zone }: PlacedMon) => {
+    // as Rook records a mon without a fixed node
+    if (hostname === undefined) return zone === undefined ? null : { zone };
+    const node = nodes.find((each) => hostnameOf(each) === hostname);
+    const addresses = nodeAddresses(node);
+    // Rook takes a mon for one on the host network if its address is this one
+    const ofNode = addresses.includes(address) ? address : addresses[0];
+    return { Name: node?.metadata.name ?? hostname, Hostname: hostname, Address: ofNode, zone };
+  };
+  const mapping = { node: Object.fromEntries(mons.map((mon) => [mon.id, nodeOf(mon)])) };
+  return {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: withClusterMetadata(context, { ...ownedBy(context, names.endpoints), finalizers: [disasterProtection] }),
+    data: {
+      data: formatMonEndpoints(mons),
+      externalMons: "",
+      mapping: JSON.stringify(mapping),
+      maxMonId: String(maxMonId),
+      outOfQuorum: outOfQuorum.join(","),
+      "csi-cluster-config-json": JSON.stringify([
+        { clusterID: context.namespace, monitors: mons.map((mon) => hostPort(mon.address, mon.port)), namespace: "" },
+      ]),
+    },
+  };
+}
+
+/**
+ * Key of the Secret `rook-ceph-config` with the mons that join an existing cluster. It is not part of the Pod template, so a change
+ * restarts no mon.
+ */
+export const joiningKey = "mon_joining";
+
+/**
+ * Key of the Secret `rook-ceph-config` that is not empty if the cluster has data: then mons without a store do not start a new, empty
+ * cluster.
+ */
+export const clusterExistsKey = "mon_cluster_exists";
+
+/**
+ * Key of the Secret `rook-ceph-config` with the mgr modules of a new cluster. It is not part of the Pod template, so a change restarts no
+ * mon.
+ */
+export const initialModulesKey = "mgr_initial_modules";
+
+/**
+ * Modules that the mgr of a new cluster enables from the start, without a restart. Ceph splits this setting at every character that is not
+ * a letter or digit (`MgrMonitor::create_initial`) and would permanently keep the parts of `pg_autoscaler`: the operator enables such a
+ * module later.
+ */
+function initialModules(context: BuildContext): string {
+  const { spec } = context;
+  const modules = [
+    "iostat",
+    "nfs",
+    ...(spec.monitoring.metricsDisabled ? [] : ["prometheus"]),
+    ...(spec.dashboard.enabled ? ["dashboard"] : []),
+    ...spec.mgr.modules.filter((module) => module.enabled).map((module) => module.name),
+  ];
+  return modules.filter((name) => /^[A-Za-z0-9]+$/.test(name)).join(" ");
+}

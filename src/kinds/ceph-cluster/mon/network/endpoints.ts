@@ -1,0 +1,60 @@
+import { daemonIndex } from "../../../../ceph/daemon-letters.ts";
+import { appOf } from "../../../../daemons/labels.ts";
+import { applier } from "../../../../daemons/names.ts";
+import { ConfigMap, isApplied, isOwnedBy, Secret } from "../../../../kube/index.ts";
+import type { Act } from "../../pass/act.ts";
+import { apps, names } from "../../pass/names.ts";
+import { type PlacedMon } from "../../pass/placed-mon.ts";
+import type { World } from "../../pass/world.ts";
+import type { MonPlan } from "../plan.ts";
+import { configSecret, endpointsConfigMap, joiningKey } from "./build-endpoints.ts";
+
+/** Milliseconds out of quorum below which a mon is not recorded: a restarted mon is back by then. */
+export const settledQuorumMs = 10_000;
+
+/**
+ * Whether the cluster has data that is lost without its maps. OSDs prove this, because they get their ids from a quorum. Mgrs do not,
+ * because the operator creates them before there is a quorum. Neither do OSDs of an earlier CephCluster, which Kubernetes may still be
+ * deleting.
+ */
+function hasOsds({ deployments, context }: World): boolean {
+  return deployments.some((each) => appOf(each) === apps.osd && isOwnedBy(each, context.owner.uid));
+}
+
+/**
+ * Writes the mons' endpoints: first to the ConfigMap for users and tools, then to the Secret for daemons. Both list the wanted mons in the
+ * monmap and the mons that are joining. The operator never writes them based on outdated endpoints.
+ *
+ * @throws KubeError `conflict` if the ConfigMap has changed meanwhile
+ */
+export async function writeEndpoints(world: World, act: Act, plan: MonPlan, mons: readonly PlacedMon[]): Promise<void> {
+  const { objects, quorum, lastIndex } = plan;
+  const { kube, live } = act;
+  const ids = mons.map((mon) => mon.id);
+  const said = (text: string | undefined) => (text ?? "").split(",").filter((id) => ids.includes(id));
+  const outBefore = said(objects.endpoints?.data?.["outOfQuorum"]);
+  // while Ceph does not answer, its last answer stays valid
+  const out = quorum === undefined ? outBefore : ids.filter((id) => quorum.map.has(id) && !quorum.inQuorum.has(id));
+  const outOfQuorum = quorum !== undefined && quorum.ageMs < settledQuorumMs ? out.filter((id) => outBefore.includes(id)) : out;
+  const maxMonId = Math.max(lastIndex, ...ids.map(daemonIndex));
+  const endpoints = endpointsConfigMap(world.context, mons, { maxMonId, outOfQuorum, nodes: world.nodes });
+  const isRight = objects.endpoints !== undefined && isApplied(endpoints, objects.endpoints, applier);
+  if (!isRight) {
+    const { resourceVersion } = objects.endpoints?.metadata ?? {};
+    const version = resourceVersion === undefined ? {} : { resourceVersion };
+    await act.apply(ConfigMap, { ...endpoints, metadata: { ...endpoints.metadata, ...version } });
+  }
+
+  const { namespace } = world.context;
+  const before = await kube.get(Secret, { namespace, name: names.config });
+  const joiningBefore = said(Buffer.from(before?.data?.[joiningKey] ?? "", "base64").toString());
+  const joining = quorum === undefined ? joiningBefore : ids.filter((id) => !quorum.map.has(id));
+  const secret = configSecret(world.context, mons, { joining, exists: hasOsds(world) });
+  if (before !== undefined && isApplied(secret, before, applier)) return;
+  if (isRight && !plan.isLive) {
+    const now = await live.get(ConfigMap, { namespace, name: names.endpoints });
+    // the cache is stale: the change triggers the next pass
+    if (now?.data?.["data"] !== endpoints.data?.["data"]) return;
+  }
+  await act.apply(Secret, secret);
+}

@@ -1,0 +1,29 @@
+import type { MonView } from "../observe.ts";
+import type { RefusingNode } from "../placement/place.ts";
+import type { MonNetwork } from "./network.ts";
+import { monIpAnnotation } from "./node-address.ts";
+
+/** Why a healthy mon has to be replaced. */
+export function sayOutdated({ network, address, hasOtherData, isOnClaim }: MonView, asked: MonNetwork): string {
+  if (hasOtherData === true)
+    return isOnClaim === true
+      ? "its data is on a volume claim, but spec.mon requests none"
+      : "its data is in dataDirHostPath, but spec.mon requests a volume claim";
+  if (network !== undefined && network.onHost === asked.onHost)
+    return `it listens on ${address ?? ""}, but spec.network.ipFamily is ${asked.family}`;
+  return asked.onHost
+    ? "it uses the Pod network, but spec.network requests the host network"
+    : "it uses the host network, but spec.network requests the Pod network";
+}
+
+/** What the user can do if no node can take the mon's replacement. */
+export function sayWayOut({ network, hasOtherData }: MonView, asked: MonNetwork, nodes: readonly RefusingNode[]): string {
+  if (hasOtherData === true) return "add a node, or revert mon.volumeClaimTemplate";
+  if (nodes.every(({ refusal }) => refusal.type === "noAddress"))
+    return `give the nodes ${asked.family} addresses (or name one in annotation ${monIpAnnotation}), or revert spec.network`;
+  const detour =
+    network?.onHost === true && asked.onHost
+      ? 'set spec.network.provider to "" until all mons use the Pod network and then back to host, '
+      : "";
+  return `add a node, ${detour}or revert spec.network`;
+}

@@ -1,0 +1,18 @@
+import { familyOf, type IpFamily, type Node } from "../../../../kube/index.ts";
+
+/** The node annotation with the address for mons on the host network, as in Rook. */
+export const monIpAnnotation = "network.rook.io/mon-ip";
+
+/**
+ * The address of a mon on the host network of this node: from the node's annotation, else its first InternalIP, else its first ExternalIP.
+ * Only addresses of this family count. Undefined without one.
+ */
+export function nodeAddress(node: Node | undefined, family: IpFamily): string | undefined {
+  return nodeAddresses(node).find((address) => familyOf(address) === family);
+}
+
+/** All addresses of a node in the order in which mons choose. */
+export function nodeAddresses(node: Node | undefined): string[] {
+  const ofType = (wanted: string) => (node?.status?.addresses ?? []).flatMap(({ type, address }) => (type === wanted ? [address] : []));
+  return [node?.metadata.annotations?.[monIpAnnotation] ?? [], ofType("InternalIP"), ofType("ExternalIP")].flat();
+}

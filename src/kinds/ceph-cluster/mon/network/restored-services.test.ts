@@ -1,0 +1,76 @@
+import { expect, test } from "@jest/globals";
+import { change, endpointsKey, keyOf, sayOf, startWith } from "../../../../../test/support/mon-world.ts";
+import type { TestWorld } from "../../../../../test/support/test-world.ts";
+import { CephError } from "../../../../ceph/ceph-error.ts";
+import { doNotReconcileLabel } from "../../../../daemons/labels.ts";
+import { ConfigMap, Deployment, Service } from "../../../../kube/index.ts";
+
+const ids = ["a", "b", "c"];
+const serviceOf = (world: TestWorld, id: string) => world.kube.get(Service, keyOf(`rook-ceph-mon-${id}`));
+const listed = async (world: TestWorld) => (await world.kube.get(ConfigMap, endpointsKey))?.data?.["data"] ?? "";
+const addresses = (world: TestWorld) => Promise.all(ids.map(async (id) => (await serviceOf(world, id))?.spec?.clusterIP ?? ""));
+const removeDeployment = (world: TestWorld, id: string) => world.kube.delete(Deployment, keyOf(`rook-ceph-mon-${id}`));
+
+/** As a backup tool does: the Service comes back without its address. */
+async function restore(world: TestWorld, id: string, clusterIP = `10.96.7.${ids.indexOf(id) + 1}`): Promise<void> {
+  const key = keyOf(`rook-ceph-mon-${id}`);
+  const { metadata, spec } = (await serviceOf(world, id)) ?? {};
+  await world.kube.delete(Service, key);
+  const restored = { metadata: { ...key, labels: metadata?.labels ?? {} }, spec: { ...spec, clusterIP, clusterIPs: [clusterIP] } };
+  await world.kube.create(Service, { apiVersion: "v1", kind: "Service", ...restored });
+}
+
+test.each<[string, (world: TestWorld) => Promise<unknown>]>([
+  ["everything else", async () => {}],
+  ["the endpoints alone", (world) => Promise.all(ids.map((id) => removeDeployment(world, id)))],
+  ["the Deployments alone", (world) => world.kube.delete(ConfigMap, endpointsKey)],
+])("Services that are restored with other addresses, beside %s, get the mons' addresses again", async (_what, lose) => {
+  const world = await startWith(3);
+  const before = [await listed(world), await addresses(world)];
+  for (const id of ids) await restore(world, id);
+  await lose(world);
+  await world.settle();
+
+  expect([await listed(world), await addresses(world)]).toEqual(before);
+  expect(await sayOf(world)).toMatchObject({ status: "True" });
+});
+
+test("if another Service has taken a mon's address, the status says so, and the address stays recorded", async () => {
+  const world = await startWith(3);
+  const [before, [clusterIP = ""]] = [await listed(world), await addresses(world)];
+  await restore(world, "a");
+  await world.kube.create(Service, {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: keyOf("web"),
+    spec: { clusterIP, ports: [{ port: 80 }] },
+  });
+  await world.reconcile(keyOf("rook-ceph"));
+
+  expect(await listed(world)).toBe(before);
+  expect((await sayOf(world)).message).toMatch(new RegExp(`${clusterIP}.*a mon cannot change its address`));
+});
+
+test.each([
+  ["its Deployment confirms while Ceph is silent", false],
+  ["its entry in the monmap confirms", true],
+])("a wrong address in the endpoints does not cost a mon the Service that %s", async (_what, losesDeployment) => {
+  const world = await startWith(3);
+  const [before, service] = [await listed(world), await serviceOf(world, "c")];
+  await world.kube.mergePatch(ConfigMap, endpointsKey, { data: { data: before.replace(/c=[^:]+/, "c=10.96.7.9") } });
+  if (losesDeployment) await removeDeployment(world, "c");
+  else world.ceph.surround(({ prefix }) => Promise.reject(new CephError("unreachable", prefix, "no mon answers")));
+  await world.reconcile(keyOf("rook-ceph"));
+
+  expect([await listed(world), (await serviceOf(world, "c"))?.metadata.uid]).toEqual([before, service?.metadata.uid]);
+});
+
+test("a mon that is excluded from reconciliation keeps its restored Service", async () => {
+  const world = await startWith(3);
+  await change(world, Deployment, "rook-ceph-mon-a", { metadata: { labels: { [doNotReconcileLabel]: "true" } } });
+  await restore(world, "a");
+  await world.reconcile(keyOf("rook-ceph"));
+
+  expect((await addresses(world))[0]).toBe("10.96.7.1");
+  expect((await sayOf(world)).message).toContain("Service rook-ceph-mon-a");
+});

@@ -1,0 +1,196 @@
+import { hostnameOf, isNodeReady, type isSchedulable } from "../../../../daemons/pod/schedulable-nodes.ts";
+import type { IpFamily, Node } from "../../../../kube/index.ts";
+import type { MonNetwork } from "../network/network.ts";
+import { nodeAddress } from "../network/node-address.ts";
+import type { MonView } from "../observe.ts";
+import { findPlaces } from "./known.ts";
+import type { Misplaced } from "./misplaced.ts";
+import { type MonZones, type NextZones, nextZones, takesMon } from "./zones.ts";
+
+type Placement = Parameters<typeof isSchedulable>[1];
+
+/** Why a node cannot take another mon: its existing mons, a mon that excludes others, the node's state, or `placement.mon`. */
+export type NodeRefusal =
+  | { readonly type: "hasMons"; readonly ids: readonly string[] }
+  | { readonly type: "keepsOthersOff"; readonly id: string }
+  | { readonly type: "notReady" }
+  | { readonly type: "cordoned" }
+  | { readonly type: "placement" }
+  | { readonly type: "rule"; readonly why: Misplaced }
+  /** The spec requires the next mon in one of these zones. */
+  | { readonly type: "zone"; readonly next: readonly string[] }
+  /** On the host network a mon needs an address of this family. */
+  | { readonly type: "noAddress"; readonly family: IpFamily }
+  /** It can take one. */
+  | { readonly type: "none" };
+
+/** A node and the reason why it cannot take another mon. */
+export interface RefusingNode {
+  readonly hostname: string;
+  readonly refusal: NodeRefusal;
+}
+
+/**
+ * The node for one more mon. Without one: the reason for each node, and the nodes that could take the mon if their only mon, which is out
+ * of quorum, left. `clashing` are mons out of quorum whose address the new mon would get, as on the host network. No list may
+ * contain an address twice, so the old mon has to leave first.
+ */
+export type MonPlace =
+  | { readonly hostname: string }
+  | {
+      readonly nowhere: readonly RefusingNode[];
+      readonly ifRoomIsMade: readonly string[];
+      readonly clashing: readonly string[];
+      /** A node where it runs next to the mon that it permanently replaces; see `Outdated`. */
+      readonly onSameNode?: string;
+      /** Such a node exists, but the mons' Pods do not allow others there yet. */
+      readonly wouldBeOnSameNode?: true;
+    };
+
+/**
+ * Finds the node for one more mon, `id`. A node whose mon is out of quorum is used only if there is no other. Equally suitable nodes rotate
+ * with the letters of the mons: if a mon fails to start on one node, the next mon starts on another one. A node that `refuses` names comes
+ * last, and never takes the successor of a mon that only has to move.
+ */
+export function placeForMon(input: PlaceInput): MonPlace {
+  const { id, mons, nodes, placement, allowMultiplePerNode, asked, zones } = input;
+  const present = mons.filter((mon) => mon.isMember || mon.isInMap);
+  const taken = hostsOf(present);
+  const shunned = new Set(hostsOf(present.filter((mon) => mon.out !== undefined)));
+  const open = openNodes(input, present);
+  const inTurn = zonesInTurn(input);
+  const allowed = (some: readonly Node[]) => some.filter((node) => input.refuses(node) === undefined);
+  const apart = open.filter((node) => !shunned.has(hostnameOf(node)));
+  for (const candidates of isOnlyMoving(input) ? [allowed(open)] : [allowed(apart), apart, open]) {
+    const placed = findPlaces({
+      ids: [id],
+      taken,
+      nodes,
+      candidates,
+      placement,
+      allowMultiplePerNode,
+      takeTurns: true,
+      zones: anyOf(zones),
+    });
+    const hostname = placed.state === "placed" ? placed.hostnames.get(id) : undefined;
+    if (hostname !== undefined) return { hostname };
+  }
+  // a node that could take the new mon if this mon did not have its address
+  const waits = (mon: MonView) =>
+    nodes.some(
+      (node) =>
+        holderOf(node, asked, present) === mon &&
+        takesMon(node, input) &&
+        inTurn.include(node) &&
+        present.every((other) => other === mon || other.hostname !== hostnameOf(node)),
+    );
+  const ifRoomIsMade = [...shunned].filter(
+    (hostname) =>
+      taken.filter((each) => each === hostname).length === 1 &&
+      nodes.some((node) => hostnameOf(node) === hostname && takesMon(node, input) && !lacksAddress(node, asked) && inTurn.include(node)),
+  );
+  const clashing = present.filter((mon) => mon.out !== undefined && waits(mon)).map(({ id }) => id);
+  return { nowhere: nodes.map((node) => refusalOf(node, present, input)), ifRoomIsMade, clashing, ...placeOnSameNode(input, present) };
+}
+
+interface PlaceInput {
+  readonly id: string;
+  readonly mons: readonly MonView[];
+  readonly nodes: readonly Node[];
+  readonly placement: Placement;
+  readonly allowMultiplePerNode: boolean;
+  /** The network for the mon. */
+  readonly asked: MonNetwork;
+  readonly zones: MonZones;
+  /** `mon.count` */
+  readonly wanted: number;
+  /** See `JudgedMons`. */
+  readonly refuses: (node: Node) => Misplaced | undefined;
+}
+
+/** Whether the only use of a new mon is to replace a misplaced one. */
+function isOnlyMoving({ mons, wanted }: PlaceInput): boolean {
+  const members = mons.filter((mon) => mon.isMember);
+  const managed = members.filter((mon) => !mon.isUnmanaged);
+  return (
+    members.length >= wanted &&
+    managed.some((mon) => mon.misplaced !== undefined) &&
+    managed.every((mon) => mon.out === undefined && mon.outdated === undefined)
+  );
+}
+
+/** The candidates are already in the right zones. */
+const anyOf = (zones: MonZones): MonZones => ({ ...zones, names: undefined });
+
+const hostsOf = (mons: readonly MonView[]): string[] => mons.flatMap((mon) => mon.hostname ?? []);
+
+/** Whether a mon could not listen on the node: on the host network it needs an address of its family. */
+export const lacksAddress = (node: Node, { onHost, family }: MonNetwork): boolean => onHost && nodeAddress(node, family) === undefined;
+
+/** The zones for the next mon. Mons that are out of quorum, outdated or misplaced do not count: the next mon replaces them. */
+function zonesInTurn({ zones, mons }: PlaceInput): NextZones {
+  const staying = mons.filter((mon) => (mon.isMember || mon.isInMap) && (mon.out ?? mon.outdated ?? mon.misplaced) === undefined);
+  return nextZones(
+    zones,
+    staying.map((mon) => mon.zone),
+  );
+}
+
+/** Nodes where no existing mon excludes another one, by its Pod's rules or its ports, and where the new mon would have an address. */
+function openNodes(input: PlaceInput, present: readonly MonView[]): Node[] {
+  const { nodes, asked } = input;
+  const inTurn = zonesInTurn(input);
+  // the operator first updates a mon that was created when mons could not share nodes
+  const kept = new Set(hostsOf(present.filter((mon) => mon.keepsOthersOff || mon.outdated === "otherNode")));
+  return nodes.filter(
+    (node) =>
+      !kept.has(hostnameOf(node)) && !lacksAddress(node, asked) && holderOf(node, asked, present) === undefined && inTurn.include(node),
+  );
+}
+
+/** The mon that has the address which a new mon on this node would get. */
+function holderOf(node: Node, { onHost, family }: MonNetwork, present: readonly MonView[]): MonView | undefined {
+  const address = onHost ? nodeAddress(node, family) : undefined;
+  return address === undefined ? undefined : present.find((mon) => mon.address === address);
+}
+
+/** Where a mon would run next to the one that it replaces: all other mons have a node of their own. */
+function placeOnSameNode(input: PlaceInput, present: readonly MonView[]): { onSameNode?: string; wouldBeOnSameNode?: true } {
+  const { id, nodes, placement, asked, zones } = input;
+  // while Ceph does not answer, no mon is known to be in the monmap, and the mons' rules for their nodes stay unchanged
+  const going = present.filter((mon) => mon.outdated === "sameNode" && (mon.out === undefined || !mon.isInMap));
+  const taken = hostsOf(present.filter((mon) => !going.includes(mon)));
+  const isGoing = new Set(hostsOf(going));
+  const find = (candidates: readonly Node[]) => {
+    const placed = findPlaces({
+      ...{ ids: [id], taken, nodes, candidates, placement, allowMultiplePerNode: false, takeTurns: true },
+      zones: anyOf(zones),
+    });
+    return placed.state === "placed" ? placed.hostnames.get(id) : undefined;
+  };
+  const onSameNode = find(openNodes(input, present).filter((node) => isGoing.has(hostnameOf(node))));
+  if (onSameNode !== undefined) return { onSameNode, wouldBeOnSameNode: true };
+  const { include } = zonesInTurn(input);
+  return find(nodes.filter((node) => isGoing.has(hostnameOf(node)) && !lacksAddress(node, asked) && include(node))) === undefined
+    ? {}
+    : { wouldBeOnSameNode: true };
+}
+
+function refusalOf(node: Node, mons: readonly MonView[], input: PlaceInput): RefusingNode {
+  const { allowMultiplePerNode, asked } = input;
+  const hostname = hostnameOf(node);
+  const here = mons.filter((mon) => mon.hostname === hostname);
+  const keeper = here.find((mon) => mon.keepsOthersOff);
+  const refuse = (refusal: NodeRefusal): RefusingNode => ({ hostname, refusal });
+  if (lacksAddress(node, asked)) return refuse({ type: "noAddress", family: asked.family });
+  if (keeper !== undefined && allowMultiplePerNode) return refuse({ type: "keepsOthersOff", id: keeper.id });
+  const why = isOnlyMoving(input) ? input.refuses(node) : undefined;
+  // the mon that has to move is not what keeps another one from its node
+  if (why !== undefined && (why.type !== "crowded" || why.rule !== "allowMultiplePerNode")) return refuse({ type: "rule", why });
+  if (here.length > 0) return refuse({ type: "hasMons", ids: here.map((mon) => mon.id) });
+  const { names, include } = zonesInTurn(input);
+  if (!include(node)) return refuse({ type: "zone", next: names });
+  if (!isNodeReady(node)) return refuse({ type: "notReady" });
+  if (node.spec?.unschedulable === true) return refuse({ type: "cordoned" });
+  return refuse({ type: takesMon(node, input) ? "none" : "placement" });
+}

@@ -1,0 +1,46 @@
+import { type CephCluster, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
+import type { Ceph } from "../../ceph/ceph.ts";
+import { isCephError } from "../../ceph/ceph-error.ts";
+import { type CephStatus, clusterStatus } from "../../ceph/commands/cluster.ts";
+import { apps } from "../../daemons/names.ts";
+import { runningSince } from "../../daemons/pod/pods.ts";
+import { Deployment, Pod } from "../../kube/index.ts";
+import type { OperatorDependencies } from "../dependencies.ts";
+import { cephIdentity } from "./ceph-identity.ts";
+import { reachExternal, sayExternalObstacle } from "./reach-external.ts";
+
+/** The connection to a cluster, or why Ceph is unreachable. */
+export type Reached =
+  | { readonly state: "reached"; readonly connection: Ceph; readonly status: CephStatus }
+  /** `recheckAfterMs` is set if no watch reports when Ceph responds again. */
+  | { readonly state: "unreachable"; readonly message: string; readonly recheckAfterMs?: number };
+
+/** Milliseconds until the next attempt if Ceph does not respond. */
+const againMs = 5_000;
+
+/** Checks whether the Ceph cluster of a CephCluster responds, with a short timeout. Only Ceph itself can show that. */
+export async function reachCeph(deps: OperatorDependencies, cluster: CephCluster, signal: AbortSignal): Promise<Reached> {
+  const { namespace = "" } = cluster.metadata;
+  if (isExternal(cluster)) {
+    const reached = await reachExternal(deps, namespace, signal);
+    if (reached.type === "reached") return { state: "reached", connection: reached.connection, status: reached.status };
+    return { state: "unreachable", message: sayExternalObstacle(reached), recheckAfterMs: againMs };
+  }
+  const labels = { rook_cluster: namespace };
+  const pods = await deps.kube.list(Pod, { namespace, labels: { ...labels, app: apps.mon } });
+  if (!pods.some((pod) => runningSince(pod) !== undefined))
+    return { state: "unreachable", message: `no mon of the cluster in namespace ${namespace} is running` };
+  const identity = await cephIdentity(deps.kube, namespace, await deps.kube.list(Deployment, { namespace, labels }));
+  if (identity === undefined) return { state: "unreachable", message: `the cluster in namespace ${namespace} has no mons yet` };
+  const connection = deps.connector.connect(identity);
+  try {
+    return {
+      state: "reached",
+      connection,
+      status: await clusterStatus(connection, { signal, timeoutMs: Math.max(deps.cephPatienceMs, 2000) }),
+    };
+  } catch (error) {
+    if (!isCephError(error)) throw error;
+    return { state: "unreachable", message: `Ceph does not answer: ${error.message}`, recheckAfterMs: againMs };
+  }
+}

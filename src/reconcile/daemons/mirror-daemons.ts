@@ -1,0 +1,89 @@
+import { daemonSelector } from "../../daemons/labels.ts";
+import { type Mirror, type MirrorProgram, mirrorDeployment } from "../../daemons/pod/mirror-deployment.ts";
+import { Deployment, isOwnedBy, isSameJson, type Kind } from "../../kube/index.ts";
+import { olderOf } from "../older-of.ts";
+import { blocked, done, type StepOutcome, waiting } from "../pass/outcome.ts";
+import type { Act, ChildWorld } from "../pass/pass.ts";
+import type { Meanings } from "../status/meanings.ts";
+import { type ChildDaemons, observeDaemons } from "./child-daemons.ts";
+import { ensureDaemons } from "./ensure-daemons.ts";
+import { removalReasons, removeDaemons } from "./remove-daemons.ts";
+
+// What CephRBDMirror and CephFilesystemMirror share. The names of their daemons do not contain the object's, so a namespace has one of each.
+
+/** Reasons of the conditions of both kinds, in addition to those of every kind. */
+export const mirrorDaemonReasons = {
+  MirrorExists: {
+    meaning: "an older object of this kind already runs the mirror daemons of the CephCluster",
+    helps: "delete one of the two; one object serves all pools, or all file systems",
+  },
+  WaitingForDaemons: {
+    meaning: "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create mirror daemons",
+    helps: "see `kubectl describe cephcluster` for what the cluster waits for",
+  },
+  StartingMirrors: {
+    meaning: "mirror daemons are starting, or one has not come back; the message names it and its problem",
+    helps: "fix the problem in the message",
+  },
+  UpdatingMirrors: {
+    meaning: "the operator is updating the mirror daemons one at a time; the message says what the next one waits for",
+    helps: "fix the problem in the message, if there is one",
+  },
+  ...removalReasons,
+} as const satisfies Meanings;
+
+type Reason = keyof typeof mirrorDaemonReasons;
+
+/** The daemons of a mirror kind. */
+export type Mirrors<T extends Mirror> = ChildDaemons<T, Reason> & MirrorProgram;
+
+/** Completes the description of a mirror kind's daemons. */
+export function mirrorDaemons<T extends Mirror>(parts: MirrorProgram & Pick<ChildDaemons<T>, "kind" | "ids">): Mirrors<T> {
+  return {
+    ...parts,
+    plural: `${parts.program} daemons`,
+    reasons: { noImage: "WaitingForDaemons", starting: "StartingMirrors", updating: "UpdatingMirrors" },
+    labels: () => ({}),
+    keyring: (id) => `${parts.nameOf(id)}-keyring`,
+    deployment: (context, object, id, image) => mirrorDeployment(parts, context, { object, id, image }),
+  };
+}
+
+/** The outcome for an object that is not the oldest of its kind in the namespace; undefined for that one. */
+export async function olderMirror<T extends Mirror>(
+  { object, namespace }: ChildWorld<T>,
+  reader: Act["live"],
+  kind: Kind<T>,
+): Promise<StepOutcome<Reason> | undefined> {
+  const older = olderOf(object, await reader.list(kind, { namespace }), () => "")?.metadata.name;
+  if (older === undefined) return undefined;
+  return blocked("MirrorExists", `${kind.kind} ${older} already runs the mirror daemons of this cluster; delete one of the two`, 10_000);
+}
+
+/** Like `ensureDaemons`. First it deletes Deployments from Rook: their selectors, which cannot change, contain the labels of the spec. */
+export async function ensureMirrors<T extends Mirror>(
+  world: ChildWorld<T>,
+  act: Act,
+  daemons: ChildDaemons<T, Reason>,
+): Promise<StepOutcome<Reason | "StepFailed">> {
+  const { namespace, owner } = world;
+  const seen = await observeDaemons(world, act, daemons);
+  const outdated = seen.own.find((found) => {
+    const id = found.metadata.labels?.["ceph_daemon_id"] ?? "";
+    const isSelected = isSameJson(found.spec?.selector.matchLabels, daemonSelector(daemons.type, namespace, id));
+    return !isSelected && isOwnedBy(found, owner.uid) && !seen.unmanaged.has(id);
+  });
+  if (outdated === undefined || seen.oldest === undefined) return ensureDaemons(world, act, daemons, { seen });
+  const { name = "", uid = "" } = outdated.metadata;
+  await act.kube.delete(Deployment, { namespace, name }, { uid });
+  return waiting("UpdatingMirrors", `Replacing Deployment ${name}, because its selector cannot be changed`, 1000);
+}
+
+/** Removes the daemons of an object that is being deleted, unless they are an older object's. */
+export async function removeMirrors<T extends Mirror>(
+  world: ChildWorld<T>,
+  act: Act,
+  daemons: ChildDaemons<T>,
+): Promise<StepOutcome<Reason>> {
+  return (await olderMirror(world, act.live, daemons.kind)) === undefined ? removeDaemons(world, act, daemons) : done;
+}

@@ -1,0 +1,46 @@
+import type { CachedKind, Kind } from "../../kube/index.ts";
+import type { KindDefinition, ReadKind } from "../kind-definition.ts";
+
+/** The kinds that the operator caches. */
+export interface HeldKinds {
+  /** Kinds to cache in all namespaces, or in the only one that the operator watches. */
+  readonly kinds: readonly CachedKind[];
+  /** Kinds to cache in a namespace with a CephCluster. */
+  readonly inHomes: (namespace: string) => readonly CachedKind[];
+}
+
+const required: readonly string[] = ["CephCluster", "Node"];
+
+/** All kinds that the reconcilers of these kinds read, each one once. `watchNamespace` is the only namespace to watch, if set. */
+export function heldKinds(operatorKinds: readonly KindDefinition[], watchNamespace: string | undefined): HeldKinds {
+  const own = new Set(operatorKinds.map(({ kind }) => idOf(kind)));
+  const reads = operatorKinds.flatMap((each) => each.reads).filter(({ kind }) => !own.has(idOf(kind)));
+  const inHomes = merged(reads.filter(({ where }) => where === "homes"));
+  return {
+    kinds: [
+      ...operatorKinds.map(({ kind }) => ({ kind, ...(watchNamespace === undefined ? {} : { namespace: watchNamespace }) })),
+      ...merged(reads.filter(({ where }) => where === "everywhere")).map(({ kind }) => ({ kind })),
+      // an operator that is newer than its CRDs or rights goes on managing the other kinds
+    ].map((each) => ({ ...each, isOptional: !required.includes(each.kind.kind) })),
+    inHomes: (namespace) =>
+      inHomes.map(({ kind, isLabelled }) => ({
+        kind,
+        // all have the label of their cluster, and passes list those of one daemon type
+        ...(isLabelled === true ? { labels: { rook_cluster: namespace }, labelKeys: ["app"] } : {}),
+      })),
+  };
+}
+
+/** Merges the entries for each kind, so that the result covers all readers. */
+function merged(reads: readonly ReadKind[]): readonly ReadKind[] {
+  const all = new Map<string, ReadKind>();
+  for (const read of reads) {
+    const known = all.get(idOf(read.kind));
+    all.set(idOf(read.kind), { ...read, isLabelled: read.isLabelled === true && known?.isLabelled !== false });
+  }
+  return [...all.values()];
+}
+
+function idOf({ apiVersion, kind }: Kind): string {
+  return `${apiVersion}/${kind}`;
+}

@@ -1,0 +1,79 @@
+import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import type { Ceph } from "../../ceph/ceph.ts";
+import type { CephStatus, CephVersions } from "../../ceph/commands/cluster.ts";
+import { applier } from "../../daemons/names.ts";
+import { applyWhenDifferent, type Deployment, type Kind, type KubeObject, type OwnerReference } from "../../kube/index.ts";
+import { restartsBefore } from "../daemons/restarts-before.ts";
+import type { OperatorDependencies } from "../dependencies.ts";
+import type { KindEvent } from "./pass-result.ts";
+
+/** What a pass over one object has seen at its start. Steps do not change it. A kind may extend it. */
+export interface World<T extends KubeObject = KubeObject> {
+  /** Milliseconds since 1970, read once for each pass. */
+  readonly now: number;
+  readonly object: T;
+  /** The CephCluster to which the object belongs, or the object itself. */
+  readonly cluster: CephCluster;
+  /** The cluster's Deployments, by the label `rook_cluster`. */
+  readonly deployments: readonly Deployment[];
+  readonly operatorNamespace: string;
+  /** Undefined while Ceph does not answer. */
+  readonly ceph?: ObservedCeph;
+}
+
+/** The world of an object that belongs to a CephCluster. Its steps run only while Ceph answers. */
+export interface ChildWorld<T extends KubeObject = KubeObject> extends World<T>, Pick<OperatorDependencies, "daemonTypes" | "hostAccess"> {
+  readonly namespace: string;
+  readonly name: string;
+  /** Owner reference to the object, for objects that are deleted with it. */
+  readonly owner: OwnerReference;
+  readonly ceph: ObservedCeph;
+}
+
+/** The output of `ceph status`, and of `ceph versions` if the kind asks for it and Ceph answers. */
+export interface ObservedCeph {
+  readonly status: CephStatus;
+  readonly versions?: CephVersions;
+}
+
+/**
+ * The clients through which a pass over one object acts. `kube` and `ceph` change nothing once the object is gone or has a newer spec; see
+ * `guarded`. A kind may extend it.
+ */
+export interface Act extends Pick<OperatorDependencies, "kube" | "live" | "log" | "random" | "hasCsi" | "inTurn"> {
+  readonly signal: AbortSignal;
+  /** Use it only if the world shows that Ceph answers. */
+  readonly ceph: Ceph;
+  /** Applies `object` if it differs, and logs the change. */
+  readonly apply: <T extends KubeObject>(kind: Kind<T>, object: T) => Promise<T>;
+  /** Records an event about the object at once. It is for `gate`: other events follow the status, as `notes` of a step. */
+  readonly record: (event: KindEvent) => void;
+  /** The first type of daemons with a lower turn that restarts or has to. */
+  readonly restartsBefore: (turn: number) => Promise<string | undefined>;
+}
+
+/** The `Act` of a pass over `object` in `cluster`; `kube` and `ceph` are its guarded clients. */
+export function actOf(
+  deps: OperatorDependencies,
+  { object, cluster }: Pick<World, "object" | "cluster">,
+  { kube, ceph, signal }: Pick<Act, "kube" | "ceph" | "signal">,
+): Act {
+  const { live, log, random, hasCsi, inTurn } = deps;
+  return {
+    signal,
+    kube,
+    live,
+    ceph,
+    log,
+    random,
+    hasCsi,
+    inTurn,
+    apply: async (kind, wanted) => {
+      const { object, changed } = await applyWhenDifferent(kube, kind, wanted, applier);
+      if (changed) log.info("applied", { kind: kind.kind, name: wanted.metadata.name });
+      return object;
+    },
+    record: (event) => deps.events.record(object, event),
+    restartsBefore: (turn) => restartsBefore(turn, deps, cluster, signal),
+  };
+}

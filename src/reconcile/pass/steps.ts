@@ -1,0 +1,147 @@
+import { isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { isCephError } from "../../ceph/ceph-error.ts";
+import { clusterStatus } from "../../ceph/commands/cluster.ts";
+import { orUndefined } from "../../ceph/or-undefined.ts";
+import { areMany, letOthersRun } from "../../daemons/in-portions.ts";
+import { missingRight, requestedDelayMs } from "../../kube/index.ts";
+import { ObjectGoneError } from "./guarded.ts";
+import { blocked, notYet, type StepOutcome, waiting } from "./outcome.ts";
+import type { Act, World } from "./pass.ts";
+import type { KindEvent, PassResult } from "./pass-result.ts";
+import { withoutRight } from "./without-right.ts";
+
+/** The result of a step: its progress, what it found for later steps, and more messages. `R` and `Own` are its kind's reasons and events. */
+export interface StepResult<T = never, R extends string = string, Own extends string = never> {
+  readonly outcome: StepOutcome<R>;
+  /** For a step over several things, such as pools: the outcome of each. They are reported instead of `outcome`. */
+  readonly parts?: readonly StepOutcome<R>[];
+  readonly found?: T | undefined;
+  /** Events that the operator records after it has written the pass's status. */
+  readonly notes?: readonly KindEvent<Own>[];
+  /** Remarks that follow the message when all steps are done. */
+  readonly remarks?: readonly string[];
+  /** Sentences that follow the message in any case. */
+  readonly additions?: readonly string[];
+  /** Dangers to data or access, with their remedies: one sentence for each kind of danger. They are reported whether or not the object is Ready. */
+  readonly warnings?: readonly string[];
+}
+
+type Answer<T, Own extends string> = StepOutcome<string> | StepResult<T, string, Own>;
+
+/** Runs the steps of one pass, one after another, and collects their results, so that the status leaves none out. */
+export interface Steps<W extends World = World, Own extends string = never> {
+  /**
+   * Runs a step. A step that fails has found nothing: it delays only the steps that need its result. The operator reports the error in the
+   * status and retries. If a step fails because Ceph does not answer, and Ceph does not answer a status request either, the remaining steps
+   * see a world without Ceph; otherwise each of them would wait for the same timeout. Steps are reported in the order in which they run,
+   * except for one that is to be reported `before` an earlier one.
+   *
+   * @throws ObjectGoneError if the object no longer exists; and any error of the step if the pass was aborted
+   */
+  readonly run: <T = never>(
+    name: string,
+    step: (world: W) => Promise<Answer<T, Own>>,
+    options?: { readonly before: StepResult<unknown, string, Own> },
+  ) => Promise<StepResult<T, string, Own>>;
+  /** Adds the result of a check that cannot fail. */
+  readonly report: (answer: Answer<never, Own>) => void;
+}
+
+/** The steps of a pass, and their results so far. */
+export interface StepRunner<W extends World, Own extends string> extends Steps<W, Own> {
+  /** The world for the next step. */
+  readonly seen: () => W;
+  readonly results: () => readonly StepResult<unknown, string, Own>[];
+  readonly hasFailed: () => boolean;
+}
+
+/**
+ * Creates the runner for the steps of a pass that starts in `world`. `patienceMs` is the time for Ceph to answer. `needsCeph`: the kind
+ * cannot bring Ceph back, so it waits when Ceph does not answer, and runs no step in a world without Ceph.
+ */
+export function stepsOf<W extends World, Own extends string = never>(
+  world: W,
+  act: Act,
+  { patienceMs, needsCeph = false }: { readonly patienceMs: number; readonly needsCeph?: boolean },
+): StepRunner<W, Own> {
+  const results: StepResult<unknown, string, Own>[] = [];
+  let seen = world;
+  let hasFailed = false;
+  const resultOf = <T>(answer: Answer<T, Own>): StepResult<T, string, Own> => ("outcome" in answer ? answer : { outcome: answer });
+  const attempt = async <T>(name: string, step: (world: W) => Promise<Answer<T, Own>>): Promise<Answer<T, Own>> => {
+    if (areMany(world.deployments)) await letOthersRun();
+    act.signal.throwIfAborted();
+    if (needsCeph && seen.ceph === undefined) return notYet;
+    try {
+      return await step(seen);
+    } catch (error) {
+      if (error instanceof ObjectGoneError) throw error;
+      hasFailed = true;
+      const outcome = failed(name, seen, act, error);
+      const wait = unanswered(error);
+      if (wait === undefined) return outcome;
+      seen = await askAgain(seen, act, patienceMs);
+      return needsCeph ? wait : outcome;
+    }
+  };
+  return {
+    seen: () => seen,
+    results: () => results,
+    hasFailed: () => hasFailed,
+    report: (answer) => void results.push(resultOf(answer)),
+    run: async (name, step, options) => {
+      const result = resultOf(await attempt(name, step));
+      results.splice(options === undefined ? results.length : results.indexOf(options.before), 0, result);
+      return result;
+    },
+  };
+}
+
+/** Whether the step's part of the spec is fulfilled. */
+export function isDone({ outcome }: Pick<StepResult, "outcome">): boolean {
+  return outcome.state === "done";
+}
+
+/** What these steps contribute to the result of their pass. */
+export function combine<Own extends string>(results: readonly StepResult<unknown, string, Own>[]) {
+  return {
+    outcomes: results.flatMap(({ outcome, parts = [outcome] }) => parts),
+    notes: results.flatMap(({ notes = [] }) => notes),
+    remarks: results.flatMap(({ remarks = [] }) => remarks),
+    additions: results.flatMap(({ additions = [] }) => additions),
+    warnings: results.flatMap(({ warnings = [] }) => warnings),
+  } satisfies PassResult<Own>;
+}
+
+/**
+ * The outcome of a failed step.
+ *
+ * @throws the error itself if the pass was aborted
+ */
+export function failed(name: string, world: World, { signal, log }: Act, error: unknown): StepOutcome<"StepFailed" | "MissingRights"> {
+  if (signal.aborted) throw error;
+  const { kind, metadata } = world.object;
+  log.warn("step failed", { kind, namespace: metadata.namespace, name: metadata.name, step: name, error });
+  const right = missingRight(error);
+  if (right !== undefined) return withoutRight(right, world.operatorNamespace);
+  const isKeyTooWeak = isExternal(world.cluster) && isCephError(error, "EACCES");
+  const help = isKeyTooWeak ? "; the imported key does not allow this: do it in the external cluster, or import its admin's key" : "";
+  return blocked(
+    "StepFailed",
+    `${name}: ${error instanceof Error ? error.message : String(error)}${help}`,
+    Math.max(3000, requestedDelayMs(error)),
+  );
+}
+
+/** The wait of a kind that needs Ceph, if the error is that Ceph did not answer. */
+export function unanswered(error: unknown): StepOutcome<"CephUnreachable"> | undefined {
+  return isCephError(error) && error.unanswered ? waiting("CephUnreachable", error.message, 5000) : undefined;
+}
+
+/** The world with a new status from Ceph after a question without an answer. */
+async function askAgain<W extends World>(world: W, { ceph, signal }: Act, patienceMs: number): Promise<W> {
+  const { ceph: before, ...others } = world;
+  if (before === undefined) return world;
+  const status = await orUndefined(clusterStatus(ceph, { signal, timeoutMs: Math.max(patienceMs, 2000) }));
+  return status === undefined ? (others as W) : { ...world, ceph: { ...before, status } };
+}

@@ -1,0 +1,15 @@
+import type { MissingRight } from "../../kube/index.ts";
+import { blocked, type StepOutcome } from "./outcome.ts";
+
+/** Milliseconds until the next attempt. No watch reports that a permission was granted. */
+const againMs = 10_000;
+
+/** Reports a missing permission of the operator, with the command that grants it. `operatorNamespace` is the operator's own namespace. */
+export function withoutRight({ verb, resource, namespace }: MissingRight, operatorNamespace: string): StepOutcome<"MissingRights"> {
+  // "rook rights" lists neither the objects for the CSI drivers nor namespaces; a Namespace counts as an object in itself
+  const isCommon = namespace === undefined || resource === "namespaces" || resource.endsWith(".csi.ceph.io");
+  const message = isCommon
+    ? `The operator is not allowed to ${verb} ${resource}: run "kubectl apply -f manifests/common.yaml" with the file of this release`
+    : `The operator is not allowed to ${verb} ${resource} in namespace ${namespace}: run "kubectl -n ${operatorNamespace} exec deploy/rook-ceph-operator -- rook rights ${namespace} | kubectl apply -f -"`;
+  return blocked("MissingRights", message, againMs);
+}

@@ -1,0 +1,119 @@
+import { isSameJson, type KubeObject } from "../../kube/index.ts";
+import { type ConditionUpdate, patchStatus, setCondition } from "../../runtime/index.ts";
+import type { OperatorDependencies } from "../dependencies.ts";
+import type { KindDefinition, ManagedObject, ManagedStatus } from "../kind-definition.ts";
+import type { KindEvent, PassResult } from "../pass/pass-result.ts";
+import { cut, type Verdict, verdictOf } from "./verdict.ts";
+
+/** Reports the result of a pass: writes the status if it changed, and then the events. */
+export async function report<T extends ManagedObject, Own extends string>(
+  kind: KindDefinition<T, Own>,
+  deps: OperatorDependencies,
+  object: T,
+  result: PassResult<Own>,
+): Promise<void> {
+  const { namespace = "", name = "" } = object.metadata;
+  const unsupported = kind.withoutEffect(object);
+  const told = { ...result, remarks: [...(result.remarks ?? []), ...sayUnsupported(unsupported)] };
+  const verdict = verdictFor(kind, object, told);
+  // a pass that stopped early preserves the findings of an earlier one: they are reported again, but never used for decisions
+  const kept = Object.fromEntries(Object.entries(object.status ?? {}).filter(([field]) => keptFields.includes(field)));
+  const wanted = {
+    ...kept,
+    ...(result.status ?? object.status),
+    ...commonStatus(kind, object, told, { verdict, now: deps.clock.now() }),
+    ...kind.traits.fieldsOf?.(verdict, result.deletion, object),
+  };
+  if (tellsTheSame(kind, object.status, wanted as NonNullable<T["status"]>)) return;
+  const { isReady, reason, message } = verdict;
+  deps.log.info(message, { kind: kind.kind.kind, namespace, name, ready: isReady ? "True" : "False", reason });
+  if (!(await patchStatus(deps, kind.kind, object, wanted))) return;
+  for (const note of result.notes ?? []) deps.events.record(object, note);
+  const [field] = kind.traits.messageFields ?? [];
+  const said = field === undefined ? verdict.message : String((wanted as Readonly<Record<string, unknown>>)[field]);
+  for (const note of eventsOf(kind, object, { ...told, unsupported, verdict, said })) deps.events.record(object, note);
+}
+
+/** The message about spec fields without effect; empty if there are no such fields. */
+function sayUnsupported(unsupported: readonly string[]): string[] {
+  if (unsupported.length === 0) return [];
+  const more = unsupported.length > 10 ? ` and ${unsupported.length - 10} more` : "";
+  return [`not yet supported and without effect: ${unsupported.slice(0, 10).join(", ")}${more}`];
+}
+
+/** `CephBlockPool "rook-ceph/replicated"` */
+export function whoIs({ kind, metadata: { namespace = "", name = "" } }: KubeObject): string {
+  return `${kind} "${namespace}/${name}"`;
+}
+
+function verdictFor<T extends ManagedObject, Own extends string>(
+  { traits }: KindDefinition<T, Own>,
+  object: T,
+  result: PassResult<Own>,
+): Verdict {
+  const unsaid = traits.unsaid(whoIs(object), result.deletion !== undefined);
+  return verdictOf(result, { done: traits.done(object), unsaid });
+}
+
+/** The phase and the conditions. Only the times of earlier conditions are preserved. */
+function commonStatus<T extends ManagedObject, Own extends string>(
+  { traits }: KindDefinition<T, Own>,
+  object: T,
+  { deletion }: PassResult<Own>,
+  { verdict, now }: { readonly verdict: Verdict; readonly now: number },
+): ManagedStatus {
+  const { isReady, isProgressing, isBlocked, reason, message } = verdict;
+  const observedGeneration = object.metadata.generation ?? 0;
+  const ofDeletion = deletion === undefined ? [] : traits.deletionConditions(whoIs(object), deletion);
+  const wanted: ConditionUpdate[] = [
+    { type: "Progressing", status: isProgressing ? "True" : "False", reason, message, observedGeneration },
+    { type: "Ready", status: isReady ? "True" : "False", reason, message, observedGeneration },
+    ...ofDeletion.map((condition) => ({ ...condition, message: cut(condition.message ?? ""), observedGeneration })),
+  ];
+  let conditions = (object.status?.conditions ?? []).filter((c) => wanted.some(({ type }) => type === c.type));
+  for (const condition of wanted) conditions = setCondition(conditions, condition, now);
+  const open = isBlocked ? traits.blockedPhase : "Progressing";
+  return { phase: deletion !== undefined ? "Deleting" : isReady ? "Ready" : open, observedGeneration, conditions };
+}
+
+function tellsTheSame<T extends ManagedObject, Own extends string>(
+  { traits }: KindDefinition<T, Own>,
+  old: T["status"] | undefined,
+  wanted: NonNullable<T["status"]>,
+): boolean {
+  if (old === undefined) return false;
+  if (traits.isSame !== undefined) return traits.isSame(old, wanted);
+  return isSameJson(old, wanted);
+}
+
+/** Events for changes: what the new status reports and the old one did not. */
+function eventsOf<T extends ManagedObject, Own extends string>(
+  { traits, ...kind }: KindDefinition<T, Own>,
+  object: T,
+  told: PassResult<Own> & {
+    readonly unsupported: readonly string[];
+    readonly verdict: Verdict;
+    /** The message of the status. */
+    readonly said: string;
+  },
+): KindEvent<Own>[] {
+  const { deletion, unsupported, verdict, said, warnings = [] } = told;
+  const had = (type: string, status: string) => object.status?.conditions?.some((c) => c.type === type && c.status === status) === true;
+  const { message: bare } = verdictFor({ traits, ...kind }, object, { ...told, additions: [], warnings: [] });
+  const notes: KindEvent<Own>[] = warnings.map((message) => ({ type: "Warning", reason: "AtRisk", message }));
+  if (unsupported.length > 0)
+    notes.push({
+      type: "Warning",
+      reason: "NotYetSupported",
+      message: `These fields of the spec are not yet supported and have no effect: ${unsupported.join(", ")}`,
+    });
+  if (verdict.isReady && !had("Ready", "True")) notes.push({ type: "Normal", reason: "ReconcileSucceeded", message: said });
+  if (deletion?.state === "blocked") notes.push({ type: "Warning", reason: deletion.reason, message: deletion.message });
+  if (traits.removalEvent !== undefined && deletion?.state === "going" && !had("DeletionIsBlocked", "False"))
+    notes.push({ type: "Normal", reason: traits.removalEvent, message: bare });
+  if (verdict.isBlocked) notes.push({ type: "Warning", reason: traits.failureEvent?.(verdict.reason) ?? "ReconcileFailed", message: bare });
+  return notes;
+}
+
+/** Status fields that stay if a pass has nothing to say about them. Rook and this operator read from `cephx` which keys were rotated. */
+export const keptFields: readonly string[] = ["cephx"];

@@ -1,0 +1,42 @@
+import { isDeepStrictEqual } from "node:util";
+import { doNotReconcileLabel } from "../../daemons/labels.ts";
+import type { Kind, KubeObject } from "../../kube/index.ts";
+import { type Condition, patchStatus, setCondition } from "../../runtime/index.ts";
+import type { OperatorDependencies } from "../dependencies.ts";
+import type { CommonEvent, CommonReason } from "./common-reasons.ts";
+
+const reason = "NotReconciled" satisfies CommonReason;
+
+/** Users' alerts and scripts select events by either reason. */
+const eventReasons: readonly CommonEvent[] = [reason, "ReconcileSkipped"];
+
+/** An object whose status has conditions. */
+type Conditioned = KubeObject & { status?: { conditions?: Condition[] | undefined } | undefined };
+
+/**
+ * Reports once that an object is unmanaged because of its label. The operator does not check it, so `Ready` is Unknown. The rest of its
+ * status stays. `inStatus`: status fields that repeat the message.
+ */
+export async function tellNotReconciled<T extends Conditioned>(
+  deps: Pick<OperatorDependencies, "kube" | "live" | "clock" | "events">,
+  kind: Kind<T>,
+  object: T,
+  inStatus: readonly string[] = [],
+): Promise<void> {
+  const { generation = 0, deletionTimestamp } = object.metadata;
+  const waits = deletionTimestamp === undefined ? "" : "; its deletion then continues";
+  const message = `The label ${doNotReconcileLabel} is set: the operator does not reconcile this object until the label is removed${waits}`;
+  const old = object.status?.conditions ?? [];
+  const said = { reason, message, observedGeneration: generation };
+  const now = deps.clock.now();
+  const conditions = setCondition(
+    setCondition(old, { type: "Progressing", status: "False", ...said }, now),
+    { type: "Ready", status: "Unknown", ...said },
+    now,
+  );
+  const fields = Object.fromEntries(inStatus.map((field) => [field, message]));
+  const wanted = { ...object.status, ...fields, conditions, observedGeneration: generation };
+  if (isDeepStrictEqual({ ...object.status }, wanted)) return;
+  if (!(await patchStatus(deps, kind, object, wanted))) return;
+  for (const each of eventReasons) deps.events.record(object, { type: "Normal", reason: each, message });
+}

@@ -1,0 +1,54 @@
+import { adminOpsSecretOf, type CephObjectStore, gatewayOf, isExternal, nameOf } from "../api/ceph-object-store/ceph-object-store.ts";
+import { advertisedEndpointOf, type StoreEndpoint, tlsSecretOf, urlOf } from "../api/ceph-object-store/endpoints.ts";
+import { isTrue } from "../api/shared/is-true.ts";
+import type { Gateway } from "../ceph/gateway/gateway.ts";
+import { type KubeReader, Secret } from "../kube/index.ts";
+import { blocked, done, waiting } from "../reconcile/pass/outcome.ts";
+import type { StepResult } from "../reconcile/pass/steps.ts";
+import type { Meanings } from "../reconcile/status/meanings.ts";
+
+/** Reasons of the kinds that live in an object store. */
+export const storeReasons = {
+  StoreMissing: {
+    meaning: "the CephObjectStore does not exist",
+    helps: "create it, or correct its name",
+  },
+  StoreNotReady: {
+    meaning: "the operator has no keys for the CephObjectStore yet, or a deletion waits for one of its RGWs",
+    helps: "see `kubectl describe cephobjectstore`; the operator then continues by itself",
+  },
+} as const satisfies Meanings;
+
+/** The text under a key of a Secret; undefined if either is missing, or the text is empty. */
+export function secretText(secret: Secret | undefined, key: string): string | undefined {
+  return Buffer.from(secret?.data?.[key] ?? "", "base64").toString() || undefined;
+}
+
+/**
+ * Finds what `askGateway` needs to talk to a store as the operator's user; sends nothing to the store. Like Rook, it uses the advertised
+ * endpoint by default, because certificates are issued for that name.
+ */
+export async function findGateway(
+  kube: KubeReader,
+  store: CephObjectStore,
+  endpoint: StoreEndpoint = advertisedEndpointOf(store),
+): Promise<StepResult<Gateway, "StoreNotReady">> {
+  const namespace = store.metadata.namespace ?? "";
+  const read = async (name: string | null | undefined) => (name ? kube.get(Secret, { namespace, name }) : undefined);
+  const secret = await read(adminOpsSecretOf(store));
+  const [accessKey, secretKey] = [secretText(secret, "accessKey")?.trim(), secretText(secret, "secretKey")?.trim()];
+  if (accessKey === undefined || secretKey === undefined) {
+    const who = `CephObjectStore ${namespace}/${nameOf(store)}`;
+    const missing = `${who} is external, and needs the Secret ${adminOpsSecretOf(store)} with accessKey and secretKey in its namespace`;
+    return { outcome: isExternal(store) ? blocked("StoreNotReady", missing) : waiting("StoreNotReady", `${who} is not ready yet`) };
+  }
+  const [tls, bundle] = endpoint.isTls ? [await read(tlsSecretOf(store)), await read(gatewayOf(store).caBundleRef)] : [];
+  const texts = [...["cert", "tls.crt", "ca.crt"].map((key) => secretText(tls, key)), secretText(bundle, "cabundle")];
+  // `cert` also contains the private key
+  const certificates = texts
+    .join("\n")
+    .match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)
+    ?.join("\n");
+  const isInsecure = isTrue(secretText(tls, "insecureSkipVerify"));
+  return { outcome: done, found: { store: nameOf(store), url: urlOf(endpoint), keys: { accessKey, secretKey }, certificates, isInsecure } };
+}

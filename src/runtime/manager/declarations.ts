@@ -1,0 +1,93 @@
+import type { CachedKind } from "../../kube/cache/held-kind.ts";
+import type { StoreChange } from "../../kube/cache/store.ts";
+import { ConfigurationError } from "../../kube/credentials/configuration-error.ts";
+import type { Logger } from "../../kube/logger.ts";
+import { groupOf, isSameKind, type Kind, type KubeObject } from "../../kube/object.ts";
+import { keyOf, type Stored } from "../../kube/stored.ts";
+import { createIndex, type FilledIndex, type Index, type IndexValues } from "../controller/indexes.ts";
+import { withManagers } from "../pass/children.ts";
+
+/** A verb of RBAC. */
+export type Verb = "get" | "list" | "watch" | "create" | "update" | "patch" | "delete";
+
+/** A rule of a Role or ClusterRole. */
+export interface PolicyRule {
+  readonly apiGroups: string[];
+  readonly resources: string[];
+  readonly verbs: Verb[];
+}
+
+/** Which objects of a kind are cached, and which of their fields. */
+export type CacheSettings<T extends KubeObject> = Omit<CachedKind<T>, "kind">;
+
+export const readVerbs: readonly Verb[] = ["get", "list", "watch"];
+
+/** What the controllers of a manager need: watches, indexes and rights. */
+export interface Declarations {
+  watch<T extends KubeObject>(kind: Kind<T>, settings?: CacheSettings<T> & { readonly keepsManagers?: true }): void;
+  index<T extends KubeObject>(kind: Kind<T>, valuesOf: (object: Stored<T>) => IndexValues): Index<T>;
+  allow(kind: Kind, verbs: readonly Verb[], subresource?: string): void;
+  /** The kinds to cache. */
+  kinds(): CachedKind[];
+  indexes(): readonly { readonly kind: Kind; readonly index: Pick<FilledIndex<KubeObject>, "note" | "clear"> }[];
+  rules(): PolicyRule[];
+  /** Updates the indexes. */
+  note(kind: Kind, change: StoreChange): void;
+  /** From now on, `watch` throws: a running cache takes no more kinds. */
+  close(): void;
+}
+
+/**
+ * Creates empty declarations.
+ *
+ * @example createDeclarations(log).watch(Pod, { labels: { app: "web" } });
+ */
+export function createDeclarations(log: Logger): Declarations {
+  const kinds = new Map<string, CachedKind>();
+  const rules = new Map<string, PolicyRule>();
+  const indexes: ReturnType<Declarations["indexes"]>[number][] = [];
+  let isClosed = false;
+  const declarations: Declarations = {
+    watch: (given, { keepsManagers, ...settings } = {}) => {
+      if (isClosed) throw new ConfigurationError(`The manager already runs; declare ${given.kind} before run.`);
+      const id = `${given.apiVersion}/${given.plural}`;
+      const known = kinds.get(id);
+      const kind = known?.kind ?? given;
+      kinds.set(id, { ...known, ...settings, kind: keepsManagers ? withManagers(kind) : kind } as CachedKind);
+      declarations.allow(kind, readVerbs);
+    },
+    index: (kind, valuesOf) => {
+      declarations.watch(kind);
+      const index = createIndex(orNothing(kind, valuesOf, log));
+      indexes.push({ kind, index });
+      return index;
+    },
+    allow: ({ apiVersion, plural }, verbs, subresource) => {
+      const [group, resource] = [groupOf(apiVersion), subresource === undefined ? plural : `${plural}/${subresource}`];
+      const known = rules.get(`${group} ${resource}`)?.verbs ?? [];
+      rules.set(`${group} ${resource}`, { apiGroups: [group], resources: [resource], verbs: [...new Set([...known, ...verbs])] });
+    },
+    kinds: () => [...kinds.values()],
+    indexes: () => indexes,
+    rules: () => [...rules].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, rule]) => rule),
+    note: (changed, change) => {
+      for (const { kind, index } of indexes) if (isSameKind(kind, changed)) index.note(change);
+    },
+    close: () => {
+      isClosed = true;
+    },
+  };
+  return declarations;
+}
+
+/** A function that throws for one object must not keep its changes from the controllers. */
+function orNothing<T extends KubeObject>(kind: Kind<T>, valuesOf: (object: Stored<T>) => IndexValues, log: Logger) {
+  return (object: Stored<T>): IndexValues => {
+    try {
+      return valuesOf(object);
+    } catch (error) {
+      log.error("Index failed; it omits the object", { kind: kind.kind, ...keyOf(object), error });
+      return undefined;
+    }
+  };
+}

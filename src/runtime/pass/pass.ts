@@ -1,0 +1,202 @@
+import type { Clock } from "../../kube/clock.ts";
+import { ConfigurationError } from "../../kube/credentials/configuration-error.ts";
+import type { ListSelection } from "../../kube/kube.ts";
+import { isKubeError } from "../../kube/kube-error.ts";
+import type { Logger } from "../../kube/logger.ts";
+import type { Kind, KubeObject } from "../../kube/object.ts";
+import { isSameJson } from "../../kube/objects/is-same-json.ts";
+import { keyOf, type Stored, type StoredKube } from "../../kube/stored.ts";
+import type { Reconciler, Result } from "../controller/reconciler.ts";
+import { TerminalError } from "../controller/terminal-error.ts";
+import type { EventNote, EventRecorder } from "../events/event-recorder.ts";
+import { redactText } from "../logging/log-value.ts";
+import { isResource } from "../program/resource.ts";
+import { type Children, childrenOf } from "./children.ts";
+import { type Condition, type ConditionUpdate, setCondition } from "./conditions.ts";
+import { hasFinalizer, withFinalizer, withoutFinalizer } from "./finalizers.ts";
+import { patchStatus } from "./status.ts";
+
+/** A condition to set. The runtime adds `observedGeneration` and `lastTransitionTime`. */
+export interface ConditionInput {
+  readonly type: string;
+  readonly status: boolean | Condition["status"];
+  /** UpperCamelCase. */
+  readonly reason: string;
+  /** A sentence for users. */
+  readonly message?: string | undefined;
+}
+
+/** The fields of a kind's status, except its conditions. Undefined removes a field. */
+export type StatusInput<T> = T extends { status?: infer S }
+  ? { readonly [K in Exclude<keyof NonNullable<S>, "conditions">]?: NonNullable<S>[K] | undefined }
+  : never;
+
+/** The tools of one pass over one object. They can be destructured. */
+export interface Pass<T extends KubeObject = KubeObject> extends Children {
+  /** Reads an object in the namespace of the pass. Kinds that a controller declares come from the cache. */
+  readonly get: <O extends KubeObject>(kind: Kind<O>, name: string) => Promise<Stored<O> | undefined>;
+  /** Lists objects in no particular order; in the namespace of the pass, unless the selection names another. */
+  readonly list: <O extends KubeObject>(kind: Kind<O>, selection?: ListSelection) => Promise<Stored<O>[]>;
+  /** Sets fields of the status. The status is written once, when the pass ends or fails, and only if it has changed. */
+  readonly setStatus: (fields: StatusInput<T>) => void;
+  /** Sets a condition, in the same write. */
+  readonly setCondition: (condition: ConditionInput) => void;
+  /** Records an event about the object, in the background. */
+  readonly record: (note: EventNote) => void;
+  /** The whole client, with the cache. Reads reflect its own writes at once, and those of others after a moment. */
+  readonly kube: StoredKube;
+  /** The API server without the cache: ask it before an action that cannot be undone. */
+  readonly live: StoredKube;
+  /** Adds the object's name to each line. */
+  readonly log: Logger;
+  /** Use it instead of `Date.now`, so that tests control the time. */
+  readonly clock: Clock;
+  /** Aborts when the pass exceeds its time limit, or the process has to stop. */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Brings the world closer to one object's spec, without waiting and without remembering anything. The object is shared with the cache and
+ * must not be changed. An error causes a retry with increasing delays, except a `TerminalError`.
+ */
+// biome-ignore lint/suspicious/noConfusingVoidType: most reconcilers have no return statement
+export type ReconcileFunction<T extends KubeObject> = (object: Stored<T>, pass: Pass<T>) => Promise<Result | void> | Result | void;
+
+/** What all passes of a manager share. */
+export interface PassDependencies {
+  readonly kube: StoredKube;
+  readonly live: StoredKube;
+  readonly events: EventRecorder;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly fieldManager: string;
+}
+
+/** What a controller has declared. */
+export interface PassDefinition<T extends KubeObject> {
+  readonly kind: Kind<T>;
+  readonly owns: readonly Kind[];
+  /** The statuses that are being written, by UID: the watch may report one before the API server has answered. */
+  readonly writing: Map<string, object>;
+  readonly reconcile: ReconcileFunction<T>;
+  readonly finalizer?: { readonly name: string; readonly cleanUp: ReconcileFunction<T> } | undefined;
+}
+
+type Status = { conditions?: Condition[] } & Record<string, unknown>;
+
+/** The reasons with which the runtime itself sets `Ready`. */
+const failureReasons: ReadonlySet<string | undefined> = new Set(["InvalidSpec", "ReconcileFailed"]);
+
+/**
+ * The `Reconciler` for a function of an object: it reads the object, handles the finalizer, and writes the status.
+ *
+ * @example const reconciler = (deps: PassDependencies) => createObjectReconciler({ kind: Widget, owns: [], writing: new Map(), reconcile: () => {} }, deps);
+ */
+export function createObjectReconciler<T extends KubeObject>(definition: PassDefinition<T>, deps: PassDependencies): Reconciler {
+  const { kind, finalizer } = definition;
+  const { kube } = deps;
+  return {
+    reconcile: async (request, signal) => {
+      const object = await kube.get(kind, kind.namespaced ? request : { name: request.name });
+      if (object === undefined) return {};
+      const run = (current: Stored<T>, fn: ReconcileFunction<T>) => runPass(current, fn, definition, { ...deps, signal });
+      if (object.metadata.deletionTimestamp === undefined) {
+        const isMissing = finalizer !== undefined && !hasFinalizer(object, finalizer.name);
+        const current = isMissing ? await kube.mergePatch(kind, keyOf(object), withFinalizer(object, finalizer.name)) : object;
+        return run(current, (stored, pass) => definition.reconcile(parsed(kind, stored), pass));
+      }
+      if (finalizer === undefined || !hasFinalizer(object, finalizer.name)) return {};
+      // the spec is not checked: an invalid one must not block the deletion
+      const result = await run(object, finalizer.cleanUp);
+      // no delay would mean no further pass
+      if (result.requeueAfterMs !== undefined) return result.requeueAfterMs > 0 ? result : { requeueAfterMs: 1_000 };
+      signal.throwIfAborted();
+      // the status may have been written since
+      const now = await kube.get(kind, keyOf(object));
+      if (now?.metadata.uid !== object.metadata.uid) return {};
+      await kube.mergePatch(kind, keyOf(now), withoutFinalizer(now, finalizer.name)).catch((error: unknown) => {
+        if (!isKubeError(error, "notFound")) throw error;
+      });
+      return {};
+    },
+  };
+}
+
+function parsed<T extends KubeObject>(kind: Kind<T>, object: Stored<T>): Stored<T> {
+  return isResource(kind) ? { ...object, spec: kind.parse((object as { spec?: unknown }).spec) } : object;
+}
+
+async function runPass<T extends KubeObject>(
+  object: Stored<T>,
+  fn: ReconcileFunction<T>,
+  { kind, owns, writing }: PassDefinition<T>,
+  deps: PassDependencies & { readonly signal: AbortSignal },
+): Promise<Result> {
+  const { kube, live, events, clock, signal } = deps;
+  const { namespace, name, uid, generation } = object.metadata;
+  const log = deps.log.child({ kind: kind.kind, namespace, name });
+  const within = (of: Kind) => (of.namespaced && namespace !== undefined ? { namespace } : {});
+  const seen = (object as { status?: Status }).status;
+  let status: Status = { ...seen };
+  const updates = new Map<string, ConditionUpdate>();
+  const pass: Pass<T> = {
+    ...childrenOf(object, { ...deps, kind, owns, log }),
+    get: async (of, named) => {
+      if (!of.namespaced || namespace !== undefined) return kube.get(of, { ...within(of), name: named });
+      throw new ConfigurationError(`${kind.kind} is cluster-scoped; read the ${of.kind} with kube.get and its namespace.`);
+    },
+    list: (of, selection) => kube.list(of, { ...within(of), ...selection }),
+    setStatus: (fields) => {
+      status = { ...status, ...fields };
+    },
+    setCondition: ({ status: value, message, ...condition }) => {
+      const word = typeof value === "string" ? value : value ? "True" : "False";
+      updates.set(condition.type, { ...condition, message, status: word, observedGeneration: generation });
+    },
+    record: (note) => events.record(object, note),
+    kube,
+    live,
+    log,
+    clock,
+    signal,
+  };
+  const write = async (): Promise<void> => {
+    const wanted = withConditions(status, updates.values(), clock.now());
+    if (signal.aborted || isSameJson(seen ?? {}, wanted)) return;
+    writing.set(uid, wanted);
+    await patchStatus(deps, kind as Kind, object, wanted).finally(() => writing.delete(uid));
+  };
+  let result: Result;
+  try {
+    result = (await fn(object, pass)) ?? {};
+  } catch (error) {
+    const failure = signal.aborted ? undefined : failureOf(error);
+    if (failure !== undefined) pass.record({ type: "Warning", ...failure });
+    if (failure !== undefined && isResource(kind)) pass.setCondition({ type: "Ready", status: false, ...failure });
+    // the first error decides about the retry, unless it asks for none
+    await write().catch((cause: unknown) => (error instanceof TerminalError ? Promise.reject(cause as Error) : undefined));
+    throw error;
+  }
+  if (isResource(kind)) status = { ...(updates.has("Ready") ? status : withoutFailure(status)), observedGeneration: generation };
+  await write();
+  return result;
+}
+
+/** The status as it is sent, without undefined fields. */
+function withConditions(status: Status, updates: Iterable<ConditionUpdate>, now: number): Status {
+  let { conditions } = status;
+  for (const update of updates) conditions = setCondition(conditions ?? [], update, now);
+  return JSON.parse(JSON.stringify({ ...status, conditions })) as Status;
+}
+
+/** What users read about an error; undefined for one that a retry mends. */
+function failureOf(error: unknown): { reason: string; message: string } | undefined {
+  if (isKubeError(error) && (error.transient || isKubeError(error, "conflict", "alreadyExists", "aborted"))) return undefined;
+  const reason = error instanceof TerminalError ? error.reason : "ReconcileFailed";
+  return { reason, message: redactText(error instanceof Error ? error.message : String(error)).slice(0, 1_024) };
+}
+
+function withoutFailure(status: Status): Status {
+  const conditions = status.conditions?.filter(({ type, reason }) => type !== "Ready" || !failureReasons.has(reason));
+  return conditions === undefined ? status : { ...status, conditions };
+}

@@ -1,0 +1,21 @@
+import type { ControllerManager } from "../manager/controller-manager.ts";
+
+/** A named set of controllers. `runOperator` runs it as a program, and `crashTest` tests it. */
+export interface Operator {
+  /** See `ControllerManagerOptions.name`. */
+  readonly name: string;
+  /** Declares the controllers. It is called once in each process, and must not use the cluster. */
+  readonly setup: (manager: ControllerManager) => void;
+}
+
+/**
+ * Defines an operator.
+ *
+ * @example
+ * const widgets = defineOperator("widgets", (manager) => {
+ *   manager.controller(Widget).reconcile((widget, { log }) => log.info("Seen", { size: widget.spec.size }));
+ * });
+ */
+export function defineOperator(name: string, setup: Operator["setup"]): Operator {
+  return { name, setup };
+}

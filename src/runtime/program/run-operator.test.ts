@@ -1,0 +1,125 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { PassThrough } from "node:stream";
+import { expect, test } from "@jest/globals";
+import { parseAllDocuments } from "yaml";
+import { z } from "zod";
+import { ConfigMap, CustomResourceDefinition, Namespace, Node, Secret, systemClock } from "../../kube/index.ts";
+import { createFakeKube, kubeconfigFor, makeCertificate, startApiServer } from "../../simkube/index.ts";
+import { defineOperator, defineResource, describeOperator } from "../index.ts";
+import { runCommand } from "./run-operator.ts";
+
+const Widget = defineResource({ group: "example.org", kind: "Widget", spec: z.object({ mode: z.enum(["on", "off"]).default("on") }) });
+
+function widgets(onPass = () => {}) {
+  return defineOperator("widgets", (manager) => {
+    manager.allow(Node, "get");
+    manager
+      .controller(Widget)
+      .owns(ConfigMap)
+      .references(Secret, () => "key")
+      .finalize("example.org/cleanup", () => {})
+      .reconcile(onPass);
+  });
+}
+
+async function run(args: string[], env = {}) {
+  const [stdout, stderr, stop] = [new PassThrough({ highWaterMark: 1e6 }), new PassThrough(), new AbortController()];
+  const operator = widgets(() => stop.abort());
+  const exitCode = await runCommand(operator, { program: "node main.ts", args, env, stdout, stderr, stop: stop.signal });
+  return { exitCode, stdout: String(stdout.read() ?? ""), stderr: String(stderr.read() ?? "") };
+}
+
+test("the rights follow from the declarations", () => {
+  const rules = describeOperator(widgets()).rules();
+  expect(rules.map(({ apiGroups, resources, verbs }) => `${apiGroups.join()} ${resources.join()}: ${verbs.join(" ")}`)).toEqual([
+    " configmaps: get list watch create update patch delete",
+    " events: get create patch",
+    " nodes: get",
+    " secrets: get list watch",
+    "example.org widgets: get list watch patch",
+    "example.org widgets/finalizers: update",
+    "example.org widgets/status: patch",
+  ]);
+});
+
+test("crds prints YAML in which Kubernetes reads the same values", async () => {
+  const { stdout } = await run(["crds"]);
+  expect(parseAllDocuments(stdout, { version: "1.1" }).map((document) => document.toJS())).toEqual([Widget.crd()]);
+});
+
+test("the CRD of another group's kind is installed only if the operator provides it", () => {
+  const Pool = defineResource({ group: "ceph.rook.io", kind: "Pool", spec: z.object({}) });
+  const Part = defineResource({ group: "example.org", kind: "Part", spec: z.object({}) });
+  const installed = (...provided: readonly (typeof Pool)[]) => {
+    const operator = defineOperator("widgets", (manager) => {
+      for (const kind of provided) manager.provide(kind);
+      manager
+        .controller(Widget)
+        .owns(Part)
+        .references(Pool, () => "a")
+        .reconcile(() => {});
+    });
+    return describeOperator(operator)
+      .crds()
+      .map(({ metadata }) => metadata.name);
+  };
+
+  expect(installed()).toEqual(["widgets.example.org", "parts.example.org"]);
+  expect(installed(Pool, Part)).toEqual(["widgets.example.org", "parts.example.org", "pools.ceph.rook.io"]);
+});
+
+test("two versions of a kind are refused, because the second CRD would replace the first", () => {
+  const Newer = defineResource({ group: "example.org", version: "v2", kind: "Widget", spec: z.object({}) });
+  const operator = defineOperator(
+    "widgets",
+    (manager) =>
+      void manager
+        .controller(Widget)
+        .owns(Newer)
+        .reconcile(() => {}),
+  );
+
+  expect(() => describeOperator(operator).crds()).toThrow("widgets.example.org would have the versions example.org/v1 and example.org/v2");
+});
+
+test("manifests has a namespace only if it is the operator's own", async () => {
+  const kinds = async (...more: string[]) => (await run(["manifests", "--image", "widgets:1", ...more])).stdout.match(/(?<=^kind: ).+/gm);
+  const rest = ["ServiceAccount", "ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding", "Deployment"];
+  expect(await kinds()).toEqual(["CustomResourceDefinition", "Namespace", ...rest]);
+  expect(await kinds("-n", "shared")).toEqual(["CustomResourceDefinition", ...rest]);
+});
+
+test.each([
+  [["manifests"], "add --image NAME"],
+  [["install"], 'There is no command "install"'],
+  [["--ports", "1"], "Unknown option '--ports'; see node main.ts --help."],
+  [["--port", "http"], '--port is "http"'],
+  [["--watch-namespace", "a,b"], "use the name of one namespace"],
+  [[], "No kubeconfig found"],
+])("%j gets one sentence", async (args, message) => {
+  expect(await run(args)).toEqual({ exitCode: 2, stdout: "", stderr: expect.stringContaining(message) });
+});
+
+test("run names the command that installs a missing CRD, and then reconciles until it is stopped", async () => {
+  const kube = createFakeKube({ strict: true });
+  const tls = await makeCertificate(Date.now());
+  const server = await startApiServer({ store: kube.store, clock: systemClock, tls, token: "token" });
+  const folder = await mkdtemp(join(tmpdir(), "jackdaw-"));
+  const env = { KUBECONFIG: join(folder, "kubeconfig") };
+  try {
+    await writeFile(env.KUBECONFIG, kubeconfigFor({ url: server.url, cert: tls.cert, token: "token", namespace: "default" }));
+    expect((await run([], env)).stderr).toBe(
+      "widgets: The cluster has no CRD for Widget. Install it: node main.ts crds | kubectl apply -f -\n",
+    );
+    await kube.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name: "default" } });
+    await kube.create(CustomResourceDefinition, Widget.crd());
+    await kube.create(Widget, Widget.build({ name: "web" }, {}));
+    expect(await run([], env)).toMatchObject({ exitCode: 0, stderr: "" });
+    expect(await kube.list(Widget)).toMatchObject([{ metadata: { finalizers: ["example.org/cleanup"] } }]);
+  } finally {
+    await server.close();
+    await rm(folder, { recursive: true });
+  }
+});

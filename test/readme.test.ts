@@ -4,10 +4,12 @@ import { type CommandBlock, commandBlocks } from "./support/command-blocks.ts";
 
 const textOf = (path: string) => readFileSync(new URL(`../${path}`, import.meta.url), "utf8");
 
-test("README.md shows a test that is compiled and run", () => {
-  const blocks = [...textOf("README.md").matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(([, code]) => code);
+test("README.md shows lines of the real reconcile, and a test that is compiled and run", () => {
+  const [excerpt = "", ...tests] = [...textOf("README.md").matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(([, code]) => code);
+  const reconcile = textOf("src/kinds/ceph-cluster/reconcile.ts").replaceAll(/^ +/gm, "");
 
-  expect(blocks).toEqual([textOf("src/kinds/ceph-cluster/readme.test.ts")]);
+  expect(excerpt.split("// …\n").filter((piece) => !reconcile.includes(piece))).toEqual([]);
+  expect(tests).toEqual([textOf("src/kinds/ceph-cluster/readme.test.ts")]);
 });
 
 test("README.md deploys with commands of the quick start, which the end-to-end tests run", () => {

@@ -1,5 +1,4 @@
 import type { ClusterIdentity } from "../../daemons/identity.ts";
-import { readKeyGenerations, withRecords } from "../../daemons/key-record.ts";
 import { isDone, type StepResult, stepsOf } from "../../reconcile/pass/steps.ts";
 import { ensureCrashCollectors } from "./agents/crash-collectors.ts";
 import { ensureExporters } from "./agents/exporters.ts";
@@ -20,13 +19,13 @@ import { ensureMgrs } from "./mgr/step.ts";
 import { ensureProtocols } from "./mon/network/protocols.ts";
 import { ensureMons, placeMons } from "./mon/step.ts";
 import type { Observed } from "./observe.ts";
+import { areMgrsDone, areMonsDone, areOsdsDone, hasNextKeys, mayCreateOsds } from "./order.ts";
 import { requireRelease } from "./osd/rollout/require-release.ts";
 import { checkKeyStore, checkPassphrases, checkSelection, ensureOsds } from "./osd/step.ts";
 import type { Deletion } from "./pass/deletion.ts";
 import type { KeyStatus } from "./pass/key-status.ts";
-import { notYet } from "./pass/outcome.ts";
 import type { EventReason } from "./pass/reasons.ts";
-import { daemonInputsOf, type Versions } from "./pass/versions.ts";
+import { readDaemonInputs, type Versions } from "./pass/versions.ts";
 import type { World } from "./pass/world.ts";
 import { ensureFailureReports, ensureStretchMode, ensureTiebreaker } from "./stretch/step.ts";
 import { detectVersion } from "./version/step.ts";
@@ -48,7 +47,7 @@ export interface ClusterFindings {
 
 /**
  * Runs every step of a pass from top to bottom. Each step is idempotent and runs in every pass. It never blocks: it does what is possible
- * now and reports its progress. Steps pass their results as arguments. The order is also that of reporting: the first unfinished step
+ * now and reports its progress. Steps pass what they found as arguments. The order is also that of reporting: the first unfinished step
  * provides the reason, so a drain precedes the steps that it delays.
  */
 export async function reconcileCluster(
@@ -58,53 +57,56 @@ export async function reconcileCluster(
   const { run, report, seen, results } = stepsOf<World, EventReason>(begun, act, options);
 
   await run("monitoring", (world) => ensureMonitoring(world, act));
-  const version = await run("version", (world) => detectVersion(world, act));
-  const versions = version.found;
+  const { found: versions } = await run("version", (world) => detectVersion(world, act));
   const rotation = versions?.rotation;
+
   const stored = await run("identity", (world) => ensureIdentity(world, act, { versions }));
-  const rotated = await run("identity", (world) => rotateIdentity(world, act, { identity: stored.found, rotation }));
+  const rotated = await run("identityKeys", (world) => rotateIdentity(world, act, { identity: stored.found, rotation }));
   const identity = rotated.found ?? stored.found;
   const keyrings = await run("keyrings", (world) => ensureKeyrings(world, act, { identity, versions }));
+  const keys = { rotation, rotated, keyrings };
   await run("protection", (world) => protectIdentity(world, act, options));
   await run("osdBudgets", (world) => ensureOsdBudgets(world, act));
+  const { found: daemons } = await run("daemonInputs", (world) =>
+    readDaemonInputs(world, act, { identity, versions, keyrings: keyrings.found }),
+  );
 
-  const generations = withRecords(await readKeyGenerations(act.kube, begun.context, begun.deployments), keyrings.found ?? []);
-  const daemons = daemonInputsOf(begun, identity, versions, generations);
-  // a daemon that restarted without its next key would have to restart again
-  const hasKeys =
-    rotation === undefined || (rotated.found !== undefined && keyrings.found !== undefined && keyrings.outcome.state !== "blocked");
-  const places = await run("mons", (world) => placeMons(world, act, { mayStart: daemons !== undefined }));
-  const stretch = await run("tiebreaker", (world) => ensureTiebreaker(world, act, places.found?.placed));
-  const mons = isDone(places)
-    ? await run("mons", (world) => ensureMons(world, act, { mons: places.found, daemons, mayChange: hasKeys }))
-    : places;
-  const protocols = isDone(mons) ? await run("mons", (world) => ensureProtocols(world, act, places.found)) : { outcome: notYet };
-  const placed = places.found?.placed;
-  const csi = await run("csi", (world) => ensureCsi(world, act, { mons: placed, versions }));
+  const plan = await run("monPlacement", (world) => placeMons(world, act, { mayStart: daemons !== undefined }));
+  const mons = plan.found?.placed;
+  const stretch = await run("tiebreaker", (world) => ensureTiebreaker(world, act, mons));
+  const monInputs = { mons: plan.found, daemons, mayChange: hasNextKeys(keys) };
+  const quorum = await run("mons", (world) => ensureMons(world, act, monInputs), { needs: plan });
+  const protocols = await run("monProtocols", (world) => ensureProtocols(world, act, plan.found), { needs: quorum });
+  const csi = await run("csi", (world) => ensureCsi(world, act, { mons, versions }));
   const config = await run("cephConfig", (world) => ensureConfig(world, act, { versions }));
-  const monsAreDone = hasKeys && isDone(rotated) && isDone(protocols);
-  const mgrs = await run("mgrs", (world) => ensureMgrs(world, act, { daemons, mons: placed, monsAreDone }));
-  const mgrsAreDone = monsAreDone && isDone(mgrs);
+
+  const mgrs = await run("mgrs", (world) => ensureMgrs(world, act, { daemons, mons, monsAreDone: areMonsDone(keys, protocols) }));
+  const mgrsAreDone = areMgrsDone(keys, protocols, mgrs);
+
   report(checkKeyStore(begun));
   report(checkSelection(begun));
-  const isConfigured = config.found?.isSetForOsds === true;
   const { found: risks } = await run("passphrases", (world) => checkPassphrases(world, act));
-  const osds = await run("osds", (world) => ensureOsds(world, act, { daemons, mons: placed, mgrsAreDone, isConfigured, risks }));
-  const osdRelease = await run("osds", (world) => requireRelease(world, act, { osds: osds.found, versions }), { before: osds });
-  const osdsAreDone = isDone(osds) && isDone(osdRelease);
+  const osdInputs = { daemons, mons, mgrsAreDone, isConfigured: mayCreateOsds(config), risks };
+  const osds = await run("osds", (world) => ensureOsds(world, act, osdInputs));
+  const release = await run("osdRelease", (world) => requireRelease(world, act, { osds: osds.found, versions }), { before: osds });
+  const osdsAreDone = areOsdsDone(osds, release);
+
   await run("stretchMode", (world) => ensureStretchMode(world, act, { state: stretch.found, osdsAreDone }));
-  await run("stretchMode", (world) => ensureFailureReports(world, act, stretch.found));
-  // after the OSDs, which do not depend on it: setting up the dashboard takes seconds
+  await run("failureReports", (world) => ensureFailureReports(world, act, stretch.found));
+  // the OSDs do not wait for this step, because setting up the dashboard takes seconds
   await run("mgrModules", (world) => ensureModules(world, act, { mgrsAreDone }));
   await run("crashCollectors", (world) => ensureCrashCollectors(world, act, { daemons, osdsAreDone }));
   await run("exporters", (world) => ensureExporters(world, act, { daemons, osdsAreDone }));
   await run("logCollectors", (world) => ensureLogCollectors(world, act, { daemons, osdsAreDone }));
-  await run("disruptionBudgets", (world) => ensureBudgets(world, act, { mons: placed }));
-  const peer = await run("keys", (world) => rotatePeerKey(world, act, { versions }));
-  const keys = await run("keys", (world) => Promise.resolve(checkGenerations(world, { identity, keyrings: keyrings.found, versions })));
-  const isRotated = isDone(keys) && osdsAreDone;
-  await run("keys", (world) => ensureCiphers(world, act, { identity, rotation, isRotated, hasUsers: isDone(csi) && isDone(peer) }));
+  await run("disruptionBudgets", (world) => ensureBudgets(world, act, { mons }));
 
-  const cephx = { ...keys.found, ...csi.found, ...peer.found };
+  const peer = await run("peerKey", (world) => rotatePeerKey(world, act, { versions }));
+  const generations = await run("keyGenerations", async (world) =>
+    checkGenerations(world, { identity, keyrings: keyrings.found, versions }),
+  );
+  const cipherInputs = { identity, rotation, isRotated: isDone(generations) && osdsAreDone, hasUsers: isDone(csi, peer) };
+  await run("ciphers", (world) => ensureCiphers(world, act, cipherInputs));
+
+  const cephx = { ...generations.found, ...csi.found, ...peer.found };
   return { seen: seen(), steps: results(), identity, versions, osds: osds.found, cephx };
 }

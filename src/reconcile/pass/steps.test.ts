@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test } from "@jest/globals";
-import { done } from "./outcome.ts";
+import { done, waiting } from "./outcome.ts";
 import type { Act, World } from "./pass.ts";
 import { stepsOf } from "./steps.ts";
 
@@ -20,4 +20,16 @@ test.each([
   await other;
 
   expect(order).toEqual(expected);
+});
+
+test("a step that needs an unfinished one does not run, and leaves the status to that one", async () => {
+  const { run, results } = stepsOf({ deployments: [] } as unknown as World, { signal: new AbortController().signal } as Act, {
+    patienceMs: 300,
+  });
+  const first = await run("first", async () => done);
+  const second = await run("second", async () => waiting("Starting", "not up yet"), { needs: first });
+  const third = await run("third", async () => done, { needs: second });
+
+  expect(third.outcome.state).toBe("notYet");
+  expect(results().map(({ outcome }) => outcome.state)).toEqual(["done", "waiting"]);
 });

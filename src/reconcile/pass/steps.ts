@@ -34,14 +34,14 @@ export interface Steps<W extends World = World, Own extends string = never> {
    * Runs a step. A step that fails has found nothing: it delays only the steps that need its result. The operator reports the error in the
    * status and retries. If a step fails because Ceph does not answer, and Ceph does not answer a status request either, the remaining steps
    * see a world without Ceph; otherwise each of them would wait for the same timeout. Steps are reported in the order in which they run,
-   * except for one that is to be reported `before` an earlier one.
+   * except for one that is to be reported `before` an earlier one. A step that `needs` an earlier one runs only if that one is done.
    *
    * @throws ObjectGoneError if the object no longer exists; and any error of the step if the pass was aborted
    */
   readonly run: <T = never>(
     name: string,
     step: (world: W) => Promise<Answer<T, Own>>,
-    options?: { readonly before: StepResult<unknown, string, Own> },
+    options?: { readonly before?: StepResult<unknown, string, Own>; readonly needs?: Pick<StepResult, "outcome"> },
   ) => Promise<StepResult<T, string, Own>>;
   /** Adds the result of a check that cannot fail. */
   readonly report: (answer: Answer<never, Own>) => void;
@@ -89,17 +89,18 @@ export function stepsOf<W extends World, Own extends string = never>(
     results: () => results,
     hasFailed: () => hasFailed,
     report: (answer) => void results.push(resultOf(answer)),
-    run: async (name, step, options) => {
+    run: async (name, step, { before, needs } = {}) => {
+      if (needs !== undefined && !isDone(needs)) return { outcome: notYet };
       const result = resultOf(await attempt(name, step));
-      results.splice(options === undefined ? results.length : results.indexOf(options.before), 0, result);
+      results.splice(before === undefined ? results.length : results.indexOf(before), 0, result);
       return result;
     },
   };
 }
 
-/** Whether the step's part of the spec is fulfilled. */
-export function isDone({ outcome }: Pick<StepResult, "outcome">): boolean {
-  return outcome.state === "done";
+/** Whether these steps have fulfilled their parts of the spec. */
+export function isDone(...steps: readonly Pick<StepResult, "outcome">[]): boolean {
+  return steps.every(({ outcome }) => outcome.state === "done");
 }
 
 /** What these steps contribute to the result of their pass. */

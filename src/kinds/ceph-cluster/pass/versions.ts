@@ -1,10 +1,12 @@
 import type { ClusterIdentity } from "../../../daemons/identity.ts";
 import type { CephImage } from "../../../daemons/image/daemon-images.ts";
 import type { VersionPlan } from "../../../daemons/image/plan-versions.ts";
-import type { KeyGenerations } from "../../../daemons/key-record.ts";
+import { type KeyRecord, readKeyGenerations, withRecords } from "../../../daemons/key-record.ts";
 import type { Rotation } from "../../../daemons/key-rotation.ts";
 import { isMsgr2Only } from "../../../daemons/msgr2-only.ts";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
+import type { Act } from "./act.ts";
+import { done, type StepResult } from "./outcome.ts";
 import type { World } from "./world.ts";
 
 /** An image with its Ceph version and tools. */
@@ -32,18 +34,26 @@ export interface DaemonInputs {
   readonly rotation?: Rotation | undefined;
 }
 
-/** Undefined until the cluster has an identity and an image for its daemons. */
-export function daemonInputsOf(
-  { context, deployments }: Pick<World, "context" | "deployments">,
-  identity: ClusterIdentity | undefined,
-  versions: Versions | undefined,
-  keyGenerations?: KeyGenerations,
-): DaemonInputs | undefined {
-  if (identity === undefined || versions?.image === undefined) return undefined;
-  return {
+interface Found {
+  readonly identity: ClusterIdentity | undefined;
+  readonly versions: Versions | undefined;
+  /** The keys that this pass has written, which the cache may not show yet. */
+  readonly keyrings: Iterable<readonly [string, KeyRecord | undefined]> | undefined;
+}
+
+/** Collects what builders need. It finds nothing until the cluster has an identity and an image for its daemons. */
+export async function readDaemonInputs(
+  { context, deployments }: World,
+  { kube }: Act,
+  { identity, versions, keyrings = [] }: Found,
+): Promise<StepResult<DaemonInputs>> {
+  if (identity === undefined || versions?.image === undefined) return { outcome: done };
+  const keyGenerations = withRecords(await readKeyGenerations(kube, context, deployments), keyrings);
+  const found = {
     context: { ...context, fsid: identity.fsid, isMsgr2Only: isMsgr2Only(context.spec, deployments), keyGenerations },
     image: versions.image,
     plan: versions.plan,
     rotation: versions.rotation,
   };
+  return { outcome: done, found };
 }

@@ -1,15 +1,15 @@
 import { CephObjectRealm, realmSpecOf } from "../api/ceph-object-realm/ceph-object-realm.ts";
 import { CephObjectStore } from "../api/ceph-object-store/ceph-object-store.ts";
+import { listIfInstalled } from "../api/if-installed.ts";
 import type { KubeObject, KubeReader } from "../kube/index.ts";
 import { olderOf } from "../reconcile/older-of.ts";
-import { listed } from "./zone-pools.ts";
 
 /** Ceph has one default realm, so of several objects that ask for it only the oldest gets it. Returns the remark for any other. */
 export async function whyNotDefault(kube: KubeReader, object: KubeObject): Promise<string | undefined> {
   const { namespace, name } = object.metadata;
   const rivals: KubeObject[] = [
-    ...(await listed(kube, CephObjectRealm, namespace)).filter((each) => realmSpecOf(each).defaultRealm === true),
-    ...(await listed(kube, CephObjectStore, namespace)).filter(({ spec }) => spec.defaultRealm === true),
+    ...(await listIfInstalled(kube, CephObjectRealm, namespace)).filter((each) => realmSpecOf(each).defaultRealm === true),
+    ...(await listIfInstalled(kube, CephObjectStore, namespace)).filter(({ spec }) => spec.defaultRealm === true),
   ];
   const older = olderOf(object, rivals, () => "default");
   if (older === undefined || older.metadata.name === name) return undefined;

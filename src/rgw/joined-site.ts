@@ -3,6 +3,7 @@ import { CephObjectRealm } from "../api/ceph-object-realm/ceph-object-realm.ts";
 import { CephObjectStore, isExternal, joinedZoneOf, ownSiteOf } from "../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectZone } from "../api/ceph-object-zone/ceph-object-zone.ts";
 import { CephObjectZoneGroup } from "../api/ceph-object-zone-group/ceph-object-zone-group.ts";
+import { getIfInstalled, listIfInstalled } from "../api/if-installed.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { getPeriod, getZone, type RgwPeriod, type RgwSite, type RgwZoneGroup } from "../ceph/commands/rgw.ts";
 import type { Kind, KubeObject, KubeReader } from "../kube/index.ts";
@@ -10,7 +11,7 @@ import type { Dependents } from "../reconcile/deletion/dependents.ts";
 import type { TriggerContext } from "../reconcile/kind-definition.ts";
 import { type Trigger, triggerViewed } from "../runtime/index.ts";
 import { explainMultisite } from "./explain-multisite.ts";
-import { hasRootPool, listed } from "./zone-pools.ts";
+import { hasRootPool } from "./zone-pools.ts";
 
 /** Why a site cannot be used yet, as a sentence. */
 export interface MissingSite {
@@ -21,24 +22,14 @@ const missing = (type: "objectMissing" | "notInCeph", { kind }: Kind, name: stri
   missing: explainMultisite({ type, kind, name }),
 });
 
-/** The object of a kind with this name; undefined also if the kind's CRD is not installed. */
-export async function named<T extends KubeObject>(
-  kube: KubeReader,
-  kind: Kind<T>,
-  namespace: string,
-  name: string,
-): Promise<T | undefined> {
-  return (await listed(kube, kind, namespace)).find(({ metadata }) => metadata.name === name);
-}
-
 /** The names of a CephObjectZone's site, and the object of its realm. Asks only Kubernetes. */
 export async function findSite(
   kube: KubeReader,
   { metadata: { namespace = "", name = "" }, spec }: CephObjectZone,
 ): Promise<{ readonly site: RgwSite; readonly realm: CephObjectRealm } | MissingSite> {
-  const group = await named(kube, CephObjectZoneGroup, namespace, spec.zoneGroup);
+  const group = await getIfInstalled(kube, CephObjectZoneGroup, namespace, spec.zoneGroup);
   if (group === undefined) return missing("objectMissing", CephObjectZoneGroup, spec.zoneGroup);
-  const realm = await named(kube, CephObjectRealm, namespace, group.spec.realm);
+  const realm = await getIfInstalled(kube, CephObjectRealm, namespace, group.spec.realm);
   if (realm === undefined) return missing("objectMissing", CephObjectRealm, group.spec.realm);
   return { site: { realm: group.spec.realm, zonegroup: spec.zoneGroup, zone: name }, realm };
 }
@@ -52,7 +43,7 @@ export interface JoinedSite {
 
 /** The site of the CephObjectZone with this name, once the realm's period contains the zone. Changes nothing. */
 export async function findJoinedSite(kube: KubeReader, ceph: Ceph, namespace: string, name: string): Promise<JoinedSite | MissingSite> {
-  const object = await named(kube, CephObjectZone, namespace, name);
+  const object = await getIfInstalled(kube, CephObjectZone, namespace, name);
   if (object === undefined) return missing("objectMissing", CephObjectZone, name);
   const found = await findSite(kube, object);
   if ("missing" in found) return found;
@@ -87,12 +78,12 @@ export function earlierMaster(name: string, rivals: readonly KubeObject[]): stri
 export async function storesOfZone(kube: KubeReader, namespace: string, site: RgwSite): Promise<CephObjectStore[]> {
   const serves = (store: CephObjectStore) =>
     joinedZoneOf(store) === undefined ? isDeepStrictEqual(ownSiteOf(store), site) : joinedZoneOf(store) === site.zone;
-  return (await listed(kube, CephObjectStore, namespace)).filter((store) => !isExternal(store) && serves(store));
+  return (await listIfInstalled(kube, CephObjectStore, namespace)).filter((store) => !isExternal(store) && serves(store));
 }
 
 /** Whether a store without `zone.name` has this name, and so wants the zone and the pools of this name. */
 export async function isNameOfStore(kube: KubeReader, namespace: string, name: string): Promise<boolean> {
-  const store = await named(kube, CephObjectStore, namespace, name);
+  const store = await getIfInstalled(kube, CephObjectStore, namespace, name);
   return store !== undefined && !isExternal(store) && joinedZoneOf(store) === undefined;
 }
 

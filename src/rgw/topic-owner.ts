@@ -1,12 +1,13 @@
 import { CephBucketTopic, storeOf } from "../api/ceph-bucket-topic/ceph-bucket-topic.ts";
 import { adminOpsUser, CephObjectStore, isExternal, joinedZoneOf } from "../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectZone } from "../api/ceph-object-zone/ceph-object-zone.ts";
+import { getIfInstalled } from "../api/if-installed.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { type Gateway, refusalCode } from "../ceph/gateway/gateway.ts";
 import { getTopic, type RgwTopic } from "../ceph/gateway/topics.ts";
 import type { KubeReader } from "../kube/index.ts";
 import { olderOf } from "../reconcile/older-of.ts";
-import { findSite, named } from "./joined-site.ts";
+import { findSite } from "./joined-site.ts";
 
 /** The older object of any namespace that manages the same topic: all stores of a realm have one set of names. */
 export async function olderTopic(kube: KubeReader, object: CephBucketTopic): Promise<CephBucketTopic | undefined> {
@@ -21,11 +22,11 @@ export async function olderTopic(kube: KubeReader, object: CephBucketTopic): Pro
 /** The name of the store's realm; of a store whose realm is not known, a name that no realm has. */
 async function realmOf(kube: KubeReader, topic: CephBucketTopic): Promise<string> {
   const { namespace, name } = storeOf(topic);
-  const store = await named(kube, CephObjectStore, namespace, name);
+  const store = await getIfInstalled(kube, CephObjectStore, namespace, name);
   if (store === undefined || isExternal(store)) return `store ${name}`;
   const joined = joinedZoneOf(store);
   if (joined === undefined) return name;
-  const zone = await named(kube, CephObjectZone, namespace, joined);
+  const zone = await getIfInstalled(kube, CephObjectZone, namespace, joined);
   const found = zone && (await findSite(kube, zone));
   return found !== undefined && "site" in found ? found.site.realm : `zone ${joined}`;
 }

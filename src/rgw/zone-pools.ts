@@ -1,6 +1,7 @@
 import { CephBlockPool, poolNameOf } from "../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephObjectStore, isExternal, joinedZoneOf } from "../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectZone } from "../api/ceph-object-zone/ceph-object-zone.ts";
+import { listIfInstalled } from "../api/if-installed.ts";
 import { type PoolSpec, poolDefaultsOf, type WantedPool } from "../api/shared/pool-spec.ts";
 import { givenPool, sharesPools, type ZonePoolsSpec } from "../api/shared/zone-pools.ts";
 import type { Ceph } from "../ceph/ceph.ts";
@@ -9,7 +10,7 @@ import { type PoolDetail, poolDetails } from "../ceph/commands/pool.ts";
 import { listRealms, type RgwZone, radosgwAdmin, rootPool } from "../ceph/commands/rgw.ts";
 import { zonesExcept } from "../ceph/commands/rgw-multisite.ts";
 import type { Permit } from "../ceph/permit.ts";
-import { isKubeError, type Kind, type KubeObject, type KubeReader } from "../kube/index.ts";
+import { type KubeObject, type KubeReader } from "../kube/index.ts";
 import { ensurePool, isServing, type PoolPass, specOfCopies } from "../pools/ensure-pool.ts";
 import { lookAtMaps } from "../pools/look-at-pool.ts";
 import { otherService } from "../pools/plan-settings.ts";
@@ -106,8 +107,8 @@ async function rootSpec(
   there: readonly PoolDetail[],
 ): Promise<PoolSpec | undefined> {
   if (await hasRootObject(act.kube, namespace)) return undefined;
-  const stores = (await listed(act.kube, CephObjectStore, namespace)).filter((each) => !isExternal(each) && !joinedZoneOf(each));
-  const owners: ZoneOwner[] = [...stores, ...(await listed(act.kube, CephObjectZone, namespace))];
+  const stores = (await listIfInstalled(act.kube, CephObjectStore, namespace)).filter((each) => !isExternal(each) && !joinedZoneOf(each));
+  const owners: ZoneOwner[] = [...stores, ...(await listIfInstalled(act.kube, CephObjectZone, namespace))];
   const candidates = owners.filter(({ spec }) => givenPool(spec.metadataPool) !== undefined);
   const own = givenPool(object.spec.metadataPool);
   const root = there.find(({ pool_name }) => pool_name === rootPool);
@@ -120,17 +121,7 @@ async function rootSpec(
 }
 
 async function hasRootObject(kube: KubeReader, namespace: string): Promise<boolean> {
-  return (await listed(kube, CephBlockPool, namespace)).some(({ spec }) => spec.name === rootPool);
-}
-
-/** The objects of a kind; none if its CRD is not installed. */
-export async function listed<T extends KubeObject>(kube: KubeReader, kind: Kind<T>, namespace?: string): Promise<readonly T[]> {
-  try {
-    return await kube.list(kind, namespace === undefined ? {} : { namespace });
-  } catch (error) {
-    if (isKubeError(error, "notFound")) return [];
-    throw error;
-  }
+  return (await listIfInstalled(kube, CephBlockPool, namespace)).some(({ spec }) => spec.name === rootPool);
 }
 
 /** Whether `.rgw.root` exists. Without it there is no realm, zonegroup or zone, and radosgw-admin must not run. */
@@ -181,15 +172,15 @@ export async function guestsOfPools(world: ChildWorld<ZoneOwner>, act: Act): Pro
   const own = ownPoolsOf(object);
   if (own.length === 0) return [];
   const owners: ZoneOwner[] = [
-    ...(await listed(act.live, CephObjectStore, namespace)),
-    ...(await listed(act.live, CephObjectZone, namespace)),
+    ...(await listIfInstalled(act.live, CephObjectStore, namespace)),
+    ...(await listIfInstalled(act.live, CephObjectZone, namespace)),
   ];
   const poolsOf = ({ spec }: ZoneOwner) => namedPools(spec.sharedPools ?? {}).all;
   const nameOf = ({ metadata }: ZoneOwner) => metadata.name ?? "";
   const sharing = owners.filter((each) => each.metadata.uid !== object.metadata.uid && poolsOf(each).length > 0);
   const guests = sharing.filter((each) => poolsOf(each).some((pool) => own.includes(pool)));
   const known = [name, ...guests.map(nameOf)];
-  const managers = (await listed(act.live, CephBlockPool, namespace)).filter(
+  const managers = (await listIfInstalled(act.live, CephBlockPool, namespace)).filter(
     (pool) => own.includes(poolNameOf(pool)) && pool.metadata.deletionTimestamp === undefined,
   );
   const withZones = (what: string, names: readonly string[]) => [
@@ -242,7 +233,7 @@ export async function removeZonePools(world: ChildWorld<ZoneOwner>, act: Act, pe
 }
 
 async function isRootNeeded(live: KubeReader, namespace: string): Promise<boolean> {
-  const users = [...(await listed(live, CephObjectStore, namespace)), ...(await listed(live, CephObjectZone, namespace))];
+  const users = [...(await listIfInstalled(live, CephObjectStore, namespace)), ...(await listIfInstalled(live, CephObjectZone, namespace))];
   return users.some(({ metadata }) => metadata.deletionTimestamp === undefined) || hasRootObject(live, namespace);
 }
 

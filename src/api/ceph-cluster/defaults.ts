@@ -1,12 +1,5 @@
 import type { CephxKeyType } from "../../ceph/cephx-key.ts";
-import {
-  type Affinity,
-  type Probe,
-  parseQuantity,
-  type ResourceRequirements,
-  type Toleration,
-  type TopologySpreadConstraint,
-} from "../../kube/index.ts";
+import { type Probe, parseQuantity, type ResourceRequirements } from "../../kube/index.ts";
 import { parseDuration } from "../shared/duration.ts";
 import { type KeySettings, keySettingsOf } from "../shared/key-settings.ts";
 import { type Attachment, attachmentsOf, type CephNetwork } from "./attachments.ts";
@@ -16,15 +9,7 @@ import { isUnusableModule } from "./is-unusable-module.ts";
 import { type KeyStore, keyStoreOf } from "./key-store.ts";
 import { moduleSetting } from "./module-setting.ts";
 import { monOf, type NormalizedMon } from "./mon-defaults.ts";
-
-/** Scheduling constraints of a component's Pods. */
-export interface Placement {
-  nodeAffinity?: Affinity["nodeAffinity"] | undefined;
-  podAffinity?: Affinity["podAffinity"] | undefined;
-  podAntiAffinity?: Affinity["podAntiAffinity"] | undefined;
-  tolerations?: Toleration[] | undefined;
-  topologySpreadConstraints?: TopologySpreadConstraint[] | undefined;
-}
+import { type Placement } from "./placement.ts";
 
 export interface Device {
   name?: string;

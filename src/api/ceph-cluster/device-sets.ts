@@ -7,8 +7,8 @@ import {
 } from "../../kube/index.ts";
 import type { SpecProblem } from "../shared/spec-problem.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
-import type { Placement } from "./defaults.ts";
 import { type OsdConfig, type OsdWeighting, weightingOf, weightingProblems } from "./osd-settings.ts";
+import type { Placement } from "./placement.ts";
 
 /** What the volumes of an OSD contain. Only `data` is required. */
 export const claimRoles = ["data", "metadata", "wal"] as const;

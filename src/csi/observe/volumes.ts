@@ -1,6 +1,7 @@
+import { listIfInstalled } from "../../api/if-installed.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
 import type { BuildContext } from "../../daemons/pod/context.ts";
-import { isKubeError, type KubeReader, PersistentVolume } from "../../kube/index.ts";
+import { type KubeReader, PersistentVolume } from "../../kube/index.ts";
 
 /** How the names of Ceph's CSI drivers end, such as `rook-ceph.rbd.csi.ceph.com`. Each user chooses the prefix. */
 export const driverSuffix = ".csi.ceph.com";
@@ -25,11 +26,6 @@ export async function volumesOf(
 
 /** Names of the ClientProfiles for the cluster; none if their kind is not installed. Without permission, volumes could be missed: it throws. */
 async function profilesFor(live: KubeReader, connection: string, namespace: string): Promise<string[]> {
-  try {
-    const profiles = await live.list(ClientProfile, { namespace });
-    return profiles.filter(({ spec }) => spec.cephConnectionRef.name === connection).map(({ metadata }) => metadata.name ?? "");
-  } catch (error) {
-    if (isKubeError(error, "notFound")) return [];
-    throw error;
-  }
+  const profiles = await listIfInstalled(live, ClientProfile, namespace);
+  return profiles.filter(({ spec }) => spec.cephConnectionRef.name === connection).map(({ metadata }) => metadata.name ?? "");
 }

@@ -1,5 +1,6 @@
 import type { NormalizedClusterSpec } from "../../api/ceph-cluster/defaults.ts";
 import type { OwnerReference } from "../../kube/index.ts";
+import { type PodSpec } from "../../kube/index.ts";
 import type { HostAccess } from "./host-access.ts";
 
 /** What every builder needs. All of it derives from the CephCluster and the observed state. */
@@ -20,4 +21,11 @@ export interface DaemonContext extends BuildContext {
   readonly isMsgr2Only: boolean;
   /** Absent if no key was rotated. */
   readonly keyGenerations?: ReadonlyMap<string, number> | undefined;
+}
+
+/** A Pod's labels, annotations and spec before the settings of its component. */
+export interface TemplateParts {
+  readonly labels: Record<string, string>;
+  readonly annotations?: Record<string, string>;
+  readonly spec: PodSpec;
 }

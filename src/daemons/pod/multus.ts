@@ -1,6 +1,6 @@
 import { type CephNetwork, selectorFields } from "../../api/ceph-cluster/attachments.ts";
 import type { BuildContext } from "./context.ts";
-import type { TemplateParts } from "./pod-parts.ts";
+import { type TemplateParts } from "./context.ts";
 
 const annotation = "k8s.v1.cni.cncf.io/networks";
 

@@ -1,4 +1,4 @@
-import type { Placement } from "../../api/ceph-cluster/defaults.ts";
+import type { Placement } from "../../api/ceph-cluster/placement.ts";
 import type { Affinity, PodSpec, Toleration } from "../../kube/index.ts";
 
 /** The scheduling fields of a Pod's spec: each from `own`, or from `all` if `own` does not set it. Tolerations of both add up. */

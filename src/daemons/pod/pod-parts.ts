@@ -16,6 +16,7 @@ import { applier, names } from "../names.ts";
 import adminSocketScript from "./admin-socket.py";
 import awaitStartScript from "./await-start.py";
 import type { BuildContext, DaemonContext } from "./context.ts";
+import { type TemplateParts } from "./context.ts";
 import { mergeAnnotations } from "./multus.ts";
 
 /** A Ceph image and its pull policy, which all containers of the operator share. */
@@ -249,13 +250,6 @@ export interface ComponentSettings {
   readonly priorityClassName?: string;
   readonly annotations: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
-}
-
-/** A Pod's labels, annotations and spec before the settings of its component. */
-export interface TemplateParts {
-  readonly labels: Record<string, string>;
-  readonly annotations?: Record<string, string>;
-  readonly spec: PodSpec;
 }
 
 /** Adds a component's labels and annotations to a Pod's spec. The operator's labels take precedence, because selectors need them. */

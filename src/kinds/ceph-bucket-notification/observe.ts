@@ -1,5 +1,6 @@
 import { type CephBucketNotification, labelOf } from "../../api/ceph-bucket-notification/ceph-bucket-notification.ts";
 import { CephBucketTopic } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
+import { getIfInstalled, listIfInstalled } from "../../api/if-installed.ts";
 import {
   type Binding,
   bindingOf,
@@ -9,8 +10,6 @@ import {
   objectBucketNameOf,
 } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import type { KubeReader } from "../../kube/index.ts";
-import { named } from "../../rgw/joined-site.ts";
-import { listed } from "../../rgw/zone-pools.ts";
 
 /** An ObjectBucketClaim in the namespace of a notification. */
 export interface Claim {
@@ -23,7 +22,7 @@ export interface Claim {
 /** All claims of the namespace that are not being deleted, the labelled ones first. Nothing says which of the others had the label. */
 export async function observeClaims(kube: KubeReader, { metadata: { namespace, name = "" } }: CephBucketNotification): Promise<Claim[]> {
   const claims: Claim[] = [];
-  for (const claim of await listed(kube, ObjectBucketClaim, namespace)) {
+  for (const claim of await listIfInstalled(kube, ObjectBucketClaim, namespace)) {
     if (claim.metadata.deletionTimestamp !== undefined) continue;
     const bucket = await kube.get(ObjectBucket, { name: objectBucketNameOf(claim) });
     const binding = bucket !== undefined && isBoundTo(bucket, claim) ? bindingOf(bucket) : undefined;
@@ -34,7 +33,7 @@ export async function observeClaims(kube: KubeReader, { metadata: { namespace, n
 
 /** The namespace of the CephCluster with the notification's topic. Without a topic, that of a bucket on which it may still be. */
 export async function findClusterNamespace(kube: KubeReader, notification: CephBucketNotification): Promise<string | undefined> {
-  const topic = await named(kube, CephBucketTopic, notification.metadata.namespace ?? "", notification.spec.topic);
+  const topic = await getIfInstalled(kube, CephBucketTopic, notification.metadata.namespace ?? "", notification.spec.topic);
   if (topic !== undefined) return topic.spec.objectStoreNamespace;
   return (await observeClaims(kube, notification)).find(({ binding }) => binding !== undefined)?.binding?.store.namespace;
 }

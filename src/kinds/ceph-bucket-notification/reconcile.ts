@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { CephBucketNotification } from "../../api/ceph-bucket-notification/ceph-bucket-notification.ts";
 import { CephBucketTopic, storeOf } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
+import { getIfInstalled } from "../../api/if-installed.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { type Gateway, refusalCode, unlessRefused } from "../../ceph/gateway/gateway.ts";
 import type { RgwNotification } from "../../ceph/gateway/notifications.ts";
@@ -10,7 +11,6 @@ import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/o
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { StepResult, Steps } from "../../reconcile/pass/steps.ts";
 import { reachStore, reachStoreIfAny } from "../../rgw/in-store.ts";
-import { named } from "../../rgw/joined-site.ts";
 import { findOwnTopic, olderTopic } from "../../rgw/topic-owner.ts";
 import { ensureEntry, readEntries, removeEntries } from "./buckets.ts";
 import { explainNotification } from "./explain.ts";
@@ -50,7 +50,7 @@ export async function removeFromBuckets(world: World, act: Act): Promise<Outcome
 async function findTarget({ object, namespace, name }: World, { kube, ceph }: Act): Promise<StepResult<Target>> {
   const { spec } = object;
   const lacks = (type: "noTopic" | "topicNotReady") => ({ outcome: waiting("TopicMissing", explainNotification(object, { type })) });
-  const given = await named(kube, CephBucketTopic, namespace, spec.topic);
+  const given = await getIfInstalled(kube, CephBucketTopic, namespace, spec.topic);
   if (given === undefined) return lacks("noTopic");
   // the topic of this name leads to the endpoint of another namespace
   if ((await olderTopic(kube, given)) !== undefined) return lacks("topicNotReady");

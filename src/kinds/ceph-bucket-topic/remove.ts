@@ -1,5 +1,6 @@
 import { CephBucketNotification } from "../../api/ceph-bucket-notification/ceph-bucket-notification.ts";
 import { type CephBucketTopic, storeOf } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
+import { listIfInstalled } from "../../api/if-installed.ts";
 import { removeTopic } from "../../ceph/gateway/topics.ts";
 import { type Dependents, objectDependents } from "../../reconcile/deletion/dependents.ts";
 import { deletionOf, gate, leaveOrWait, nothing } from "../../reconcile/deletion/gate.ts";
@@ -7,13 +8,12 @@ import { done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { reachStoreIfAny } from "../../rgw/in-store.ts";
 import { findOwnTopic, olderTopic } from "../../rgw/topic-owner.ts";
-import { listed } from "../../rgw/zone-pools.ts";
 
 type World = ChildWorld<CephBucketTopic>;
 
 /** The CephBucketNotifications that name the topic. RGW would keep them on their buckets. */
 export async function topicDependents({ name, namespace }: World, { live }: Act): Promise<Dependents[]> {
-  return objectDependents((await listed(live, CephBucketNotification, namespace)).filter(({ spec }) => spec.topic === name));
+  return objectDependents((await listIfInstalled(live, CephBucketNotification, namespace)).filter(({ spec }) => spec.topic === name));
 }
 
 /** Removes the topic from its store, unless it is that of an older object or of another user. */

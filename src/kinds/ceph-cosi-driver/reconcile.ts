@@ -1,5 +1,6 @@
 import { CephCOSIDriver, strategyOf } from "../../api/ceph-cosi-driver/ceph-cosi-driver.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { listIfInstalled } from "../../api/if-installed.ts";
 import { deploymentTrouble } from "../../daemons/diagnosis/daemon-trouble.ts";
 import { isSettled } from "../../daemons/pod/pods.ts";
 import { Deployment, Pod } from "../../kube/index.ts";
@@ -7,7 +8,6 @@ import { olderOf } from "../../reconcile/older-of.ts";
 import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { Steps } from "../../reconcile/pass/steps.ts";
-import { listed } from "../../rgw/zone-pools.ts";
 import { driverDeployment, driverLabels, isOfDriver } from "./build.ts";
 import { explainDriver } from "./explain.ts";
 
@@ -17,8 +17,8 @@ type World = ChildWorld<CephCOSIDriver>;
 export async function reconcileDriver(world: World, act: Act, { run, report }: Steps): Promise<object> {
   const { object } = world;
   const strategy = strategyOf(object);
-  const isWanted = strategy === "Always" || (strategy === "Auto" && (await listed(act.kube, CephObjectStore)).length > 0);
-  const rivals = (await listed(act.kube, CephCOSIDriver)).filter((each) => strategyOf(each) !== "Never");
+  const isWanted = strategy === "Always" || (strategy === "Auto" && (await listIfInstalled(act.kube, CephObjectStore)).length > 0);
+  const rivals = (await listIfInstalled(act.kube, CephCOSIDriver)).filter((each) => strategyOf(each) !== "Never");
   const older = olderOf(object, rivals, () => "driver");
   if (!isWanted) report({ outcome: done, remarks: [explainDriver({ type: "off", strategy })] });
   else if (older !== undefined) report(blocked("DriverTaken", explainDriver({ type: "taken", by: older.metadata })));

@@ -1,17 +1,18 @@
 import type { CephObjectRealm } from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
+import { listIfInstalled } from "../../api/if-installed.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
 import { type Dependents, objectDependents } from "../../reconcile/deletion/dependents.ts";
 import type { StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { removeRealmOf } from "../../rgw/remove-realm.ts";
-import { listed, removeRootPool, rootStateOf } from "../../rgw/zone-pools.ts";
+import { removeRootPool, rootStateOf } from "../../rgw/zone-pools.ts";
 
 type World = ChildWorld<CephObjectRealm>;
 
 /** The CephObjectZoneGroups of the realm. */
 export async function realmDependents({ name, namespace }: World, { live }: Act): Promise<Dependents[]> {
-  return objectDependents((await listed(live, CephObjectZoneGroup, namespace)).filter(({ spec }) => spec.realm === name));
+  return objectDependents((await listIfInstalled(live, CephObjectZoneGroup, namespace)).filter(({ spec }) => spec.realm === name));
 }
 
 /** Removes the realm unless a zone of this cluster needs it, and then `.rgw.root` unless anything does. */

@@ -1,4 +1,5 @@
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
+import { listIfInstalled } from "../../api/if-installed.ts";
 import { poolProblems } from "../../api/shared/pool-problems.ts";
 import { isErasureCoded, poolDefaultsOf } from "../../api/shared/pool-spec.ts";
 import { givenPool } from "../../api/shared/zone-pools.ts";
@@ -8,7 +9,6 @@ import { ensurePool, isServing, specOfCopies } from "../../pools/ensure-pool.ts"
 import { poolPassOf } from "../../pools/pool-pass.ts";
 import { done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
-import { listed } from "../../rgw/zone-pools.ts";
 import { explainRealm } from "./explain.ts";
 
 /**
@@ -23,7 +23,7 @@ export async function ensureRootPool(world: ChildWorld, act: Act): Promise<StepO
   if (root !== undefined)
     return (await isServing(pass, root)) ? done : waiting("PoolsMissing", explainRealm({ type: "rootNotServing" }), 1000);
 
-  const ofZone = (await listed(act.live, CephObjectZone, namespace))
+  const ofZone = (await listIfInstalled(act.live, CephObjectZone, namespace))
     .flatMap(({ spec }) => givenPool(spec.metadataPool) ?? [])
     .find((spec) => !isErasureCoded(spec) && poolProblems(spec).length === 0);
   const replicated = pools.filter(({ type }) => type === 1);

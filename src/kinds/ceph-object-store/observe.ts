@@ -11,6 +11,7 @@ import {
 import { serviceEndpointOf } from "../../api/ceph-object-store/endpoints.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
+import { listIfInstalled } from "../../api/if-installed.ts";
 import { type CephError, isCephError } from "../../ceph/ceph-error.ts";
 import { askGateway, type Gateway } from "../../ceph/gateway/gateway.ts";
 import { getUser, type RgwUser } from "../../ceph/gateway/users.ts";
@@ -20,7 +21,6 @@ import type { WantedDaemons } from "../../reconcile/dependencies.ts";
 import type { StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { findGateway } from "../../rgw/find-gateway.ts";
-import { listed } from "../../rgw/zone-pools.ts";
 import { type GatewayInputs, rgwDaemons, rgwDeployment } from "./build.ts";
 import { flagsOf, type ServedZone } from "./flags.ts";
 import { readSecrets } from "./inputs.ts";
@@ -33,8 +33,10 @@ export async function servedZoneOf(kube: KubeReader, store: CephObjectStore): Pr
   const name = joinedZoneOf(store);
   if (name === undefined) return { site: ownSiteOf(store), customEndpoints: [] };
   const { namespace } = store.metadata;
-  const zone = (await listed(kube, CephObjectZone, namespace)).find(({ metadata }) => metadata.name === name)?.spec;
-  const group = (await listed(kube, CephObjectZoneGroup, namespace)).find(({ metadata }) => metadata.name === zone?.zoneGroup)?.spec;
+  const zone = (await listIfInstalled(kube, CephObjectZone, namespace)).find(({ metadata }) => metadata.name === name)?.spec;
+  const group = (await listIfInstalled(kube, CephObjectZoneGroup, namespace)).find(
+    ({ metadata }) => metadata.name === zone?.zoneGroup,
+  )?.spec;
   return (
     zone && group && { site: { realm: group.realm, zonegroup: zone.zoneGroup, zone: name }, customEndpoints: zone.customEndpoints ?? [] }
   );
@@ -55,7 +57,7 @@ export function zoneToLeave(
 
 /** The `wantedDaemons` of the kind: the RGWs of each store whose Deployment a pass would apply. */
 export const wantedRgws: WantedDaemons = async (deps, cluster, signal) => {
-  const stores = await listed(deps.kube, rgwDaemons.kind, cluster.metadata.namespace);
+  const stores = await listIfInstalled(deps.kube, rgwDaemons.kind, cluster.metadata.namespace);
   const wanted = stores
     .filter((store) => !isExternal(store))
     .map(async (store) => {

@@ -10,6 +10,7 @@ import {
 import { CephObjectStoreAccount } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
 import { CephObjectStoreUser, storeOfUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
+import { getIfInstalled, listIfInstalled } from "../../api/if-installed.ts";
 import { bindingOf, isBoundTo, ObjectBucket, ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { givenPool, sharesPools } from "../../api/shared/zone-pools.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
@@ -26,10 +27,10 @@ import { isForced } from "../../reconcile/deletion/is-forced.ts";
 import { done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { findGateway } from "../../rgw/find-gateway.ts";
-import { committedGroupOf, followerDependents, followersOf, named, storesOfZone } from "../../rgw/joined-site.ts";
+import { committedGroupOf, followerDependents, followersOf, storesOfZone } from "../../rgw/joined-site.ts";
 import { removeRealmOf } from "../../rgw/remove-realm.ts";
 import { bucketDependents, bucketPlaces, bucketsIn, waitForDependents } from "../../rgw/zone-buckets.ts";
-import { guestsOfPools, listed, ownershipWithoutRoot, purgeSharedPools, removeZonePools } from "../../rgw/zone-pools.ts";
+import { guestsOfPools, ownershipWithoutRoot, purgeSharedPools, removeZonePools } from "../../rgw/zone-pools.ts";
 import { rgwType } from "./daemon-type.ts";
 import { explainStore } from "./explain.ts";
 import { attempt, type World } from "./observe.ts";
@@ -49,13 +50,13 @@ export async function storeDependents(world: World, act: Act): Promise<readonly 
 /** The users and accounts of the store; and its bound claims, unless it is forced. Without RGWs, their keys could not be taken away. */
 async function clientsOf({ object, namespace, name }: World, kube: KubeReader): Promise<Dependents[]> {
   const isThis = (store: ObjectKey | undefined) => store?.namespace === namespace && store.name === name;
-  const users = (await listed(kube, CephObjectStoreUser)).filter(
+  const users = (await listIfInstalled(kube, CephObjectStoreUser)).filter(
     (user) => isThis(storeOfUser(user)) && allowsUsersIn(object, user.metadata.namespace ?? ""),
   );
-  const accounts = (await listed(kube, CephObjectStoreAccount, namespace)).filter(({ spec }) => spec.store === name);
-  const records = isForced(object) ? [] : (await listed(kube, ObjectBucket)).filter((record) => isThis(bindingOf(record)?.store));
+  const accounts = (await listIfInstalled(kube, CephObjectStoreAccount, namespace)).filter(({ spec }) => spec.store === name);
+  const records = isForced(object) ? [] : (await listIfInstalled(kube, ObjectBucket)).filter((record) => isThis(bindingOf(record)?.store));
   const byName = Map.groupBy(records, ({ spec }) => spec.claimRef?.["name"]);
-  const claims = (records.length === 0 ? [] : await listed(kube, ObjectBucketClaim)).filter((claim) =>
+  const claims = (records.length === 0 ? [] : await listIfInstalled(kube, ObjectBucketClaim)).filter((claim) =>
     byName.get(claim.metadata.name)?.some((record) => isBoundTo(record, claim)),
   );
   const shown = ({ metadata }: KubeObject) => (metadata.namespace === namespace ? "" : `${metadata.namespace}/`) + metadata.name;
@@ -127,7 +128,8 @@ async function titleOf({ object, namespace, name }: World, kube: KubeReader): Pr
   if (joined !== undefined) return of(`CephObjectZone ${joined}`);
   if (!sharesPools(spec) && !(givenPool(spec.metadataPool) ?? givenPool(spec.dataPool)))
     return { request, ownership: { no: "its pools existed before it", wayOut: servesAgain } };
-  const manager = (await named(kube, CephObjectZone, namespace, name)) ?? (await named(kube, CephObjectRealm, namespace, name));
+  const manager =
+    (await getIfInstalled(kube, CephObjectZone, namespace, name)) ?? (await getIfInstalled(kube, CephObjectRealm, namespace, name));
   return manager === undefined ? { request, ownership: { yes: "no other object manages them" } } : of(`${manager.kind} ${name}`);
 }
 

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type CephObjectStore, gatewayOf, ownSiteOf } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { advertisedEndpointOf, urlOf } from "../../api/ceph-object-store/endpoints.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
+import { getIfInstalled } from "../../api/if-installed.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import {
   getPeriod,
@@ -22,7 +23,7 @@ import { poolPassOf } from "../../pools/pool-pass.ts";
 import { blocked, done, notYet, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
-import { findSite, named } from "../../rgw/joined-site.ts";
+import { findSite } from "../../rgw/joined-site.ts";
 import { commitIfDifferent, ensurePlacements } from "../../rgw/period.ts";
 import { namedPools } from "../../rgw/placements.ts";
 import { bucketPlaces, bucketsIn } from "../../rgw/zone-buckets.ts";
@@ -104,7 +105,9 @@ export async function checkZoneName(world: World, act: Act): Promise<StepResult<
   const { object, namespace, name } = world;
   const { type } = await zoneStateOf(world, act);
   const mayBeOfZone =
-    type === "unreadable" && (await named(act.live, CephObjectZone, namespace, name)) !== undefined && !(await isAdopted(act.live, object));
+    type === "unreadable" &&
+    (await getIfInstalled(act.live, CephObjectZone, namespace, name)) !== undefined &&
+    !(await isAdopted(act.live, object));
   return type === "foreign" || mayBeOfZone ? refusal(object, "zone") : { outcome: done };
 }
 
@@ -127,7 +130,7 @@ export function isOfOthers(period: RgwPeriod | undefined, site: RgwSite): boolea
 /** Whether a CephObjectZone manages the store's zone, with its endpoints and placements. */
 async function isAdopted(kube: KubeReader, store: CephObjectStore): Promise<boolean> {
   const site = ownSiteOf(store);
-  const zone = await named(kube, CephObjectZone, store.metadata.namespace ?? "", site.zone);
+  const zone = await getIfInstalled(kube, CephObjectZone, store.metadata.namespace ?? "", site.zone);
   const found = zone && (await findSite(kube, zone));
   return found !== undefined && "site" in found && isDeepStrictEqual(found.site, site);
 }

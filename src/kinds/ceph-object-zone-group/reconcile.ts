@@ -1,12 +1,13 @@
 import { CephObjectRealm, pullEndpointOf } from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
+import { getIfInstalled } from "../../api/if-installed.ts";
 import { getPeriod, getZone, getZoneGroup, type RgwPeriod, type RgwZoneGroup, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import { zoneGroupsOf } from "../../ceph/commands/rgw-multisite.ts";
 import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { Steps } from "../../reconcile/pass/steps.ts";
 import { explainMultisite } from "../../rgw/explain-multisite.ts";
-import { earlierMaster, named } from "../../rgw/joined-site.ts";
+import { earlierMaster } from "../../rgw/joined-site.ts";
 import { pullAgain } from "../../rgw/realm-keys.ts";
 import { hasRootPool } from "../../rgw/zone-pools.ts";
 import { explainNoMaster, explainOtherRealm } from "./explain.ts";
@@ -27,7 +28,7 @@ async function ensureZoneGroup(world: World, act: Act): Promise<Outcome> {
   const { realm } = world.object.spec;
   const lacks = (type: "objectMissing" | "notInCeph") =>
     waiting("SiteMissing", explainMultisite({ type, kind: CephObjectRealm.kind, name: realm }));
-  const object = await named(kube, CephObjectRealm, namespace, realm);
+  const object = await getIfInstalled(kube, CephObjectRealm, namespace, realm);
   if (object === undefined) return lacks("objectMissing");
   const period = (await hasRootPool(ceph)) ? await getPeriod(ceph, realm) : undefined;
   const url = pullEndpointOf(object);

@@ -1,5 +1,6 @@
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import type { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
+import { listIfInstalled } from "../../api/if-installed.ts";
 import { getRealm, getZoneGroup, type RgwZoneGroup } from "../../ceph/commands/rgw.ts";
 import { deleteZoneGroup } from "../../ceph/commands/rgw-multisite.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
@@ -7,13 +8,13 @@ import { type Dependents, objectDependents } from "../../reconcile/deletion/depe
 import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/deletion/gate.ts";
 import { done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
-import { listed, rootStateOf } from "../../rgw/zone-pools.ts";
+import { rootStateOf } from "../../rgw/zone-pools.ts";
 
 type World = ChildWorld<CephObjectZoneGroup>;
 
 /** The CephObjectZones of the zonegroup. */
 export async function zoneGroupDependents({ name, namespace }: World, { live }: Act): Promise<Dependents[]> {
-  return objectDependents((await listed(live, CephObjectZone, namespace)).filter(({ spec }) => spec.zoneGroup === name));
+  return objectDependents((await listIfInstalled(live, CephObjectZone, namespace)).filter(({ spec }) => spec.zoneGroup === name));
 }
 
 /** Removes the zonegroup if it is empty. The buckets of a preserved zone contain its id, and zones of other clusters still use it. */

@@ -1,6 +1,7 @@
 import { CephObjectStore, isExternal, joinedZoneOf } from "../../api/ceph-object-store/ceph-object-store.ts";
 import type { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
+import { listIfInstalled } from "../../api/if-installed.ts";
 import { sharesPools } from "../../api/shared/zone-pools.ts";
 import { getPeriod, getZone, type RgwZone, radosgwAdmin, setZoneGroup } from "../../ceph/commands/rgw.ts";
 import { deleteZone, deleteZoneGroup } from "../../ceph/commands/rgw-multisite.ts";
@@ -16,7 +17,6 @@ import { committedGroupOf, findSite, followerDependents, followersOf, isNameOfSt
 import { bucketDependents, bucketPlaces, bucketsIn, waitForDependents } from "../../rgw/zone-buckets.ts";
 import {
   guestsOfPools,
-  listed,
   ownershipWithoutRoot,
   purgeSharedPools,
   removeOwnPools,
@@ -40,7 +40,7 @@ const isFollower = ({ group, zone }: ZoneView) => zone !== undefined && group.ma
 
 /** The stores that name the zone. */
 export async function zoneDependents({ namespace, name }: World, { live }: Act): Promise<Dependents[]> {
-  const stores = await listed(live, CephObjectStore, namespace);
+  const stores = await listIfInstalled(live, CephObjectStore, namespace);
   return objectDependents(stores.filter((store) => !isExternal(store) && joinedZoneOf(store) === name));
 }
 

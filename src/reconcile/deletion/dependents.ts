@@ -1,5 +1,6 @@
+import { listIfInstalled } from "../../api/if-installed.ts";
 import { shellWord } from "../../ceph/quote.ts";
-import { isKubeError, type Kind, type KubeObject, type KubeReader } from "../../kube/index.ts";
+import { type Kind, type KubeObject, type KubeReader } from "../../kube/index.ts";
 
 /** What keeps an object from being removed. */
 export interface Dependents {
@@ -40,10 +41,5 @@ export async function dependentObjects<T extends KubeObject>(
   namespace: string,
   needsIt: (object: T) => boolean = () => true,
 ): Promise<Dependents[]> {
-  try {
-    return objectDependents((await live.list(kind, { namespace })).filter(needsIt));
-  } catch (error) {
-    if (isKubeError(error, "notFound")) return [];
-    throw error;
-  }
+  return objectDependents((await listIfInstalled(live, kind, namespace)).filter(needsIt));
 }

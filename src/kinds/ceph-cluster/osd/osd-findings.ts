@@ -9,7 +9,7 @@ import type { DeviceRefusal } from "./devices/device-refusal.ts";
 import type { OthersKept } from "./devices/others-kept.ts";
 import type { Preparation } from "./devices/prepare.ts";
 import type { KeyFinding } from "./keys/keys.ts";
-import type { Removals } from "./removal/step.ts";
+import type { Removals } from "./removal/progress.ts";
 import type { OsdHold } from "./rollout/hold.ts";
 
 /** A device that was inspected and is not used. */

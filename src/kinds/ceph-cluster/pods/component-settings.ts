@@ -1,6 +1,6 @@
-import type { BuildContext } from "../../../daemons/pod/context.ts";
+import type { BuildContext, TemplateParts } from "../../../daemons/pod/context.ts";
 import { attachedTo } from "../../../daemons/pod/multus.ts";
-import { type ComponentSettings, type TemplateParts, templateOf } from "../../../daemons/pod/pod-parts.ts";
+import { type ComponentSettings, templateOf } from "../../../daemons/pod/pod-parts.ts";
 import type { PodTemplateSpec } from "../../../kube/index.ts";
 
 /** Components with their own annotations, labels, resources and priority class in the spec. */

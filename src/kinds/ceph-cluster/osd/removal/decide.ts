@@ -1,5 +1,7 @@
 import type { CephStatus } from "../../../../ceph/commands/cluster.ts";
-import type { RemovalGoal } from "./request.ts";
+
+/** `replace`: a new disk takes the id. `remove`: the id is purged. `migrate`: the same disk gets a new OSD with the id. */
+export type RemovalGoal = "replace" | "remove" | "migrate";
 
 /** The facts about an OSD whose removal is requested or has begun. */
 export interface RemovalFacts {

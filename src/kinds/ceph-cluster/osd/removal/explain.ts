@@ -4,9 +4,9 @@ import { apps, names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { explainOsdExit } from "../explain-exit.ts";
-import type { LossRisk } from "./decide.ts";
-import { annotationOf, confirmationsOf, type RemovalGoal, type UnconfirmedRequest } from "./request.ts";
-import type { Removal, Removals } from "./step.ts";
+import type { LossRisk, RemovalGoal } from "./decide.ts";
+import type { Removal, Removals, UnconfirmedRequest } from "./progress.ts";
+import { annotationOf, confirmationsOf } from "./request.ts";
 import type { WipeReport } from "./wipe-job.ts";
 
 const verbs: Readonly<Record<RemovalGoal, string>> = { replace: "Replacing", remove: "Removing", migrate: "Migrating" };

@@ -9,9 +9,8 @@ import { setOf } from "../claims/build.ts";
 import { isDevice, namesDevice } from "../crush/requested-class.ts";
 import type { Findings } from "../devices/findings.ts";
 import type { Inspection } from "../inspect.ts";
-
-/** `replace`: a new disk takes the id. `remove`: the id is purged. `migrate`: the same disk gets a new OSD with the id. */
-export type RemovalGoal = "replace" | "remove" | "migrate";
+import { type RemovalGoal } from "./decide.ts";
+import { type UnconfirmedRequest } from "./progress.ts";
 
 /** The goals that a user requests by an annotation on the OSD's Deployment. */
 const requested = ["replace", "remove"] as const;
@@ -22,13 +21,6 @@ export const annotationOf = (goal: (typeof requested)[number]) => `osd.rook.io/$
 /** The value for one OSD, and that for all OSDs of a node. */
 export const confirmationsOf = (goal: RemovalGoal, { id, hostname }: PlacedOsd) =>
   [`yes-really-${goal}-osd-${id}`, `yes-really-${goal}-node-${hostname}`] as const;
-
-/** An annotation that requests nothing, because its value does not name this OSD. */
-export interface UnconfirmedRequest {
-  readonly goal: (typeof requested)[number];
-  readonly value: string;
-  readonly osd: PlacedOsd;
-}
 
 /** What the annotations on an OSD's Deployment request. With both, the id is kept. */
 export function requestOn({ metadata }: Deployment, osd: PlacedOsd): { goal: RemovalGoal | undefined; unconfirmed: UnconfirmedRequest[] } {

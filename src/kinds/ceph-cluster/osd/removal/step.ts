@@ -22,41 +22,12 @@ import type { Inspection } from "../inspect.ts";
 import { isNodeGone } from "../is-node-gone.ts";
 import { removeEmptyHost } from "../remove-dead.ts";
 import { uncleanPgs } from "../rollout/roll-out.ts";
-import { decideRemoval, type LossRisk, lossRiskOf, type RemovalAction } from "./decide.ts";
+import type { RemovalGoal } from "./decide.ts";
+import { decideRemoval, lossRiskOf, type RemovalAction } from "./decide.ts";
 import { sayEnded } from "./explain.ts";
-import { isToMigrate, type RemovalGoal, requestOn, type UnconfirmedRequest } from "./request.ts";
+import { type Removal, type RemovalStage, type Removals } from "./progress.ts";
+import { isToMigrate, requestOn } from "./request.ts";
 import { type BegunRemoval, begunRemovals, relabelled, wipeJob, wipeReportOf } from "./wipe-job.ts";
-
-/** How far the removal of one OSD is. */
-export type RemovalStage =
-  | { readonly type: "beginning" | "cancelling" | "deletingClaims" | "ending" }
-  /** `left`: undefined while the OSD is down, or without a mgr. */
-  | {
-      readonly type: "draining";
-      readonly isUp: boolean;
-      readonly left: { readonly pgs: number; readonly kib: number } | undefined;
-      readonly risk: LossRisk | undefined;
-    }
-  | { readonly type: "stopping"; readonly trouble?: Trouble | undefined }
-  | { readonly type: "wiping"; readonly trouble: Trouble | undefined }
-  | { readonly type: "refused"; readonly refusal: Refusal };
-
-/** An OSD that is being removed. No other step changes it. */
-export interface Removal {
-  readonly osd: PlacedOsd;
-  readonly goal: RemovalGoal;
-  readonly stage: RemovalStage;
-}
-
-/** The state of all requests. */
-export interface Removals {
-  readonly underWay: readonly Removal[];
-  /** The OSDs whose migration is confirmed and has not begun. */
-  readonly queued: readonly PlacedOsd[];
-  /** The ids without a disk, for which they wait. */
-  readonly waiting: Inspection["waiting"];
-  readonly unconfirmed: readonly UnconfirmedRequest[];
-}
 
 /** What earlier steps found. */
 interface RemovalInput extends Pick<Inspection, "looks" | "dump" | "isWhole" | "waiting"> {

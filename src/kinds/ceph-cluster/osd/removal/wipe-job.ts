@@ -8,7 +8,7 @@ import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { claimDevices } from "../claims/build.ts";
 import { passphraseAccess } from "../claims/passphrase.ts";
 import { devicePodTemplate, lvmLocks } from "../device-pod.ts";
-import type { RemovalGoal } from "./request.ts";
+import type { RemovalGoal } from "./decide.ts";
 
 const program = lazyProgram("wipe_osd");
 

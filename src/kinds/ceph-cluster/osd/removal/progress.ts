@@ -1,0 +1,42 @@
+import type { Trouble } from "../../../../daemons/diagnosis/trouble.ts";
+import type { Refusal } from "../../../../reconcile/deletion/gate.ts";
+import type { PlacedOsd } from "../../storage/placed-osd.ts";
+import type { LossRisk, RemovalGoal } from "./decide.ts";
+
+/** How far the removal of one OSD is. */
+export type RemovalStage =
+  | { readonly type: "beginning" | "cancelling" | "deletingClaims" | "ending" }
+  /** `left`: undefined while the OSD is down, or without a mgr. */
+  | {
+      readonly type: "draining";
+      readonly isUp: boolean;
+      readonly left: { readonly pgs: number; readonly kib: number } | undefined;
+      readonly risk: LossRisk | undefined;
+    }
+  | { readonly type: "stopping"; readonly trouble?: Trouble | undefined }
+  | { readonly type: "wiping"; readonly trouble: Trouble | undefined }
+  | { readonly type: "refused"; readonly refusal: Refusal };
+
+/** An OSD that is being removed. No other step changes it. */
+export interface Removal {
+  readonly osd: PlacedOsd;
+  readonly goal: RemovalGoal;
+  readonly stage: RemovalStage;
+}
+
+/** The state of all requests. */
+export interface Removals {
+  readonly underWay: readonly Removal[];
+  /** The OSDs whose migration is confirmed and has not begun. */
+  readonly queued: readonly PlacedOsd[];
+  /** The ids without a disk, for which they wait. */
+  readonly waiting: readonly Pick<PlacedOsd, "id" | "hostname">[];
+  readonly unconfirmed: readonly UnconfirmedRequest[];
+}
+
+/** An annotation that requests nothing, because its value does not name this OSD. */
+export interface UnconfirmedRequest {
+  readonly goal: Exclude<RemovalGoal, "migrate">;
+  readonly value: string;
+  readonly osd: PlacedOsd;
+}

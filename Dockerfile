@@ -4,7 +4,7 @@ FROM node:24-bookworm-slim AS build
 ARG TARGETARCH
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
-COPY tools tools
+COPY tools/node tools/node
 RUN npm ci --ignore-scripts
 COPY . .
 RUN npm run build && rm -f dist/*.map dist/chunks/*.map \

@@ -42,7 +42,7 @@ test-python: install ## runs the tests of the Pods' Python with the first python
 .PHONY: build
 build: dist/main.mjs ## bundles the operator: dist/main.mjs
 
-dist/main.mjs: node_modules/.package-lock.json build.mjs $(sources)
+dist/main.mjs: node_modules/.package-lock.json tools/build.mjs $(sources)
 	npm run --silent build
 	@touch $@
 

@@ -11,7 +11,7 @@ import { testedCommands } from "./support/tested-commands.ts";
 const top = new URL("..", import.meta.url).pathname;
 const textOf = (path: string) => readFileSync(join(top, path), "utf8");
 const docs = readdirSync(join(top, "docs"), { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".md"));
-const topPages = ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md", "CODE_OF_CONDUCT.md"];
+const topPages = ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", ".github/SECURITY.md", ".github/CODE_OF_CONDUCT.md"];
 const pages = [...topPages, "test/cluster/README.md", ...docs.map((name) => join("docs", name))];
 
 interface Workflow {

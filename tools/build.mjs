@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { build } from "esbuild";
-import manifest from "./package.json" with { type: "json" };
+import manifest from "../package.json" with { type: "json" };
 
 const ownRequire = 'import { createRequire as jackdawRequire } from "node:module"; const require = jackdawRequire(import.meta.url);';
 
@@ -70,5 +70,5 @@ if (process.argv.includes("--library")) {
     external: Object.keys(manifest.dependencies).filter((name) => name !== "@kubernetes/client-node"),
     banner: { js: `${ownRequire}\n${tooOld}` },
   });
-  execFileSync(process.execPath, ["node_modules/typescript/bin/tsc", "--project", "tsconfig.lib.json"], { stdio: "inherit" });
+  execFileSync(process.execPath, ["node_modules/typescript/bin/tsc", "--project", "tools/tsconfig.lib.json"], { stdio: "inherit" });
 }

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "@jest/globals";
+import type { Structural } from "../runtime/index.ts";
 import { blockPoolCrd } from "./ceph-block-pool/schema.ts";
 import { clientCrd } from "./ceph-client/schema.ts";
 import { type CrdDefinition, crdOf } from "./crd/crd.ts";
-import type { Structural } from "./crd/structural-schema.ts";
 
 /** A node by its path: `spec.erasureCoded.algorithm`. */
 function nodeAt(crd: CrdDefinition, path: string): Structural | undefined {

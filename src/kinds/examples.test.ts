@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import { fieldsWithoutEffect, fieldTable } from "../api/shared/field-table.ts";
-import type { ChildObject } from "../reconcile/child-kind.ts";
+import type { ManagedObject } from "../reconcile/kind-definition.ts";
 import { childKinds } from "./index.ts";
 
 const folder = new URL("../../manifests/examples/", import.meta.url);
@@ -16,7 +16,7 @@ test("each kind that belongs to a CephCluster has an example", () => {
 describe.each(readdirSync(folder))("manifests/examples/%s", (file) => {
   const objects = parseAllDocuments(readFileSync(new URL(file, folder), "utf8")).map((document) => {
     expect(document.errors).toEqual([]);
-    return document.toJS() as ChildObject;
+    return document.toJS() as ManagedObject;
   });
 
   test.each(objects.map((object) => [`${object.kind} ${object.metadata.name ?? ""}`, object] as const))(

@@ -1,9 +1,9 @@
 import type { CrdDefinition } from "../api/crd/crd.ts";
 import { type DaemonType, inUpdateOrder } from "../daemons/daemon-type.ts";
 import type { Kind } from "../kube/index.ts";
-import type { ChildObject, ChildParts } from "../reconcile/child-kind.ts";
+import type { ChildParts } from "../reconcile/child-kind.ts";
 import type { WantedDaemons } from "../reconcile/dependencies.ts";
-import type { KindDefinition } from "../reconcile/kind-definition.ts";
+import type { KindDefinition, ManagedObject } from "../reconcile/kind-definition.ts";
 import { triggeredByChildren } from "../reconcile/triggered-by-children.ts";
 import { blockPoolKind } from "./ceph-block-pool/kind.ts";
 import { radosNamespaceKind } from "./ceph-block-pool-rados-namespace/kind.ts";
@@ -27,7 +27,7 @@ import { rbdMirrorKind } from "./ceph-rbd-mirror/kind.ts";
 import { claimKind } from "./object-bucket-claim/kind.ts";
 
 /** The kinds that belong to a CephCluster. CONTRIBUTING.md describes how to add one. */
-export const childKinds: readonly (KindDefinition & ChildParts<ChildObject>)[] = [
+export const childKinds: readonly (KindDefinition & ChildParts<ManagedObject>)[] = [
   clientKind,
   blockPoolKind,
   radosNamespaceKind,

@@ -6,9 +6,6 @@ import { type ChildSteps, workOnChild } from "./child-work.ts";
 import type { KindDefinition, ManagedObject, ReadKind, StatusTraits } from "./kind-definition.ts";
 import type { CommonReason } from "./status/common-reasons.ts";
 
-/** An object that belongs to the CephCluster of its namespace: a pool, a file system, a client. */
-export type ChildObject = ManagedObject;
-
 /** A condition that reports whether an object's deletion is blocked. */
 interface DeletionCondition {
   readonly type: string;
@@ -22,7 +19,7 @@ interface DeletionCondition {
 export type ChildReason<Own extends string> = Own | CommonReason;
 
 /** What a kind that belongs to a CephCluster says of itself. */
-export interface ChildParts<T extends ChildObject>
+export interface ChildParts<T extends ManagedObject>
   extends ChildSteps<T>,
     Omit<KindDefinition<T>, "events" | "triggers" | "intervalFor" | "traits" | "withoutEffect" | "work" | "gone"> {
   /** Rook's equivalent of `DeletionIsBlocked` for this kind, with its two reasons. */
@@ -44,7 +41,7 @@ const cluster: readonly ReadKind[] = [
  * The definition of a kind that belongs to a CephCluster. Changes of the object, of objects that it owns and of its CephCluster trigger a
  * pass: after a change of the CephCluster, Ceph may respond again.
  */
-export function defineChildKind<T extends ChildObject>(child: ChildParts<T>): Readonly<KindDefinition<T, never> & ChildParts<T>> {
+export function defineChildKind<T extends ManagedObject>(child: ChildParts<T>): Readonly<KindDefinition<T, never> & ChildParts<T>> {
   const { kind, reads } = child;
   return {
     ...child,
@@ -75,7 +72,7 @@ function clusterView({ metadata, status }: CephCluster): unknown {
 }
 
 /** How a kind that belongs to a CephCluster fills the common parts of the status. */
-export function childTraits<T extends ChildObject>({ deletionCondition }: Pick<ChildParts<T>, "deletionCondition">): StatusTraits<T> {
+export function childTraits<T extends ManagedObject>({ deletionCondition }: Pick<ChildParts<T>, "deletionCondition">): StatusTraits<T> {
   const ofDeletion = [
     { type: "DeletionIsBlocked", blocked: "ObjectHasDependents", free: "ObjectHasNoDependents" },
     ...(deletionCondition === undefined ? [] : [deletionCondition]),

@@ -1,7 +1,7 @@
 import { doNotReconcileLabel } from "../daemons/labels.ts";
-import { isKubeError, missingRight } from "../kube/index.ts";
-import type { Reconciler, Request, Result } from "../runtime/index.ts";
-import { hasFinalizer, heldByOthers, withFinalizer, withoutFinalizer } from "./deletion/finalizer.ts";
+import { missingRight } from "../kube/index.ts";
+import { addFinalizer, isOutOfTime, type Reconciler, type Request, type Result, removeFinalizer } from "../runtime/index.ts";
+import { finalizerOf, hasFinalizer, heldByOthers } from "./deletion/finalizer.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 import type { Holding, KindDefinition, ManagedObject, Worked } from "./kind-definition.ts";
 import { ObjectGoneError } from "./pass/guarded.ts";
@@ -57,8 +57,6 @@ async function work<T extends ManagedObject, Own extends string>(
   return message === undefined ? undefined : { outcomes: [waiting("Deleting", message)], deletion: { state: "going" } };
 }
 
-const isOutOfTime = ({ reason }: AbortSignal): boolean => reason instanceof Error && reason.name === "TimeoutError";
-
 /** The result of a pass that has reached its time limit. Without it, an object whose passes all do so would keep an outdated status. */
 function outOfTime<T extends ManagedObject>({ metadata }: T, error: unknown): Worked<T> {
   if (error instanceof ObjectGoneError) throw error;
@@ -86,18 +84,13 @@ function holdingOf<T extends ManagedObject>(
     deps,
     object,
     signal,
-    hold: async () => (hasFinalizer(kind, object) ? object : deps.kube.mergePatch(kind, key, withFinalizer(kind, object))),
+    hold: () => addFinalizer(deps.kube, kind, object, finalizerOf(kind)),
     asItIsNow: async () => {
       const now = await deps.live.get(kind, key);
       return now !== undefined && now.metadata.uid === object.metadata.uid && hasFinalizer(kind, now) ? now : undefined;
     },
     release: async (latest) => {
-      try {
-        await deps.kube.mergePatch(kind, key, withoutFinalizer(kind, latest));
-        deps.log.info("removed", { kind: kind.kind, ...key });
-      } catch (error) {
-        if (!isKubeError(error, "notFound")) throw error;
-      }
+      if (await removeFinalizer(deps.kube, kind, latest, finalizerOf(kind))) deps.log.info("removed", { kind: kind.kind, ...key });
     },
   };
 }

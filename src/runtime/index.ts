@@ -6,7 +6,7 @@
 export { type Controller, type ControllerOptions, createController } from "./controller/controller.ts";
 export type { Index, IndexValues } from "./controller/indexes.ts";
 export { changed, matching, type Predicate } from "./controller/predicates.ts";
-export type { Reconciler, Request, Result } from "./controller/reconciler.ts";
+export { isOutOfTime, type Reconciler, type Request, type Result } from "./controller/reconciler.ts";
 export { TerminalError } from "./controller/terminal-error.ts";
 export { createTokenBucket, type TokenBucket, type TokenBucketOptions } from "./controller/token-bucket.ts";
 export { type Trigger, triggerMapped, triggerOwner, triggerSelf, triggerViewed } from "./controller/triggers.ts";
@@ -45,7 +45,7 @@ export {
   setCondition,
   type WithConditions,
 } from "./pass/conditions.ts";
-export { hasFinalizer, withFinalizer, withoutFinalizer } from "./pass/finalizers.ts";
+export { addFinalizer, hasFinalizer, removeFinalizer, withFinalizer, withoutFinalizer } from "./pass/finalizers.ts";
 export { controllerOf, controllerReference } from "./pass/owners.ts";
 export type { ConditionInput, Pass, ReconcileFunction, StatusInput } from "./pass/pass.ts";
 export { patchStatus } from "./pass/status.ts";

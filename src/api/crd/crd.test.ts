@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
+import type { Structural } from "../../runtime/index.ts";
 import { clusterCrd } from "../ceph-cluster/schema/crd.ts";
 import { crdOf } from "./crd.ts";
-import type { Structural } from "./structural-schema.ts";
 
 const schema = crdOf(clusterCrd).spec.versions[0]?.schema.openAPIV3Schema;
 /** Every field of Rook's API: `storage.nodes[].name`. */

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Affinity, Probe, ResourceRequirements, Toleration, TopologySpreadConstraint } from "../../kube/index.ts";
-import type { Structural } from "../crd/structural-schema.ts";
+import type { Structural } from "../../runtime/index.ts";
 import {
   anySchema,
   nodeAffinitySchema,

@@ -10,7 +10,7 @@ import { type Gateway, unlessRefused } from "../../ceph/gateway/gateway.ts";
 import { getUser, keysOf, type RgwUser, removeUser } from "../../ceph/gateway/users.ts";
 import { ConfigMap, isKubeError, isOwnedBy, type Kind, type Kube, type KubeObject, type ObjectKey, Secret } from "../../kube/index.ts";
 import type { Dependents } from "../../reconcile/deletion/dependents.ts";
-import { hasFinalizer, withoutFinalizer } from "../../reconcile/deletion/finalizer.ts";
+import { finalizerOf, hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
 import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/deletion/gate.ts";
 import { isForced } from "../../reconcile/deletion/is-forced.ts";
 import type { Holding } from "../../reconcile/kind-definition.ts";
@@ -20,6 +20,7 @@ import { isDone } from "../../reconcile/pass/steps.ts";
 import { type ReachedStore, reachStoreIfAny } from "../../rgw/in-store.ts";
 import { namespaceMark } from "../../rgw/owner-mark.ts";
 import { bucketsOf, ensureMark, revokeKeys } from "../../rgw/store-users.ts";
+import { withoutFinalizer } from "../../runtime/index.ts";
 import { changeSharedPolicy } from "./bucket.ts";
 import { explainClaim } from "./explain.ts";
 import { type BoundBucket, isOwnUser, ownershipOfBucket } from "./ownership.ts";
@@ -107,7 +108,7 @@ export async function retireUser(
 
 /** All four objects of a claim have the same finalizer with Rook. */
 async function release(kube: Kube, kind: Kind, object: KubeObject, key: ObjectKey): Promise<void> {
-  if (hasFinalizer(ObjectBucket, object)) await kube.mergePatch(kind, key, withoutFinalizer(ObjectBucket, object));
+  if (hasFinalizer(ObjectBucket, object)) await kube.mergePatch(kind, key, withoutFinalizer(object, finalizerOf(ObjectBucket)));
 }
 
 /** Removes Rook's finalizer from the Secret and the ConfigMap of a deleted claim. It comes first, because a foreground deletion waits for them. */

@@ -1,25 +1,13 @@
-import type { Kind, KubeObject, MergePatch } from "../../kube/index.ts";
-import { withFinalizer as heldBy, hasFinalizer as isHeldBy, withoutFinalizer as releasedBy } from "../../runtime/index.ts";
-
-export { heldBy, isHeldBy, releasedBy };
+import type { Kind, KubeObject } from "../../kube/index.ts";
 
 /** The finalizer of a kind, equal to Rook's: `cephblockpool.ceph.rook.io`. */
 export function finalizerOf(kind: Kind): string {
   return kind.apiVersion.startsWith("objectbucket.io/") ? "objectbucket.io/finalizer" : `${kind.kind.toLowerCase()}.ceph.rook.io`;
 }
 
-export function hasFinalizer(kind: Kind, object: KubeObject): boolean {
-  return isHeldBy(object, finalizerOf(kind));
-}
-
-/** A patch that adds it; fails with a conflict if the object has changed. */
-export function withFinalizer(kind: Kind, object: KubeObject): MergePatch {
-  return heldBy(object, finalizerOf(kind));
-}
-
-/** A patch that removes it; fails with a conflict if the object has changed. */
-export function withoutFinalizer(kind: Kind, object: KubeObject): MergePatch {
-  return releasedBy(object, finalizerOf(kind));
+/** Whether the object has the finalizer of this kind. */
+export function hasFinalizer(kind: Kind, { metadata }: KubeObject): boolean {
+  return metadata.finalizers?.includes(finalizerOf(kind)) === true;
 }
 
 /**

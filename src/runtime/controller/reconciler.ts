@@ -18,3 +18,12 @@ export interface Result {
 export interface Reconciler {
   reconcile(request: Request, signal: AbortSignal): Promise<Result>;
 }
+
+/**
+ * Whether the signal of a pass has aborted at the time limit. The pass may then still write its status; a process that stops may not.
+ *
+ * @example const isStopping = signal.aborted && !isOutOfTime(signal);
+ */
+export function isOutOfTime({ reason }: AbortSignal): boolean {
+  return reason instanceof Error && reason.name === "TimeoutError";
+}

@@ -197,19 +197,18 @@ describe("the status", () => {
     expect((await ready())?.message).toBe(message);
   });
 
-  test("and the children are not written after the time limit of a pass", async () => {
-    const { clock, kube, manager, run } = await begin();
+  test("says that a pass has reached its time limit, after which it writes no child", async () => {
+    const { clock, kube, manager, run, ready } = await begin();
     manager
       .controller(Widget, { reconcileTimeoutMs: 100 })
       .owns(ConfigMap)
       .reconcile(async (widget, pass) => {
-        pass.setStatus({ url: "late" });
         await clock.sleep(200);
         await withChild(widget, pass);
       });
-    kube.clearWrites();
     await run();
-    expect(kube.writes()).toEqual([]);
+    expect(await ready()).toMatchObject({ status: "False", reason: "ReconcileFailed", message: "The pass took longer than 0.1 s" });
+    expect(await kube.list(ConfigMap)).toEqual([]);
   });
 });
 

@@ -1,5 +1,7 @@
-import type { MergePatch } from "../../kube/kube.ts";
-import type { KubeObject } from "../../kube/object.ts";
+import type { Kube, MergePatch } from "../../kube/kube.ts";
+import { isKubeError } from "../../kube/kube-error.ts";
+import type { Kind, KubeObject } from "../../kube/object.ts";
+import { keyOf } from "../../kube/stored.ts";
 
 /**
  * Whether an object has this finalizer.
@@ -32,6 +34,32 @@ export function withoutFinalizer(object: KubeObject, finalizer: string): MergePa
     finalizers.filter((each) => each !== finalizer),
   );
 }
+
+/**
+ * Adds a finalizer unless the object has it, and resolves to the object that has it. Fails with a conflict if the object has changed.
+ *
+ * @example const held = await addFinalizer(kube, Widget, widget, "example.org/cleanup");
+ */
+export async function addFinalizer<T extends KubeObject>(kube: Patcher, kind: Kind<T>, object: T, finalizer: string): Promise<T> {
+  return hasFinalizer(object, finalizer) ? object : kube.mergePatch(kind, keyOf(object), withFinalizer(object, finalizer));
+}
+
+/**
+ * Removes a finalizer; false if the object is gone already. Fails with a conflict if the object has changed.
+ *
+ * @example await removeFinalizer(kube, Widget, widget, "example.org/cleanup");
+ */
+export async function removeFinalizer(kube: Patcher, kind: Kind, object: KubeObject, finalizer: string): Promise<boolean> {
+  try {
+    await kube.mergePatch(kind, keyOf(object), withoutFinalizer(object, finalizer));
+    return true;
+  } catch (error) {
+    if (isKubeError(error, "notFound")) return false;
+    throw error;
+  }
+}
+
+type Patcher = Pick<Kube, "mergePatch">;
 
 function patchOf({ metadata: { uid, resourceVersion } }: KubeObject, finalizers: readonly string[]): MergePatch {
   return { metadata: { uid, resourceVersion, finalizers } };

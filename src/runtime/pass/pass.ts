@@ -6,14 +6,14 @@ import type { Logger } from "../../kube/logger.ts";
 import type { Kind, KubeObject } from "../../kube/object.ts";
 import { isSameJson } from "../../kube/objects/is-same-json.ts";
 import { keyOf, type Stored, type StoredKube } from "../../kube/stored.ts";
-import type { Reconciler, Result } from "../controller/reconciler.ts";
+import { isOutOfTime, type Reconciler, type Result } from "../controller/reconciler.ts";
 import { TerminalError } from "../controller/terminal-error.ts";
 import type { EventNote, EventRecorder } from "../events/event-recorder.ts";
 import { redactText } from "../logging/log-value.ts";
 import { isResource } from "../program/resource.ts";
 import { type Children, childrenOf } from "./children.ts";
 import { type Condition, type ConditionUpdate, setCondition } from "./conditions.ts";
-import { hasFinalizer, withFinalizer, withoutFinalizer } from "./finalizers.ts";
+import { addFinalizer, hasFinalizer, removeFinalizer } from "./finalizers.ts";
 import { patchStatus } from "./status.ts";
 
 /** A condition to set. The runtime adds `observedGeneration` and `lastTransitionTime`. */
@@ -101,8 +101,7 @@ export function createObjectReconciler<T extends KubeObject>(definition: PassDef
       if (object === undefined) return {};
       const run = (current: Stored<T>, fn: ReconcileFunction<T>) => runPass(current, fn, definition, { ...deps, signal });
       if (object.metadata.deletionTimestamp === undefined) {
-        const isMissing = finalizer !== undefined && !hasFinalizer(object, finalizer.name);
-        const current = isMissing ? await kube.mergePatch(kind, keyOf(object), withFinalizer(object, finalizer.name)) : object;
+        const current = finalizer === undefined ? object : await addFinalizer(kube, kind as Kind<Stored<T>>, object, finalizer.name);
         return run(current, (stored, pass) => definition.reconcile(parsed(kind, stored), pass));
       }
       if (finalizer === undefined || !hasFinalizer(object, finalizer.name)) return {};
@@ -113,10 +112,7 @@ export function createObjectReconciler<T extends KubeObject>(definition: PassDef
       signal.throwIfAborted();
       // the status may have been written since
       const now = await kube.get(kind, keyOf(object));
-      if (now?.metadata.uid !== object.metadata.uid) return {};
-      await kube.mergePatch(kind, keyOf(now), withoutFinalizer(now, finalizer.name)).catch((error: unknown) => {
-        if (!isKubeError(error, "notFound")) throw error;
-      });
+      if (now?.metadata.uid === object.metadata.uid) await removeFinalizer(kube, kind, now, finalizer.name);
       return {};
     },
   };
@@ -162,7 +158,7 @@ async function runPass<T extends KubeObject>(
   };
   const write = async (): Promise<void> => {
     const wanted = withConditions(status, updates.values(), clock.now());
-    if (signal.aborted || isSameJson(seen ?? {}, wanted)) return;
+    if ((signal.aborted && !isOutOfTime(signal)) || isSameJson(seen ?? {}, wanted)) return;
     writing.set(uid, wanted);
     await patchStatus(deps, kind as Kind, object, wanted).finally(() => writing.delete(uid));
   };
@@ -170,7 +166,8 @@ async function runPass<T extends KubeObject>(
   try {
     result = (await fn(object, pass)) ?? {};
   } catch (error) {
-    const failure = signal.aborted ? undefined : failureOf(error);
+    // without a report, an object whose passes all reach the time limit would keep an outdated status
+    const failure = isOutOfTime(signal) ? failureOf(signal.reason) : signal.aborted ? undefined : failureOf(error);
     if (failure !== undefined) pass.record({ type: "Warning", ...failure });
     if (failure !== undefined && isResource(kind)) pass.setCondition({ type: "Ready", status: false, ...failure });
     // the first error decides about the retry, unless it asks for none

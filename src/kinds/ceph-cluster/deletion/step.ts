@@ -13,8 +13,9 @@ import {
 } from "../../../kube/index.ts";
 import { tenantOf } from "../../../reconcile/cluster/tenant.ts";
 import { type Dependents, dependentObjects } from "../../../reconcile/deletion/dependents.ts";
-import { hasFinalizer, isHeldBy, releasedBy } from "../../../reconcile/deletion/finalizer.ts";
+import { finalizerOf } from "../../../reconcile/deletion/finalizer.ts";
 import { deletionOf, gate, nothing, type Permission } from "../../../reconcile/deletion/gate.ts";
+import { hasFinalizer, withoutFinalizer } from "../../../runtime/index.ts";
 import type { Act } from "../pass/act.ts";
 import type { Deletion } from "../pass/deletion.ts";
 import { apps, disasterProtection, names } from "../pass/names.ts";
@@ -95,7 +96,7 @@ function heldUp(world: World, dependents: readonly Dependents[]): Deletion {
 /** Removes the CephCluster's finalizer, as the last step: until then, the operator retries all earlier ones. */
 async function letGo({ context: { namespace, clusterName, owner } }: World, act: Act): Promise<Deletion> {
   const cluster = await act.live.get(CephCluster, { namespace, name: clusterName });
-  if (cluster?.metadata.uid === owner.uid && hasFinalizer(CephCluster, cluster)) await act.release(cluster);
+  if (cluster?.metadata.uid === owner.uid && hasFinalizer(cluster, finalizerOf(CephCluster))) await act.release(cluster);
   return { state: "released" };
 }
 
@@ -103,8 +104,8 @@ async function letGo({ context: { namespace, clusterName, owner } }: World, act:
 async function unprotect<T extends KubeObject>(world: World, act: Act, permit: Permission, kind: Kind<T>, name: string): Promise<void> {
   const key: ObjectKey = { namespace: world.context.namespace, name };
   const found = await act.live.get(kind, key);
-  if (found === undefined || !isHeldBy(found, disasterProtection)) return;
-  await orGone(() => permit.run(() => act.kube.mergePatch(kind, key, releasedBy(found, disasterProtection))));
+  if (found === undefined || !hasFinalizer(found, disasterProtection)) return;
+  await orGone(() => permit.run(() => act.kube.mergePatch(kind, key, withoutFinalizer(found, disasterProtection))));
 }
 
 async function orGone(act: () => Promise<unknown>): Promise<void> {

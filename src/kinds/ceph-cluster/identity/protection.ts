@@ -3,8 +3,8 @@ import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { applier } from "../../../daemons/names.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { ConfigMap, createOnce, type MergePatch, mergePatchTo, ownerOfField, rejectionOf, Secret } from "../../../kube/index.ts";
-import { heldBy, isHeldBy, releasedBy } from "../../../reconcile/deletion/finalizer.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
+import { hasFinalizer, withFinalizer, withoutFinalizer } from "../../../runtime/index.ts";
 import type { Act } from "../pass/act.ts";
 import { disasterProtection, names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
@@ -26,7 +26,7 @@ export async function protectIdentity(world: World, act: Act, { isDeleting }: { 
   const rejected: Troubled[] = [];
   if (identity?.metadata.deletionTimestamp !== undefined) remarks.push(explainIdentity("onlyHeld"));
   else if (identity !== undefined) {
-    const held = isHeldBy(identity, disasterProtection) ? undefined : heldBy(identity, disasterProtection);
+    const held = hasFinalizer(identity, disasterProtection) ? undefined : withFinalizer(identity, disasterProtection);
     for (const patch of [held, annotationsPatch(world.context, identity)]) {
       const why = patch && (await rejectionOf(() => kube.mergePatch(Secret, { namespace, name: names.identity }, patch)));
       if (why !== undefined) rejected.push({ object: `Secret ${names.identity}`, trouble: rejectionTrouble(why) });
@@ -41,8 +41,8 @@ export async function protectIdentity(world: World, act: Act, { isDeleting }: { 
 async function renew(world: World, act: Act, endpoints: ConfigMap): Promise<void> {
   const { kube } = act;
   const { namespace } = world.context;
-  if (isHeldBy(endpoints, disasterProtection))
-    await kube.mergePatch(ConfigMap, { namespace, name: names.endpoints }, releasedBy(endpoints, disasterProtection));
+  if (hasFinalizer(endpoints, disasterProtection))
+    await kube.mergePatch(ConfigMap, { namespace, name: names.endpoints }, withoutFinalizer(endpoints, disasterProtection));
   await createOnce(() => kube.create(ConfigMap, renewedEndpoints(world.context, endpoints)));
 }
 

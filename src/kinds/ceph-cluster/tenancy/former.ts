@@ -10,7 +10,7 @@ import {
   Secret,
   Service,
 } from "../../../kube/index.ts";
-import { isHeldBy } from "../../../reconcile/deletion/finalizer.ts";
+import { hasFinalizer } from "../../../runtime/index.ts";
 import { apps, disasterProtection, names } from "../pass/names.ts";
 import { type Outcome, waiting } from "../pass/outcome.ts";
 import { explainTenancy } from "./explain.ts";
@@ -52,7 +52,7 @@ export async function formerOf(kube: KubeReader, live: KubeReader, cluster: Ceph
 
 /** A user or Kubernetes has deleted it, but the operator's finalizer keeps it. */
 function isKept(object: KubeObject): boolean {
-  return object.metadata.deletionTimestamp !== undefined && isHeldBy(object, disasterProtection);
+  return object.metadata.deletionTimestamp !== undefined && hasFinalizer(object, disasterProtection);
 }
 
 function wait({ kind }: Kind, { metadata }: KubeObject): Outcome {

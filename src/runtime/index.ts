@@ -49,13 +49,13 @@ export { addFinalizer, hasFinalizer, removeFinalizer, withFinalizer, withoutFina
 export { controllerOf, controllerReference } from "./pass/owners.ts";
 export type { ConditionInput, Pass, ReconcileFunction, StatusInput } from "./pass/pass.ts";
 export { patchStatus } from "./pass/status.ts";
+export { buildCrd, type CrdParts, type PrinterColumn } from "./program/crd.ts";
 export { describeOperator, type ManifestOptions, manifestsOf } from "./program/manifests.ts";
 export { defineOperator, type Operator } from "./program/operator.ts";
 export {
   type CustomObject,
   defineResource,
   type ObjectOf,
-  type PrinterColumn,
   type Resource,
   type ResourceOptions,
   type Schema,

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import type { CrdDefinition } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts } from "../shared/fields.ts";
 
@@ -47,7 +47,6 @@ export const notificationCrd: Readonly<CrdDefinition> = {
   plural: "cephbucketnotifications",
   shortNames: ["cephbn"],
   description: "Which events of the buckets of labelled ObjectBucketClaims go to a CephBucketTopic.",
-  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
   spec: notificationSpec,
   status: notificationStatus,
 };

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import type { CrdDefinition } from "../crd/crd.ts";
 import { secretKey } from "../shared/common.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, flag, text } from "../shared/fields.ts";
@@ -77,7 +77,6 @@ export const topicCrd: Readonly<CrdDefinition> = {
   plural: "cephbuckettopics",
   shortNames: ["cephbt"],
   description: "A destination for the notifications of buckets.",
-  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
   spec: topicSpec,
   status: topicStatus,
 };

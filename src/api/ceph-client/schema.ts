@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import type { CrdDefinition } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, flag, oneOf, rules, text } from "../shared/fields.ts";
 
@@ -74,7 +74,6 @@ export const clientCrd: Readonly<CrdDefinition> = {
   plural: "cephclients",
   shortNames: ["cephcl"],
   description: "A Ceph user, with its key in a Secret.",
-  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
   spec: clientSpec,
   status: clientStatus,
 };

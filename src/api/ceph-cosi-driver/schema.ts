@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import type { CrdDefinition } from "../crd/crd.ts";
 import { placement, resources } from "../shared/common.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, oneOf, text } from "../shared/fields.ts";
@@ -27,7 +27,6 @@ export const cosiDriverCrd: Readonly<CrdDefinition> = {
   plural: "cephcosidrivers",
   shortNames: ["cephcosi"],
   description: "Ceph's driver for the Container Object Storage Interface of Kubernetes.",
-  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
   spec: cosiDriverSpec,
   status: cosiDriverStatus,
 };

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import type { CrdDefinition } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { keptStatusFields } from "../shared/kept-status-schema.ts";
 import { podSettingsFields } from "../shared/pod-settings-schema.ts";
@@ -18,7 +18,6 @@ export const filesystemMirrorCrd: Readonly<CrdDefinition> = {
   plural: "cephfilesystemmirrors",
   shortNames: ["cephfsm"],
   description: "The daemon that copies snapshots of mirrored CephFS directories to peer clusters.",
-  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
   spec: filesystemMirrorSpec,
   status: filesystemMirrorStatus,
 };

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Volume } from "../../kube/index.ts";
-import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import type { CrdDefinition } from "../crd/crd.ts";
 import { probeSettings, resources } from "../shared/common.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, obsolete, oneOf, port, text, whole } from "../shared/fields.ts";
@@ -104,7 +104,6 @@ export const nfsCrd: Readonly<CrdDefinition> = {
   plural: "cephnfses",
   shortNames: ["nfs"],
   description: "NFS servers that export CephFS directories and buckets.",
-  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
   spec: nfsSpec,
   status: nfsStatus,
 };

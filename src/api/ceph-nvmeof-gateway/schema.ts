@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import type { CrdDefinition } from "../crd/crd.ts";
 import { probeSettings } from "../shared/common.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, flag, port, rules } from "../shared/fields.ts";
@@ -66,7 +66,6 @@ export const nvmeofCrd: Readonly<CrdDefinition> = {
   plural: "cephnvmeofgateways",
   shortNames: ["nvmeof"],
   description: "A group of gateways that serve RBD images over NVMe/TCP.",
-  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
   spec: nvmeofSpec,
   status: nvmeofStatus,
 };

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import type { CrdDefinition } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, flag, textLike } from "../shared/fields.ts";
 
@@ -26,7 +26,6 @@ export const realmCrd: Readonly<CrdDefinition> = {
   plural: "cephobjectrealms",
   shortNames: ["cephor"],
   description: "A realm of RGW: one namespace of users and buckets, which the zones of several Ceph clusters can share.",
-  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
   spec: realmSpec,
   status: realmStatus,
 };

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import type { CrdDefinition } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, flag, rules, text } from "../shared/fields.ts";
 import { fixed } from "../shared/fixed.ts";
@@ -49,7 +49,6 @@ export const storeAccountCrd: Readonly<CrdDefinition> = {
   plural: "cephobjectstoreaccounts",
   shortNames: [],
   description: "An account of an object store, which owns the buckets of its users.",
-  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
   spec: storeAccountSpec,
   status: storeAccountStatus,
 };

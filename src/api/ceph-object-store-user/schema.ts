@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import type { CrdDefinition } from "../crd/crd.ts";
 import { quantity, secretKey } from "../shared/common.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, oneOf, rules, text, textMap, whole } from "../shared/fields.ts";
@@ -105,7 +105,6 @@ export const storeUserCrd: Readonly<CrdDefinition> = {
   plural: "cephobjectstoreusers",
   shortNames: ["rcou", "objectuser", "cephosu"],
   description: "A user of an object store, with its keys in a Secret.",
-  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
   spec: storeUserSpec,
   status: storeUserStatus,
 };

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import type { CrdDefinition } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts } from "../shared/fields.ts";
 
@@ -17,7 +17,6 @@ export const zoneGroupCrd: Readonly<CrdDefinition> = {
   plural: "cephobjectzonegroups",
   shortNames: ["cephozg"],
   description: "A zonegroup of RGW: the zones of a realm that replicate each other's objects.",
-  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
   spec: zoneGroupSpec,
   status: zoneGroupStatus,
 };

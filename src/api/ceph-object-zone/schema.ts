@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import type { CrdDefinition } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, texts } from "../shared/fields.ts";
 import { poolFields } from "../shared/pool-schema.ts";
@@ -46,7 +46,6 @@ export const zoneCrd: Readonly<CrdDefinition> = {
   plural: "cephobjectzones",
   shortNames: ["cephoz"],
   description: "A zone of RGW: the pools of one Ceph cluster with a copy of its zonegroup's objects.",
-  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
   spec: zoneSpec,
   status: zoneStatus,
 };

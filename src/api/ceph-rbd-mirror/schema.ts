@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import type { CrdDefinition } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, texts } from "../shared/fields.ts";
 import { keptStatusFields } from "../shared/kept-status-schema.ts";
@@ -30,7 +30,6 @@ export const rbdMirrorCrd: Readonly<CrdDefinition> = {
   plural: "cephrbdmirrors",
   shortNames: ["cephrbdm"],
   description: "The daemons that copy mirrored RBD images from peer clusters.",
-  columns: [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp"), readyColumn, messageColumn],
   spec: rbdMirrorSpec,
   status: rbdMirrorStatus,
 };

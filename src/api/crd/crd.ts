@@ -1,18 +1,10 @@
 import { stringify } from "yaml";
 import type { z } from "zod";
+import { buildCrd, type CrdParts, type PrinterColumn } from "../../runtime/index.ts";
 import { structuralSchema } from "./structural-schema.ts";
 
-/** A column of `kubectl get`. */
-export interface Column {
-  readonly name: string;
-  readonly type: "string" | "integer" | "boolean" | "date";
-  readonly jsonPath: string;
-  /** Defaults to 0, always shown; 1 is shown only with `-o wide`. */
-  readonly priority?: number;
-}
-
 /** One kind, from which its CustomResourceDefinition is built. */
-export interface CrdDefinition {
+export interface CrdDefinition extends Pick<CrdParts, "scale"> {
   /** Defaults to `ceph.rook.io/v1`. */
   readonly apiVersion?: string;
   /** Defaults to `Namespaced`. */
@@ -22,72 +14,46 @@ export interface CrdDefinition {
   readonly shortNames: readonly string[];
   /** A sentence. */
   readonly description: string;
-  readonly columns: readonly Column[];
-  /** For `kubectl scale` and autoscalers. */
-  readonly scale?: { readonly specReplicasPath: string; readonly statusReplicasPath: string; readonly labelSelectorPath: string };
+  /** Defaults to Phase, Age, Ready and Message. */
+  readonly columns?: readonly PrinterColumn[];
   readonly spec: z.ZodType;
   readonly status: z.ZodType;
 }
 
 /** A column; one with `wide` is shown only with `-o wide`. */
-export function column(name: string, type: Column["type"], jsonPath: string, wide?: "wide"): Column {
+export function column(name: string, type: PrinterColumn["type"], jsonPath: string, wide?: "wide"): PrinterColumn {
   return { name, type, jsonPath, ...(wide === undefined ? {} : { priority: 1 }) };
 }
 
 /** The column with the status of `Ready`; every kind has it. */
-export const readyColumn: Readonly<Column> = column("Ready", "string", '.status.conditions[?(@.type=="Ready")].status');
+export const readyColumn: Readonly<PrinterColumn> = column("Ready", "string", '.status.conditions[?(@.type=="Ready")].status');
 
 /** The column with the message of `Ready`. It comes last because it is long. */
-export const messageColumn: Readonly<Column> = column("Message", "string", '.status.conditions[?(@.type=="Ready")].message');
+export const messageColumn: Readonly<PrinterColumn> = column("Message", "string", '.status.conditions[?(@.type=="Ready")].message');
+
+/** The columns of most kinds in Rook. */
+export const phaseAndAge: readonly PrinterColumn[] = [
+  column("Phase", "string", ".status.phase"),
+  column("Age", "date", ".metadata.creationTimestamp"),
+];
 
 /** The CustomResourceDefinition of a kind. */
 export function crdOf(definition: CrdDefinition) {
-  const {
-    apiVersion = "ceph.rook.io/v1",
-    scope = "Namespaced",
-    kind,
-    plural,
-    shortNames,
+  const { apiVersion = "ceph.rook.io/v1", scope = "Namespaced", kind, plural, shortNames, description, scale, spec, status } = definition;
+  const { columns = [...phaseAndAge, readyColumn, messageColumn] } = definition;
+  const schema = {
+    type: "object",
     description,
-    columns,
-    scale,
-    spec,
-    status,
-  } = definition;
-  const [group = "", version = ""] = apiVersion.split("/");
-  return {
-    apiVersion: "apiextensions.k8s.io/v1",
-    kind: "CustomResourceDefinition",
-    metadata: { name: `${plural}.${group}` },
-    spec: {
-      group,
-      names: { kind, listKind: `${kind}List`, plural, singular: kind.toLowerCase(), shortNames: [...shortNames] },
-      scope,
-      versions: [
-        {
-          name: version,
-          served: true,
-          storage: true,
-          subresources: { status: {}, ...(scale && { scale: { ...scale } }) },
-          additionalPrinterColumns: columns.map((each) => ({ ...each })),
-          schema: {
-            openAPIV3Schema: {
-              type: "object",
-              description,
-              required: spec.safeParse(undefined).success ? ["metadata"] : ["metadata", "spec"],
-              properties: {
-                apiVersion: { type: "string", description: `${apiVersion}.` },
-                kind: { type: "string", description: `${kind}.` },
-                metadata: { type: "object" },
-                spec: structuralSchema(spec),
-                status: { ...structuralSchema(status), "x-kubernetes-preserve-unknown-fields": true },
-              },
-            },
-          },
-        },
-      ],
+    required: spec.safeParse(undefined).success ? ["metadata"] : ["metadata", "spec"],
+    properties: {
+      apiVersion: { type: "string", description: `${apiVersion}.` },
+      kind: { type: "string", description: `${kind}.` },
+      metadata: { type: "object" },
+      spec: structuralSchema(spec),
+      status: { ...structuralSchema(status), "x-kubernetes-preserve-unknown-fields": true },
     },
   };
+  return buildCrd({ apiVersion, names: { kind, listKind: `${kind}List`, plural }, shortNames, scope, columns, scale, schema });
 }
 
 /** The text of manifests/crds.yaml. */

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type CrdDefinition, column, messageColumn, readyColumn } from "../crd/crd.ts";
+import { type CrdDefinition, column, messageColumn, phaseAndAge, readyColumn } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts, keepsUnknown, obsolete, text, whole } from "../shared/fields.ts";
 
@@ -56,8 +56,6 @@ export const bucketSpec = z
 
 /** The status of an ObjectBucket. */
 export const bucketStatus = z.object({ phase: text("Bound or Released.") }).describe("Observed state of the bucket.");
-
-const phaseAndAge = [column("Phase", "string", ".status.phase"), column("Age", "date", ".metadata.creationTimestamp")] as const;
 
 /** The CustomResourceDefinition of ObjectBucketClaim. */
 export const claimCrd: Readonly<CrdDefinition> = {

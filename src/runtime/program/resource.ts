@@ -3,6 +3,7 @@ import type { CustomResourceDefinition } from "../../kube/kinds.ts";
 import type { Kind, KubeObject, ObjectMeta } from "../../kube/object.ts";
 import { TerminalError } from "../controller/terminal-error.ts";
 import type { Condition } from "../pass/conditions.ts";
+import { buildCrd, type CrdParts, type PrinterColumn } from "./crd.ts";
 import { type Structural, toStructural } from "./structural-schema.ts";
 
 /** A schema of zod 4.2 or later. Only its Standard Schema interface is used, so the runtime does not load zod. */
@@ -24,15 +25,6 @@ type Validated<Output> = { readonly value: Output; readonly issues?: undefined }
 interface Issue {
   readonly message: string;
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
-}
-
-/** A column of `kubectl get`. */
-export interface PrinterColumn {
-  readonly name: string;
-  readonly type: "string" | "integer" | "number" | "boolean" | "date";
-  readonly jsonPath: string;
-  /** 1: shown only with `-o wide`. */
-  readonly priority?: number;
 }
 
 /** What `defineResource` needs to know of a kind. */
@@ -114,7 +106,7 @@ export function defineResource<Input, Spec, Status = unknown>(
     plural,
     namespaced,
     keepsManagers: true,
-    crd: () => crdOf({ ...options, version, plural, scope }),
+    crd: () => crdOf(options, { apiVersion, names: { kind, plural }, scope }),
     parse,
     build: (metadata, spec) => ({
       apiVersion,
@@ -155,15 +147,16 @@ function formatIssue({ path = [], message }: Issue): string {
   return `spec${keys.map((key) => (typeof key === "number" ? `[${key}]` : `.${String(key)}`)).join("")}: ${message}`;
 }
 
-type CompleteOptions = ResourceOptions<unknown, unknown, unknown> & { version: string; plural: string; scope: string };
-
-function crdOf(options: CompleteOptions): CustomResourceDefinition {
-  const { group, version, kind, plural, scope, shortNames = [], description, columns = [] } = options;
+function crdOf(
+  options: ResourceOptions<unknown, unknown, unknown>,
+  parts: Pick<CrdParts, "apiVersion" | "names" | "scope">,
+): CustomResourceDefinition {
+  const { kind, shortNames = [], description } = options;
   const spec = structuralOf(options.spec, `${kind}.spec`);
   const mayBeAbsent = (spec.required ?? []).length === 0;
   const fields = options.status && structuralOf(options.status, `${kind}.status`).properties;
   const ready = '.status.conditions[?(@.type=="Ready")]';
-  const openAPIV3Schema = {
+  const schema = {
     type: "object",
     ...(description === undefined ? {} : { description }),
     ...(mayBeAbsent ? {} : { required: ["spec"] }),
@@ -176,31 +169,13 @@ function crdOf(options: CompleteOptions): CustomResourceDefinition {
       status: { type: "object", properties: { ...fields, observedGeneration: { type: "integer" }, conditions: conditionsSchema() } },
     },
   };
-  return {
-    apiVersion: "apiextensions.k8s.io/v1",
-    kind: "CustomResourceDefinition",
-    metadata: { name: `${plural}.${group}` },
-    spec: {
-      group,
-      names: { kind, plural, singular: kind.toLowerCase(), ...(shortNames.length === 0 ? {} : { shortNames: [...shortNames] }) },
-      scope,
-      versions: [
-        {
-          name: version,
-          served: true,
-          storage: true,
-          subresources: { status: {} },
-          additionalPrinterColumns: [
-            { name: "Ready", type: "string", jsonPath: `${ready}.status` },
-            ...columns,
-            { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp" },
-            { name: "Message", type: "string", jsonPath: `${ready}.message` },
-          ],
-          schema: { openAPIV3Schema },
-        },
-      ],
-    },
-  };
+  const columns: PrinterColumn[] = [
+    { name: "Ready", type: "string", jsonPath: `${ready}.status` },
+    ...(options.columns ?? []),
+    { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp" },
+    { name: "Message", type: "string", jsonPath: `${ready}.message` },
+  ];
+  return buildCrd({ ...parts, shortNames: shortNames.length === 0 ? undefined : shortNames, columns, schema });
 }
 
 function structuralOf(schema: Schema, path: string): Structural {

@@ -1,4 +1,4 @@
-import { blocked, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
+import { blocked, recheck, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
 import { sayObstacle, sayTrouble } from "./explain.ts";
 import type { CreationObstacle } from "./plan-creation.ts";
 import type { SettingsObstacle } from "./plan-settings.ts";
@@ -12,21 +12,23 @@ export function outcomeOfTrouble(pool: string, trouble: PoolTrouble, remarks: re
   const message = sayTrouble(pool, trouble, remarks);
   switch (trouble.type) {
     case "notListed":
-      return waiting("CreatingPool", message, 1000);
+      return waiting("CreatingPool", message, recheck.change);
     case "noStretchRule":
-      return waiting("CreatingPool", message, 5000);
+      return waiting("CreatingPool", message, recheck.slowWork);
     case "notStretchable":
-      return blocked("PoolTypeConflict", message, 60_000);
+      return blocked("PoolTypeConflict", message, recheck.refusal);
     case "settingsRejected":
-      return blocked("ParametersRefused", message, 60_000);
+      return blocked("ParametersRefused", message, recheck.refusal);
     case "unplaced":
-      return blocked("NotEnoughDomains", message, 10_000);
+      return blocked("NotEnoughDomains", message, recheck.repair);
     case "tooFewDomains":
-      return trouble.isComing ? waiting("NotEnoughDomains", message, 5000) : blocked("NotEnoughDomains", message, 10_000);
+      return trouble.isComing
+        ? waiting("NotEnoughDomains", message, recheck.slowWork)
+        : blocked("NotEnoughDomains", message, recheck.repair);
     case "pgsMissing":
       return waiting("CreatingPool", message, trouble.recheckAfterMs);
     case "pgsInactive":
-      return waiting("PlacementGroupsInactive", message, 5000);
+      return waiting("PlacementGroupsInactive", message, recheck.slowWork);
   }
 }
 
@@ -36,19 +38,19 @@ export function outcomeOfObstacle(pool: string, obstacle: CreationObstacle | Set
   switch (obstacle.type) {
     case "typeMissing":
     case "subTypeMissing":
-      return blocked("CrushFailureDomainMissing", message, 10_000);
+      return blocked("CrushFailureDomainMissing", message, recheck.repair);
     case "rootMissing":
-      return (obstacle.isComing ? waiting : blocked)("CrushRootMissing", message, 5000);
+      return (obstacle.isComing ? waiting : blocked)("CrushRootMissing", message, recheck.slowWork);
     case "classMissing":
-      return (obstacle.isComing ? waiting : blocked)("DeviceClassMissing", message, 5000);
+      return (obstacle.isComing ? waiting : blocked)("DeviceClassMissing", message, recheck.slowWork);
     case "ruleTaken":
     case "profileTaken":
-      return blocked("CrushRuleTaken", message, 30_000);
+      return blocked("CrushRuleTaken", message, recheck.refusal);
     case "poolOfAnother":
-      return blocked("PoolOfAnother", message, 60_000);
+      return blocked("PoolOfAnother", message, recheck.refusal);
     case "poolTypeConflict":
-      return blocked("PoolTypeConflict", message, 60_000);
+      return blocked("PoolTypeConflict", message, recheck.refusal);
     case "sizeUnsafe":
-      return blocked("PoolSizeUnsafe", message, 60_000);
+      return blocked("PoolSizeUnsafe", message, recheck.refusal);
   }
 }

@@ -3,7 +3,7 @@ import { crushDump, removeRule } from "../ceph/commands/crush.ts";
 import { erasureCodeProfile, removeErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import { deletePool, poolDetails } from "../ceph/commands/pool.ts";
 import type { Permit } from "../ceph/permit.ts";
-import { blocked, done, type StepOutcome } from "../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome } from "../reconcile/pass/outcome.ts";
 import { leftRules } from "./crush-rules.ts";
 import { sayRemovalRefused } from "./explain.ts";
 import { profileNameOf } from "./look-at-pool.ts";
@@ -18,7 +18,7 @@ export async function removePool(ceph: Permit, name: string): Promise<StepOutcom
       await deletePool(ceph, name);
     } catch (error) {
       if (!isCephError(error, "EPERM")) throw error;
-      return blocked("PoolDeletionRefused", sayRemovalRefused(name, error.message), 10_000);
+      return blocked("PoolDeletionRefused", sayRemovalRefused(name, error.message), recheck.repair);
     }
   }
   const pools = await poolDetails(ceph);

@@ -13,7 +13,7 @@ import { isNamespaceGoing } from "./deletion/is-namespace-going.ts";
 import type { Holding, KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
 import { problemsOf, refusalByCount } from "./limits.ts";
 import { guarded } from "./pass/guarded.ts";
-import { blocked, done, recheckDelay, type StepOutcome, waiting } from "./pass/outcome.ts";
+import { blocked, done, recheck, recheckDelay, type StepOutcome, waiting } from "./pass/outcome.ts";
 import { type Act, actOf, type ChildWorld } from "./pass/pass.ts";
 import type { DeletionState, PassResult } from "./pass/pass-result.ts";
 import { combine, failed, isDone, type StepResult, type Steps, stepsOf, unanswered } from "./pass/steps.ts";
@@ -51,9 +51,6 @@ export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition
   /** Whether this object of a kind with `daemonTypes` runs daemons; true by default. The operator runs none for an external cluster. */
   hasDaemons?(object: T): boolean;
 }
-
-/** Milliseconds between two checks of dependents, at least: the object is reconciled completely each time, and Ceph may respond slowly. */
-const dependentsAgainMs = 1000;
 
 /**
  * Runs one reconcile pass over an object that belongs to a CephCluster: finds the cluster, checks that Ceph responds, keeps a finalizer
@@ -139,7 +136,8 @@ async function runSteps<T extends ManagedObject>(
     deletion = heldUp(object, dependents);
     // its users still rely on it; only what is unfinished is reported
     const { outcomes, status, warnings }: PassResult = problemsOf(kind, object).length > 0 ? { outcomes: [] } : await reconcile();
-    const rechecks = [Math.max(dependentsAgainMs, recheckDelay(Date.parse(deletionTimestamp), now))];
+    // not sooner: the object is reconciled completely each time, and Ceph may respond slowly
+    const rechecks = [Math.max(recheck.change, recheckDelay(Date.parse(deletionTimestamp), now))];
     return { outcomes: outcomes.filter(({ state }) => state !== "done"), status, warnings, deletion, rechecks };
   } catch (error) {
     // no step can run without what precedes it; as for a CephCluster, the queue retries what Kubernetes did not answer

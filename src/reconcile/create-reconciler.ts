@@ -5,7 +5,7 @@ import { finalizerOf, hasFinalizer, heldByOthers } from "./deletion/finalizer.ts
 import type { OperatorDependencies } from "./dependencies.ts";
 import type { Holding, KindDefinition, ManagedObject, Worked } from "./kind-definition.ts";
 import { ObjectGoneError } from "./pass/guarded.ts";
-import { waiting } from "./pass/outcome.ts";
+import { recheck, waiting } from "./pass/outcome.ts";
 import type { PassResult } from "./pass/pass-result.ts";
 import { withoutRight } from "./pass/without-right.ts";
 import { report } from "./status/report.ts";
@@ -63,7 +63,7 @@ function outOfTime<T extends ManagedObject>({ metadata }: T, error: unknown): Wo
   const message =
     "The operator's pass has reached its time limit, and the next one goes on; if this lasts, check that Ceph and Kubernetes answer";
   const isDeleting = metadata.deletionTimestamp !== undefined;
-  return { outcomes: [waiting("StepFailed", message, 200)], ...(isDeleting ? { deletion: { state: "unknown" } } : {}) };
+  return { outcomes: [waiting("StepFailed", message, recheck.moreWork)], ...(isDeleting ? { deletion: { state: "unknown" } } : {}) };
 }
 
 /** The result of a pass that failed because of a missing permission. @throws the error if it has another cause */

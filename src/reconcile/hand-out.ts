@@ -8,7 +8,7 @@ import {
   missingRight,
   type Secret,
 } from "../kube/index.ts";
-import { blocked, done, type StepOutcome, waiting } from "./pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome, waiting } from "./pass/outcome.ts";
 import type { Act, ChildWorld } from "./pass/pass.ts";
 import type { Meanings } from "./status/meanings.ts";
 
@@ -62,11 +62,11 @@ export async function handOut(
       const metadata = { ...key, labels, ownerReferences: [owner] };
       const made = { apiVersion: "v1", kind: kind.kind, metadata, ...mergePatchTo({}, { type }), data: { ...mergePatchTo({}, data) } };
       const isCreated = await createOnce(() => kube.create<KubeObject>(of, made));
-      return isCreated ? done : waiting("NameTaken", `Another client has just created ${kind.kind} ${name}`, 500);
+      return isCreated ? done : waiting("NameTaken", `Another client has just created ${kind.kind} ${name}`, recheck.conflict);
     }
     const isOwn = isOwnedBy(found, owner.uid);
     if (!isOwn && !isAbandoned(found, world, isLeftOver?.(current) ?? hasLabels(found, labels)))
-      return blocked("NameTaken", `${kind.kind} ${name} exists and does not belong to this ${owner.kind}`, 10_000);
+      return blocked("NameTaken", `${kind.kind} ${name} exists and does not belong to this ${owner.kind}`, recheck.repair);
     const { uid, resourceVersion, finalizers } = found.metadata;
     const patch = mergePatchTo(
       { data: found.data, metadata: { labels: found.metadata.labels, finalizers } },
@@ -84,7 +84,7 @@ export async function handOut(
     return done;
   } catch (error) {
     if (missingRight(error) === undefined) throw error;
-    return blocked("MissingRights", explainMissingRole(world), 10_000);
+    return blocked("MissingRights", explainMissingRole(world), recheck.repair);
   }
 }
 

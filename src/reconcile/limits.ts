@@ -2,7 +2,7 @@ import { sizeProblems } from "../api/shared/size-problems.ts";
 import type { SpecProblem } from "../api/shared/spec-problem.ts";
 import type { Kind, KubeObject, KubeReader } from "../kube/index.ts";
 import { hasFinalizer } from "./deletion/finalizer.ts";
-import { blocked, type StepOutcome } from "./pass/outcome.ts";
+import { blocked, recheck, type StepOutcome } from "./pass/outcome.ts";
 
 /** The objects of one kind that the operator manages in one namespace. */
 const mostObjects = 10_000;
@@ -24,6 +24,6 @@ export async function refusalByCount(kube: KubeReader, kind: Kind, object: KubeO
   return blocked(
     "TooManyObjects",
     `The operator manages ${has} objects of kind ${kind.kind} in namespace ${namespace}, and the limit is ${limit}; delete some`,
-    60_000,
+    recheck.refusal,
   );
 }

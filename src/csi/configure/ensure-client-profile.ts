@@ -1,5 +1,5 @@
 import { ClientProfile } from "../../api/shared/client-profile.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import { applyOwn, type CsiClients } from "./apply-own.ts";
 import { clientProfile } from "./build.ts";
 import { explainProfile } from "./explain.ts";
@@ -42,12 +42,12 @@ export async function ensureClientProfile(
     case "noKind":
       return { outcome: done, remarks: [] };
     case "raced":
-      return { outcome: { state: "done", recheckAfterMs: 500 }, remarks: [] };
+      return { outcome: { state: "done", recheckAfterMs: recheck.conflict }, remarks: [] };
     case "foreign":
       return { outcome: done, remarks: [explainProfile(key, applied)] };
     case "other":
-      return { outcome: blocked("ClusterIdTaken", explainProfile(key, applied), 10_000), remarks: [] };
+      return { outcome: blocked("ClusterIdTaken", explainProfile(key, applied), recheck.repair), remarks: [] };
     case "terminating":
-      return { outcome: waiting("ClusterIdTaken", explainProfile(key, applied), 1000), remarks: [] };
+      return { outcome: waiting("ClusterIdTaken", explainProfile(key, applied), recheck.change), remarks: [] };
   }
 }

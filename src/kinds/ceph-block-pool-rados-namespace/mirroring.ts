@@ -15,7 +15,7 @@ import {
   withRefusals,
 } from "../../pools/mirroring/place.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { sayProblems } from "../../reconcile/status/say-problems.ts";
@@ -61,7 +61,7 @@ async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus>>
   if (info.mode !== mode || isElsewhere) {
     const fact = { type: "poolNotMirrored", pool: place.pool } as const;
     if ((await mirrorInfo(ceph, { ...place, namespace: "" })).mode === "disabled")
-      return { outcome: enabled === true ? mirroringWaits(fact, 5000) : mirroringRefused(fact) };
+      return { outcome: enabled === true ? mirroringWaits(fact, recheck.slowWork) : mirroringRefused(fact) };
     const refusal = isElsewhere ? await moveRemote(world, act, info, remote) : undefined;
     if (refusal !== undefined) return { outcome: refusal };
     await setMirrorMode(ceph, place, mode);

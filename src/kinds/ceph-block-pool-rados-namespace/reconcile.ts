@@ -3,7 +3,7 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import { createRbdNamespace, removeRbdNamespace } from "../../ceph/commands/rbd.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { gate, type Refusal } from "../../reconcile/deletion/gate.ts";
-import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { isDone, type Steps } from "../../reconcile/pass/steps.ts";
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
@@ -40,7 +40,7 @@ async function ensureNamespace(world: World, act: Act): Promise<StepOutcome<Name
     case "poolMissing":
       return waiting("PoolMissing", say({ type: "poolMissing" }), later);
     case "unsuitable":
-      return blocked("PoolUnsuitable", say(view.why), 30_000);
+      return blocked("PoolUnsuitable", say(view.why), recheck.refusal);
     case "unserved":
       return waiting("PoolNotServed", say({ type: "unserved", words: view.words }), later);
     case "complete":
@@ -66,7 +66,7 @@ async function ensureNamespace(world: World, act: Act): Promise<StepOutcome<Name
         // another client was faster
         if (isCephError(error, "EEXIST")) return done;
         if (isCephError(error, "EINVAL", "EUNKNOWN"))
-          return blocked("RadosNamespaceRefused", say({ type: "refused", words: error.words }), 30_000);
+          return blocked("RadosNamespaceRefused", say({ type: "refused", words: error.words }), recheck.refusal);
         throw error;
       }
   }

@@ -6,7 +6,7 @@ import type { ChildReason } from "../../reconcile/child-kind.ts";
 import { deletionOf, gate, leaveOrWait, type Proof, type Refusal } from "../../reconcile/deletion/gate.ts";
 import { isForced as isForcedObject } from "../../reconcile/deletion/is-forced.ts";
 import { asLastManager } from "../../reconcile/deletion/last-manager.ts";
-import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { done, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { explainNamespace, type NamespaceFact } from "./explain.ts";
 import { stopMirroring } from "./mirroring.ts";
@@ -59,7 +59,7 @@ async function removeFromCeph(world: World, act: Act): Promise<Outcome> {
     return done;
   } catch (error) {
     if (isCephError(error, "EAGAIN")) return waiting("PoolNotServed", say({ type: "contentsUnknown", words: error.words }), later);
-    if (isCephError(error, "EBUSY")) return waiting("ObjectHasDependents", say({ type: "imagesCame" }), 1000);
+    if (isCephError(error, "EBUSY")) return waiting("ObjectHasDependents", say({ type: "imagesCame" }), recheck.change);
     throw error;
   }
 }

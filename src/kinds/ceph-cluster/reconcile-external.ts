@@ -4,6 +4,7 @@ import { orUndefined } from "../../ceph/or-undefined.ts";
 import { type ExternalObstacle, reachExternal, sayExternalObstacle } from "../../reconcile/cluster/reach-external.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { guarded } from "../../reconcile/pass/guarded.ts";
+import { recheck } from "../../reconcile/pass/outcome.ts";
 import { stepsOf } from "../../reconcile/pass/steps.ts";
 import { ensureExternalCsi } from "./csi/step.ts";
 import { followMons } from "./external/follow-mons.ts";
@@ -43,6 +44,8 @@ function ignoredOptions({ spec }: CephCluster): string[] {
 /** The imported objects have no owner, so that no watch reports their changes. */
 function outcomeOf(obstacle: ExternalObstacle): Outcome {
   const message = sayExternalObstacle(obstacle);
-  if (obstacle.type === "missing") return waiting("ClusterConnecting", message, 2000);
-  return obstacle.type === "silent" ? waiting("ClusterConnecting", message, 5000) : blocked("ImportInvalid", message, 5000);
+  if (obstacle.type === "missing") return waiting("ClusterConnecting", message, recheck.settling);
+  return obstacle.type === "silent"
+    ? waiting("ClusterConnecting", message, recheck.slowWork)
+    : blocked("ImportInvalid", message, recheck.slowWork);
 }

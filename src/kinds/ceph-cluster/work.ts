@@ -12,6 +12,7 @@ import { isNamespaceGoing } from "../../reconcile/deletion/is-namespace-going.ts
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import type { Holding, Worked } from "../../reconcile/kind-definition.ts";
 import { ObjectGoneError } from "../../reconcile/pass/guarded.ts";
+import { recheck } from "../../reconcile/pass/outcome.ts";
 import { combine, failed } from "../../reconcile/pass/steps.ts";
 import { removeCsi } from "./csi/remove.ts";
 import { askToDelete, deletion } from "./deletion/step.ts";
@@ -32,9 +33,6 @@ import { stretchSpecLost } from "./stretch/explain.ts";
 import { hasLostStretchSpec } from "./stretch/step.ts";
 import { formerOf } from "./tenancy/former.ts";
 import { refusalOf } from "./tenancy/refusal.ts";
-
-/** Milliseconds until the next check of what blocks a CephCluster's deletion: not all of it triggers a pass. */
-const blockersAgainMs = 5000;
 
 interface Findings extends ClusterFindings {
   /** The remark on invalid settings that the operator has left alone. */
@@ -68,7 +66,7 @@ export async function workOnCluster(holding: Holding<CephCluster>): Promise<Work
     additions: [...(invalid === undefined ? [] : [invalid]), ...additions, ...sayUnmanaged(seen.unmanaged), ...sayHarmfulFields(seen)],
     warnings,
     deletion: how?.state === "released" ? undefined : how,
-    rechecks: [...unanswered(observed.world), ...classes.rechecks, ...(how?.state === "blocked" ? [blockersAgainMs] : [])],
+    rechecks: [...unanswered(observed.world), ...classes.rechecks, ...(how?.state === "blocked" ? [recheck.slowWork] : [])],
   };
 }
 
@@ -83,7 +81,7 @@ async function removeUnseen(deps: OperatorDependencies, { world, act }: Observed
     latest: world.cluster,
     outcomes: "outcome" in deletion ? [deletion.outcome] : [],
     deletion,
-    rechecks: deletion.state === "blocked" ? [blockersAgainMs] : [],
+    rechecks: deletion.state === "blocked" ? [recheck.slowWork] : [],
   };
 }
 

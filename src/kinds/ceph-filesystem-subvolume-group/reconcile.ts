@@ -16,7 +16,7 @@ import {
 } from "../../ceph/commands/subvolume-groups.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
 import { explainGroup, type GroupFact } from "./explain.ts";
@@ -57,7 +57,7 @@ function groupTaken(object: CephFilesystemSubVolumeGroup, { metadata }: CephFile
       { group: groupNameOf(object), filesystem: object.spec.filesystemName },
       { type: "taken", other: metadata.name ?? "", since: metadata.creationTimestamp },
     ),
-    10_000,
+    recheck.repair,
   );
 }
 
@@ -79,8 +79,9 @@ async function ensureGroup(world: World, act: Act): Promise<Outcome | Result> {
       } catch (error) {
         // a mgr that does not know the file system yet reports that it does not exist
         if (isCephError(error, "ENOENT", "EAGAIN", "timedOut"))
-          return waiting("MakingGroup", say({ type: "making", words: error.message }), 2000);
-        if (isCephError(error, "EINVAL", "ERANGE")) return blocked("GroupRefused", say({ type: "refused", words: error.message }), 30_000);
+          return waiting("MakingGroup", say({ type: "making", words: error.message }), recheck.settling);
+        if (isCephError(error, "EINVAL", "ERANGE"))
+          return blocked("GroupRefused", say({ type: "refused", words: error.message }), recheck.refusal);
         throw error;
       }
   }
@@ -107,7 +108,7 @@ async function adjust({ object }: World, { ceph }: Act, found: SubvolumeGroup): 
       { group: name, filesystem: filesystemName },
       { type: "otherPool", is: found.data_pool, asked: dataPoolName },
     );
-    return blocked("GroupConflict", message, 30_000);
+    return blocked("GroupConflict", message, recheck.refusal);
   }
   const quota = quotaOf(object);
   if (found.bytes_quota !== quota) await resizeSubvolumeGroup(ceph, filesystemName, name, quota, { noShrink: true });

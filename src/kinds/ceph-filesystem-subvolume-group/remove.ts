@@ -15,7 +15,7 @@ import type { Permit } from "../../ceph/permit.ts";
 import type { ChildReason } from "../../reconcile/child-kind.ts";
 import { deletionOf, gate, leaveOrWait, type Proof, type Refusal } from "../../reconcile/deletion/gate.ts";
 import { asLastManager, isCreatedSince } from "../../reconcile/deletion/last-manager.ts";
-import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { done, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { explainGroup, type GroupFact } from "./explain.ts";
 import { fullNameOf, look, type View, type World } from "./observe.ts";
@@ -91,7 +91,7 @@ async function removeFromCeph(
   try {
     if (isForced) {
       const left = await empty(world, permit, name);
-      if (left > 0) return waiting("Deleting", say({ type: "emptying", left }), 200);
+      if (left > 0) return waiting("Deleting", say({ type: "emptying", left }), recheck.moreWork);
     }
     if (name !== csiGroup) await removeSubvolumeGroup(permit, filesystemName, name);
     else if (view.group.bytes_quota !== "infinite") await resizeSubvolumeGroup(ceph, filesystemName, name, "infinite");
@@ -99,7 +99,7 @@ async function removeFromCeph(
   } catch (error) {
     // new subvolumes, snapshots of deleted ones, or a subvolume that is being cloned
     if (!isCephError(error, "ENOTEMPTY", "EAGAIN")) throw error;
-    return waiting("ObjectHasDependents", say({ type: "removing", words: error.message }), 10_000);
+    return waiting("ObjectHasDependents", say({ type: "removing", words: error.message }), recheck.repair);
   }
 }
 

@@ -1,7 +1,7 @@
 import { nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { createSubvolumeGroup, csiGroup, subvolumeGroups } from "../../ceph/commands/subvolume-groups.ts";
-import { done, waiting } from "../../reconcile/pass/outcome.ts";
+import { done, recheck, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { explainFilesystem } from "./explain.ts";
@@ -17,7 +17,7 @@ export async function ensureCsiGroup(world: World, act: Act): Promise<StepResult
   const { ceph } = act;
   const name = nameOf(object);
   const later = (why: string) => ({
-    outcome: waiting<FilesystemReason>("MakingCsiGroup", explainFilesystem(object, { type: "csiGroupLater", why }), 2000),
+    outcome: waiting<FilesystemReason>("MakingCsiGroup", explainFilesystem(object, { type: "csiGroupLater", why }), recheck.settling),
   });
   if (!world.ceph.status.mgrmap.available) return later("no mgr is active");
   try {

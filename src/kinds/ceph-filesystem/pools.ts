@@ -5,7 +5,7 @@ import { addDataPool, allowSeveralFilesystems, type Filesystem, filesystemIn, fs
 import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
 import { ensurePool } from "../../pools/ensure-pool.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
-import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { explainFilesystem, type FilesystemFact } from "./explain.ts";
@@ -24,7 +24,7 @@ export async function ensurePools(world: World, act: Act, view: View): Promise<O
   const [taken] = poolsOfOthers(object, there);
   if (taken !== undefined) {
     const message = explainFilesystem(object, { type: "poolTaken", ...taken });
-    return blocked("PoolTaken", message, 30_000);
+    return blocked("PoolTaken", message, recheck.refusal);
   }
   const { filesystem } = view;
   const used = filesystem && poolsOf(filesystem, there);
@@ -33,7 +33,7 @@ export async function ensurePools(world: World, act: Act, view: View): Promise<O
   // Rook creates a pool when an entry of the spec gets another name, and adds it if it is a data pool; the former one stays in use
   if (hasOtherMetadata && !data.some(({ name }) => used.data.includes(name))) {
     const message = explainFilesystem(object, { type: "otherPools", ...used });
-    return blocked("FilesystemConflict", message, 30_000);
+    return blocked("FilesystemConflict", message, recheck.refusal);
   }
   const wanted = hasOtherMetadata ? data : [metadata, ...data];
   const found = await Promise.all(wanted.map((pool) => ensurePool(poolPassOf(world, act), pool)));
@@ -53,7 +53,7 @@ export async function ensurePools(world: World, act: Act, view: View): Promise<O
     };
   } catch (error) {
     if (!isCephError(error, "EINVAL", "EPERM")) throw error;
-    return resultOf(...outcomes, blocked("FilesystemRefused", error.message, 30_000));
+    return resultOf(...outcomes, blocked("FilesystemRefused", error.message, recheck.refusal));
   }
 }
 

@@ -1,7 +1,7 @@
 import { nameOf, ranksOf, standbysOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { type Filesystem, type MdsInfo, type MdsMap, setFilesystem, takenAway } from "../../ceph/commands/fs.ts";
-import { blocked, done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { type FilesystemSettings, hasSettled, type MdsVersions, missingSettings, wantedSettings } from "./decide.ts";
 import { explainFilesystem, sayRanks } from "./explain.ts";
@@ -28,13 +28,14 @@ export async function ensureRanks(
   const { mdsmap } = filesystem;
   // this check comes first, because setting max_mds would bring the file system back
   const taken = takenAway(mdsmap);
-  if (taken !== undefined) return blocked("FilesystemFailed", explainFilesystem(object, { type: "takenAway", how: taken }), 10_000);
+  if (taken !== undefined) return blocked("FilesystemFailed", explainFilesystem(object, { type: "takenAway", how: taken }), recheck.repair);
   if (mdsmap.damaged.length > 0)
-    return blocked("FilesystemDamaged", explainFilesystem(object, { type: "damaged", ranks: mdsmap.damaged }), 10_000);
+    return blocked("FilesystemDamaged", explainFilesystem(object, { type: "damaged", ranks: mdsmap.damaged }), recheck.repair);
   const wanted = wantedSettings({ ranks: ranksOf(object), standbys: standbysOf(object) }, versions, mdsmap);
   const missing = missingSettings(wanted, mdsmap);
   const reason: FilesystemReason = versions === "alike" ? "ScalingMDSs" : "UpdatingMDSs";
-  if (Object.keys(missing).length > 0 && !(await asSeen())) return waiting(reason, sayRanks(object, mdsmap, standbys, versions), 1000);
+  if (Object.keys(missing).length > 0 && !(await asSeen()))
+    return waiting(reason, sayRanks(object, mdsmap, standbys, versions), recheck.change);
   const refused: string[] = [];
   for (const setting of settingNames) {
     const value = missing[setting];

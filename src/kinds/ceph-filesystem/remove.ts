@@ -11,7 +11,7 @@ import type { ChildReason } from "../../reconcile/child-kind.ts";
 import { type Dependents, dependentObjects } from "../../reconcile/deletion/dependents.ts";
 import { deletionOf, gate, leaveOrWait, type Proof, type Refusal } from "../../reconcile/deletion/gate.ts";
 import { isForced } from "../../reconcile/deletion/is-forced.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { ContentsUnknownError, contentsOf, filesIn, known } from "./contents.ts";
 import { explainFilesystem } from "./explain.ts";
@@ -57,7 +57,9 @@ export async function removeFilesystemOf(world: World, act: Act): Promise<Outcom
   const left = await mdssLeft(world, act, config);
   const gone = await Promise.all(left.map((mds) => removeMds(world, act, mds, config)));
   const staying = left.filter((_, index) => gone[index] !== true);
-  return staying.length === 0 ? done : waiting("Deleting", explainFilesystem(object, { type: "endingMdss", mdss: staying }), 1000);
+  return staying.length === 0
+    ? done
+    : waiting("Deleting", explainFilesystem(object, { type: "endingMdss", mdss: staying }), recheck.change);
 }
 
 async function removeFromCeph(world: World, act: Act, filesystem: Filesystem): Promise<Outcome> {
@@ -80,7 +82,7 @@ async function removeFromCeph(world: World, act: Act, filesystem: Filesystem): P
     return done;
   } catch (error) {
     if (!isCephError(error, "EINVAL")) throw error;
-    return waiting("Deleting", explainFilesystem(object, { type: "removing", words: error.message }), 1000);
+    return waiting("Deleting", explainFilesystem(object, { type: "removing", words: error.message }), recheck.change);
   }
 }
 
@@ -104,7 +106,7 @@ async function removePools({ object, name, ceph: { status } }: World, act: Act, 
     const found = permit.dependents;
     return found.length === 0
       ? leaveOrWait(act, permit)
-      : blocked(permit.reason, explainFilesystem(object, { type: "filesLeft", found }), 5000);
+      : blocked(permit.reason, explainFilesystem(object, { type: "filesLeft", found }), recheck.slowWork);
   }
   for (const pool of pools) {
     const outcome = await removePool(permit, pool);
@@ -118,7 +120,7 @@ async function unknown(world: World, act: Act, why: string): Promise<Outcome> {
   const view = await look(world, act);
   const { outcome } = view.filesystem === undefined ? { outcome: done } : await ensureMdss(world, act, view);
   const more = "message" in outcome ? outcome.message : undefined;
-  return blocked("SubvolumesUnknown", explainFilesystem(world.object, { type: "contentsUnknown", why, more }), 5000);
+  return blocked("SubvolumesUnknown", explainFilesystem(world.object, { type: "contentsUnknown", why, more }), recheck.slowWork);
 }
 
 const reuse = "its data stays in Ceph";

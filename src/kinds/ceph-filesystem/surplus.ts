@@ -1,7 +1,7 @@
 import { CephFilesystem, mdsNamesOf, ranksOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { configDump } from "../../ceph/commands/config.ts";
 import { mdsOkToStop } from "../../ceph/commands/mds.ts";
-import { done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { hasSettled } from "./decide.ts";
 import { explainSurplus, type SurplusFact } from "./explain.ts";
@@ -20,7 +20,7 @@ export async function removeSurplus(world: World, act: Act, view: View): Promise
   const wanted = mdsNamesOf(object);
   const left = (await mdssLeft(world, act, config)).filter((mds) => !wanted.includes(mds) && !view.unmanaged.has(mds));
   if (left.length === 0) return done;
-  const wait = (fact: SurplusFact) => waiting<FilesystemReason>("ScalingMDSs", explainSurplus(object, left, fact), 2000);
+  const wait = (fact: SurplusFact) => waiting<FilesystemReason>("ScalingMDSs", explainSurplus(object, left, fact), recheck.settling);
   const away = view.mdss.find(({ isBack, name }) => !isBack && !view.unmanaged.has(name));
   if (away !== undefined) return wait({ type: "otherFirst", mds: away.name });
   const mdsmap = view.filesystem?.mdsmap;

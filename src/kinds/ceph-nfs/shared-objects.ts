@@ -4,7 +4,7 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import { ensureNfsConfig, removeGraceNode, removeNfsInclude } from "../../ceph/commands/nfs.ts";
 import { createPool, enablePoolApplication, poolDetails } from "../../ceph/commands/pool.ts";
 import { hasFlag } from "../../pools/plan-settings.ts";
-import { done, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { done, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainNfs } from "./explain.ts";
 import { placeOf } from "./ganesha-conf.ts";
@@ -28,7 +28,7 @@ export async function ensureSharedObjects({ object, namespace, now }: World, act
     if (pool?.application_metadata["nfs"] === undefined) await enablePoolApplication(ceph, nfsPool, "nfs");
   } else if (pool === undefined)
     return waiting("PoolMissing", explainNfs({ type: "poolMissing", manager: manager.metadata.name ?? "" }), later);
-  if (pool === undefined) return waiting("PoolNotServed", explainNfs({ type: "poolCreated" }), 2000);
+  if (pool === undefined) return waiting("PoolNotServed", explainNfs({ type: "poolCreated" }), recheck.settling);
   if (hasFlag(pool, "creating")) return waiting("PoolNotServed", explainNfs({ type: "pgsMissing" }), later);
   try {
     await ensureNfsConfig(ceph, placeOf(object));

@@ -8,7 +8,7 @@ import { type ChildDaemons, observeDaemons } from "../../reconcile/daemons/child
 import { ensureDaemons } from "../../reconcile/daemons/ensure-daemons.ts";
 import { ensureServices } from "../../reconcile/daemons/ensure-services.ts";
 import { removeSurplusDaemons } from "../../reconcile/daemons/remove-daemons.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { StepResult, Steps } from "../../reconcile/pass/steps.ts";
 import { type GatewayInputs, gatewayDeployment, gatewayService, gateways } from "./build.ts";
@@ -58,14 +58,14 @@ async function observeGroup(world: World, act: Act): Promise<StepOutcome<NvmeofR
   if (found === undefined) return blocked("CephTooOld", explainNvmeof({ type: "cephTooOld" }));
   const pool = poolOf(world.object);
   const hasPool = (await poolDetails(act.ceph)).some(({ pool_name }) => pool_name === pool);
-  return hasPool ? { outcome: done, found } : waiting("PoolMissing", explainNvmeof({ type: "poolMissing", pool }), 5000);
+  return hasPool ? { outcome: done, found } : waiting("PoolMissing", explainNvmeof({ type: "poolMissing", pool }), recheck.slowWork);
 }
 
 async function readInputs(
   { object, namespace }: World,
   { kube, ceph }: Act,
 ): Promise<StepOutcome<NvmeofReason> | StepResult<GatewayInputs>> {
-  const lacks = (fact: NvmeofFact) => blocked("GatewayNotConfigured", explainNvmeof(fact), 10_000);
+  const lacks = (fact: NvmeofFact) => blocked("GatewayNotConfigured", explainNvmeof(fact), recheck.repair);
   const { configMapRef: configMap } = object.spec;
   const image =
     object.spec.image ??

@@ -1,6 +1,6 @@
 import type { Ceph } from "../../ceph/ceph.ts";
 import { importMirrorPeer, type MirrorPeer, mirrorInfo, receiveFromPeer, setPeerAccess } from "../../ceph/commands/rbd-mirror.ts";
-import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainMirroring } from "./explain.ts";
 import type { MirroringReason } from "./reasons.ts";
@@ -52,7 +52,7 @@ async function receive(ceph: Ceph, pool: string, { name, fields }: PeerSecret<"c
   const { peers } = await mirrorInfo(ceph, { pool, namespace: "" });
   if (peerOfToken(peers, fields) !== undefined) return done;
   const peer = peers.find(({ access }) => access.key === fields.key);
-  if (peer === undefined) return blocked("PeerRefused", explainMirroring({ type: "peerOnlyCopies", secret: name }), 10_000);
+  if (peer === undefined) return blocked("PeerRefused", explainMirroring({ type: "peerOnlyCopies", secret: name }), recheck.repair);
   await receiveFromPeer(ceph, pool, peer.uuid, `client.${fields.client_id}`);
   return done;
 }

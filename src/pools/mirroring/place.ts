@@ -13,7 +13,7 @@ import {
   removeMirrorSchedule,
 } from "../../ceph/commands/rbd-mirror.ts";
 import { type Evidence, gate, type Permission } from "../../reconcile/deletion/gate.ts";
-import { blocked, done, doneFor, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, doneFor, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { explainMirroring, type MirroringFact } from "./explain.ts";
@@ -22,12 +22,12 @@ import { mirrorStatusOf } from "./summary.ts";
 // What the mirroring of a pool and of a RADOS namespace have in common.
 
 /** The outcome for something that ends by itself. */
-export const mirroringWaits = (fact: MirroringFact, againMs = 2000): StepOutcome<"ConfiguringMirroring"> =>
+export const mirroringWaits = (fact: MirroringFact, againMs: number = recheck.settling): StepOutcome<"ConfiguringMirroring"> =>
   waiting("ConfiguringMirroring", explainMirroring(fact), againMs);
 
 /** The outcome for something that a user has to change. */
 export const mirroringRefused = (fact: MirroringFact): StepOutcome<"MirroringRefused"> =>
-  blocked("MirroringRefused", explainMirroring(fact), 10_000);
+  blocked("MirroringRefused", explainMirroring(fact), recheck.repair);
 
 /** Runs a step of mirroring, and turns Ceph's refusals into its outcome. */
 export async function withRefusals<T>(step: () => Promise<StepResult<T>>): Promise<StepResult<T>> {

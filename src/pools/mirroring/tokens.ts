@@ -4,7 +4,7 @@ import { isOwnedBy, Secret } from "../../kube/index.ts";
 import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
 import type { Proof } from "../../reconcile/deletion/gate.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
-import { blocked, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainMirroring, type SecretFlaw } from "./explain.ts";
 import type { MirroringReason } from "./reasons.ts";
@@ -28,7 +28,7 @@ const decode = (text: string) => Buffer.from(text, "base64").toString().trim();
 
 /** The outcome for an unusable Secret. No watch reports its change. */
 export function unusableSecret(secret: string, flaw: SecretFlaw): StepOutcome<MirroringReason> {
-  return blocked("PeerSecretUnusable", explainMirroring({ type: "secret", secret, flaw }), 10_000);
+  return blocked("PeerSecretUnusable", explainMirroring({ type: "secret", secret, flaw }), recheck.repair);
 }
 
 /** Reads the Secret of a peer, whose token must also have the fields `more`; an outcome if it is unusable. */
@@ -79,8 +79,9 @@ export async function tryImport(
     return undefined;
   } catch (error) {
     if (!isCephError(error) || error.code === "aborted" || error.code === "unreachable") throw error;
-    if (error.unanswered) return waiting("PeerRefused", explainMirroring({ type: "peerSilent", secret, monHost: fields.mon_host }), 10_000);
-    return blocked("PeerRefused", explainMirroring({ type: "peerRefuses", secret, code: error.code, words: error.words }), 10_000);
+    if (error.unanswered)
+      return waiting("PeerRefused", explainMirroring({ type: "peerSilent", secret, monHost: fields.mon_host }), recheck.repair);
+    return blocked("PeerRefused", explainMirroring({ type: "peerRefuses", secret, code: error.code, words: error.words }), recheck.repair);
   }
 }
 

@@ -6,6 +6,7 @@ import { apps } from "../../daemons/names.ts";
 import { runningSince } from "../../daemons/pod/pods.ts";
 import { Deployment, Pod } from "../../kube/index.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
+import { recheck } from "../pass/outcome.ts";
 import { cephIdentity } from "./ceph-identity.ts";
 import { reachExternal, sayExternalObstacle } from "./reach-external.ts";
 
@@ -15,16 +16,13 @@ export type Reached =
   /** `recheckAfterMs` is set if no watch reports when Ceph responds again. */
   | { readonly state: "unreachable"; readonly message: string; readonly recheckAfterMs?: number };
 
-/** Milliseconds until the next attempt if Ceph does not respond. */
-const againMs = 5_000;
-
 /** Checks whether the Ceph cluster of a CephCluster responds, with a short timeout. Only Ceph itself can show that. */
 export async function reachCeph(deps: OperatorDependencies, cluster: CephCluster, signal: AbortSignal): Promise<Reached> {
   const { namespace = "" } = cluster.metadata;
   if (isExternal(cluster)) {
     const reached = await reachExternal(deps, namespace, signal);
     if (reached.type === "reached") return { state: "reached", connection: reached.connection, status: reached.status };
-    return { state: "unreachable", message: sayExternalObstacle(reached), recheckAfterMs: againMs };
+    return { state: "unreachable", message: sayExternalObstacle(reached), recheckAfterMs: recheck.slowWork };
   }
   const labels = { rook_cluster: namespace };
   const pods = await deps.kube.list(Pod, { namespace, labels: { ...labels, app: apps.mon } });
@@ -41,6 +39,6 @@ export async function reachCeph(deps: OperatorDependencies, cluster: CephCluster
     };
   } catch (error) {
     if (!isCephError(error)) throw error;
-    return { state: "unreachable", message: `Ceph does not answer: ${error.message}`, recheckAfterMs: againMs };
+    return { state: "unreachable", message: `Ceph does not answer: ${error.message}`, recheckAfterMs: recheck.slowWork };
   }
 }

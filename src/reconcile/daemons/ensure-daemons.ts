@@ -12,7 +12,7 @@ import { hasEnded, isReady, isRolling, isSettled, youngest } from "../../daemons
 import { sayHold } from "../../daemons/rollout/explain.ts";
 import { type Rollout, rollOut } from "../../daemons/rollout/roll-out.ts";
 import { type Deployment, isOwnedBy, type KubeObject, Node, PodDisruptionBudget, rejectionOf } from "../../kube/index.ts";
-import { done, recheckDelay, type StepOutcome, waiting } from "../pass/outcome.ts";
+import { done, recheck, recheckDelay, type StepOutcome, waiting } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
 import { withRejections } from "../pass/with-rejections.ts";
 import { type ChildDaemons, type DaemonBudget, type DaemonsSeen, keyStatusOf, observeDaemons } from "./child-daemons.ts";
@@ -61,7 +61,7 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
   const seen = options.seen ?? (await observeDaemons(world, act, daemons));
   const { context, oldest } = seen;
   if (oldest === undefined)
-    return waiting(reasons.noImage, `Waiting for the mons of the CephCluster: the ${plural} need to know their image`, 2000);
+    return waiting(reasons.noImage, `Waiting for the mons of the CephCluster: the ${plural} need to know their image`, recheck.settling);
   const find = daemonFinder([type]);
   const all = daemons.ids(world.object).map((name): DaemonView => {
     const found = seen.own.find((each) => find(each)?.id === name);
@@ -86,7 +86,11 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
   const again = rollout.held?.recheckAfterMs ?? recheckDelay(pods.length < managed.length ? undefined : youngest(pods), world.now);
   const reason = isUpdating(all, rollout) ? reasons.updating : reasons.starting;
   const settled = keys.isWaiting
-    ? waiting(reasons.updating, `The ${plural} of ${world.name} get new keys after the daemons before them; see the CephCluster`, 5000)
+    ? waiting(
+        reasons.updating,
+        `The ${plural} of ${world.name} get new keys after the daemons before them; see the CephCluster`,
+        recheck.slowWork,
+      )
     : done;
   const outcome = open.length === 0 ? settled : waiting(reason, explainProgress(world, daemons, { all, open, rollout }, options), again);
   const rejected = [...keys.rejected, ...(rollout.rejected ?? [])];

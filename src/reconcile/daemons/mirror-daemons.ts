@@ -2,7 +2,7 @@ import { daemonSelector } from "../../daemons/labels.ts";
 import { type Mirror, type MirrorProgram, mirrorDeployment } from "../../daemons/pod/mirror-deployment.ts";
 import { Deployment, isOwnedBy, isSameJson, type Kind } from "../../kube/index.ts";
 import { olderOf } from "../older-of.ts";
-import { blocked, done, type StepOutcome, waiting } from "../pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome, waiting } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
 import type { Meanings } from "../status/meanings.ts";
 import { type ChildDaemons, observeDaemons } from "./child-daemons.ts";
@@ -57,7 +57,11 @@ export async function olderMirror<T extends Mirror>(
 ): Promise<StepOutcome<Reason> | undefined> {
   const older = olderOf(object, await reader.list(kind, { namespace }), () => "")?.metadata.name;
   if (older === undefined) return undefined;
-  return blocked("MirrorExists", `${kind.kind} ${older} already runs the mirror daemons of this cluster; delete one of the two`, 10_000);
+  return blocked(
+    "MirrorExists",
+    `${kind.kind} ${older} already runs the mirror daemons of this cluster; delete one of the two`,
+    recheck.repair,
+  );
 }
 
 /** Like `ensureDaemons`. First it deletes Deployments from Rook: their selectors, which cannot change, contain the labels of the spec. */
@@ -76,7 +80,7 @@ export async function ensureMirrors<T extends Mirror>(
   if (outdated === undefined || seen.oldest === undefined) return ensureDaemons(world, act, daemons, { seen });
   const { name = "", uid = "" } = outdated.metadata;
   await act.kube.delete(Deployment, { namespace, name }, { uid });
-  return waiting("UpdatingMirrors", `Replacing Deployment ${name}, because its selector cannot be changed`, 1000);
+  return waiting("UpdatingMirrors", `Replacing Deployment ${name}, because its selector cannot be changed`, recheck.change);
 }
 
 /** Removes the daemons of an object that is being deleted, unless they are an older object's. */

@@ -1,7 +1,7 @@
 import { removeDaemonUser } from "../../ceph/commands/auth.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import { Deployment, isOwnedBy, type Kind, type KubeObject, Pod, Secret, Service } from "../../kube/index.ts";
-import { done, type StepOutcome, waiting } from "../pass/outcome.ts";
+import { done, recheck, type StepOutcome, waiting } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
 import type { Meanings } from "../status/meanings.ts";
 import type { ChildDaemons } from "./child-daemons.ts";
@@ -95,5 +95,5 @@ async function remove<T extends KubeObject>(
     await deleteOwn(Secret, await live.get(Secret, { namespace, name: keyring(id) }));
   }
   if (ending.length === 0) return done;
-  return waiting("RemovingDaemons", `Removing ${plural} of ${name}: waiting for the Pods of ${ending.join(", ")} to end`, 1000);
+  return waiting("RemovingDaemons", `Removing ${plural} of ${name}: waiting for the Pods of ${ending.join(", ")} to end`, recheck.change);
 }

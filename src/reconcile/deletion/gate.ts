@@ -1,7 +1,7 @@
 import { isMutation } from "../../ceph/is-mutation.ts";
 import { type Permit, permitted } from "../../ceph/permit.ts";
 import type { KubeObject } from "../../kube/index.ts";
-import { done } from "../pass/outcome.ts";
+import { done, recheck } from "../pass/outcome.ts";
 import type { Act } from "../pass/pass.ts";
 import { type Dependents, sayAllDependents } from "./dependents.ts";
 
@@ -53,7 +53,7 @@ export async function gate({ ceph, record }: Pick<Act, "ceph" | "record">, evide
     state: "blocked",
     reason,
     message: `The operator will not ${what}, because ${why}`,
-    recheckAfterMs: 10_000,
+    recheckAfterMs: recheck.repair,
     dependents,
   });
   if ("no" in request) return refuse("NotRequested", `${request.no}; ${request.wayOut}`);

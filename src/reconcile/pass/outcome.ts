@@ -9,6 +9,27 @@ export type StepOutcome<R extends string> =
   /** A user has to act; the message says how. */
   | { state: "blocked"; reason: R; message: string; recheckAfterMs?: number };
 
+/**
+ * The values for `recheckAfterMs`, by what the next pass waits for. A watch event or the kind's interval may start that pass earlier. If the
+ * start of the wait is known and its length is not, use `recheckDelay`.
+ */
+export const recheck = {
+  /** Nothing: this pass did one portion of the work, and the next one continues. */
+  moreWork: 200,
+  /** The cache, which has yet to show what another client wrote first. */
+  conflict: 500,
+  /** The effect of a change that this pass made, such as the end of a Pod. */
+  change: 1000,
+  /** Ceph, which needs a few seconds to elect, peer or start serving. */
+  settling: 2000,
+  /** Work that may take minutes, such as a roll-out, a recovery or the passes of another object. */
+  slowWork: 5000,
+  /** A repair outside the spec that no watch reports: in Ceph, in a Secret, or at another site. */
+  repair: 10_000,
+  /** A new spec, because the same request would most likely be refused again. */
+  refusal: 30_000,
+} as const;
+
 export const done = { state: "done" } as const;
 /** Done for now, but this step must run again, because no watch reports what it waits for. */
 export function doneFor<R extends string>(recheckAfterMs: number): StepOutcome<R> {

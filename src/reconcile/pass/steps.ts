@@ -5,7 +5,7 @@ import { orUndefined } from "../../ceph/or-undefined.ts";
 import { areMany, letOthersRun } from "../../daemons/in-portions.ts";
 import { missingRight, requestedDelayMs } from "../../kube/index.ts";
 import { ObjectGoneError } from "./guarded.ts";
-import { blocked, notYet, type StepOutcome, waiting } from "./outcome.ts";
+import { blocked, notYet, recheck, type StepOutcome, waiting } from "./outcome.ts";
 import type { Act, World } from "./pass.ts";
 import type { KindEvent, PassResult } from "./pass-result.ts";
 import { withoutRight } from "./without-right.ts";
@@ -136,7 +136,7 @@ export function failed(name: string, world: World, { signal, log }: Act, error: 
 
 /** The wait of a kind that needs Ceph, if the error is that Ceph did not answer. */
 export function unanswered(error: unknown): StepOutcome<"CephUnreachable"> | undefined {
-  return isCephError(error) && error.unanswered ? waiting("CephUnreachable", error.message, 5000) : undefined;
+  return isCephError(error) && error.unanswered ? waiting("CephUnreachable", error.message, recheck.slowWork) : undefined;
 }
 
 /** The world with a new status from Ceph after a question without an answer. */

@@ -1,8 +1,5 @@
 import type { MissingRight } from "../../kube/index.ts";
-import { blocked, type StepOutcome } from "./outcome.ts";
-
-/** Milliseconds until the next attempt. No watch reports that a permission was granted. */
-const againMs = 10_000;
+import { blocked, recheck, type StepOutcome } from "./outcome.ts";
 
 /** Reports a missing permission of the operator, with the command that grants it. `operatorNamespace` is the operator's own namespace. */
 export function withoutRight({ verb, resource, namespace }: MissingRight, operatorNamespace: string): StepOutcome<"MissingRights"> {
@@ -11,5 +8,5 @@ export function withoutRight({ verb, resource, namespace }: MissingRight, operat
   const message = isCommon
     ? `The operator is not allowed to ${verb} ${resource}: run "kubectl apply -f manifests/common.yaml" with the file of this release`
     : `The operator is not allowed to ${verb} ${resource} in namespace ${namespace}: run "kubectl -n ${operatorNamespace} exec deploy/rook-ceph-operator -- rook rights ${namespace} | kubectl apply -f -"`;
-  return blocked("MissingRights", message, againMs);
+  return blocked("MissingRights", message, recheck.repair);
 }

@@ -13,6 +13,7 @@ import { isReady, isSettled, readySince } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { blockedRestarts } from "../../../daemons/rollout/blocked-restarts.ts";
 import { Deployment, isApplied, isLabelValue, isPartApplied, rejectionOf, type Toleration } from "../../../kube/index.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
@@ -23,9 +24,6 @@ import type { World } from "../pass/world.ts";
 import { updatedTypes } from "../pods/daemon-types.ts";
 import { type AgentPlace, distinct } from "./agent-deployment.ts";
 import { refusedBecause, sayLater, sayStarting } from "./explain.ts";
-
-/** Milliseconds until the operator checks again whether the daemons before the agents have restarted: not every end triggers a pass. */
-const againMs = 5000;
 
 /** A helper that runs once on each node with daemons. */
 export interface Agent {
@@ -155,7 +153,10 @@ function waitFor(world: World, { what, reason }: Agent, first: string, remarks: 
   const later = sayLater(what, first);
   // the steps before report their own daemons, unless the last one came back during this pass
   if (updatedTypes.some(({ type }) => type === first)) return { outcome: { ...notYet, otherwise: { reason, message: later } } };
-  return isSettling(world) ? { outcome: waiting(reason, later, againMs) } : { outcome: doneFor(againMs), remarks: [...remarks, later] };
+  // not every end of an earlier restart triggers a pass
+  return isSettling(world)
+    ? { outcome: waiting(reason, later, recheck.slowWork) }
+    : { outcome: doneFor(recheck.slowWork), remarks: [...remarks, later] };
 }
 
 /** Whether the agent runs with its Deployment's newest template: its old Pod is available until Kubernetes reacts to a change. */

@@ -8,6 +8,7 @@ import { explainObstacle } from "../../../daemons/explain-rotation.ts";
 import { keySupport } from "../../../daemons/key-rotation.ts";
 import { Secret } from "../../../kube/index.ts";
 import { gate, nothing } from "../../../reconcile/deletion/gate.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import type { KeyStatus } from "../pass/key-status.ts";
 import { nodesWithOldKernels } from "../pass/old-kernels.ts";
@@ -106,7 +107,7 @@ async function removeUnused(
     });
     if (permit.state === "permitted") {
       await authRemove(permit, user);
-      recheckAfterMs = 1000;
+      recheckAfterMs = recheck.change;
     } else if (hold !== undefined) {
       held.push({ type: "userHeld", user, hold });
       if (hold.type === "youngQuorum") recheckAfterMs ??= hold.leftMs;

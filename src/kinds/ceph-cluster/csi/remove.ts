@@ -2,6 +2,7 @@ import { ClientProfile } from "../../../api/shared/client-profile.ts";
 import { CephConnection } from "../../../csi/configure/ceph-connection.ts";
 import { isOfCluster } from "../../../csi/configure/profile-owner.ts";
 import { isKubeError, type Kind, type KubeObject, missingRight } from "../../../kube/index.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { done, type Outcome, waiting } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
@@ -32,7 +33,7 @@ async function remove({ context: { namespace, operatorNamespace } }: World, act:
   const waitsFor = left.filter(isOwn);
   if (waitsFor.length > 0) {
     const names = waitsFor.map(({ metadata }) => metadata.name ?? "").sort();
-    return waiting("Deleting", explainCsi({ type: "profilesLeft", namespace: operatorNamespace, names }), 1000);
+    return waiting("Deleting", explainCsi({ type: "profilesLeft", namespace: operatorNamespace, names }), recheck.change);
   }
   const connection = await act.live.get(CephConnection, { namespace: operatorNamespace, name: namespace });
   if (connection !== undefined && left.length === 0 && isOfCluster(connection, namespace, namespace))

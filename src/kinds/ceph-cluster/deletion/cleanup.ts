@@ -11,6 +11,7 @@ import {
   Secret,
 } from "../../../kube/index.ts";
 import { deletionOf, gate, leaveOrWait, nothing, type Permission } from "../../../reconcile/deletion/gate.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
@@ -24,9 +25,6 @@ import { cleanupJob } from "./build.ts";
 import { boundTo, type CleanupWorld, cleanupWorld } from "./cleanup-world.ts";
 import { explainObstacle, sayCleaned, sayProgress, saySkipped } from "./explain.ts";
 import { type CleanupPlan, planCleanup } from "./plan-cleanup.ts";
-
-/** Milliseconds until the next check of objects without a watch: nodes, and Pods of Jobs. */
-const againMs = 10_000;
 
 /**
  * Destroys a cluster after the user has confirmed that. The operator first creates a suspended Job for each node with data of the cluster,
@@ -48,12 +46,12 @@ export async function cleanup(world: World, act: Act, permit: Permission): Promi
   }
   if (world.unmanaged.size > 0)
     return {
-      outcome: blocked("Deleting", explainObstacle({ type: "unmanaged", daemons: [...world.unmanaged].sort() }), againMs),
+      outcome: blocked("Deleting", explainObstacle({ type: "unmanaged", daemons: [...world.unmanaged].sort() }), recheck.repair),
     };
   if (seen.oldJobs.length > 0) {
     await removeOld(world, act, seen.oldJobs);
     return {
-      outcome: waiting("Deleting", explainObstacle({ type: "oldJob", job: seen.oldJobs[0]?.metadata.name ?? "" }), 1000),
+      outcome: waiting("Deleting", explainObstacle({ type: "oldJob", job: seen.oldJobs[0]?.metadata.name ?? "" }), recheck.change),
     };
   }
   try {
@@ -64,7 +62,7 @@ export async function cleanup(world: World, act: Act, permit: Permission): Promi
   } catch (error) {
     if (!isKubeError(error, "forbidden") || !error.message.includes("being terminated")) throw error;
     return {
-      outcome: blocked("Deleting", explainObstacle({ type: "namespaceGoing", namespace }), againMs),
+      outcome: blocked("Deleting", explainObstacle({ type: "namespaceGoing", namespace }), recheck.repair),
     };
   }
   // Kubernetes keeps a claim until its Pod is gone; later nothing would show that there was one
@@ -116,7 +114,7 @@ function tellEnd({ context, now }: World, act: Act, plan: CleanupPlan): StepResu
     }),
   );
   if (plan.waiting.length > 0)
-    return { outcome: waiting("Deleting", sayProgress(plan.cleaned.length, plan.waiting, now), againMs), notes: skipped };
+    return { outcome: waiting("Deleting", sayProgress(plan.cleaned.length, plan.waiting, now), recheck.repair), notes: skipped };
   const cleaned = plan.cleaned.map(
     ({ hostname, found }): ClusterEvent => ({ type: "Normal", reason: "CleanedUp", message: sayCleaned(hostname, found) }),
   );

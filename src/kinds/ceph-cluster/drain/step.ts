@@ -6,6 +6,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import { applier } from "../../../daemons/names.ts";
 import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
 import { applyWhenDifferent, type Deployment, type KubeReader, Node, type Pod, PodDisruptionBudget } from "../../../kube/index.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
@@ -107,9 +108,13 @@ async function manage(world: World, act: Act, deployments: readonly Deployment[]
   const story = tell(world, osds, regime, verdict?.ok === false ? { refusal: verdict.refusal, pools: map.pools } : undefined);
   if (story.length > 0)
     return {
-      outcome: waiting("NodeDrained", [...story, ...failed].join("; "), Math.max(1000, Math.min(10_000, untilNext(regime, seen, now)))),
+      outcome: waiting(
+        "NodeDrained",
+        [...story, ...failed].join("; "),
+        Math.max(recheck.change, Math.min(recheck.repair, untilNext(regime, seen, now))),
+      ),
     };
-  return osds.some((osd) => osd.isAway) ? { outcome: doneFor(5000) } : settled(pgs);
+  return osds.some((osd) => osd.isAway) ? { outcome: doneFor(recheck.slowWork) } : settled(pgs);
 }
 
 /** Omits the flag if the cordoned nodes have changed since the cache was read: a finished drain does not need it. */
@@ -129,7 +134,7 @@ async function leave(world: World, act: Act, deployments: readonly Deployment[])
   const { seen, osds } = await look(world, act, deployments, map, await budgetsOf(world, act.live));
   await carryOut(world, act, planNoBudgets(seen), seen.domainType);
   const story = tell(world, osds, undefined, undefined);
-  return story.length === 0 ? done : waiting("NodeDrained", story.join("; "), 10_000);
+  return story.length === 0 ? done : waiting("NodeDrained", story.join("; "), recheck.repair);
 }
 
 /** The same while Ceph does not answer. The budgets of a drain stay: only they show that its flag is the operator's. */
@@ -267,7 +272,7 @@ function tell(
 /** No OSD is down. PGs that are not clean yet only delay drains. */
 function settled(pgs: PgHealth): StepResult<never> {
   if (pgs === "clean") return { outcome: done };
-  const outcome: Outcome = doneFor(pgs === "settling" ? 2000 : 10_000);
+  const outcome: Outcome = doneFor(pgs === "settling" ? recheck.settling : recheck.repair);
   return pgs === "unclean" ? { outcome, remarks: [sayUnclean()] } : { outcome };
 }
 

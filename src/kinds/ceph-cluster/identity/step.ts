@@ -5,6 +5,7 @@ import { firstRecord } from "../../../daemons/key-rotation.ts";
 import { keyTypeOf } from "../../../daemons/key-type.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { ConfigMap, createOnce, mergePatchTo, rejectionOf, Secret } from "../../../kube/index.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
@@ -57,7 +58,7 @@ export async function ensureIdentity(
   };
   const created = await createOnce(() => kube.create(Secret, identitySecret(world.context, made)));
   // another client was faster: its identity counts, and the next pass reads it
-  if (!created) return { outcome: waiting("StartingMons", explainIdentity("madeByOthers"), 500) };
+  if (!created) return { outcome: waiting("StartingMons", explainIdentity("madeByOthers"), recheck.conflict) };
   return { outcome: withRejections(done, "StepFailed", rejected), found: made };
 }
 

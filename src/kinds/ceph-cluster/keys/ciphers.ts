@@ -9,6 +9,7 @@ import type { ClusterIdentity } from "../../../daemons/identity.ts";
 import { imageOfDeployment } from "../../../daemons/image/daemon-images.ts";
 import { generationOf, recordOrRooks } from "../../../daemons/key-record.ts";
 import type { Rotation } from "../../../daemons/key-rotation.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { nodesWithOldKernels } from "../pass/old-kernels.ts";
 import { done, doneFor, type StepResult } from "../pass/outcome.ts";
@@ -54,7 +55,7 @@ export async function ensureCiphers(
     (isRaised(checks.daemonKeys) || isRaised(checks.tickets) || (type !== undefined && isRaised(checks.clientKeys)));
   const ciphers = type !== undefined || allowedCiphers !== undefined || isReported ? await readCiphers(act.ceph) : undefined;
   if (ciphers === undefined) return { outcome: done };
-  if (await changeTypes(world, act, ciphers, type)) return { outcome: doneFor(1000) };
+  if (await changeTypes(world, act, ciphers, type)) return { outcome: doneFor(recheck.change) };
 
   const wanted = allowedCiphers ?? (type === "aes256k" ? [type] : ciphers.allowed);
   const surplus = (["aes", "aes256k"] as const).find((each) => ciphers.allowed.includes(each) && !wanted.includes(each));
@@ -70,7 +71,7 @@ export async function ensureCiphers(
   // the mons created these users, and no Secret keeps their keys
   const unused = type === "aes256k" ? (old.get("bootstrap") ?? []) : [];
   for (const entity of unused) await authRotate(act.ceph, entity, type);
-  if (unused.length > 0) return { outcome: doneFor(1000) };
+  if (unused.length > 0) return { outcome: doneFor(recheck.change) };
 
   const users = surplus === undefined ? [] : usersWith(surplus, entries);
   const hasOldTickets = surplus === "aes" && checks.ticketKeys in raised;

@@ -10,6 +10,7 @@ import { type CurrentKey, currentKey, firstRecord, keyIn, type RotationFacts, re
 import { keyTypeOf } from "../../../daemons/key-type.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { createOnce, rejectionOf, Secret } from "../../../kube/index.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import { wantsExporters } from "../metrics/wants-exporters.ts";
 import type { Act } from "../pass/act.ts";
@@ -120,8 +121,8 @@ function wantedKeyrings(world: World, identity: ClusterIdentity, versions: Versi
 
 /** `unknown`: Secrets that lack their key while Ceph does not answer. */
 function outcomeOf(madeByOthers: readonly string[], unknown: readonly string[]): Outcome {
-  if (madeByOthers.length > 0) return waiting("StartingMgrs", explainKeys({ type: "madeByOthers", secrets: madeByOthers }), 1000);
-  return unknown.length === 0 ? done : waiting("CephUnreachable", explainKeys({ type: "lost", secrets: unknown }), 2000);
+  if (madeByOthers.length > 0) return waiting("StartingMgrs", explainKeys({ type: "madeByOthers", secrets: madeByOthers }), recheck.change);
+  return unknown.length === 0 ? done : waiting("CephUnreachable", explainKeys({ type: "lost", secrets: unknown }), recheck.settling);
 }
 
 interface WantedKey extends CurrentKey {

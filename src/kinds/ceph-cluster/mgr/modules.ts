@@ -11,6 +11,7 @@ import {
 } from "../../../ceph/commands/dashboard.ts";
 import { disableMgrModule, enableMgrModule, mgrModules as listMgrModules, type MgrModule, mgrDump } from "../../../ceph/commands/mgr.ts";
 import { createOnce, Secret } from "../../../kube/index.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
@@ -102,12 +103,13 @@ async function dashboard(
   { isEnabled, mgrsAreDone }: { readonly isEnabled: boolean; readonly mgrsAreDone: boolean },
 ): Promise<Outcome | RefusedModule> {
   const { dashboard: wanted } = world.context.spec;
-  const loading = waiting("StartingMgrs", explainDashboard({ type: "loading" }), 1000);
+  const loading = waiting("StartingMgrs", explainDashboard({ type: "loading" }), recheck.change);
   if (!isEnabled) return loading;
   try {
     if (wanted.ssl && !(await configKeyExists(connection, "mgr/dashboard/crt")))
       await createDashboardCertificate(connection, { signal: act.signal });
-    if (!(await admin(world, act, connection))) return waiting("StartingMgrs", explainDashboard({ type: "passwordMadeByOthers" }), 500);
+    if (!(await admin(world, act, connection)))
+      return waiting("StartingMgrs", explainDashboard({ type: "passwordMadeByOthers" }), recheck.conflict);
     const url = world.ceph?.status.mgrmap.services["dashboard"];
     if (mgrsAreDone && url !== undefined && !servesAt(url, wanted)) {
       // the module reads these settings only when it starts, which it does with every mgr that the operator still has to restart
@@ -121,7 +123,7 @@ async function dashboard(
     if (isCephError(error, "EINVAL", "ENOTSUP", "EOPNOTSUPP", "EAGAIN", "EACCES", "EIO", "EEXIST", "ENOENT", "timedOut"))
       return (
         (await lackingAmong(connection, ["dashboard"]))[0] ??
-        waiting("StartingMgrs", explainDashboard({ type: "silent", words: error.message }), 1000)
+        waiting("StartingMgrs", explainDashboard({ type: "silent", words: error.message }), recheck.change)
       );
     throw error;
   }

@@ -1,6 +1,7 @@
 import { unansweredAgainMs } from "../../../ceph/or-undefined.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { newestRunning } from "../../../daemons/pod/pods.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
 import { apps } from "../pass/names.ts";
@@ -26,9 +27,6 @@ import {
 import { settledQuorumMs } from "./network/endpoints.ts";
 import { isOnlyOutdated, type MonView } from "./observe.ts";
 import type { RefusingNode } from "./placement/place.ts";
-
-/** Delay after a change by the operator whose result triggers no watch event. */
-const afterChangeMs = 200;
 
 /** Chooses the state, the reason and the time of the next check from what the step found and did. */
 export function resultOfMons(findings: MonFindings): StepResult<never> {
@@ -66,21 +64,21 @@ function outcomeOfDecision(findings: MonFindings): Outcome {
     case "add":
     case "awaitJoin": {
       const lost = view(decision.instead);
-      const after = decision.type === "add" ? afterChangeMs : soon(world, decision.lostAt);
+      const after = decision.type === "add" ? recheck.moreWork : soon(world, decision.lostAt);
       return waiting(lost === undefined ? "StartingMons" : "ReplacingMon", sayJoining(findings, decision.id, lost), after);
     }
     case "noPlace":
       return outcomeWithoutPlace(findings, view(decision.instead), decision.nodes);
     case "adopt":
-      return waiting("StartingMons", sayAdopted(decision.ids), afterChangeMs);
+      return waiting("StartingMons", sayAdopted(decision.ids), recheck.moreWork);
     case "dismiss":
     case "leaveMap":
-      if (decision.makesWay) return waiting("ReplacingMon", sayMakesWay(view(decision.id)), afterChangeMs);
-      return waiting("RemovingMon", sayRemoving(findings, decision), afterChangeMs);
+      if (decision.makesWay) return waiting("ReplacingMon", sayMakesWay(view(decision.id)), recheck.moreWork);
+      return waiting("RemovingMon", sayRemoving(findings, decision), recheck.moreWork);
     case "clearAway":
-      return waiting("RemovingMon", sayRemoving(findings, decision), afterChangeMs);
+      return waiting("RemovingMon", sayRemoving(findings, decision), recheck.moreWork);
     case "hold":
-      return waiting("RemovingMon", sayRemoving(findings, decision), 2000);
+      return waiting("RemovingMon", sayRemoving(findings, decision), recheck.settling);
   }
 }
 
@@ -93,7 +91,7 @@ function outcomeWithoutPlace(findings: MonFindings, lost: MonView | undefined, n
   if (!plan.mayShare) return blocked("NetworkChangeBlocked", sayNoPlace(world, lost, nodes));
   // the successor starts on the same node as soon as the mon's Pod allows others there
   const standing = outcomeOfStanding(findings);
-  return standing.state === "done" ? waiting("ReplacingMon", sayReplacing(world, lost), afterChangeMs) : standing;
+  return standing.state === "done" ? waiting("ReplacingMon", sayReplacing(world, lost), recheck.moreWork) : standing;
 }
 
 /** For an unchanged set of mons: pending updates and mons that are out of quorum. */
@@ -104,7 +102,7 @@ function outcomeOfStanding(findings: MonFindings, lostAt?: number): Outcome {
     return heldOutcome({ reason: "UpdatingMons", kind: "mons", sayOwn: sayMonHold }, rollout, rollout.held);
   // Ceph takes seconds to notice that a mon stopped, and no watch event reports when it has
   const ended = plan.views.filter((mon) => mon.isInQuorum && !mon.runs && !mon.isUnmanaged);
-  if (!isAnyAway && ended.length > 0) return waiting("StartingMons", sayEnded(world, ended), 2000);
+  if (!isAnyAway && ended.length > 0) return waiting("StartingMons", sayEnded(world, ended), recheck.settling);
   if (!isAnyAway && rollout.pending.length === 0) return done;
   return waiting(rollout.progress === undefined ? "StartingMons" : "UpdatingMons", sayMons(findings), soon(world, lostAt));
 }
@@ -112,21 +110,21 @@ function outcomeOfStanding(findings: MonFindings, lostAt?: number): Outcome {
 /** Without a quorum the operator can change nothing. If a majority has been away for long, the user has to help. */
 function outcomeWithoutQuorum(findings: MonFindings): Outcome {
   const { world, plan, placed } = findings;
-  if (world.ceph !== undefined) return waiting("StartingMons", quorumIsChanging, 500);
+  if (world.ceph !== undefined) return waiting("StartingMons", quorumIsChanging, recheck.conflict);
   const limit = world.context.spec.healthCheck.monFailover?.timeoutMs ?? Number.POSITIVE_INFINITY;
   const gone = plan.views.filter(
     (mon) => mon.isMember && mon.hasDeployment && mon.out !== undefined && (mon.movedTo !== undefined || world.now - mon.out.since > limit),
   );
   if (placed.length === 0 || gone.length * 2 < placed.length)
     return waiting("StartingMons", sayUnanswered(findings), Math.min(delayByPods(world), unansweredAgainMs));
-  return blocked("MonFailoverBlocked", sayMajorityLost(findings, gone), 10_000);
+  return blocked("MonFailoverBlocked", sayMajorityLost(findings, gone), recheck.repair);
 }
 
 /** When to check again if a mon may count as lost from `at` on. */
 function soon(world: World, at: number | undefined): number {
   const often = world.context.spec.healthCheck.monFailover?.intervalMs ?? Number.POSITIVE_INFINITY;
   const delay = Math.min(delayByPods(world), often);
-  return at === undefined ? delay : Math.max(afterChangeMs, Math.min(delay, at - world.now));
+  return at === undefined ? delay : Math.max(recheck.moreWork, Math.min(delay, at - world.now));
 }
 
 const delayByPods = ({ pods, now }: World): number => recheckDelay(newestRunning(pods.filter((pod) => appOf(pod) === apps.mon)), now);

@@ -12,6 +12,7 @@ import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { followPlan } from "../../../daemons/rollout/follow-plan.ts";
 import { rollOut } from "../../../daemons/rollout/roll-out.ts";
 import { Deployment, isKubeError, rejectionOf, Secret, Service, specVersionOf } from "../../../kube/index.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
@@ -134,7 +135,7 @@ export async function ensureMons(
   } catch (error) {
     if (!isKubeError(error, "conflict")) throw error;
     // the decision was based on a ConfigMap that has changed meanwhile
-    return { outcome: waiting("StartingMons", explainMons({ type: "endpointsChanged" }), 500) };
+    return { outcome: waiting("StartingMons", explainMons({ type: "endpointsChanged" }), recheck.conflict) };
   }
 }
 
@@ -153,7 +154,7 @@ async function bringAbout(
   const stopped = await stoppedFor(world, act, plan, placed);
   if (stopped === undefined)
     return {
-      outcome: waiting("UpdatingMons", explainMons({ type: "deploymentsChanged" }), 1000),
+      outcome: waiting("UpdatingMons", explainMons({ type: "deploymentsChanged" }), recheck.change),
     };
   const contextOf = ({ id }: PlacedMon) => contextOfMon(context, networkOf(world, plan, id), plan.mayShare);
   const kept: Troubled[] = [];

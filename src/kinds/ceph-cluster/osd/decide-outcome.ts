@@ -1,5 +1,6 @@
 import { appOf } from "../../../daemons/labels.ts";
 import { newestRunning } from "../../../daemons/pod/pods.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
 import { apps } from "../pass/names.ts";
@@ -23,7 +24,7 @@ function withRemovals(outcome: Outcome, { world, removals }: OsdFindings): Outco
   const isSlow = underWay.every(
     ({ stage }) => ["draining", "refused"].includes(stage.type) || ("trouble" in stage && stage.trouble !== undefined),
   );
-  return waiting("RemovingOSDs", `${sayRemovals(world, removals)}${rest}`, isSlow ? 10_000 : 1000);
+  return waiting("RemovingOSDs", `${sayRemovals(world, removals)}${rest}`, isSlow ? recheck.repair : recheck.change);
 }
 
 function outcomeOfProgress(findings: OsdFindings): Outcome {
@@ -37,14 +38,14 @@ function outcomeOfProgress(findings: OsdFindings): Outcome {
     return waiting(progress === undefined ? "StartingOSDs" : "UpdatingOSDs", sayStarting(findings), again);
   }
   if (held !== undefined && isDue) return heldOutcome({ reason: "UpdatingOSDs", kind: "OSDs", sayOwn: sayOsdHold }, rollout, held);
-  if (pending.length > 0 && isDue) return waiting("UpdatingOSDs", sayPending(rollout), 5000);
+  if (pending.length > 0 && isDue) return waiting("UpdatingOSDs", sayPending(rollout), recheck.slowWork);
   if (retries.length > 0) return blocked("PreparingOSDs", sayPreparationFailed(findings), Math.min(...retries));
   if (preparations.some((each) => each.state === "preparing" && each.hasStarted)) return waiting("PreparingOSDs", sayPreparing(findings));
-  if (namesUnusable(findings)) return blocked("DevicesRefused", sayDevicesRefused(findings), 60_000);
+  if (namesUnusable(findings)) return blocked("DevicesRefused", sayDevicesRefused(findings), recheck.refusal);
   if (wanted.length === 0) {
     // an earlier step reports why no Job has started
     if (preparations.some(({ state }) => state === "preparing")) return notYet;
-    if (requestsOsds(findings)) return blocked("NoUsableDevices", sayNoDevices(findings), 60_000);
+    if (requestsOsds(findings)) return blocked("NoUsableDevices", sayNoDevices(findings), recheck.refusal);
   }
   // the step before reports daemons that wait for their turn
   return held !== undefined || pending.length > 0 ? notYet : done;

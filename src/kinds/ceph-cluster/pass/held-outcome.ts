@@ -1,6 +1,7 @@
 import { sayHold, sayProgress } from "../../../daemons/rollout/explain.ts";
 import type { Held } from "../../../daemons/rollout/hold.ts";
 import type { Rollout } from "../../../daemons/rollout/roll-out.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Outcome } from "./outcome.ts";
 import { waiting } from "./outcome.ts";
 import type { ConditionReason } from "./reasons.ts";
@@ -15,5 +16,5 @@ export function heldOutcome<Own>(
   held: Held<Own>,
 ): Outcome {
   const head = progress === undefined ? `Updating ${kind}:` : `Updating ${kind}: ${sayProgress(progress)};`;
-  return waiting(reason, `${head} ${sayHold(held, sayOwn)}`, held.recheckAfterMs ?? 5000);
+  return waiting(reason, `${head} ${sayHold(held, sayOwn)}`, held.recheckAfterMs ?? recheck.slowWork);
 }

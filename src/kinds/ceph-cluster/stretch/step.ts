@@ -6,6 +6,7 @@ import { connectivity, electByConnectivity, enableStretchMode, quorumStatus, set
 import { poolDetails } from "../../../ceph/commands/pool.ts";
 import { isMonDeployment } from "../../../daemons/known-mons.ts";
 import { daemonContainer } from "../../../daemons/pod/daemon-container.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { blocked, done, notYet, type Outcome, type StepResult, waiting } from "../pass/outcome.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
@@ -53,20 +54,20 @@ export async function ensureStretchMode(
   const { buckets, rules } = await crushDump(act.ceph);
   const zones = buckets.flatMap(({ name, type_name }) => (type_name === domain && !name.includes("~") ? [name] : []));
   if (!areDataZones(zones, mon.stretch))
-    return blocked("EnablingStretchMode", explainStretch({ type: "otherZones", zones }, mon.stretch), 10_000);
+    return blocked("EnablingStretchMode", explainStretch({ type: "otherZones", zones }, mon.stretch), recheck.repair);
   const root = storage.config["crushRoot"] ?? "default";
   try {
     if (!rules.some(({ rule_name }) => rule_name === stretchRule))
       await createReplicatedRule(act.ceph, { name: stretchRule, root, failureDomain: domain, within: { copies: 2, type: subDomain } });
     // in stretch mode, Ceph takes the rule of a new pool from the existing ones: without any, the mgr could not create its own
     if ((await poolDetails(act.ceph)).length === 0)
-      return waiting("EnablingStretchMode", explainStretch({ type: "noPool" }, mon.stretch), 2000);
+      return waiting("EnablingStretchMode", explainStretch({ type: "noPool" }, mon.stretch), recheck.settling);
     await enableStretchMode(act.ceph, { tiebreaker: state.arbiter, rule: stretchRule, domain });
   } catch (error) {
     if (!isCephError(error, "EINVAL", "ENOENT")) throw error;
-    return blocked("EnablingStretchMode", explainStretch({ type: "refused", words: error.words }, mon.stretch), 10_000);
+    return blocked("EnablingStretchMode", explainStretch({ type: "refused", words: error.words }, mon.stretch), recheck.repair);
   }
-  return waiting("EnablingStretchMode", explainStretch({ type: "enabled" }, mon.stretch), 1000);
+  return waiting("EnablingStretchMode", explainStretch({ type: "enabled" }, mon.stretch), recheck.change);
 }
 
 const reporterLevel = "mon_osd_reporter_subtree_level";

@@ -10,13 +10,11 @@ import {
   Secret,
   Service,
 } from "../../../kube/index.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { hasFinalizer } from "../../../runtime/index.ts";
 import { apps, disasterProtection, names } from "../pass/names.ts";
 import { type Outcome, waiting } from "../pass/outcome.ts";
 import { explainTenancy } from "./explain.ts";
-
-/** Milliseconds until the next check: only events of existing CephClusters trigger a pass. */
-const againMs = 1000;
 
 /** All kinds of objects that a CephCluster owns. */
 const owned: readonly { readonly kind: Kind; readonly isLabelled: boolean }[] = [
@@ -56,7 +54,8 @@ function isKept(object: KubeObject): boolean {
 }
 
 function wait({ kind }: Kind, { metadata }: KubeObject): Outcome {
-  return waiting("FormerClusterGoing", explainTenancy({ type: "former", kind, name: metadata.name ?? "" }), againMs);
+  // only events of existing CephClusters trigger a pass
+  return waiting("FormerClusterGoing", explainTenancy({ type: "former", kind, name: metadata.name ?? "" }), recheck.change);
 }
 
 async function hasMons(kube: KubeReader, namespace: string): Promise<boolean> {

@@ -4,12 +4,10 @@ import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
 import { type KubeReader, missingRight, Secret } from "../../../kube/index.ts";
 import { tenantOf } from "../../../reconcile/cluster/tenant.ts";
 import { hasFinalizer } from "../../../reconcile/deletion/finalizer.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { names } from "../pass/names.ts";
 import { blocked, type Outcome } from "../pass/outcome.ts";
 import { explainTenancy } from "./explain.ts";
-
-/** Milliseconds until the next check for the other CephCluster: its changes do not trigger a pass of this one. */
-const againMs = 10_000;
 
 /**
  * Why the operator must create nothing for a CephCluster because of a conflict with another one. Undefined without a conflict. A cluster
@@ -19,7 +17,7 @@ export async function refusalOf(kube: KubeReader, cluster: CephCluster): Promise
   const { namespace = "", uid } = cluster.metadata;
   const tenant = await tenantOf(kube, namespace);
   if (tenant !== undefined && tenant.metadata.uid !== uid)
-    return blocked("NamespaceTaken", explainTenancy({ type: "namespace", namespace, other: tenant.metadata.name ?? "" }), againMs);
+    return blocked("NamespaceTaken", explainTenancy({ type: "namespace", namespace, other: tenant.metadata.name ?? "" }), recheck.repair);
   if ((await kube.get(Secret, { namespace, name: names.identity })) !== undefined) return undefined;
   const rival = await rivalFor(kube, cluster);
   if (rival === undefined) return undefined;
@@ -33,7 +31,7 @@ export async function refusalOf(kube: KubeReader, cluster: CephCluster): Promise
       otherFolder: folderOf(rival),
       isSame: folderOf(rival) === folderOf(cluster),
     }),
-    againMs,
+    recheck.repair,
   );
 }
 

@@ -13,6 +13,7 @@ import { rotationOf } from "../../../daemons/key-rotation.ts";
 import { appOf, cephVersionLabel } from "../../../daemons/labels.ts";
 import { applier, fieldManager } from "../../../daemons/names.ts";
 import { isOutdated, Job, jobRetryMs, type Pod, podsOfJob, rejectionOf, retryAfter, Secret } from "../../../kube/index.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { hasExporters } from "../metrics/wants-exporters.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
@@ -98,7 +99,7 @@ async function ask(world: World, act: Act, job: Job | undefined, isAnswered: boo
   if (trouble === undefined) return asking;
   const words = sayTrouble(trouble, world.now);
   if (againAfterMs === undefined) return waiting("DetectingVersion", sayDetecting(image, { words }), jobRetryMs);
-  return blocked("DetectingVersion", sayDetecting(image, { words, againMs: jobRetryMs }), Math.max(1000, againAfterMs));
+  return blocked("DetectingVersion", sayDetecting(image, { words, againMs: jobRetryMs }), Math.max(recheck.change, againAfterMs));
 }
 
 /** Why the daemons cannot update to the detected version; undefined if they can. */
@@ -120,7 +121,7 @@ async function refusalFor(world: World, act: Act, found: FoundVersion): Promise<
   });
   if (refusal === undefined) return undefined;
   const { reason, message } = explainVersionRefusal(refusal, found);
-  return blocked(reason, message, 10_000);
+  return blocked(reason, message, recheck.repair);
 }
 
 /**

@@ -1,15 +1,13 @@
 import { clientsOfMsgr1, reconnectMs, setMonAddresses } from "../../../../ceph/commands/mon.ts";
 import { formatMonHost, monAddressAt, msgr2Port } from "../../../../ceph/mon-host.ts";
 import { requestedMonPort } from "../../../../daemons/msgr2-only.ts";
+import { recheck } from "../../../../reconcile/pass/outcome.ts";
 import type { Act } from "../../pass/act.ts";
 import type { StepResult } from "../../pass/outcome.ts";
 import { done, notYet, waiting } from "../../pass/outcome.ts";
 import type { World } from "../../pass/world.ts";
 import type { PlannedMons } from "../step.ts";
 import { explainProtocols } from "./explain-protocols.ts";
-
-/** Milliseconds that a mon takes to restart with its new addresses. */
-const restartMs = 1000;
 
 /**
  * Gives the mons' entries in the monmap the ports that the spec requests, one mon at a time: each restarts by itself within a second, and
@@ -32,5 +30,5 @@ export async function ensureProtocols(world: World, act: Act, mons: PlannedMons 
       return { outcome: waiting("UpdatingMons", explainProtocols({ type: "youngQuorum" }), reconnectMs - quorum.ageMs) };
   }
   await setMonAddresses(act.ceph, other.id, formatMonHost([monAddressAt(other.address, port)]));
-  return { outcome: waiting("UpdatingMons", explainProtocols({ type: "newPorts", id: other.id, port }), restartMs) };
+  return { outcome: waiting("UpdatingMons", explainProtocols({ type: "newPorts", id: other.id, port }), recheck.change) };
 }

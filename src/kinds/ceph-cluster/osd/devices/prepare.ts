@@ -18,6 +18,7 @@ import {
   rejectionOf,
   retryAfter,
 } from "../../../../kube/index.ts";
+import { recheck } from "../../../../reconcile/pass/outcome.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps } from "../../pass/names.ts";
 import type { DaemonInputs } from "../../pass/versions.ts";
@@ -189,7 +190,7 @@ export async function followJob(world: World, act: Act, job: Job): Promise<Prepa
   const againAfterMs = retryAfter(job, world.now);
   if (againAfterMs !== undefined && troubled !== undefined) {
     if (againAfterMs === 0) await removeJob(world, act, job);
-    return { state: "failed", troubled, recheckAfterMs: Math.max(1000, againAfterMs) };
+    return { state: "failed", troubled, recheckAfterMs: Math.max(recheck.change, againAfterMs) };
   }
   if (isComplete(job)) {
     await removeJob(world, act, job);

@@ -3,6 +3,7 @@ import { requireOsdRelease } from "../../../../ceph/commands/osd.ts";
 import { versionsOf } from "../../../../ceph/daemons-at-version.ts";
 import { majorOf } from "../../../../ceph/releases.ts";
 import { behindOf } from "../../../../daemons/image/plan-versions.ts";
+import { recheck } from "../../../../reconcile/pass/outcome.ts";
 import type { Act } from "../../pass/act.ts";
 import { done, type Outcome, waiting } from "../../pass/outcome.ts";
 import type { Versions } from "../../pass/versions.ts";
@@ -41,6 +42,6 @@ export async function requireRelease(
     return done;
   } catch (error) {
     if (!isCephError(error, "EPERM", "EINVAL")) throw error;
-    return waiting("UpdatingOSDs", sayReleaseRefused(release, error.words), 5000);
+    return waiting("UpdatingOSDs", sayReleaseRefused(release, error.words), recheck.slowWork);
   }
 }

@@ -2,7 +2,7 @@
 apiVersion: ceph.rook.io/v1
 kind: CephBlockPool
 metadata:
-  name: images
+  name: mirrored
   namespace: rook-ceph
 spec:
   replicated:

@@ -1,4 +1,4 @@
-# An account in the object store of object-store.yaml, with one user besides its root user. It needs Ceph 19.2.3 or later.
+# An account in the object store of object-store.yaml, with one user besides its root user. It needs Ceph 20.2 or later.
 apiVersion: ceph.rook.io/v1
 kind: CephObjectStoreAccount
 metadata:

@@ -1,25 +1,51 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
+import { createTestWorld } from "../../test/support/test-world.ts";
 import { fieldsWithoutEffect, fieldTable } from "../api/shared/field-table.ts";
 import type { ManagedObject } from "../reconcile/kind-definition.ts";
 import { childKinds } from "./index.ts";
 
 const folder = new URL("../../manifests/examples/", import.meta.url);
 
-test("each kind that belongs to a CephCluster has an example", () => {
-  const texts = readdirSync(folder).map((file) => readFileSync(new URL(file, folder), "utf8"));
-  const kinds = texts.flatMap((text) => parseAllDocuments(text).map((document) => String(document.get("kind"))));
-  expect(kinds).toEqual(expect.arrayContaining(childKinds.map(({ kind }) => kind.kind)));
-});
+const files = readdirSync(folder);
 
-describe.each(readdirSync(folder))("manifests/examples/%s", (file) => {
-  const objects = parseAllDocuments(readFileSync(new URL(file, folder), "utf8")).map((document) => {
+function objectsIn(file: string): ManagedObject[] {
+  return parseAllDocuments(readFileSync(new URL(file, folder), "utf8")).map((document) => {
     expect(document.errors).toEqual([]);
     return document.toJS() as ManagedObject;
   });
+}
 
-  test.each(objects.map((object) => [`${object.kind} ${object.metadata.name ?? ""}`, object] as const))(
+const titleOf = ({ kind, metadata }: ManagedObject) => `${kind} ${metadata.namespace ?? ""}/${metadata.name ?? ""}`;
+
+test("each kind that belongs to a CephCluster has an example", () => {
+  expect(files.flatMap(objectsIn).map(({ kind }) => kind)).toEqual(expect.arrayContaining(childKinds.map(({ kind }) => kind.kind)));
+});
+
+test("no example overwrites an object of another", () => {
+  const titles = files.flatMap(objectsIn).map(titleOf);
+
+  expect(titles.filter((title, index) => titles.indexOf(title) !== index)).toEqual([]);
+});
+
+test("the examples become Ready together in one cluster, except the COSI driver, which needs manifests/cosi.yaml", async () => {
+  const world = await createTestWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  // the second zone is for another CephCluster
+  const objects = files.filter((file) => file !== "multisite-second-zone.yaml").flatMap(objectsIn);
+  for (const { kind } of childKinds)
+    for (const object of objects.filter((each) => each.kind === kind.kind)) await world.kube.create(kind, object);
+
+  await world.settle();
+
+  const stored = (await Promise.all(childKinds.map(({ kind }) => world.kube.list(kind)))).flat();
+  const isReady = ({ status }: ManagedObject) => status?.conditions?.some((each) => each.type === "Ready" && each.status === "True");
+  expect(stored).toHaveLength(objects.length);
+  expect(stored.filter((object) => !isReady(object)).map(titleOf)).toEqual(["CephCOSIDriver rook-ceph/ceph-cosi-driver"]);
+});
+
+describe.each(files)("manifests/examples/%s", (file) => {
+  test.each(objectsIn(file).map((object) => [`${object.kind} ${object.metadata.name ?? ""}`, object] as const))(
     "%s can be, has no field that is not known, and all that it says acts",
     async (_name, object) => {
       const kind = childKinds.find((each) => each.kind.kind === object.kind);

@@ -3,7 +3,7 @@ import type { CephIdentity } from "../ceph/ceph.ts";
 import { cephxKeyType } from "../ceph/cephx-key.ts";
 import type { MonMap } from "../ceph/commands/mon.ts";
 import { formatMonHost, hostPort, monAddressAt, msgr1Port, msgr2Port, parseMonHost } from "../ceph/mon-host.ts";
-import { ConfigMap, isDnsSubdomain, type KubeReader, Secret } from "../kube/index.ts";
+import { ConfigMap, isDnsSubdomain, type KubeReader, Secret, secretText } from "../kube/index.ts";
 import { names } from "./names.ts";
 
 /** A mon of an external cluster. Unlike the operator's own, it may have any name and port. */
@@ -120,7 +120,4 @@ function credentialsIn(secret: Secret, userEntry: string | undefined, keyEntry: 
 }
 
 /** Without the line break that `echo` and files add. */
-const textIn = (secret: Secret, entry: string): string =>
-  Buffer.from(secret.data?.[entry] ?? "", "base64")
-    .toString()
-    .trim();
+const textIn = (secret: Secret, entry: string): string => secretText(secret, entry)?.trim() ?? "";

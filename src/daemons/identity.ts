@@ -1,4 +1,4 @@
-import type { Secret } from "../kube/index.ts";
+import { type Secret, secretText } from "../kube/index.ts";
 import { type KeyRecord, keyRecordOf } from "./key-record.ts";
 
 /** The identity of a Ceph cluster. */
@@ -19,7 +19,7 @@ export const recordEntries = { mon: "mon-cephx-status", admin: "admin-cephx-stat
 
 /** Reads the identity from the Secret with Rook's keys; undefined if one is missing. */
 export function identityOf(secret: Secret): ClusterIdentity | undefined {
-  const read = (key: string) => Buffer.from(secret.data?.[key] ?? "", "base64").toString();
+  const read = (key: string) => secretText(secret, key) ?? "";
   const found = {
     fsid: read("fsid"),
     monKey: read("mon-secret"),

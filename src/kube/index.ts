@@ -89,6 +89,7 @@ export { isOwnedBy } from "./objects/is-owned-by.ts";
 export { isSameJson } from "./objects/is-same-json.ts";
 export { hasJobEnded, isOutdated, jobEnd, jobRetryMs, podsOfJob, retryAfter } from "./objects/jobs.ts";
 export { parseQuantity, sameQuantity } from "./objects/quantity.ts";
+export { secretText } from "./objects/secret-text.ts";
 export { isSelected } from "./objects/selection.ts";
 export { specVersionOf } from "./objects/spec-version.ts";
 export { escapeReferences, expandReferences } from "./objects/variable-references.ts";

@@ -1,11 +1,14 @@
 import {
   type ConfigMap,
   createOnce,
+  isKubeError,
   isOwnedBy,
   type Kind,
   type KubeObject,
+  type KubeReader,
   mergePatchTo,
   missingRight,
+  type ObjectKey,
   type Secret,
 } from "../kube/index.ts";
 import { blocked, done, recheck, type StepOutcome, waiting } from "./pass/outcome.ts";
@@ -96,6 +99,20 @@ function isAbandoned({ metadata }: KubeObject, { owner }: ChildWorld, isRecogniz
   const owners = metadata.ownerReferences ?? [];
   if (owners.length === 0) return isRecognized;
   return owners.every(({ kind, name }) => kind === owner.kind && name === owner.name);
+}
+
+/** Reads what `handOut` may have written. The operator needs no right in an application's namespace until it hands something out there. */
+export async function findHandout<T extends KubeObject>(
+  live: KubeReader,
+  kind: Kind<T>,
+  key: ObjectKey,
+): Promise<{ readonly found?: T | undefined; readonly isForbidden?: true }> {
+  try {
+    return { found: await live.get(kind, key) };
+  } catch (error) {
+    if (!isKubeError(error, "forbidden")) throw error;
+    return { isForbidden: true };
+  }
 }
 
 /** The message for an operator that may not use Secrets in the object's namespace. */

@@ -4,8 +4,6 @@ import type { CephError } from "../ceph/ceph-error.ts";
 export type MultisiteFact =
   | { readonly type: "objectMissing"; readonly kind: string; readonly name: string }
   | { readonly type: "notInCeph"; readonly kind: string; readonly name: string }
-  | { readonly type: "secretMissing"; readonly secret: string }
-  | { readonly type: "keyUnusable"; readonly secret: string; readonly key: string; readonly isEmpty: boolean }
   | { readonly type: "masterWithoutEndpoints"; readonly realm: string; readonly master: string }
   | { readonly type: "pullFailed"; readonly realm: string; readonly url: string; readonly error: CephError };
 
@@ -16,12 +14,6 @@ export function explainMultisite(fact: MultisiteFact): string {
       return `There is no ${fact.kind} ${fact.name} in this namespace; create it, or correct the name`;
     case "notInCeph":
       return `Waiting for ${fact.kind} ${fact.name}; its status says why`;
-    case "secretMissing":
-      return `There is no Secret ${fact.secret}; for a pulled realm, copy it from the namespace of the master zone`;
-    case "keyUnusable":
-      return fact.isEmpty
-        ? `Secret ${fact.secret} has no ${fact.key}; it needs the keys of the realm's system user in access-key and secret-key`
-        : `The ${fact.key} in Secret ${fact.secret} contains a space or a line break; remove it, as with echo -n`;
     case "masterWithoutEndpoints":
       return `Master zone ${fact.master} has no endpoints; it needs a CephObjectStore, and CephObjectRealm ${fact.realm} needs its URL in spec.pull.endpoint`;
     case "pullFailed":

@@ -2,7 +2,7 @@ import { adminOpsSecretOf, type CephObjectStore, gatewayOf, isExternal, nameOf }
 import { advertisedEndpointOf, type StoreEndpoint, tlsSecretOf, urlOf } from "../api/ceph-object-store/endpoints.ts";
 import { isTrue } from "../api/shared/is-true.ts";
 import type { Gateway } from "../ceph/gateway/gateway.ts";
-import { type KubeReader, Secret } from "../kube/index.ts";
+import { type KubeReader, Secret, secretText } from "../kube/index.ts";
 import { blocked, done, waiting } from "../reconcile/pass/outcome.ts";
 import type { StepResult } from "../reconcile/pass/steps.ts";
 import type { Meanings } from "../reconcile/status/meanings.ts";
@@ -18,11 +18,6 @@ export const storeReasons = {
     helps: "see `kubectl describe cephobjectstore`; the operator then continues by itself",
   },
 } as const satisfies Meanings;
-
-/** The text under a key of a Secret; undefined if either is missing, or the text is empty. */
-export function secretText(secret: Secret | undefined, key: string): string | undefined {
-  return Buffer.from(secret?.data?.[key] ?? "", "base64").toString() || undefined;
-}
 
 /**
  * Finds what `askGateway` needs to talk to a store as the operator's user; sends nothing to the store. Like Rook, it uses the advertised

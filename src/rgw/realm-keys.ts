@@ -2,24 +2,29 @@ import { keysSecretOf } from "../api/ceph-object-realm/ceph-object-realm.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import type { RgwPeriod } from "../ceph/commands/rgw.ts";
 import { pullRealm, type SystemKeys } from "../ceph/commands/rgw-multisite.ts";
-import { type KubeReader, Secret } from "../kube/index.ts";
-import { blocked, done, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
+import type { KubeReader } from "../kube/index.ts";
+import { done, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
 import type { Act } from "../reconcile/pass/pass.ts";
 import type { StepResult } from "../reconcile/pass/steps.ts";
+import { createSecretReader } from "../reconcile/read-secrets.ts";
 import { explainMultisite } from "./explain-multisite.ts";
 import type { PullReason } from "./multisite-reasons.ts";
 
 /** Finds the keys in the Secret of a realm, or says what the Secret lacks. */
 export async function readRealmKeys(kube: KubeReader, namespace: string, realm: string): Promise<StepResult<SystemKeys, PullReason>> {
-  const name = keysSecretOf(realm);
-  const secret = await kube.get(Secret, { namespace, name });
-  if (secret === undefined) return { outcome: waiting("RealmKeysMissing", explainMultisite({ type: "secretMissing", secret: name })) };
-  const textOf = (key: string) => Buffer.from(secret.data?.[key] ?? "", "base64").toString();
-  const key = ["access-key", "secret-key"].find((each) => !/^\S+$/.test(textOf(each)));
-  if (key === undefined) return { outcome: done, found: { access_key: textOf("access-key"), secret_key: textOf("secret-key") } };
-  return {
-    outcome: blocked("RealmKeysMissing", explainMultisite({ type: "keyUnusable", secret: name, key, isEmpty: textOf(key) === "" })),
+  const secrets = createSecretReader(kube, namespace, "RealmKeysMissing");
+  const remedy = "for a pulled realm, copy it from the namespace of the master zone";
+  const ref = { of: `CephObjectRealm ${realm}`, name: keysSecretOf(realm), remedy };
+  // a realm that is not pulled creates its Secret itself
+  if ((await secrets.get(ref)) === undefined) return { outcome: secrets.outcome(waiting) };
+  const read = async (key: string) => {
+    const text = await secrets.text({ ...ref, key });
+    if (/\s/.test(text)) secrets.refuse(ref, `has a space or a line break in ${key}; remove it, as with echo -n`);
+    return text;
   };
+  const keys = { access_key: await read("access-key"), secret_key: await read("secret-key") };
+  const outcome = secrets.outcome();
+  return { outcome, found: outcome.state === "done" ? keys : undefined };
 }
 
 /** Where to pull a realm from. Without `keys`, those in the realm's Secret count. */

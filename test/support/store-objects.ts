@@ -1,8 +1,7 @@
 import type { CephObjectStore } from "../../src/api/ceph-object-store/ceph-object-store.ts";
 import type { StorageClass } from "../../src/api/object-bucket-claim/storage-class.ts";
 import type { RgwUser } from "../../src/ceph/gateway/users.ts";
-import { type Kind, type KubeObject, type ObjectKey, Secret } from "../../src/kube/index.ts";
-import { secretText } from "../../src/rgw/find-gateway.ts";
+import { type Kind, type KubeObject, type ObjectKey, Secret, secretText } from "../../src/kube/index.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { realmData, type SimRealmData } from "../../src/simceph/state/sim-realm-data.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";

@@ -101,7 +101,9 @@ describe("topics and notifications", () => {
     const kafka = { uri: "kafka://old:old@kafka:9092", userSecretRef: reference("user"), passwordSecretRef: reference("password") };
     await world.kube.create(CephBucketTopic, topicOf("shop", "kafka", { endpoint: { kafka } }));
     await world.settle();
-    expect(await said(CephBucketTopic, "shop", "kafka")).toMatch(/^SecretMissing: .*userSecretRef names the key user of Secret login/);
+    expect(await said(CephBucketTopic, "shop", "kafka")).toMatch(
+      /^SecretMissing: Secret login of spec.endpoint.kafka.userSecretRef does not exist/,
+    );
 
     const login = { user: btoa("me"), password: btoa("p@ss$&") };
     await world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: { namespace: "shop", name: "login" }, data: login });

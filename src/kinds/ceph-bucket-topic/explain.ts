@@ -1,10 +1,7 @@
-import { visible } from "../../ceph/quote.ts";
-
 /** Facts to report about a CephBucketTopic. */
 export type TopicFact =
   | { readonly type: "olderObject"; readonly namespace: string }
   | { readonly type: "otherOwner" }
-  | { readonly type: "secretMissing"; readonly field: string; readonly secret: string; readonly key: string }
   /** `isCleartext`: the URI has a password, and the store has no TLS. */
   | { readonly type: "refused"; readonly words: string; readonly isCleartext: boolean };
 
@@ -15,8 +12,6 @@ export function explainTopic(name: string, fact: TopicFact): string {
       return `The CephBucketTopic ${name} in namespace ${fact.namespace} already manages this topic of the store; choose another name`;
     case "otherOwner":
       return `The store has a topic ${name} that belongs to another S3 user or namespace, or has no owner and another destination; choose another name`;
-    case "secretMissing":
-      return `spec.endpoint.kafka.${fact.field} names the key ${visible(fact.key)} of Secret ${visible(fact.secret)}, which is missing or empty; create it in this namespace`;
     case "refused":
       return `RGW refuses topic ${name}: ${fact.words}${fact.isCleartext ? `; ${aboutPasswords}` : ""}`;
   }

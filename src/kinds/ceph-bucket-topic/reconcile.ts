@@ -2,12 +2,11 @@ import { type CephBucketTopic, storeOf } from "../../api/ceph-bucket-topic/ceph-
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
 import { hasSettings, setTopic, type TopicSettings } from "../../ceph/gateway/topics.ts";
-import { Secret } from "../../kube/index.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
-import { blocked, done, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
-import type { StepResult, Steps } from "../../reconcile/pass/steps.ts";
-import { secretText } from "../../rgw/find-gateway.ts";
+import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
+import { createSecretReader } from "../../reconcile/read-secrets.ts";
 import { reachStore } from "../../rgw/in-store.ts";
 import { findOwnTopic, olderTopic, topicMark } from "../../rgw/topic-owner.ts";
 import { type Login, topicSettings } from "./build.ts";
@@ -28,33 +27,20 @@ export async function reconcileTopic(world: World, act: Act, { run, report }: St
   const { found: given } = await run("secrets", () => readLogin(world, act));
   if (reached === undefined || given === undefined) return {};
   const { found: arn } = await run("topic", () => ensureTopic(world, act, reached.gateway, topicSettings(object, given.login)));
-  const secrets = given.secrets.map(({ metadata: { name: of, namespace, uid, resourceVersion } }) => ({
-    name: of,
-    namespace,
-    uid,
-    resourceVersion,
-  }));
-  return { ARN: arn || undefined, secrets: secrets.length > 0 ? secrets : undefined };
+  return { ARN: arn || undefined, secrets: given.secrets };
 }
 
-/** Finds the user and password for Kafka if the spec names Secrets, and those Secrets, each once. */
-async function readLogin({ object, namespace, name }: World, { kube }: Act): Promise<StepResult<{ login?: Login; secrets: Secret[] }>> {
-  const secrets = new Map<string, Secret>();
-  const texts: string[] = [];
-  for (const field of ["userSecretRef", "passwordSecretRef"] as const) {
-    const reference = object.spec.endpoint.kafka?.[field];
-    if (reference === undefined) return { outcome: done, found: { secrets: [] } };
-    const { name: secret = "", key } = reference;
-    const found = await kube.get(Secret, { namespace, name: secret });
-    // `echo` ends a value with a line break
-    const text = secretText(found, key)?.replace(/\r?\n$/, "") || undefined;
-    if (found === undefined || text === undefined)
-      return { outcome: waiting("SecretMissing", explainTopic(name, { type: "secretMissing", field, secret, key }), 10_000) };
-    secrets.set(secret, found);
-    texts.push(text);
-  }
-  const [user = "", password = ""] = texts;
-  return { outcome: done, found: { login: { user, password }, secrets: [...secrets.values()] } };
+/** Finds the user and password for Kafka if the spec names Secrets, and those Secrets. */
+async function readLogin({ object, namespace }: World, { kube }: Act): Promise<StepResult<{ login?: Login } & OwnStatus<CephBucketTopic>>> {
+  const { userSecretRef, passwordSecretRef } = object.spec.endpoint.kafka ?? {};
+  if (userSecretRef === undefined || passwordSecretRef === undefined) return { outcome: done, found: {} };
+  const secrets = createSecretReader(kube, namespace, "SecretMissing");
+  // `echo` ends a value with a line break, but a blank may be part of a password
+  const read = (field: string, { name, key }: typeof userSecretRef) =>
+    secrets.text({ name, key, of: `spec.endpoint.kafka.${field}` }, (text) => text.replace(/\r?\n$/, ""));
+  const login = { user: await read("userSecretRef", userSecretRef), password: await read("passwordSecretRef", passwordSecretRef) };
+  const outcome = secrets.outcome();
+  return { outcome, found: isDone({ outcome }) ? { login, secrets: secrets.versions() } : undefined };
 }
 
 /** Creates or updates the topic, and finds its ARN. */

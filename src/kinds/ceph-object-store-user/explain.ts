@@ -14,7 +14,6 @@ export type StoreUserFact =
   | { readonly type: "adopted"; readonly user: string }
   | { readonly type: "accountMissing"; readonly account: string; readonly store: string }
   | { readonly type: "outsideAccount"; readonly account: string }
-  | { readonly type: "keyMissing"; readonly secret: string; readonly key: string }
   | { readonly type: "lockedOut" }
   /** `code` is RGW's. */
   | { readonly type: "refused"; readonly code: "KeyExists" | "InvalidCapability" | "UserAlreadyExists" };
@@ -38,8 +37,6 @@ export function explainStoreUser(fact: StoreUserFact): string {
       return `CephObjectStoreAccount ${visible(fact.account)} does not exist, or has no account in CephObjectStore ${fact.store} yet`;
     case "outsideAccount":
       return `the user stays outside account ${fact.account}, because accountRef applies only to new users`;
-    case "keyMissing":
-      return `Secret ${visible(fact.secret)} in spec.keys does not exist, or has no key ${visible(fact.key)}`;
     case "lockedOut":
       return "an administrator has deactivated all keys of the user, so RGW refuses the one in its Secret; activate one, or add another";
     case "refused":

@@ -2,13 +2,12 @@ import { allowsUsersIn, type CephObjectStore } from "../../api/ceph-object-store
 import { CephObjectStoreUser, storeOfUser, userSecretOf } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { isReservedUid } from "../../api/shared/reserved-uid.ts";
 import { getUser, keysOf, type RgwUser } from "../../ceph/gateway/users.ts";
-import { isKubeError, isOwnedBy, type KubeReader, Secret } from "../../kube/index.ts";
+import { isOwnedBy, type KubeReader, Secret, secretText } from "../../kube/index.ts";
 import { hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
-import { explainMissingRole } from "../../reconcile/hand-out.ts";
+import { explainMissingRole, findHandout } from "../../reconcile/hand-out.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
 import { blocked, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
-import { secretText } from "../../rgw/find-gateway.ts";
 import type { ReachedStore } from "../../rgw/in-store.ts";
 import { adoptionMark, explainHandOver, hasMark, markIn, ownerMark } from "../../rgw/owner-mark.ts";
 import { hasKeys, isReservedUser } from "../../rgw/store-users.ts";
@@ -55,8 +54,8 @@ export async function observeUser(
   if (allowsUsersIn(store, namespace) && (await isCreator(act.live, object, user))) return { tenure: "own", user };
   const handOver = explainHandOver(object, name);
   if (isHome(object) && markIn(user.placement_tags) === undefined) return { tenure: "adopted", user };
-  const secret = await secretOf(act.live, object);
-  if (secret === "forbidden") return { tenure: "refused", user, refusal: blocked("MissingRights", explainMissingRole(world), 10_000) };
+  const { found: secret, isForbidden } = await secretOf(act.live, object);
+  if (isForbidden) return { tenure: "refused", user, refusal: blocked("MissingRights", explainMissingRole(world), 10_000) };
   const mayBorrow = isHome(object) ? keysOf(user).length > 0 : hasKeys(user, keysIn(secret));
   return mayBorrow ? { tenure: "borrowed", user } : refuse({ type: "exists", user: name, handOver });
 }
@@ -85,17 +84,14 @@ function firstToCreate(object: CephObjectStoreUser, rivals: readonly CephObjectS
 async function isCreator(live: KubeReader, object: CephObjectStoreUser, user: RgwUser): Promise<boolean> {
   if (markIn(user.placement_tags) !== undefined) return hasMark(user, ownerMark(object));
   if (hasMark(user, adoptionMark(object)) || !hasFinalizer(CephObjectStoreUser, object)) return false;
-  const secret = await secretOf(live, object);
-  if (secret === undefined || secret === "forbidden" || !isOwnedBy(secret, object.metadata.uid ?? "")) return false;
+  const { found: secret } = await secretOf(live, object);
+  if (secret === undefined || !isOwnedBy(secret, object.metadata.uid ?? "")) return false;
   // with `spec.keys`, Rook leaves the keys in the Secret empty
   const isLeftEmpty = (object.spec.keys ?? []).length > 0 && keysIn(secret).accessKey === undefined;
   return isLeftEmpty || hasKeys(user, keysIn(secret));
 }
 
-function secretOf(live: KubeReader, object: CephObjectStoreUser): Promise<Secret | "forbidden" | undefined> {
-  return live
-    .get(Secret, { namespace: object.metadata.namespace ?? "", name: userSecretOf(object) })
-    .catch((error: unknown) => (isKubeError(error, "forbidden") ? "forbidden" : Promise.reject(error)));
-}
+const secretOf = (live: KubeReader, object: CephObjectStoreUser) =>
+  findHandout(live, Secret, { namespace: object.metadata.namespace ?? "", name: userSecretOf(object) });
 
 const keysIn = (secret: Secret | undefined) => ({ accessKey: secretText(secret, "AccessKey"), secretKey: secretText(secret, "SecretKey") });

@@ -13,7 +13,7 @@ import { handOut } from "../../reconcile/hand-out.ts";
 import { blocked, done, notYet, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult } from "../../reconcile/pass/steps.ts";
-import { secretText } from "../../rgw/find-gateway.ts";
+import { createSecretReader } from "../../reconcile/read-secrets.ts";
 import { type ReachedStore, reachStore } from "../../rgw/in-store.ts";
 import { adoptionMark, explainHandOver, ownerMark } from "../../rgw/owner-mark.ts";
 import { ensureRgwUser, hasKeys, labelValue, markAsFound, revokeKeys, userSecret } from "../../rgw/store-users.ts";
@@ -125,25 +125,18 @@ async function ensureGivenKeys(
   gateway: Gateway,
   user: RgwUser,
 ): Promise<StepResult<GivenKeys>> {
-  const secrets = new Map<string, Secret | undefined>();
+  const secrets = createSecretReader(act.kube, namespace, "KeysMissing");
+  const read = async (ref: { name?: string | undefined; key: string } | undefined) =>
+    ref === undefined ? "" : secrets.text({ name: ref.name, key: ref.key, of: "spec.keys" }, (text) => text.trim());
   const keys = new Map<string, S3Keys>();
   for (const { accessKeyRef, secretKeyRef } of object.spec.keys ?? []) {
-    const texts: string[] = [];
-    for (const { name: secret = "", key } of [accessKeyRef, secretKeyRef].filter((ref) => ref !== undefined)) {
-      if (!secrets.has(secret)) secrets.set(secret, await act.kube.get(Secret, { namespace, name: secret }));
-      const text = secretText(secrets.get(secret), key)?.trim();
-      if (!text) return { outcome: blocked("KeysMissing", explainStoreUser({ type: "keyMissing", secret, key }), 10_000) };
-      texts.push(text);
-    }
-    const [accessKey = "", secretKey = ""] = texts;
-    keys.set(accessKey, { accessKey, secretKey });
+    const accessKey = await read(accessKeyRef);
+    keys.set(accessKey, { accessKey, secretKey: await read(secretKeyRef) });
   }
+  const outcome = secrets.outcome();
+  if (!isDone({ outcome })) return { outcome };
   for (const wanted of keys.values()) if (!hasKeys(user, wanted)) await putKey(act.ceph, gateway, name, wanted);
-  const read = [...secrets.keys()].sort().map((secret) => {
-    const { uid, resourceVersion } = secrets.get(secret)?.metadata ?? {};
-    return { name: secret, namespace, uid, resourceVersion };
-  });
-  return { outcome: done, found: { keys: [...keys.values()], secrets: read } };
+  return { outcome, found: { keys: [...keys.values()], secrets: secrets.versions() } };
 }
 
 /** Removes the keys that `spec.keys` lacks. */

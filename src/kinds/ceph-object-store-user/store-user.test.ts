@@ -103,7 +103,7 @@ describe("a CephObjectStoreUser", () => {
     data.users.set("bob", { ...newUser("bob", "bob"), keys: [{ ...keyOfAnn("NEW"), user: "bob" }] });
     const keys = [{ accessKeyRef: { name: "keys", key: "id" }, secretKeyRef: { name: "keys", key: "key" } }];
 
-    expect(await patch(User, "ann", { keys })).toBe("KeysMissing: Secret keys in spec.keys does not exist, or has no key id");
+    expect(await patch(User, "ann", { keys })).toBe("KeysMissing: Secret keys of spec.keys does not exist");
     await kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: keyOf("keys"), stringData: { id: "NEW", key: "secret\n" } });
     expect([await pass(User, "ann"), holder(secret)?.keys]).toEqual([expect.stringMatching(/^UserRefused/), former]);
     data.users.delete("bob");

@@ -1,6 +1,5 @@
 import { type CephObjectStore, gatewayOf, nameOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { visible } from "../../ceph/quote.ts";
-import type { SecretProblem } from "./inputs.ts";
 
 /** Facts to report about a store. `words` is the error of Ceph or of RGW. */
 export type StoreFact =
@@ -8,7 +7,6 @@ export type StoreFact =
   | { readonly type: "onlyOtherZones" }
   /** The RGWs serve `zone`, and the spec names another one. `count` is undefined if Ceph cannot list the buckets. */
   | { readonly type: "leavesBuckets"; readonly zone: string; readonly count: number | undefined }
-  | { readonly type: "secrets"; readonly problems: readonly SecretProblem[] }
   | { readonly type: "optionRefused"; readonly option: string; readonly words: string }
   /** Options in Ceph's configuration that the spec does not ask for. */
   | { readonly type: "optionsLeft"; readonly options: readonly string[] }
@@ -29,8 +27,6 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
       return `The zonegroup ${name} has only other zones; if zone ${name} has left it in a failover, add it again with radosgw-admin zonegroup add, else choose another name for the store`;
     case "leavesBuckets":
       return `The RGWs stay in zone ${fact.zone}, because it ${fact.count === undefined ? "may have buckets" : `has buckets (${fact.count})`} that their clients would lose; undo the change of spec.zone.name, and create another store for the other zone`;
-    case "secrets":
-      return fact.problems.map(explainSecret).join("; ");
     case "optionRefused":
       return `Ceph refuses option ${fact.option} of the RGWs: ${fact.words}`;
     case "optionsLeft":
@@ -56,8 +52,4 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
     case "endingGateways":
       return `Removing the RGWs of ${name}`;
   }
-}
-
-function explainSecret({ field, secret, lacks }: SecretProblem): string {
-  return `Secret ${visible(secret)}, which spec.${field} names, ${lacks === undefined ? "does not exist" : `needs ${lacks}`}`;
 }

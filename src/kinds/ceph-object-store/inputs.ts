@@ -2,16 +2,9 @@ import { createHash, createPrivateKey, X509Certificate } from "node:crypto";
 import { type CephObjectStore, gatewayOf } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { type Vault, vaultsOf } from "../../api/ceph-object-store/vault.ts";
-import { type KubeReader, Secret } from "../../kube/index.ts";
-import { secretText } from "../../rgw/find-gateway.ts";
-
-/** A Secret that a field of the spec names and that cannot be used. */
-export interface SecretProblem {
-  readonly field: string;
-  readonly secret: string;
-  /** What it has to contain; undefined if it does not exist. */
-  readonly lacks: string | undefined;
-}
+import { type KubeReader, type Secret, secretText } from "../../kube/index.ts";
+import type { StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { createSecretReader } from "../../reconcile/read-secrets.ts";
 
 /** What the RGWs get from the Secrets that the spec names. */
 export interface SecretInputs {
@@ -19,7 +12,8 @@ export interface SecretInputs {
   readonly options: Readonly<Record<string, string>>;
   /** Changes with the files that an RGW reads only when it starts: certificates and tokens. Empty without any. */
   readonly filesHash: string;
-  readonly problems: readonly SecretProblem[];
+  /** Done if all Secrets can be used. */
+  readonly outcome: StepOutcome<"SecretUnusable">;
 }
 
 /** The files that a Vault needs: the field that names each Secret, its key, and the name of the file. */
@@ -43,44 +37,36 @@ const keystoneOptions = {
 
 /** Reads the Secrets that a store names. */
 export async function readSecrets(kube: KubeReader, store: CephObjectStore): Promise<SecretInputs> {
-  const namespace = store.metadata.namespace ?? "";
   const { caBundleRef, rgwConfigFromSecret } = gatewayOf(store);
-  const problems: SecretProblem[] = [];
-  const get = (name: string) => (name === "" ? undefined : kube.get(Secret, { namespace, name }));
-  const read = async (field: string, secret: string, key: string, isOptional = false): Promise<string | undefined> => {
-    const found = await get(secret);
-    const text = secretText(found, key);
-    const isKnown = found === undefined && problems.some((each) => each.field === field);
-    if (text === undefined && !isOptional && !isKnown) problems.push({ field, secret, lacks: found && `the key ${key}` });
-    return text;
-  };
+  const secrets = createSecretReader(kube, store.metadata.namespace ?? "", "SecretUnusable");
 
+  // the files are not trimmed, because another hash restarts the RGWs
   const files: (string | undefined)[] = [];
-  const tls = tlsSecretOf(store);
-  if (tls !== undefined) {
-    const found = await get(tls);
+  const tls = { of: "spec.gateway.sslCertificateRef", name: tlsSecretOf(store) };
+  if (tls.name !== undefined) {
+    const found = await secrets.get(tls);
     const [pair, bundle] = [secretText(found, "tls.crt"), secretText(found, "cert")];
     const [cert, key] = pair === undefined ? [bundle, bundle] : [pair, secretText(found, "tls.key")];
-    const lacks = "a certificate and its own private key as PEM, in tls.crt and tls.key or both in cert";
-    if (!isKeyPair(cert, key)) problems.push({ field: "gateway.sslCertificateRef", secret: tls, lacks: found && lacks });
+    if (found !== undefined && !isKeyPair(cert, key))
+      secrets.refuse(tls, "needs a certificate and its own private key as PEM, in tls.crt and tls.key or both in cert");
     files.push(cert);
   }
-  if (caBundleRef) files.push(await read("gateway.caBundleRef", caBundleRef, "cabundle"));
-  for (const { field, secret, key } of vaultsOf(store).flatMap(vaultFilesOf)) files.push(await read(field, secret, key));
+  if (caBundleRef) files.push(await secrets.text({ of: "spec.gateway.caBundleRef", name: caBundleRef, key: "cabundle" }));
+  for (const { field, secret, key } of vaultsOf(store).flatMap(vaultFilesOf))
+    files.push(await secrets.text({ of: `spec.${field}`, name: secret, key }));
 
   const options: Record<string, string> = {};
-  const keystone = store.spec.auth?.keystone?.serviceUserSecretName;
-  if (keystone !== undefined) {
-    const field = "auth.keystone.serviceUserSecretName";
-    for (const [key, option] of Object.entries(keystoneOptions)) options[option] = (await read(field, keystone, key))?.trimEnd() ?? "";
-    const lacks = keystoneLack(await get(keystone));
-    if (lacks !== undefined) problems.push({ field, secret: keystone, lacks });
+  const keystone = { of: "spec.auth.keystone.serviceUserSecretName", name: store.spec.auth?.keystone?.serviceUserSecretName };
+  if (keystone.name !== undefined) {
+    for (const [key, option] of Object.entries(keystoneOptions)) options[option] = (await secrets.text({ ...keystone, key })).trimEnd();
+    const lacks = keystoneLack(await secrets.get(keystone));
+    if (lacks !== undefined) secrets.refuse(keystone, `needs ${lacks}`);
   }
-  for (const [option, { name = "", key, optional }] of Object.entries(rgwConfigFromSecret ?? {})) {
-    const value = await read(`gateway.rgwConfigFromSecret.${option}`, name, key, optional);
-    if (value !== undefined) options[option] = value.trimEnd();
+  for (const [option, ref] of Object.entries(rgwConfigFromSecret ?? {})) {
+    const value = await secrets.text({ ...ref, of: `spec.gateway.rgwConfigFromSecret.${option}` });
+    if (value !== "") options[option] = value.trimEnd();
   }
-  return { options, filesHash: files.length === 0 ? "" : hashOf(files), problems };
+  return { options, filesHash: files.length === 0 ? "" : hashOf(files), outcome: secrets.outcome() };
 }
 
 /** An RGW with any other certificate does not start. */

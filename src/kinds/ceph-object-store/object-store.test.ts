@@ -77,7 +77,7 @@ describe("a CephObjectStore", () => {
     const { ready, change } = await scene({ gateway: { port: 80, instances: -1 } });
     expect((await ready())?.message).toContain("spec.gateway.instances is -1, which counts as 1");
     await change({ gateway: { caBundleRef: "ca " } });
-    expect((await ready())?.message).toContain('Secret "ca ", which');
+    expect((await ready())?.message).toContain('Secret "ca " of spec.gateway.caBundleRef');
   });
 
   test("leaves the default realm to an older store", async () => {
@@ -247,7 +247,7 @@ describe("the settings of a CephObjectStore", () => {
       (await world.kube.get(Service, { namespace, name: "rook-ceph-rgw-it" }))?.spec?.ports?.map(({ port }) => port);
     const [plain, one, two] = [await template(), await makeCertificate(0), await makeCertificate(0)];
     await change({ gateway: { port: 0, securePort: 443, sslCertificateRef: "tls" } });
-    expect((await ready())?.message).toBe("Secret tls, which spec.gateway.sslCertificateRef names, does not exist");
+    expect((await ready())?.message).toBe("Secret tls of spec.gateway.sslCertificateRef does not exist");
     await setSecret("tls", { "tls.crt": one.cert, "tls.key": two.key });
     expect([(await ready())?.reason, await template(), await ports()]).toEqual(["SecretUnusable", plain, [80]]);
 

@@ -61,13 +61,13 @@ export const wantedRgws: WantedDaemons = async (deps, cluster, signal) => {
   const wanted = stores
     .filter((store) => !isExternal(store))
     .map(async (store) => {
-      const [zone, { filesHash, problems }] = await Promise.all([servedZoneOf(deps.kube, store), readSecrets(deps.kube, store)]);
+      const [zone, { filesHash, outcome }] = await Promise.all([servedZoneOf(deps.kube, store), readSecrets(deps.kube, store)]);
       const deployment = await deps.kube.get(Deployment, {
         namespace: store.metadata.namespace ?? "",
         name: names.deployment(nameOf(store)),
       });
       // other daemons must not wait for a move that the store's pass may refuse
-      if (zone === undefined || problems.length > 0 || zoneToLeave(store, zone, deployment) !== undefined) return [];
+      if (zone === undefined || outcome.state !== "done" || zoneToLeave(store, zone, deployment) !== undefined) return [];
       const ids = (each: CephObjectStore) => (nameOf(each) === nameOf(store) ? rgwDaemons.ids(each) : []);
       return wantedDaemonsOf({ ...rgwsWith({ ...zone, filesHash }), ids })(deps, cluster, signal);
     });

@@ -16,7 +16,7 @@ import { poolPassOf } from "../../pools/pool-pass.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { type DaemonsSeen, observeDaemons } from "../../reconcile/daemons/child-daemons.ts";
 import { ensureDaemons } from "../../reconcile/daemons/ensure-daemons.ts";
-import { blocked, done, doneFor, notYet, recheckDelay, waiting } from "../../reconcile/pass/outcome.ts";
+import { done, doneFor, notYet, recheckDelay, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
 import { whyNotDefault } from "../../rgw/default-realm.ts";
@@ -55,21 +55,17 @@ export async function reconcileStore(world: World, act: Act, steps: Steps): Prom
   const answers = (deployment?.status?.readyReplicas ?? 0) > 0 ? await askGateways(world, act) : undefined;
   const admin = adminOpsOf(answers);
 
-  const { problems, filesHash } = secrets;
+  const { filesHash } = secrets;
   const pods = seen.pods.filter(({ metadata }) => metadata.labels?.[storeLabel] === name);
   const replacement = replacementOf(deployment, pods);
-  if (problems.length > 0) report(blocked("SecretUnusable", explainStore(object, { type: "secrets", problems })));
+  if (!isDone(secrets)) report(secrets.outcome);
   // OpenShift issues a certificate for the Service; otherwise the Service keeps the ports of the RGWs that run
-  if (
-    problems.length === 0 ||
-    deployment === undefined ||
-    (await act.kube.get(Service, { namespace, name: names.service(name) })) === undefined
-  )
+  if (isDone(secrets) || deployment === undefined || (await act.kube.get(Service, { namespace, name: names.service(name) })) === undefined)
     await run("service", () => act.apply(Service, rgwService(seen.context, object, deployment, replacement)).then(() => done));
   const site = await ensureZone(world, act, steps, { admin, isNew: deployment === undefined || former !== undefined });
 
   const image = (deployment && imageOfDeployment(deployment)) ?? seen.oldest;
-  if (zone !== undefined && problems.length === 0 && (site ?? deployment) !== undefined) {
+  if (zone !== undefined && isDone(secrets) && (site ?? deployment) !== undefined) {
     if (image !== undefined) await run("options", () => ensureOptions(world, act, secrets, majorOf(image)));
     const budget = ({ context }: DaemonsSeen) => ({ name: names.budget(name), wanted: rgwBudget(context, object) });
     // a certificate or a token expires, however long the OSDs take

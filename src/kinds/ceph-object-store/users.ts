@@ -7,13 +7,12 @@ import { type ConfigSetting, configDump, configSet } from "../../ceph/commands/c
 import { findUser, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import type { Gateway } from "../../ceph/gateway/gateway.ts";
 import { getUser, keysOf, putKey, type RgwUser, removeUser, usableKeysOf } from "../../ceph/gateway/users.ts";
-import { Secret } from "../../kube/index.ts";
+import { Secret, secretText } from "../../kube/index.ts";
 import type { DaemonsSeen } from "../../reconcile/daemons/child-daemons.ts";
 import { gate } from "../../reconcile/deletion/gate.ts";
 import { done, notYet, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
-import { secretText } from "../../rgw/find-gateway.ts";
 import { bucketsOf } from "../../rgw/store-users.ts";
 import { adminOpsSecret, majorOf } from "./build.ts";
 import { type Answers, adminOpsOf, type World } from "./observe.ts";

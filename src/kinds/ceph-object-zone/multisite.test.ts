@@ -80,11 +80,11 @@ beforeEach(async () => {
 describe("a pulled realm", () => {
   test("says what is wrong with its keys and its URL, and joins once they are right", async () => {
     await create(...Object.values(east));
-    expect(await said(east.realm)).toMatch(/^RealmKeysMissing: There is no Secret company-keys/);
+    expect(await said(east.realm)).toMatch(/^RealmKeysMissing: Secret company-keys .* does not exist; for a pulled realm, copy it/);
     expect(await said(east.group)).toMatch(/^SiteMissing: Waiting for CephObjectRealm company/);
 
     await create(copyOfKeys(second, { data: { ...keys.data, "secret-key": btoa("with-a-line-break\n") } }));
-    expect(await said(east.realm)).toMatch(/^RealmKeysMissing: The secret-key .* line break/);
+    expect(await said(east.realm)).toMatch(/^RealmKeysMissing: .* line break in secret-key/);
     await patch(keys, { data: { "secret-key": btoa("wrong") } });
     expect(await said(east.realm)).toMatch(/^MasterUnreachable: .* refuses the keys/);
     await patch(east.realm, { spec: { pull: { endpoint: "http://nowhere" } } });

@@ -2,11 +2,11 @@ import type { ClaimConfig } from "../../api/object-bucket-claim/claim-config.ts"
 import { bindingOf, ObjectBucket, type ObjectBucketClaim, objectBucketNameOf } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { bucketPath, getBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import { getUser, type RgwUser } from "../../ceph/gateway/users.ts";
-import { isKubeError, Secret } from "../../kube/index.ts";
+import { Secret, secretText } from "../../kube/index.ts";
+import { findHandout } from "../../reconcile/hand-out.ts";
 import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
-import { secretText } from "../../rgw/find-gateway.ts";
 import type { ReachedStore } from "../../rgw/in-store.ts";
 import { explainHandOver } from "../../rgw/owner-mark.ts";
 import { hasKeys, isReservedUser } from "../../rgw/store-users.ts";
@@ -89,9 +89,7 @@ async function inherit(claim: ObjectBucketClaim, act: Act, { gateway }: Asked, b
   if (isLeftTo(claim, user) || isOwnUser(claim, undefined, user)) return { outcome: done, found: { ...found, tenure: "own" } };
   // a restored claim looks like one whose original is in use in another cluster, so it gets only the keys that it already has
   const { namespace = "", name = "" } = claim.metadata;
-  const secret = await act.live
-    .get(Secret, { namespace, name })
-    .catch((error: unknown) => (isKubeError(error, "forbidden") ? undefined : Promise.reject(error)));
+  const { found: secret } = await findHandout(act.live, Secret, { namespace, name });
   if (hasKeys(user, { accessKey: secretText(secret, "AWS_ACCESS_KEY_ID"), secretKey: secretText(secret, "AWS_SECRET_ACCESS_KEY") }))
     return { outcome: done, found: { ...found, tenure: "borrowed" } };
   return { outcome: refuse("BucketTaken", { type: "bucketInUse", bucket: bucket.bucket, handOver: explainHandOver(claim, uid) }) };

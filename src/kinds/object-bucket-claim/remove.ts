@@ -8,11 +8,12 @@ import {
 import { bucketPath, getBucket, purgeBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import { type Gateway, unlessRefused } from "../../ceph/gateway/gateway.ts";
 import { getUser, keysOf, type RgwUser, removeUser } from "../../ceph/gateway/users.ts";
-import { ConfigMap, isKubeError, isOwnedBy, type Kind, type Kube, type KubeObject, type ObjectKey, Secret } from "../../kube/index.ts";
+import { ConfigMap, isOwnedBy, type Kind, type Kube, type KubeObject, type ObjectKey, Secret } from "../../kube/index.ts";
 import type { Dependents } from "../../reconcile/deletion/dependents.ts";
 import { finalizerOf, hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
 import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/deletion/gate.ts";
 import { isForced } from "../../reconcile/deletion/is-forced.ts";
+import { findHandout } from "../../reconcile/hand-out.ts";
 import type { Holding } from "../../reconcile/kind-definition.ts";
 import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
@@ -117,9 +118,7 @@ export async function releaseHandouts({ deps: { kube, live }, object: claim }: H
   const key = { namespace, name };
   for (const kind of [Secret, ConfigMap] as readonly Kind[]) {
     // a deletion need not wait for the right
-    const found = await live
-      .get(kind, key)
-      .catch((error: unknown) => (isKubeError(error, "forbidden") ? undefined : Promise.reject(error)));
+    const { found } = await findHandout(live, kind, key);
     if (found !== undefined && isOwnedBy(found, uid)) await release(kube, kind, found, key);
   }
 }

@@ -1,9 +1,10 @@
 import type { MirrorMode, MirrorSchedule } from "../../ceph/commands/rbd-mirror.ts";
 import { shellWord } from "../../ceph/quote.ts";
+import { explainSecret } from "../../reconcile/read-secrets.ts";
 
 /** What is wrong with a peer's Secret. */
 export type SecretFlaw =
-  | { readonly type: "missing" | "noToken" | "ownToken" | "noPool" | "oldKey" }
+  | { readonly type: "noToken" | "ownToken" | "noPool" | "oldKey" }
   /** `fields` are missing in the token. */
   | { readonly type: "otherToken"; readonly fields: readonly string[] }
   /** The token has `user`, and the peer in Ceph `present`. */
@@ -38,7 +39,7 @@ export type MirroringFact =
 export function explainMirroring(fact: MirroringFact): string {
   switch (fact.type) {
     case "secret":
-      return `Secret ${fact.secret} of peers.secretNames ${explainFlaw(fact.flaw)}`;
+      return explainSecret({ of: "peers.secretNames", name: fact.secret }, explainFlaw(fact.flaw));
     case "peerSilent":
       return `The cluster of Secret ${fact.secret} does not answer at ${fact.monHost}; check that its mons and other daemons can be reached from here`;
     case "peerRefuses":
@@ -90,8 +91,6 @@ const peerCauses: Readonly<Record<string, string>> = {
 
 function explainFlaw(flaw: SecretFlaw): string {
   switch (flaw.type) {
-    case "missing":
-      return "does not exist; create it with the token of the other cluster";
     case "noToken":
       return "has no bootstrap token in its key token; copy it from the other cluster's Secret pool-peer-token-… or fs-peer-token-…";
     case "otherToken":

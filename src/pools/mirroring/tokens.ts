@@ -1,11 +1,12 @@
 import { CephError, isCephError } from "../../ceph/ceph-error.ts";
 import { isNewerKey } from "../../ceph/cephx-key.ts";
-import { isOwnedBy, Secret } from "../../kube/index.ts";
+import { isOwnedBy, Secret, secretText } from "../../kube/index.ts";
 import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
 import type { Proof } from "../../reconcile/deletion/gate.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
 import { blocked, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import { createSecretReader } from "../../reconcile/read-secrets.ts";
 import { explainMirroring, type SecretFlaw } from "./explain.ts";
 import type { MirroringReason } from "./reasons.ts";
 
@@ -38,9 +39,10 @@ export async function readPeerSecret<F extends string>(
   name: string,
   more: readonly F[],
 ): Promise<PeerSecret<F> | StepOutcome<MirroringReason>> {
-  const secret = await kube.get(Secret, { namespace, name });
-  if (secret === undefined) return unusableSecret(name, { type: "missing" });
-  const valueOf = (key: string) => decode(secret.data?.[key] ?? "") || undefined;
+  const secrets = createSecretReader(kube, namespace, "PeerSecretUnusable");
+  const secret = await secrets.get({ of: "peers.secretNames", name, remedy: "create it with the token of the other cluster" });
+  if (secret === undefined) return secrets.outcome();
+  const valueOf = (key: string) => secretText(secret, key)?.trim() || undefined;
   const once = decode(valueOf("token") ?? "");
   // a token that was copied from the data of a Secret is in base64 twice
   const fields = objectIn(once) ?? objectIn(decode(once));

@@ -6,7 +6,7 @@ import { allowKeyType } from "../../../ceph/commands/ciphers.ts";
 import type { KeyringEntry } from "../../../ceph/keyring.ts";
 import { explainObstacle } from "../../../daemons/explain-rotation.ts";
 import { keySupport } from "../../../daemons/key-rotation.ts";
-import { Secret } from "../../../kube/index.ts";
+import { Secret, secretText } from "../../../kube/index.ts";
 import { gate, nothing } from "../../../reconcile/deletion/gate.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
@@ -63,7 +63,7 @@ export async function ensureCsiUsers(world: World, act: Act, versions: Versions 
 async function ensureUser({ context, cluster, nodes }: World, act: Act, user: CsiUser, inCeph: UsersInCeph): Promise<Ensured> {
   const key = { namespace: context.namespace, name: user.secret };
   const found = await act.kube.get(Secret, key);
-  const named = textIn(found, "userID") ?? textIn(found, "adminID");
+  const named = secretText(found, "userID") ?? secretText(found, "adminID");
   if (found !== undefined && (found.type !== secretType || (named !== undefined && suffixOf(user, named) === undefined)))
     return { remarks: [explainCsi({ type: "foreignSecret", key })] };
   const { cephx } = context.spec.security;
@@ -74,7 +74,7 @@ async function ensureUser({ context, cluster, nodes }: World, act: Act, user: Cs
     allowedCiphers: cephx.allowedCiphers,
     inStatus: cluster.status?.cephx?.csi,
   });
-  const known = plan.name === named ? (textIn(found, "userKey") ?? textIn(found, "adminKey")) : undefined;
+  const known = plan.name === named ? (secretText(found, "userKey") ?? secretText(found, "adminKey")) : undefined;
   const userKey = await ensureKey(act.ceph, { entity: `client.${plan.name}`, caps: user.caps }, known, plan.type);
   await act.apply(Secret, csiSecret(context, { name: user.secret, userID: plan.name, userKey }, found?.data));
   const mounts = user.mounts && plan.surplus.length > 0 ? await observeMounts(act.ceph, nodes) : undefined;
@@ -133,9 +133,4 @@ async function ensureKey(
     return known;
   }
   return (await authGetOrCreate(ceph, entity, caps, await allowKeyType(ceph, type))).key;
-}
-
-function textIn(secret: Secret | undefined, entry: string): string | undefined {
-  const value = secret?.data?.[entry];
-  return value ? Buffer.from(value, "base64").toString() : undefined;
 }

@@ -10,7 +10,7 @@ import {
   setDashboardPassword,
 } from "../../../ceph/commands/dashboard.ts";
 import { disableMgrModule, enableMgrModule, mgrModules as listMgrModules, type MgrModule, mgrDump } from "../../../ceph/commands/mgr.ts";
-import { createOnce, Secret } from "../../../kube/index.ts";
+import { createOnce, Secret, secretText } from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
@@ -147,7 +147,7 @@ async function admin(world: World, act: Act, connection: Ceph): Promise<boolean>
   if (exists && (await act.kube.get(Secret, key)) !== undefined) return true;
   // set a new password only if the API server itself confirms that the Secret is missing
   const secret = await act.live.get(Secret, key);
-  const kept = Buffer.from(secret?.data?.["password"] ?? "", "base64").toString();
+  const kept = secretText(secret, "password") ?? "";
   if (exists && kept !== "") return true;
   const password = kept || makePassword(act.random);
   const { signal } = act;
@@ -159,7 +159,7 @@ async function admin(world: World, act: Act, connection: Ceph): Promise<boolean>
     await setDashboardPassword(connection, adminName, password, { signal });
     if (await save()) return true;
     const theirs = await act.live.get(Secret, key);
-    await setDashboardPassword(connection, adminName, Buffer.from(theirs?.data?.["password"] ?? "", "base64").toString(), { signal });
+    await setDashboardPassword(connection, adminName, secretText(theirs, "password") ?? "", { signal });
     return true;
   }
   // save the password before creating the user, so that an interrupted operator continues with the same one

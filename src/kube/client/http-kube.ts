@@ -39,7 +39,7 @@ export interface HttpKube extends Kube, DeleteTeller {
  * Guarantees: lists are read in pages of 500 with one consistent version. Objects have kind and apiVersion, and `managedFields` if their
  * kind keeps them. Reads are retried up to three times after 429, 5xx and lost connections; writes only if the server has certainly not
  * executed them (429, connection refused); `listForWatch` and `watch` never, because their callers have their own back-off. After a 401 the
- * credentials are read again, once.
+ * credentials are read again, once. Each distinct warning of the server, such as for a deprecated field, is logged once.
  * Caveats: reads drop the annotation of `kubectl apply`, so an `update` of such an object removes it; use `mergePatch` to change objects of
  * other clients. Bodies and credentials are never logged.
  *
@@ -51,7 +51,7 @@ export interface HttpKube extends Kube, DeleteTeller {
  */
 export function createHttpKube(options: HttpKubeOptions): HttpKube {
   const { credentials, clock, log, userAgent, patienceMs, random = Math.random, onRequest } = options;
-  const transport = createHttpTransport({ credentials, userAgent, patienceMs });
+  const transport = createHttpTransport({ credentials, userAgent, log, patienceMs });
   const { send, sendOnce } = createHttpSender({ transport, credentials, clock, log, random, onRequest });
   const onWatchOf = (of: Kind) => (code: string, seconds: number) => onRequest?.({ verb: "watch", kind: of.kind, code, seconds });
 

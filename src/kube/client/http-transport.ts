@@ -5,6 +5,7 @@ import { json, text } from "node:stream/consumers";
 import type { ClusterCredentials } from "../credentials/cluster-credentials.ts";
 import { ConfigurationError } from "../credentials/configuration-error.ts";
 import { KubeError } from "../kube-error.ts";
+import type { Logger } from "../logger.ts";
 import { connectTimeoutMs, createConnectionPool, identityHeaders, noAnswer, withoutCredentials } from "./connections.ts";
 import { withoutBrackets } from "./proxy.ts";
 
@@ -46,11 +47,15 @@ export interface HttpTransport {
 /** Time limit without a byte in either direction. */
 const silenceTimeoutMs = 30_000;
 const callConnections = 16;
+/** Warnings may name objects, so their number has no other limit. */
+const rememberedWarnings = 1_000;
 
 /** What `createHttpTransport` needs. */
 export interface HttpTransportOptions {
   credentials: ClusterCredentials;
   userAgent: string;
+  /** Gets each distinct warning of the API server once. */
+  log: Logger;
   /** Milliseconds after which a silent connection is given up; 30 s if absent. */
   patienceMs?: number | undefined;
 }
@@ -59,16 +64,17 @@ export interface HttpTransportOptions {
  * Creates a transport, which opens its first connection with the first request.
  *
  * @example
- * const transport = createHttpTransport({ credentials, userAgent: "widgets/1.0" });
+ * const transport = createHttpTransport({ credentials, log, userAgent: "widgets/1.0" });
  * const answer = await transport.call({ method: "GET", path: "/version", what: "get the version" });
  * const version = await answer.json();
  */
-export function createHttpTransport({ credentials, userAgent, patienceMs = silenceTimeoutMs }: HttpTransportOptions): HttpTransport {
+export function createHttpTransport({ credentials, userAgent, log, patienceMs = silenceTimeoutMs }: HttpTransportOptions): HttpTransport {
   const server = new URL(credentials.server);
   const { request: startRequest } = server.protocol === "http:" ? http : https;
   const prefix = server.pathname.replace(/(?<!\/)\/+$/, "");
   const pools = { call: createConnectionPool(credentials, callConnections), watch: createConnectionPool(credentials) };
   const underWay = new Set<http.ClientRequest>();
+  const logWarnings = createWarningLog(log);
   let closed = false;
 
   const send = async (use: "call" | "watch", request: TransportRequest): Promise<TransportAnswer> => {
@@ -90,6 +96,7 @@ export function createHttpTransport({ credentials, userAgent, patienceMs = silen
       underWay.add(outgoing);
       outgoing.once("close", () => underWay.delete(outgoing));
       const answer = await answerOf(outgoing, request.body, patienceMs);
+      logWarnings(answer, request);
       // the consumer of a stream knows best how long it may be silent
       if (use === "watch") outgoing.setTimeout(0);
       return {
@@ -120,6 +127,20 @@ export function createHttpTransport({ credentials, userAgent, patienceMs = silen
       for (const outgoing of underWay) outgoing.destroy(new Error("the client is closed"));
       for (const pool of Object.values(pools)) pool.close();
     },
+  };
+}
+
+function createWarningLog(log: Logger): (answer: http.IncomingMessage, request: TransportRequest) => void {
+  const logged = new Set<string>();
+  return ({ headersDistinct }, { what }) => {
+    for (const header of headersDistinct["warning"] ?? []) {
+      if (logged.has(header)) continue;
+      if (logged.size >= rememberedWarnings) logged.clear();
+      logged.add(header);
+      // the header is: 299 - "TEXT"
+      const warning = /^\d{3} \S+ "(.*)"$/.exec(header)?.[1]?.replaceAll(/\\(.)/g, "$1") ?? header;
+      log.warn("The API server sent a warning", { warning: Buffer.from(warning, "latin1").toString(), request: what });
+    }
   };
 }
 

@@ -16,7 +16,7 @@ export interface ClusterCredentials {
   tls(): Promise<TlsOptions>;
   /** Clears cached credentials after the server has rejected them: the next call reads them again. */
   refresh(): void;
-  /** The same for client-node, which this call loads. */
+  /** The configuration of client-node, for its own clients. */
   kubeConfig(): Promise<KubeConfig>;
 }
 

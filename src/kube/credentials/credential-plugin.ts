@@ -1,9 +1,11 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { isatty } from "node:tty";
+import type { User } from "@kubernetes/client-node";
 import { z } from "zod";
+import { bufferFromFileOrString } from "./client-library.ts";
 import { ConfigurationError } from "./configuration-error.ts";
-import type { KubeconfigCluster, KubeconfigPlugin } from "./kubeconfig.ts";
+import type { Kubeconfig } from "./kubeconfig.ts";
 
 /** The file descriptors through which a plugin talks to the user. */
 export interface Terminal {
@@ -13,26 +15,11 @@ export interface Terminal {
   readonly isInteractive: boolean;
 }
 
-/** A token, a client certificate with its key, or both. */
-export interface PluginCredential {
-  readonly token: string | undefined;
-  readonly cert: string | undefined;
-  readonly key: string | undefined;
-  /** Milliseconds since 1970; undefined if it is valid until the server rejects it. */
-  readonly expiresAt: number | undefined;
-}
-
-export interface PluginOptions {
-  /** Names the plugin's user in messages. */
-  readonly where: string;
-  readonly cluster: KubeconfigCluster;
-  /** The cluster's CA in PEM format. */
-  readonly ca: string | undefined;
-  /** Variables in addition to those of this process. */
-  readonly env: Readonly<Record<string, string | undefined>>;
-  /** That of this process if absent. */
-  readonly terminal?: Terminal | undefined;
-}
+/** A token, a client certificate with its key in base64, or both. */
+type PluginCredential = Pick<User, "token" | "certData" | "keyData"> & {
+  /** Milliseconds since 1970; infinite if it is valid until the server rejects it. */
+  readonly expiresAt: number;
+};
 
 const text = z.string().nullish();
 const answerSchema = z.object({
@@ -43,11 +30,17 @@ const answerSchema = z.object({
  * Runs the `exec` plugin of a kubeconfig as kubectl does. The user sees what it writes to standard error, such as a code to log in with.
  *
  * @throws ConfigurationError, which never contains the plugin's output
- * @example if (user.fields.exec) await runPlugin(user.fields.exec, { where: user.where, cluster: cluster.fields, ca: undefined, env: {} });
+ * @example
+ * const kubeconfig = await readKubeconfig(["kubeconfig.yaml"], undefined);
+ * if (kubeconfig.userFields.exec) await runPlugin(kubeconfig.userFields.exec, kubeconfig, { env: {} });
  */
-export async function runPlugin(plugin: KubeconfigPlugin, options: PluginOptions): Promise<PluginCredential> {
-  const { where, terminal = { stdin: 0, stderr: 2, isInteractive: isatty(0) } } = options;
-  const failed = (why: string) => new ConfigurationError(`The credential plugin ${plugin.command} of the ${where} ${why}`);
+export async function runPlugin(
+  plugin: NonNullable<Kubeconfig["userFields"]["exec"]>,
+  kubeconfig: Kubeconfig,
+  options: { readonly env: Readonly<Record<string, string | undefined>>; readonly terminal?: Terminal },
+): Promise<PluginCredential> {
+  const { terminal = { stdin: 0, stderr: 2, isInteractive: isatty(0) } } = options;
+  const failed = (why: string) => new ConfigurationError(`The credential plugin ${plugin.command} of the ${kubeconfig.where.user} ${why}`);
   if (plugin.interactiveMode === "Always" && !terminal.isInteractive)
     throw failed("needs a terminal (interactiveMode: Always): run this command in one.");
   const interactive = terminal.isInteractive && plugin.interactiveMode !== "Never";
@@ -58,7 +51,7 @@ export async function runPlugin(plugin: KubeconfigPlugin, options: PluginOptions
     KUBERNETES_EXEC_INFO: JSON.stringify({
       kind: "ExecCredential",
       apiVersion: plugin.apiVersion ?? "client.authentication.k8s.io/v1beta1",
-      spec: { interactive, ...(plugin.provideClusterInfo ? { cluster: clusterInfo(options) } : {}) },
+      spec: { interactive, ...(plugin.provideClusterInfo ? { cluster: clusterInfo(kubeconfig) } : {}) },
     }),
   };
   const output: Buffer[] = [];
@@ -82,15 +75,15 @@ export async function runPlugin(plugin: KubeconfigPlugin, options: PluginOptions
   return credential;
 }
 
-function clusterInfo({ cluster, ca }: PluginOptions): object {
+function clusterInfo({ cluster, clusterFields }: Kubeconfig): object {
   return {
     server: cluster.server,
-    "tls-server-name": cluster["tls-server-name"],
-    "insecure-skip-tls-verify": cluster["insecure-skip-tls-verify"] || undefined,
-    "certificate-authority-data": ca === undefined ? undefined : Buffer.from(ca).toString("base64"),
-    "proxy-url": cluster["proxy-url"],
-    "disable-compression": cluster["disable-compression"] || undefined,
-    config: cluster.extensions?.find(({ name }) => name === "client.authentication.k8s.io/exec")?.extension ?? null,
+    "tls-server-name": cluster.tlsServerName,
+    "insecure-skip-tls-verify": cluster.skipTLSVerify || undefined,
+    "certificate-authority-data": bufferFromFileOrString(cluster.caFile, cluster.caData)?.toString("base64"),
+    "proxy-url": cluster.proxyUrl,
+    "disable-compression": clusterFields["disable-compression"] || undefined,
+    config: clusterFields.extensions?.find(({ name }) => name === "client.authentication.k8s.io/exec")?.extension ?? null,
   };
 }
 
@@ -101,8 +94,11 @@ function credentialOf(output: string): PluginCredential | undefined {
   } catch {
     return undefined;
   }
-  const [token, cert, key] = [status.token, status.clientCertificateData, status.clientKeyData].map((value) => value || undefined);
-  if ((cert === undefined) !== (key === undefined) || (token ?? cert) === undefined) return undefined;
+  const [certData = "", keyData = ""] = [status.clientCertificateData, status.clientKeyData].map((pem) =>
+    Buffer.from(pem ?? "").toString("base64"),
+  );
+  const token = status.token?.trim() ?? "";
+  if ((certData === "") !== (keyData === "") || token + certData === "") return undefined;
   const expiresAt = Date.parse(status.expirationTimestamp ?? "");
-  return { token, cert, key, expiresAt: Number.isNaN(expiresAt) ? undefined : expiresAt };
+  return { token, certData, keyData, expiresAt: Number.isNaN(expiresAt) ? Number.POSITIVE_INFINITY : expiresAt };
 }

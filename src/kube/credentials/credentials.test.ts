@@ -162,11 +162,26 @@ describe("a user", () => {
 
   test.each([
     [{ username: "me", password: "word" }, `Basic ${base64("me:word")}`],
+    [{ password: "word" }, `Basic ${base64(":word")}`],
+    [{ token: 123 }, "123"],
+    [{ token: "t", tokenFile: "missing" }, "t"],
+    [{ token: "t", "client-certificate": "missing", "client-certificate-data": base64(tls.cert) }, "t"],
     [{ token: "t", exec: { command: "./missing" } }, "t"],
     [{ "auth-provider": { name: "gcp", config: { "access-token": "provided", expiry: "2999-01-01T00:00:00Z" } } }, "provided"],
-  ])("%j sends %s", async (user, token) => {
+  ])("sends its credentials in case %#", async (user, token) => {
     await ways.list(await load(user));
     expect(tokens()).toEqual([token]);
+  });
+
+  test("may be absent, and the cluster's CA still applies", async () => {
+    const config = { ...configOf({}), contexts: [{ name: "main", context: { cluster: "main" } }] };
+    await askInAllWays(await loadCredentials({ kubeconfig: await write("config", config), env: {} }));
+    expect(tokens()).toEqual(thrice(undefined));
+  });
+
+  test("impersonates also without TLS", async () => {
+    const credentials = await load({ token: "t", as: "guest" }, { server: "http://127.0.0.1:8001" });
+    expect(await credentials.headers()).toEqual({ "impersonate-user": "guest" });
   });
 
   test("sends no token without TLS", async () => {

@@ -1,10 +1,9 @@
-import { access } from "node:fs/promises";
+import { access, readFile } from "node:fs/promises";
 import { delimiter, join } from "node:path";
-import { proxyFromEnvironment } from "../client/proxy.ts";
 import { type Clock, systemClock } from "../clock.ts";
 import type { ClusterCredentials } from "./cluster-credentials.ts";
 import { ConfigurationError } from "./configuration-error.ts";
-import { inClusterCredentials, serviceAccountDir } from "./in-cluster-credentials.ts";
+import { credentialsFrom } from "./library-credentials.ts";
 
 export interface LoadCredentialsOptions {
   /** A kubeconfig file, which takes precedence over everything else. */
@@ -28,7 +27,7 @@ export interface LoadCredentialsOptions {
 export async function loadCredentials(options: LoadCredentialsOptions): Promise<ClusterCredentials> {
   const { env, clock = systemClock } = options;
   const context = options.context || undefined;
-  // loaded on demand: a Pod needs no parser
+  // loaded on demand: a Pod needs no checks of a kubeconfig
   const fromFiles = async (files: readonly string[]) =>
     (await import("./kubeconfig-credentials.ts")).kubeconfigCredentials({ files, context, env, clock });
   if (options.kubeconfig) return fromFiles(await present([options.kubeconfig], "--kubeconfig"));
@@ -36,16 +35,31 @@ export async function loadCredentials(options: LoadCredentialsOptions): Promise<
   if (named.length > 0) return fromFiles(await present(named, "KUBECONFIG"));
 
   const host = env["KUBERNETES_SERVICE_HOST"];
-  const dir = options.serviceAccountDir ?? serviceAccountDir;
-  if (context === undefined && host !== undefined && host !== "" && (await isThere(join(dir, "token")))) {
-    const credentials = await inClusterCredentials({ host, port: env["KUBERNETES_SERVICE_PORT"] ?? "443", clock, dir });
-    const proxyUrl = proxyFromEnvironment(credentials.server, env);
-    return proxyUrl === undefined ? credentials : { ...credentials, proxyUrl };
-  }
+  const dir = options.serviceAccountDir ?? "/var/run/secrets/kubernetes.io/serviceaccount";
+  if (context === undefined && host && (await isThere(join(dir, "token")))) return inClusterCredentials(host, dir, { env, clock });
   const home = env["HOME"] ?? env["USERPROFILE"];
   const usual = home === undefined || home === "" ? undefined : join(home, ".kube", "config");
   if (usual !== undefined && (await isThere(usual))) return fromFiles([usual]);
   throw new ConfigurationError(`No kubeconfig found: set one with --kubeconfig or KUBECONFIG, or create ${usual ?? "~/.kube/config"}.`);
+}
+
+/** client-node reads the token and the CA. Its own `loadFromCluster` accepts no other variables than the process's, and no other folder. */
+async function inClusterCredentials(
+  host: string,
+  dir: string,
+  options: Pick<LoadCredentialsOptions, "env"> & { clock: Clock },
+): Promise<ClusterCredentials> {
+  const { newKubeConfig } = await import("./client-library.ts");
+  const server = `https://${host.includes(":") ? `[${host}]` : host}:${options.env["KUBERNETES_SERVICE_PORT"] ?? "443"}`;
+  const cluster = { name: "in-cluster", server, caFile: join(dir, "ca.crt"), skipTLSVerify: false };
+  const user = { name: "service-account", authProvider: { name: "tokenFile", config: { tokenFile: join(dir, "token") } } };
+  const namespace = await readFile(join(dir, "namespace"), "utf8").catch(() => undefined);
+  const where = { cluster: `cluster of the service account in ${dir}`, user: `service account in ${dir}` };
+  const renew = async () => ({ config: newKubeConfig(cluster, user) });
+  const credentials = credentialsFrom(newKubeConfig(cluster, user, namespace), { ...options, where, renew });
+  // an unreadable file fails the start, not each request
+  await credentials.headers();
+  return credentials;
 }
 
 /** As with kubectl, files in a list may be missing if at least one exists. */

@@ -1,128 +1,130 @@
+import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { delimiter, dirname, resolve, sep } from "node:path";
+import type { Cluster, User } from "@kubernetes/client-node";
 import { LineCounter, parseDocument } from "yaml";
 import { z } from "zod";
+import { KubeConfig } from "./client-library.ts";
 import { ConfigurationError } from "./configuration-error.ts";
 
 /** YAML reads a name such as 123 as a number. */
 const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 /** As with kubectl, an empty value is the same as none. */
 const text = z.nullish(scalar).transform((value) => value || undefined);
-const flag = z.nullish(scalar).transform((value) => /^(true|yes|on)$/i.test(value ?? ""));
 
-const pluginSchema = z.object({
-  apiVersion: text,
-  command: scalar,
-  args: z.array(scalar).nullish(),
-  env: z.array(z.object({ name: scalar, value: text })).nullish(),
-  installHint: text,
-  interactiveMode: text.pipe(z.enum(["Never", "IfAvailable", "Always"]).optional()),
-  provideClusterInfo: flag,
-});
-const clusterSchema = z.object({
-  server: scalar,
-  "certificate-authority": text,
-  "certificate-authority-data": text,
-  "insecure-skip-tls-verify": flag,
-  "tls-server-name": text,
-  "proxy-url": text,
-  "disable-compression": flag,
-  extensions: z.array(z.object({ name: text, extension: z.unknown().optional() })).nullish(),
-});
+/** The fields of a user that client-node drops or does not check. */
 const userSchema = z.object({
-  "client-certificate": text,
-  "client-certificate-data": text,
-  "client-key": text,
-  "client-key-data": text,
   token: text,
-  tokenFile: text,
-  // client-node's name for it
-  "token-file": text,
-  username: text,
-  password: text,
-  as: text,
   "as-uid": text,
   "as-groups": z.array(scalar).nullish(),
   "as-user-extra": z.record(z.string(), z.array(scalar)).nullish(),
-  exec: pluginSchema.nullish(),
-  "auth-provider": z.looseObject({ name: text }).nullish(),
+  exec: z.optional(
+    z.object({
+      ...{ apiVersion: text, command: scalar, installHint: text, provideClusterInfo: z.boolean().optional() },
+      args: z.array(scalar).nullish(),
+      env: z.array(z.object({ name: scalar, value: text })).nullish(),
+      interactiveMode: z.enum(["Never", "IfAvailable", "Always"]).optional(),
+    }),
+  ),
 });
-const contextSchema = z.object({ cluster: text, user: text, namespace: text });
+/** The fields of a cluster that client-node drops, and that a plugin gets. */
+const clusterSchema = z.object({
+  "disable-compression": z.boolean().optional(),
+  extensions: z.array(z.object({ name: text, extension: z.unknown().optional() })).nullish(),
+});
 /** Only the entries of the selected context are checked further. */
 const entries = z.array(z.looseObject({ name: text })).nullish();
 const fileSchema = z.object({ "current-context": text, clusters: entries, users: entries, contexts: entries });
 
-export type KubeconfigCluster = z.output<typeof clusterSchema>;
-export type KubeconfigUser = z.output<typeof userSchema>;
-export type KubeconfigPlugin = z.output<typeof pluginSchema>;
-
-/** A cluster, user or context. */
-export interface KubeconfigEntry<T> {
-  readonly fields: T;
-  /** For messages: `user "admin" in /home/me/.kube/config`. */
-  readonly where: string;
-}
-
-/** The selected context of some kubeconfig files. The paths in it are absolute. */
+/** Some kubeconfig files with their selected context. The paths in them are absolute. */
 export interface Kubeconfig {
-  readonly cluster: KubeconfigEntry<KubeconfigCluster>;
-  /** Without fields if the context has no user. */
-  readonly user: KubeconfigEntry<KubeconfigUser>;
-  readonly namespace: string | undefined;
-  /** All files as one kubeconfig with this current context, in JSON. */
-  readonly merged: string;
-}
-
-type Section = "cluster" | "user" | "context";
-
-/** An entry before it is checked. */
-interface RawEntry {
-  readonly name: string;
-  readonly file: string;
-  readonly fields: unknown;
+  readonly config: KubeConfig;
+  readonly cluster: Cluster;
+  /** Without credentials if the context has no user. */
+  readonly user: User;
+  readonly clusterFields: z.output<typeof clusterSchema>;
+  readonly userFields: z.output<typeof userSchema>;
+  /** For messages: `user "admin" in /home/me/.kube/config`. */
+  readonly where: Readonly<Record<"cluster" | "user", string>>;
 }
 
 /**
- * Reads and merges files as kubectl does: the first file that has a name, or a current context, takes precedence. Relative paths start at
- * the folder of their file.
+ * Loads files into client-node, merged as kubectl does it: the first file that has a name, or a current context, takes precedence. Relative
+ * paths start at the folder of their file.
  *
  * @throws ConfigurationError that names the file and the field or line, but quotes none of its content except names
  * @example const { cluster, user } = await readKubeconfig(["kubeconfig.yaml"], "staging");
  */
 export async function readKubeconfig(files: readonly string[], wanted: string | undefined): Promise<Kubeconfig> {
-  const read = [];
+  const read: (z.output<typeof fileSchema> & { readonly file: string })[] = [];
   for (const file of files) read.push({ file, ...checked(fileSchema, parsed(await contentOf(file), file) ?? {}, `kubeconfig ${file}`) });
-  const all = { cluster: entriesOf("cluster", read), user: entriesOf("user", read), context: entriesOf("context", read) };
-  const where = files.join(delimiter);
+  const entriesOf = (section: "cluster" | "user" | "context") =>
+    read
+      .flatMap(({ file, [`${section}s` as const]: list }) => (list ?? []).map((entry) => ({ file, entry })))
+      .filter(({ entry }, at, all) => all.findIndex((each) => each.entry.name === entry.name) === at)
+      .map(({ file, entry }) => ({ name: entry.name, file, [section]: forLibrary(entry[section], dirname(file)) }));
+  const all = { clusters: entriesOf("cluster"), users: entriesOf("user"), contexts: entriesOf("context") };
   const name = wanted ?? read.find((each) => each["current-context"] !== undefined)?.["current-context"];
-  const found = all.context.get(name ?? "");
-  if (found === undefined) {
-    const known = all.context.size === 0 ? "it has no contexts" : `available: ${[...all.context.keys()].join(", ")}`;
+  const config = new KubeConfig();
+  config.loadFromString(JSON.stringify({ ...all, "current-context": name }), { onInvalidEntry: "filter" });
+
+  const source = files.join(delimiter);
+  const context = config.getContextObject(name ?? "");
+  const names = all.contexts.flatMap((each) => each.name ?? []);
+  if (name === undefined || !names.includes(name)) {
+    const problem = name === undefined ? "no current context: select one" : `no context "${name}": select another`;
     throw new ConfigurationError(
-      name === undefined
-        ? `${where} has no current context: select one with --context (${known}).`
-        : `${where} has no context "${name}": select another with --context (${known}).`,
+      `${source} has ${problem} with --context (${names.length > 0 ? `available: ${names.join(", ")}` : "it has no contexts"}).`,
     );
   }
-  const context = entryOf("context", contextSchema, found).fields;
-  const referredTo = (section: "cluster" | "user"): RawEntry => {
-    const entry = all[section].get(context[section] ?? "");
-    if (entry !== undefined) return entry;
-    throw new ConfigurationError(
-      `The context "${name}" of ${where} refers to the ${section} "${context[section] ?? ""}", which does not exist: correct the kubeconfig.`,
-    );
-  };
-  const cluster = entryOf("cluster", clusterSchema, referredTo("cluster"));
+  const missing = (what: string) =>
+    new ConfigurationError(`The context "${name}" of ${source} refers to the ${what}: correct the kubeconfig.`);
+  const cluster = config.getCurrentCluster();
+  if (context === null || cluster === null) throw missing(`cluster "${context?.cluster ?? ""}", which does not exist or has no server`);
   // no credentials are sent without TLS
-  const isAnonymous = context.user === undefined || /^http:/i.test(cluster.fields.server);
-  const user = (isAnonymous ? all.user.get(context.user ?? "") : referredTo("user")) ?? { name: "", file: found.file, fields: {} };
-  const listOf = (section: Section) => [...all[section].values()].map(({ name, fields }) => ({ name, [section]: fields }));
-  return {
-    cluster,
-    user: entryOf("user", userSchema, user),
-    namespace: context.namespace,
-    merged: JSON.stringify({ "current-context": name, clusters: listOf("cluster"), users: listOf("user"), contexts: listOf("context") }),
+  const isAnonymous = !context.user || /^http:/i.test(cluster.server);
+  const user = config.getCurrentUser() ?? (isAnonymous ? { name: "anonymous" } : undefined);
+  if (user === undefined) throw missing(`user "${context.user}", which does not exist`);
+  const ofCluster = all.clusters.find((each) => each.name === cluster.name);
+  const ofUser = all.users.find((each) => each.name === context.user);
+  const where = { cluster: `cluster "${cluster.name}" in ${ofCluster?.file}`, user: `user "${user.name}" in ${ofUser?.file ?? source}` };
+  const clusterFields = checked(clusterSchema, ofCluster?.["cluster"], where.cluster);
+  return { config, cluster, user, where, clusterFields, userFields: checked(userSchema, ofUser?.["user"] ?? {}, where.user) };
+}
+
+const pathFields: readonly string[] = ["certificate-authority", "client-certificate", "client-key", "tokenFile", "token-file"];
+const flagFields: readonly string[] = ["insecure-skip-tls-verify", "disable-compression", "provideClusterInfo"];
+
+/** The fields of an entry, written so that client-node reads them as kubectl does. */
+function forLibrary(entry: unknown, folder: string): unknown {
+  if (typeof entry !== "object" || entry === null || Array.isArray(entry)) return entry;
+  const corrected = (name: string, value: unknown): unknown => {
+    if (name === "exec") return forLibrary(value, folder);
+    const { data } = scalar.safeParse(value);
+    if (flagFields.includes(name)) return /^(true|yes|on)$/i.test(data ?? "");
+    // a command without a folder is searched in PATH
+    const isPath = pathFields.includes(name) || (name === "command" && data?.includes(sep) === true);
+    return isPath && data !== undefined ? resolve(folder, data) : (data ?? value);
   };
+  const given = new Map(Object.entries(entry).filter(([, value]) => value !== null && value !== ""));
+  const inEffect = [...given].filter(([name]) => !given.has(`${name}-data`));
+  const {
+    "token-file": alias,
+    tokenFile = alias,
+    ...fields
+  } = Object.fromEntries(inEffect.map(([name, value]) => [name, corrected(name, value)]));
+  // the file takes precedence if it has a token, and only client-node's provider reads it again
+  if (typeof tokenFile === "string" && (!given.has("token") || hasContent(tokenFile)))
+    return { ...fields, token: undefined, exec: undefined, "auth-provider": { name: "tokenFile", config: { tokenFile } } };
+  return given.has("token") ? { ...fields, exec: undefined, "auth-provider": undefined } : fields;
+}
+
+function hasContent(file: string): boolean {
+  try {
+    return readFileSync(file, "utf8").trim() !== "";
+  } catch {
+    return false;
+  }
 }
 
 async function contentOf(file: string): Promise<string> {
@@ -168,30 +170,4 @@ function checked<T>(schema: z.ZodType<T>, value: unknown, where: string): T {
           ? "a list"
           : "a map";
   throw new ConfigurationError(`The ${where} is invalid: ${field} must be ${wanted}.`);
-}
-
-function entryOf<T>(section: Section, schema: z.ZodType<T>, { name, file, fields }: RawEntry): KubeconfigEntry<T> {
-  const where = `${section} "${name}" in ${file}`;
-  return { fields: checked(schema, fields ?? {}, where), where };
-}
-
-function entriesOf(section: Section, files: readonly (z.output<typeof fileSchema> & { readonly file: string })[]): Map<string, RawEntry> {
-  const found = new Map<string, RawEntry>();
-  for (const { file, [`${section}s` as const]: list } of files)
-    for (const { name, [section]: fields } of list ?? [])
-      if (name !== undefined && !found.has(name)) found.set(name, { name, file, fields: withAbsolutePaths(fields, dirname(file)) });
-  return found;
-}
-
-const pathFields: readonly string[] = ["certificate-authority", "client-certificate", "client-key", "tokenFile", "token-file"];
-
-function withAbsolutePaths(fields: unknown, folder: string): unknown {
-  if (typeof fields !== "object" || fields === null || Array.isArray(fields)) return fields;
-  const absolute = (name: string, value: unknown): unknown => {
-    if (name === "exec") return withAbsolutePaths(value, folder);
-    if (typeof value !== "string" || value === "") return value;
-    // a command without a folder is searched in PATH
-    return pathFields.includes(name) || (name === "command" && value.includes(sep)) ? resolve(folder, value) : value;
-  };
-  return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, absolute(name, value)]));
 }

@@ -1,9 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
+import type { KubeConfig } from "@kubernetes/client-node";
 import { Registry } from "prom-client";
 import { type CachedKube, type CachedKubeOptions, createCachedKube } from "../../kube/cache/cached-kube.ts";
+import { createHttpKube } from "../../kube/client/http-kube.ts";
 import { type Clock, systemClock } from "../../kube/clock.ts";
 import { ConfigurationError } from "../../kube/credentials/configuration-error.ts";
+import { credentialsFrom } from "../../kube/credentials/library-credentials.ts";
 import { type CustomResourceDefinition, Event } from "../../kube/kinds.ts";
 import type { Kube } from "../../kube/kube.ts";
 import { type Logger, silentLogger } from "../../kube/logger.ts";
@@ -54,6 +57,8 @@ export interface ControllerManagerOptions {
   /** Lets a process outlive the loss of its Lease. */
   readonly closeClients?: ManagerOptions["closeClients"];
 }
+
+type KubeConfigManagerOptions = Omit<ControllerManagerOptions, "kube"> & { readonly kubeConfig: KubeConfig; readonly kube?: never };
 
 /** Runs controllers with one shared cache. Declare everything before `run`. */
 export interface ControllerManager extends Manager {
@@ -108,14 +113,36 @@ export interface ControllerManager extends Manager {
  */
 export function createManager(options: ControllerManagerOptions): ControllerManager;
 /**
+ * Creates a manager for the current context of a `KubeConfig` of client-node. It closes its connections when `run` ends.
+ *
+ * @throws ConfigurationError if the `KubeConfig` has no current cluster
+ * @example createManager({ name: "widgets", kubeConfig: await credentials.kubeConfig() });
+ */
+export function createManager(options: KubeConfigManagerOptions): ControllerManager;
+/**
  * Creates a manager for caches and controllers that you have connected yourself.
  *
  * @example await createManager({ clock, log, caches: [cache], controllers: [controller] }).run(signal);
  */
 export function createManager(options: ManagerOptions): Manager;
 /** @example createManager({ name: "widgets", kube }); */
-export function createManager(options: ControllerManagerOptions | ManagerOptions): Manager {
-  return "controllers" in options ? manageParts(options) : createControllerManager(options);
+export function createManager(options: ControllerManagerOptions | KubeConfigManagerOptions | ManagerOptions): Manager {
+  if ("controllers" in options) return manageParts(options);
+  return options.kube === undefined ? createConnectedManager(options) : createControllerManager(options);
+}
+
+function createConnectedManager(options: KubeConfigManagerOptions): ControllerManager {
+  const { name, clock = systemClock, log = silentLogger } = options;
+  const { registry = new Registry(), metrics = createRuntimeMetrics(registry, { prefix: metricsPrefixOf(checkedName(name)) }) } = options;
+  const credentials = credentialsFrom(options.kubeConfig, { clock });
+  const kube = createHttpKube({ credentials, clock, log, userAgent: name, onRequest: (info) => metrics.kubeRequest(info) });
+  const manager = createControllerManager({ ...options, kube, registry, metrics });
+  return { ...manager, run: (stop) => manager.run(stop).finally(() => void kube.close()) };
+}
+
+function checkedName(name: string): string {
+  if (/^[a-z]([a-z0-9-]{0,54}[a-z0-9])?$/.test(name)) return name;
+  throw new ConfigurationError(`The operator's name is ${JSON.stringify(name)}; use at most 56 lower-case letters, digits and dashes.`);
 }
 
 /**
@@ -148,8 +175,7 @@ export function forwardTo(current: () => Kube): Kube {
 
 function createControllerManager(options: ControllerManagerOptions): ControllerManager {
   const { name, kube: live, namespace, clock = systemClock, random = Math.random, log = silentLogger, freeze = false } = options;
-  if (!/^[a-z]([a-z0-9-]{0,54}[a-z0-9])?$/.test(name))
-    throw new ConfigurationError(`The operator's name is ${JSON.stringify(name)}; use at most 56 lower-case letters, digits and dashes.`);
+  checkedName(name);
   const { registry = new Registry(), metrics = createRuntimeMetrics(registry, { prefix: metricsPrefixOf(name) }) } = options;
   const declarations = createDeclarations(log);
   const registered: Registered[] = [];

@@ -1,11 +1,13 @@
 import { basename } from "node:path";
 import { parseArgs } from "node:util";
+import type { KubeConfig } from "@kubernetes/client-node";
 import { Registry } from "prom-client";
 import { explainFailure } from "../../kube/client/explain-failure.ts";
 import { createHttpKube, type HttpKubeOptions } from "../../kube/client/http-kube.ts";
 import { systemClock } from "../../kube/clock.ts";
 import { ConfigurationError } from "../../kube/credentials/configuration-error.ts";
 import { loadCredentials } from "../../kube/credentials/credentials.ts";
+import { credentialsFrom } from "../../kube/credentials/library-credentials.ts";
 import type { Kube } from "../../kube/kube.ts";
 import { isKubeError } from "../../kube/kube-error.ts";
 import { groupOf, type Kind } from "../../kube/object.ts";
@@ -25,6 +27,7 @@ export interface CommandIo {
   readonly stdout: NodeJS.WritableStream;
   readonly stderr: NodeJS.WritableStream;
   readonly stop: AbortSignal;
+  readonly kubeConfig?: KubeConfig | undefined;
 }
 
 const usage = (program: string): string => `Usage: ${program} [COMMAND] [OPTIONS]
@@ -64,18 +67,22 @@ const electionPatienceMs = 4_000;
 
 /**
  * The main function of an operator. It reads the command line (see `--help`), finds the cluster as kubectl does, and runs the controllers
- * until SIGINT or SIGTERM. The commands `crds` and `manifests` print YAML instead. Then it ends the process.
+ * until SIGINT or SIGTERM. The commands `crds` and `manifests` print YAML instead. Then it ends the process. With
+ * `kubeConfig`, a `KubeConfig` of client-node, the program selects the cluster itself, and `--kubeconfig` and `--context` are refused.
  *
  * @example await runOperator(operator);
  */
-export async function runOperator(operator: Operator): Promise<never> {
+export async function runOperator(
+  operator: Operator,
+  { kubeConfig }: { readonly kubeConfig?: KubeConfig | undefined } = {},
+): Promise<never> {
   const stop = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => stop.abort(new Error(`Received ${signal}`)));
   // the runtime's timers keep no process alive, and without a connection nothing else does
   setInterval(() => {}, 3_600_000);
   const { argv, env, stdout, stderr } = process;
   const program = `node ${basename(argv[1] ?? "main.ts")}`;
-  const exitCode = await runCommand(operator, { program, args: argv.slice(2), env, stdout, stderr, stop: stop.signal });
+  const exitCode = await runCommand(operator, { program, args: argv.slice(2), env, stdout, stderr, stop: stop.signal, kubeConfig });
   await Promise.all([stdout, stderr].map((stream) => new Promise((resolve) => stream.write("", resolve))));
   // a pass that ignores its signal must not outlive the Lease
   process.exit(exitCode);
@@ -134,7 +141,11 @@ async function run({ name, setup }: Operator, values: Flags, io: CommandIo): Pro
   const log = createWinstonLogger({ level: values.verbose ? "debug" : "info", format: production ? "json" : "text", stream: io.stdout });
   const registry = new Registry();
   const metrics = createRuntimeMetrics(registry, { prefix: metricsPrefixOf(name) });
-  const credentials = await loadCredentials({ kubeconfig, context, env: io.env });
+  if (io.kubeConfig !== undefined && (kubeconfig || context))
+    throw new ConfigurationError("This program selects its cluster itself; remove --kubeconfig and --context.");
+  const credentials = io.kubeConfig
+    ? credentialsFrom(io.kubeConfig, { clock: systemClock })
+    : await loadCredentials({ kubeconfig, context, env: io.env });
   // the API server takes the field manager of other writes than applies from the user agent
   const client: HttpKubeOptions = { credentials, clock: systemClock, log, userAgent: name, onRequest: (info) => metrics.kubeRequest(info) };
   const kube = createHttpKube(client);

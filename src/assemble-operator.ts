@@ -3,7 +3,7 @@ import type { CephConnector } from "./ceph/ceph.ts";
 import { createCsiProbe } from "./csi/configure/csi-probe.ts";
 import type { HostAccess } from "./daemons/pod/host-access.ts";
 import { daemonTypes, dependentKinds, operatorKinds, wantedDaemons } from "./kinds/index.ts";
-import { type Clock, createScopedKube, type Kube, type KubeReader, type Logger } from "./kube/index.ts";
+import { asStored, type Clock, createScopedKube, type Kube, type KubeReader, type Logger } from "./kube/index.ts";
 import { createReconciler } from "./reconcile/create-reconciler.ts";
 import { heldKinds } from "./reconcile/deletion/held-kinds.ts";
 import type { OperatorDependencies } from "./reconcile/dependencies.ts";
@@ -142,7 +142,7 @@ function dependenciesOf(
   const { kube, clock, log, randomBytes, namespace, cephPatienceMs } = parts;
   return {
     ...made,
-    live: kube,
+    live: asStored(kube),
     clock,
     log,
     random: randomBytes,

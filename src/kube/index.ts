@@ -93,4 +93,13 @@ export { secretText } from "./objects/secret-text.ts";
 export { isSelected } from "./objects/selection.ts";
 export { specVersionOf } from "./objects/spec-version.ts";
 export { escapeReferences, expandReferences } from "./objects/variable-references.ts";
-export { asStored, keyOf, type Stored, type StoredKube } from "./stored.ts";
+export {
+  asStored,
+  keyOf,
+  type Named,
+  type NamespacedObject,
+  namespaceOf,
+  type Stored,
+  type StoredKube,
+  type StoredReader,
+} from "./stored.ts";

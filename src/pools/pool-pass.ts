@@ -13,6 +13,6 @@ export function poolPassOf({ cluster, now, ceph: { status } }: ChildWorld, { cep
     status,
     now,
     stretch: stretchOf(cluster.spec.mon),
-    isForming: now - Date.parse(cluster.metadata.creationTimestamp ?? "") < formingMs,
+    isForming: now - Date.parse(cluster.metadata.creationTimestamp) < formingMs,
   };
 }

@@ -49,7 +49,7 @@ export function defineChildKind<T extends ManagedObject>(child: ChildParts<T>): 
     triggers: (context) => [
       ...reads.map((read) => triggerOwner(read.kind, kind)),
       triggerViewed(CephCluster, clusterView, ({ metadata }) => {
-        context.triggerNamespace(metadata.namespace ?? "");
+        context.triggerNamespace(metadata.namespace);
         return [];
       }),
       ...(child.moreTriggers?.(context) ?? []),

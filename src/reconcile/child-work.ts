@@ -3,7 +3,7 @@ import type { SpecProblem } from "../api/shared/spec-problem.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import { volumesOf } from "../csi/observe/volumes.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
-import { Deployment, isKubeError, type KubeReader, missingRight } from "../kube/index.ts";
+import { Deployment, isKubeError, type KubeReader, missingRight, type Stored, type StoredReader } from "../kube/index.ts";
 import { reachCeph } from "./cluster/reach-ceph.ts";
 import { takeOverRefusal } from "./cluster/take-over-refusal.ts";
 import { tenantOf } from "./cluster/tenant.ts";
@@ -38,7 +38,7 @@ export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition
   /** Problems that the schema cannot catch; empty for a valid spec. */
   problems(object: T): readonly SpecProblem[];
   /** Runs the steps that make Ceph and Kubernetes match the spec, as far as possible now. */
-  reconcile(world: ChildWorld<T>, act: Act, steps: HoldingSteps<T>): Promise<OwnStatus<T>>;
+  reconcile(world: ChildWorld<T>, act: Act, steps: HoldingSteps<Stored<T>>): Promise<OwnStatus<T>>;
   /** What still uses an object whose removal destroys nothing, and so does not ask the gate. `remove` runs only once this is empty. */
   dependents?(world: ChildWorld<T>, act: Act): Promise<readonly Dependents[]>;
   /**
@@ -58,7 +58,7 @@ export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition
  */
 export async function workOnChild<T extends ManagedObject>(kind: ChildSteps<T>, holding: Holding<T>): Promise<PassResult | "released"> {
   const { deps, object, signal } = holding;
-  const { namespace: ownNamespace = "", name = "", deletionTimestamp } = object.metadata;
+  const { namespace: ownNamespace, name, deletionTimestamp } = object.metadata;
   const namespace = kind.clusterNamespace?.(object) ?? ownNamespace;
   const isDeleting = deletionTimestamp !== undefined;
   const stop = (outcome: StepOutcome<string>): PassResult => ({ outcomes: [outcome], deletion: isDeleting ? going : undefined });
@@ -173,10 +173,10 @@ function withoutCluster(cluster: "none" | "doomed", namespace: string): StepOutc
       );
 }
 
-const ofUnsupportedCluster = ({ metadata: { name = "" } }: CephCluster) =>
+const ofUnsupportedCluster = ({ metadata: { name } }: CephCluster) =>
   `The operator cannot take over CephCluster ${name} from Rook, so it changes nothing there; the status of the CephCluster says why`;
 
-const withoutDaemons = ({ metadata: { name = "" } }: CephCluster) =>
+const withoutDaemons = ({ metadata: { name } }: CephCluster) =>
   `CephCluster ${name} is external, and the operator runs no daemons for it; create them in that cluster itself`;
 
 function heldUp(object: ManagedObject, dependents: readonly Dependents[]): DeletionState {
@@ -186,7 +186,7 @@ function heldUp(object: ManagedObject, dependents: readonly Dependents[]): Delet
 
 /** A CephCluster that still serves its objects. */
 interface ServingCluster {
-  readonly cluster: CephCluster;
+  readonly cluster: Stored<CephCluster>;
   /**
    * The PersistentVolumes that hold up its deletion with all data; none in any other cluster. Every object stays and is reconciled until
    * they are gone: without the daemons and users of an object, a node could never unmount its volumes.
@@ -199,7 +199,7 @@ interface ServingCluster {
  * up: the data of its objects is lost anyway, so nothing has to be removed from Ceph.
  */
 async function findCluster(
-  kube: KubeReader,
+  kube: StoredReader,
   { live, operatorNamespace }: { readonly live: KubeReader; readonly operatorNamespace: string },
   namespace: string,
 ): Promise<ServingCluster | "none" | "doomed"> {

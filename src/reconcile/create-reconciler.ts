@@ -1,5 +1,5 @@
 import { doNotReconcileLabel } from "../daemons/labels.ts";
-import { missingRight } from "../kube/index.ts";
+import { type Kind, missingRight, type Stored } from "../kube/index.ts";
 import { addFinalizer, isOutOfTime, type Reconciler, type Request, type Result, removeFinalizer } from "../runtime/index.ts";
 import { finalizerOf, hasFinalizer, heldByOthers } from "./deletion/finalizer.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
@@ -77,14 +77,14 @@ function refusedTo<T extends ManagedObject>({ operatorNamespace }: OperatorDepen
 function holdingOf<T extends ManagedObject>(
   { kind }: Pick<KindDefinition<T>, "kind">,
   deps: OperatorDependencies,
-  object: T,
+  object: Stored<T>,
   { request: key, signal }: { readonly request: Request; readonly signal: AbortSignal },
 ): Holding<T> {
   return {
     deps,
     object,
     signal,
-    hold: () => addFinalizer(deps.kube, kind, object, finalizerOf(kind)),
+    hold: () => addFinalizer(deps.kube, kind as Kind<Stored<T>>, object, finalizerOf(kind)),
     asItIsNow: async () => {
       const now = await deps.live.get(kind, key);
       return now !== undefined && now.metadata.uid === object.metadata.uid && hasFinalizer(kind, now) ? now : undefined;

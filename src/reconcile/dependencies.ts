@@ -3,7 +3,7 @@ import type { CephConnector } from "../ceph/ceph.ts";
 import type { DaemonType } from "../daemons/daemon-type.ts";
 import type { HostAccess } from "../daemons/pod/host-access.ts";
 import type { WantedDaemon } from "../daemons/rollout/roll-out.ts";
-import type { Clock, Kind, Kube, KubeReader, Logger } from "../kube/index.ts";
+import type { Clock, Kind, Logger, Stored, StoredKube, StoredReader } from "../kube/index.ts";
 import type { EventRecorder } from "../runtime/index.ts";
 import type { InTurn } from "./pass/turns.ts";
 
@@ -11,14 +11,18 @@ import type { InTurn } from "./pass/turns.ts";
  * Lists the daemons of one kind in a CephCluster, each with the Deployment that it should have. Changes nothing. Daemons that do not exist yet
  * may be missing.
  */
-export type WantedDaemons = (deps: OperatorDependencies, cluster: CephCluster, signal: AbortSignal) => Promise<readonly WantedDaemon[]>;
+export type WantedDaemons = (
+  deps: OperatorDependencies,
+  cluster: Stored<CephCluster>,
+  signal: AbortSignal,
+) => Promise<readonly WantedDaemon[]>;
 
 /** The dependencies of every reconciler; each one has a fake for tests. */
 export interface OperatorDependencies {
   /** Reads from a cache, which may be behind, for some kinds more than for others. */
-  readonly kube: Kube;
+  readonly kube: StoredKube;
   /** Reads from the API server. Used before the operator deletes something, or re-creates something that seems to be missing. */
-  readonly live: KubeReader;
+  readonly live: StoredReader;
   readonly connector: CephConnector;
   readonly events: EventRecorder;
   readonly clock: Clock;

@@ -1,6 +1,6 @@
 import type { CrdDefinition } from "../api/crd/crd.ts";
 import type { DaemonType } from "../daemons/daemon-type.ts";
-import type { Kind, KubeObject, KubeReader } from "../kube/index.ts";
+import type { Kind, KubeObject, NamespacedObject, Stored, StoredReader } from "../kube/index.ts";
 import type { Condition, Request, Trigger } from "../runtime/index.ts";
 import type { OperatorDependencies, WantedDaemons } from "./dependencies.ts";
 import type { DeletionState, PassResult } from "./pass/pass-result.ts";
@@ -20,7 +20,7 @@ export interface ReadKind {
 /** Functions that watches use to trigger passes. */
 export interface TriggerContext {
   /** The operator's cache. */
-  readonly reader: KubeReader;
+  readonly reader: StoredReader;
   /** Enqueues one object of the kind. */
   readonly enqueue: (request: Request) => void;
   /** Enqueues all objects of the kind in a namespace, or in all that the operator watches if it is missing. */
@@ -35,7 +35,7 @@ export interface ManagedStatus {
 }
 
 /** An object that the operator reconciles. */
-export interface ManagedObject extends KubeObject {
+export interface ManagedObject extends NamespacedObject {
   spec: object;
   status?: ManagedStatus;
 }
@@ -43,18 +43,18 @@ export interface ManagedObject extends KubeObject {
 /** The context of one pass over one object, with the functions for its finalizer. */
 export interface Holding<T extends ManagedObject> {
   readonly deps: OperatorDependencies;
-  readonly object: T;
+  readonly object: Stored<T>;
   readonly signal: AbortSignal;
   /**
    * Adds the kind's finalizer if it is missing, so that the object cannot disappear unnoticed. Must run before anything is created for it.
    * Returns the object.
    */
-  readonly hold: () => Promise<T>;
+  readonly hold: () => Promise<Stored<T>>;
   /**
    * Reads the object that is being deleted from the API server, as the basis for what to remove. Undefined if the operator has already
    * released it: Kubernetes deletes what it owned.
    */
-  readonly asItIsNow: () => Promise<T | undefined>;
+  readonly asItIsNow: () => Promise<Stored<T> | undefined>;
   /**
    * Removes the kind's finalizer. The API server deletes the object once no other finalizer is left. `latest` is the last version that was
    * read.
@@ -65,7 +65,7 @@ export interface Holding<T extends ManagedObject> {
 /** Result of a pass: `released` if the finalizer was removed, undefined if the operator had already released the object. */
 export type Worked<T extends ManagedObject, Own extends string = never> =
   /** `latest`: a newer version of the object, if the pass has read one. The result is compared with its status. */
-  (PassResult<Own> & { readonly latest?: T | undefined }) | "released" | undefined;
+  (PassResult<Own> & { readonly latest?: Stored<T> | undefined }) | "released" | undefined;
 
 /** How a kind fills the common parts of the status; `Own` are its specific event reasons. */
 export interface StatusTraits<T extends ManagedObject, Own extends string = never> {

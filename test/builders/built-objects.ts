@@ -36,6 +36,7 @@ import { realmKeysSecret } from "../../src/kinds/ceph-object-realm/build.ts";
 import type { Node } from "../../src/kube/kinds.ts";
 import type { Kind } from "../../src/kube/object.ts";
 import { all as ofKinds } from "../kinds/generated/built.ts";
+import { stored } from "../support/stored.ts";
 import { buildContexts } from "./build-contexts.ts";
 import { type BuiltObjects, built, image, objectOf } from "./built.ts";
 import { claimOsd, claimRequest, dataTemplate, deviceSet, layout, rotation, withSets } from "./osd-inputs.ts";
@@ -202,7 +203,7 @@ export const builtObjects: BuiltObjects = {
   "version-job": built(versionJob, plain),
   "version-job-rich": built(versionJob, rich),
   "realm-keys-secret": built(realmKeysSecret, { namespace: "rook-ceph", name: "earth-keys" }, owner, { access_key: "a", secret_key: "s" }),
-  "cosi-driver-deployment": built(driverDeployment, { ...cosiDriver.metadata, owner, object: cosiDriver }),
+  "cosi-driver-deployment": built(driverDeployment, { ...cosiDriver.metadata, owner, object: stored(cosiDriver) }),
   "external-mgr-endpoints": built(
     endpointSlice,
     { name: "rook-ceph-mgr-external", namespace: "rook-ceph", ownerReferences: [owner] },

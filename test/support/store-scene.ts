@@ -56,7 +56,12 @@ export async function createStoreScene(allowed: readonly string[] = claimFields,
     kube,
     data: dataOf(sim),
     pass,
-    create: async <T extends KubeObject & { spec: object }>(kind: Kind<T>, path: string, spec: T["spec"], metadata: T["metadata"] = {}) => {
+    create: async <T extends KubeObject & { spec: object }>(
+      kind: Kind<T>,
+      path: string,
+      spec: T["spec"],
+      metadata: KubeObject["metadata"] = {},
+    ) => {
       await kube.create(kind, { ...objectOf(kind, path, spec), metadata: { ...keyOf(path), ...metadata } });
       return pass(kind, path);
     },

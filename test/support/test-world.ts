@@ -4,6 +4,7 @@ import { isCsiInstalled } from "../../src/csi/configure/is-csi-installed.ts";
 import { fieldManager } from "../../src/daemons/names.ts";
 import { clusterKind } from "../../src/kinds/ceph-cluster/kind.ts";
 import { daemonTypes, dependentKinds, loadCrds, operatorKinds, wantedDaemons } from "../../src/kinds/index.ts";
+import { asStored, type Stored, type StoredKube } from "../../src/kube/index.ts";
 import { CustomResourceDefinition, Deployment } from "../../src/kube/kinds.ts";
 import { KubeError } from "../../src/kube/kube-error.ts";
 import { silentLogger } from "../../src/kube/logger.ts";
@@ -53,7 +54,7 @@ export interface TestWorldState {
 /** A Kubernetes and a Ceph in memory with one CephCluster, for tests of its reconciler. */
 export interface TestWorld {
   readonly sim: SimCluster;
-  readonly kube: FakeKube;
+  readonly kube: StoredKube & Omit<FakeKube, keyof StoredKube>;
   readonly ceph: FakeCeph;
   readonly disks: SimDisks;
   readonly folders: SimFolders;
@@ -66,7 +67,7 @@ export interface TestWorld {
   reconcileOthers(): Promise<void>;
   /** Runs the operator and the cluster until neither has anything to do. After a failed pass, a new operator tries again. */
   settle(): Promise<void>;
-  cluster(): Promise<CephCluster>;
+  cluster(): Promise<Stored<CephCluster>>;
   condition(type: "Ready" | "Progressing" | "Deleting" | "DeletionIsBlocked"): Promise<unknown>;
   /** A condition of any object in the cluster's namespace. */
   conditionOf(kind: Kind, name: string, type: string): Promise<Condition | undefined>;
@@ -135,11 +136,11 @@ export async function createTestWorld({
     ...(from ? { from: from.sim } : {}),
   });
   const { ceph, store, disks: simDisks, folders } = sim;
-  const kube = createFakeKube({ store, share: true });
+  const kube = asStored(createFakeKube({ store, share: true }));
   const notes: { readonly about: string | undefined; readonly note: EventNote }[] = [];
   const dependencies: OperatorDependencies = {
     // writes of the test do not count as writes of the operator
-    kube: { ...kube, ...kube.writesAs(fieldManager) },
+    kube: asStored({ ...kube, ...kube.writesAs(fieldManager) }),
     live: kube,
     connector: ceph,
     events: { record: (about, note) => void notes.push({ about: about.kind, note }) },

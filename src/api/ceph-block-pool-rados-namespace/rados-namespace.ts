@@ -2,11 +2,11 @@
 import { createHash } from "node:crypto";
 import type { z } from "zod";
 import type { RbdPlace } from "../../ceph/commands/rbd.ts";
-import { defineKind, type KubeObject } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject } from "../../kube/index.ts";
 import type { namespaceSpec, namespaceStatus } from "./schema.ts";
 
 /** A RADOS namespace for RBD images in a pool. */
-export interface CephBlockPoolRadosNamespace extends KubeObject {
+export interface CephBlockPoolRadosNamespace extends NamespacedObject {
   spec: z.input<typeof namespaceSpec>;
   status?: z.infer<typeof namespaceStatus>;
 }
@@ -23,7 +23,7 @@ export const implicitName = "<implicit>";
 
 /** The pool, and the name of the namespace in Ceph; empty for the default namespace, which every pool has. */
 export function placeOf({ metadata, spec }: CephBlockPoolRadosNamespace): RbdPlace {
-  const namespace = spec.name === undefined || spec.name === "" ? (metadata.name ?? "") : spec.name;
+  const namespace = spec.name === undefined || spec.name === "" ? metadata.name : spec.name;
   return { pool: spec.blockPoolName, namespace: namespace === implicitName ? "" : namespace };
 }
 
@@ -32,6 +32,6 @@ export function clusterIdOf(object: CephBlockPoolRadosNamespace): string {
   const { clusterID } = object.spec;
   if (clusterID !== undefined && clusterID !== "") return clusterID;
   const { pool, namespace } = placeOf(object);
-  const text = `${object.metadata.namespace ?? ""}-${pool}-block-${namespace}`;
+  const text = `${object.metadata.namespace}-${pool}-block-${namespace}`;
   return createHash("sha256").update(text).digest("hex").slice(0, 32);
 }

@@ -1,10 +1,10 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
-import { defineKind, type KubeObject } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject } from "../../kube/index.ts";
 import type { blockPoolSpec, blockPoolStatus } from "./schema.ts";
 
 /** A Ceph pool, for RBD images unless its application says otherwise. */
-export interface CephBlockPool extends KubeObject {
+export interface CephBlockPool extends NamespacedObject {
   spec: z.input<typeof blockPoolSpec>;
   status?: z.infer<typeof blockPoolStatus>;
 }
@@ -18,7 +18,7 @@ export const CephBlockPool = defineKind<CephBlockPool>({
 
 /** The pool's name in Ceph. */
 export function poolNameOf({ metadata, spec }: CephBlockPool): string {
-  return spec.name ?? metadata.name ?? "";
+  return spec.name ?? metadata.name;
 }
 
 /** Applications of the pools that Ceph creates itself. */
@@ -31,5 +31,5 @@ export function applicationOf(pool: CephBlockPool): string {
 
 /** The name of the Secret with the token by which other clusters mirror the pool. It equals Rook's. */
 export function tokenSecretOf({ metadata }: CephBlockPool): string {
-  return `pool-peer-token-${metadata.name ?? ""}`;
+  return `pool-peer-token-${metadata.name}`;
 }

@@ -1,10 +1,10 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
-import { defineKind, type KubeObject } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject } from "../../kube/index.ts";
 import type { notificationSpec, notificationStatus } from "./schema.ts";
 
 /** Which events of the buckets of labelled ObjectBucketClaims go to a CephBucketTopic. */
-export interface CephBucketNotification extends KubeObject {
+export interface CephBucketNotification extends NamespacedObject {
   spec: z.input<typeof notificationSpec>;
   status?: z.infer<typeof notificationStatus>;
 }

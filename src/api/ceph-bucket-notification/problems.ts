@@ -6,7 +6,7 @@ import { type CephBucketNotification, labelOf } from "./ceph-bucket-notification
 const longestName = 63 - labelOf("").length;
 
 /** Problems of a CephBucketNotification that the schema cannot catch, each with a remedy. */
-export function notificationProblems({ metadata: { name = "" }, spec }: CephBucketNotification): SpecProblem[] {
+export function notificationProblems({ metadata: { name }, spec }: CephBucketNotification): SpecProblem[] {
   const problems = referenceProblems("topic", spec.topic, "CephBucketTopic");
   if (name.length > longestName)
     problems.push({ field: "metadata.name", value: name, message: `claims name it in a label, which allows ${longestName} characters` });

@@ -1,10 +1,10 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
-import { defineKind, type KubeObject, type ObjectKey } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject, type ObjectKey } from "../../kube/index.ts";
 import type { topicSpec, topicStatus } from "./schema.ts";
 
 /** A destination for the notifications of buckets: an HTTP server, an AMQP exchange or a topic of Kafka. */
-export interface CephBucketTopic extends KubeObject {
+export interface CephBucketTopic extends NamespacedObject {
   spec: z.input<typeof topicSpec>;
   status?: z.infer<typeof topicStatus>;
 }

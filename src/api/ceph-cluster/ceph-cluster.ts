@@ -1,6 +1,6 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
-import { defineKind, type KubeObject } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject } from "../../kube/index.ts";
 import type { clusterSpec } from "./schema/spec.ts";
 import type { clusterStatus } from "./schema/status.ts";
 
@@ -9,7 +9,7 @@ export type CephClusterSpec = z.input<typeof clusterSpec>;
 export type CephClusterStatus = z.infer<typeof clusterStatus>;
 
 /** A Ceph cluster. */
-export interface CephCluster extends KubeObject {
+export interface CephCluster extends NamespacedObject {
   spec: CephClusterSpec;
   status?: CephClusterStatus;
 }

@@ -1,11 +1,11 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
-import { defineKind, type KubeObject } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject } from "../../kube/index.ts";
 import type { SpecProblem } from "../shared/spec-problem.ts";
 import type { cosiDriverSpec, cosiDriverStatus } from "./schema.ts";
 
 /** Ceph's driver for the Container Object Storage Interface of Kubernetes. */
-export interface CephCOSIDriver extends KubeObject {
+export interface CephCOSIDriver extends NamespacedObject {
   spec: z.input<typeof cosiDriverSpec>;
   status?: z.infer<typeof cosiDriverStatus>;
 }
@@ -23,7 +23,7 @@ export function strategyOf({ spec }: CephCOSIDriver): "Never" | "Auto" | "Always
 }
 
 /** Problems of a CephCOSIDriver that the schema cannot catch, each with a remedy. */
-export function cosiDriverProblems({ metadata: { name = "" }, spec }: CephCOSIDriver): SpecProblem[] {
+export function cosiDriverProblems({ metadata: { name }, spec }: CephCOSIDriver): SpecProblem[] {
   const problems: SpecProblem[] = [];
   if (name.length > 63 || name.startsWith("rook-ceph-")) {
     const message = "it becomes the label app, so it must have at most 63 characters, and not begin with rook-ceph- like the daemons";

@@ -2,11 +2,11 @@
 import { createHash } from "node:crypto";
 import type { z } from "zod";
 import type { GroupPins } from "../../ceph/commands/subvolume-groups.ts";
-import { defineKind, type KubeObject, parseQuantity } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject, parseQuantity } from "../../kube/index.ts";
 import type { groupSpec, groupStatus } from "./schema.ts";
 
 /** A group of CephFS subvolumes, with a quota and MDS pinning. */
-export interface CephFilesystemSubVolumeGroup extends KubeObject {
+export interface CephFilesystemSubVolumeGroup extends NamespacedObject {
   spec: z.input<typeof groupSpec>;
   status?: z.infer<typeof groupStatus>;
 }
@@ -20,7 +20,7 @@ export const CephFilesystemSubVolumeGroup = defineKind<CephFilesystemSubVolumeGr
 
 /** Its name in the file system. */
 export function groupNameOf({ metadata, spec }: CephFilesystemSubVolumeGroup): string {
-  return spec.name !== undefined && spec.name !== "" ? spec.name : (metadata.name ?? "");
+  return spec.name !== undefined && spec.name !== "" ? spec.name : metadata.name;
 }
 
 /** Its quota in bytes; `infinite` if the spec sets none. */
@@ -48,6 +48,6 @@ export function sayPins({ export: rank, random, distributed }: GroupPins): strin
 export function clusterIdOf(group: CephFilesystemSubVolumeGroup): string {
   const { clusterID, filesystemName } = group.spec;
   if (clusterID !== undefined && clusterID !== "") return clusterID;
-  const text = `${group.metadata.namespace ?? ""}-${filesystemName}-file-${groupNameOf(group)}`;
+  const text = `${group.metadata.namespace}-${filesystemName}-file-${groupNameOf(group)}`;
   return createHash("sha256").update(text).digest("hex").slice(0, 32);
 }

@@ -1,11 +1,11 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
 import { daemonIndex, daemonLetters } from "../../ceph/daemon-letters.ts";
-import { defineKind, type KubeObject } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject } from "../../kube/index.ts";
 import type { filesystemSpec, filesystemStatus } from "./schema.ts";
 
 /** A CephFS file system with its pools and MDSs. */
-export interface CephFilesystem extends KubeObject {
+export interface CephFilesystem extends NamespacedObject {
   spec: z.input<typeof filesystemSpec>;
   status?: z.infer<typeof filesystemStatus>;
 }
@@ -19,7 +19,7 @@ export const CephFilesystem = defineKind<CephFilesystem>({
 
 /** Its name in Ceph. */
 export function nameOf({ metadata }: CephFilesystem): string {
-  return metadata.name ?? "";
+  return metadata.name;
 }
 
 /** The name of the metadata pool. */

@@ -1,11 +1,11 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
-import { defineKind, type KubeObject } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject } from "../../kube/index.ts";
 import { lettersOf } from "../shared/daemon-problems.ts";
 import type { nfsSpec, nfsStatus } from "./schema.ts";
 
 /** A cluster of NFS servers (NFS-Ganesha). */
-export interface CephNFS extends KubeObject {
+export interface CephNFS extends NamespacedObject {
   spec: z.input<typeof nfsSpec>;
   status?: z.infer<typeof nfsStatus>;
 }
@@ -20,7 +20,7 @@ export const nfsApp = "rook-ceph-nfs";
 
 /** The ids of all wanted servers: `my-nfs-a`. */
 export function serversOf({ metadata, spec }: CephNFS): string[] {
-  return lettersOf(spec.server.active).map((letters) => `${metadata.name ?? ""}-${letters}`);
+  return lettersOf(spec.server.active).map((letters) => `${metadata.name}-${letters}`);
 }
 
 /** A server's name in the grace database: `my-nfs.a` for `my-nfs-a`. */

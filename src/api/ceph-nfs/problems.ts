@@ -7,7 +7,7 @@ export function nfsProblems(nfs: CephNFS): SpecProblem[] {
   const { server } = nfs.spec;
   const levels = { field: "server.logLevel", value: server.logLevel, message: `it must be one of ${logLevels.join(", ")}` };
   return [
-    ...serviceNameProblems(nfsApp, nfs.metadata.name ?? "", server.active),
+    ...serviceNameProblems(nfsApp, nfs.metadata.name, server.active),
     ...countProblems("server.active", server.active),
     ...podSettingsProblems("server.", server),
     ...(logLevels.includes(logLevelOf(nfs)) ? [] : [levels]),

@@ -1,11 +1,11 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
-import { defineKind, type KubeObject } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject } from "../../kube/index.ts";
 import { lettersOf } from "../shared/daemon-problems.ts";
 import type { nvmeofSpec, nvmeofStatus } from "./schema.ts";
 
 /** A group of gateways that serve RBD images over NVMe/TCP. */
-export interface CephNVMeOFGateway extends KubeObject {
+export interface CephNVMeOFGateway extends NamespacedObject {
   spec: z.input<typeof nvmeofSpec>;
   status?: z.infer<typeof nvmeofStatus>;
 }
@@ -27,7 +27,7 @@ export const nvmeofApp = "rook-ceph-nvmeof";
 
 /** The ids of all wanted gateways: `nvmeof-a`. */
 export function gatewaysOf({ metadata, spec }: CephNVMeOFGateway): string[] {
-  return lettersOf(spec.instances).map((letters) => `${metadata.name ?? ""}-${letters}`);
+  return lettersOf(spec.instances).map((letters) => `${metadata.name}-${letters}`);
 }
 
 /** The ports of a gateway, by their names in its Service. */

@@ -11,7 +11,7 @@ const hasLonePercent = (value: string) => value.replaceAll(/%%|%\([\w.-]+\)s/g, 
 export function nvmeofProblems(object: CephNVMeOFGateway): SpecProblem[] {
   const { instances, group, ports, nvmeofConfig = {} } = object.spec;
   const problems = [
-    ...serviceNameProblems(nvmeofApp, object.metadata.name ?? "", instances),
+    ...serviceNameProblems(nvmeofApp, object.metadata.name, instances),
     ...countProblems("instances", instances),
     ...podSettingsProblems("", object.spec),
   ];

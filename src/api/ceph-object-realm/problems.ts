@@ -5,7 +5,7 @@ import { type CephObjectRealm, keysSecretOf, pullEndpointOf } from "./ceph-objec
 
 /** Problems of a CephObjectRealm that the schema cannot catch, each with a remedy. */
 export function realmProblems(realm: CephObjectRealm): SpecProblem[] {
-  const { name = "" } = realm.metadata;
+  const { name } = realm.metadata;
   const endpoint = pullEndpointOf(realm);
   const problems = endpoint === undefined ? [] : gatewayUrlProblems("pull.endpoint", endpoint);
   if (!isDnsSubdomain(keysSecretOf(name)))

@@ -1,10 +1,10 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
-import { defineKind, type KubeObject } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject } from "../../kube/index.ts";
 import type { storeAccountSpec, storeAccountStatus } from "./schema.ts";
 
 /** An account of an object store, with the keys of its root user in a Secret. */
-export interface CephObjectStoreAccount extends KubeObject {
+export interface CephObjectStoreAccount extends NamespacedObject {
   spec: z.input<typeof storeAccountSpec>;
   status?: z.infer<typeof storeAccountStatus>;
 }

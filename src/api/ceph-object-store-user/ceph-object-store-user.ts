@@ -1,10 +1,10 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
-import { defineKind, type KubeObject, type ObjectKey } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject, type ObjectKey } from "../../kube/index.ts";
 import type { storeUserSpec, storeUserStatus } from "./schema.ts";
 
 /** A user of an object store, with its keys in a Secret. Its id in RGW is the name of the object. */
-export interface CephObjectStoreUser extends KubeObject {
+export interface CephObjectStoreUser extends NamespacedObject {
   spec: z.input<typeof storeUserSpec>;
   status?: z.infer<typeof storeUserStatus>;
 }
@@ -18,7 +18,7 @@ export const CephObjectStoreUser = defineKind<CephObjectStoreUser>({
 
 /** The CephObjectStore of a user, which may be in another namespace. */
 export function storeOfUser({ metadata, spec }: CephObjectStoreUser): Required<ObjectKey> {
-  return { namespace: spec.clusterNamespace || (metadata.namespace ?? ""), name: spec.store ?? "" };
+  return { namespace: spec.clusterNamespace || metadata.namespace, name: spec.store ?? "" };
 }
 
 /** The Secret with its keys, in its own namespace; the same as Rook's. */
@@ -28,5 +28,5 @@ export function userSecretOf({ metadata, spec }: CephObjectStoreUser): string {
 
 /** The name under which RGW shows it. */
 export function displayNameOf({ metadata, spec }: CephObjectStoreUser): string {
-  return spec.displayName || (metadata.name ?? "");
+  return spec.displayName || metadata.name;
 }

@@ -1,10 +1,10 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
-import { defineKind, type KubeObject } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject } from "../../kube/index.ts";
 import type { objectStoreSpec, objectStoreStatus } from "./schema.ts";
 
 /** An object store for S3 and Swift, with its pools and RGWs. */
-export interface CephObjectStore extends KubeObject {
+export interface CephObjectStore extends NamespacedObject {
   spec: z.input<typeof objectStoreSpec>;
   status?: z.infer<typeof objectStoreStatus>;
 }
@@ -18,7 +18,7 @@ export const CephObjectStore = defineKind<CephObjectStore>({
 
 /** Its name, in Kubernetes and in Ceph. */
 export function nameOf({ metadata }: CephObjectStore): string {
-  return metadata.name ?? "";
+  return metadata.name;
 }
 
 /** `spec.gateway`, which is empty if the store has none. */

@@ -5,7 +5,12 @@ import { objectStoreProblems } from "./problems.ts";
 type Spec = CephObjectStore["spec"];
 
 function fieldsOf(spec: Spec, name = "it"): string[] {
-  const store = { apiVersion: "ceph.rook.io/v1", kind: "CephObjectStore", metadata: { name }, spec: { gateway: { port: 80 }, ...spec } };
+  const store = {
+    apiVersion: "ceph.rook.io/v1",
+    kind: "CephObjectStore",
+    metadata: { namespace: "rook-ceph", name },
+    spec: { gateway: { port: 80 }, ...spec },
+  };
   return objectStoreProblems(store).map(({ field }) => field);
 }
 

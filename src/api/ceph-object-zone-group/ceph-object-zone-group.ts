@@ -1,10 +1,10 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
-import { defineKind, type KubeObject } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject } from "../../kube/index.ts";
 import type { zoneGroupSpec, zoneGroupStatus } from "./schema.ts";
 
 /** A zonegroup of RGW: the zones of a realm that replicate each other's objects. */
-export interface CephObjectZoneGroup extends KubeObject {
+export interface CephObjectZoneGroup extends NamespacedObject {
   spec: z.input<typeof zoneGroupSpec>;
   status?: z.infer<typeof zoneGroupStatus>;
 }

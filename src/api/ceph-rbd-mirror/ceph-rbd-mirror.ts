@@ -1,10 +1,10 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
-import { defineKind, type KubeObject } from "../../kube/index.ts";
+import { defineKind, type NamespacedObject } from "../../kube/index.ts";
 import type { rbdMirrorSpec, rbdMirrorStatus } from "./schema.ts";
 
 /** The daemons that copy mirrored RBD images from peer clusters. */
-export interface CephRBDMirror extends KubeObject {
+export interface CephRBDMirror extends NamespacedObject {
   spec: z.input<typeof rbdMirrorSpec>;
   status?: z.infer<typeof rbdMirrorStatus>;
 }

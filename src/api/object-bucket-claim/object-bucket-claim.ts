@@ -1,10 +1,10 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
-import { defineKind, type KubeObject, type ObjectKey } from "../../kube/index.ts";
+import { defineKind, type KubeObject, type NamespacedObject, type ObjectKey } from "../../kube/index.ts";
 import type { bucketSpec, bucketStatus, claimSpec, claimStatus } from "./schema.ts";
 
 /** An application's request for a bucket. It gets a Secret and a ConfigMap of the same name. */
-export interface ObjectBucketClaim extends KubeObject {
+export interface ObjectBucketClaim extends NamespacedObject {
   spec: z.input<typeof claimSpec>;
   status?: z.infer<typeof claimStatus>;
 }

@@ -14,7 +14,7 @@ import { newReleaseWarning } from "./new-release.ts";
 export async function clusterWarnings(kube: KubeReader): Promise<string[]> {
   const warnings: string[] = [];
   for (const { metadata, spec } of await kube.list(CephCluster)) {
-    const { namespace = "", name = "" } = metadata;
+    const { namespace, name } = metadata;
     const deployments = await kube.list(Deployment, { namespace, labels: { rook_cluster: namespace } });
     const version = olderRookOf(deployments);
     const mons = deployments.filter(isMonDeployment).flatMap((each) => imageOfDeployment(each) ?? []);

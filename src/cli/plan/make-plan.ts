@@ -8,6 +8,7 @@ import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { fieldManager } from "../../daemons/names.ts";
 import { daemonTypes, dependentKinds, loadCrds, operatorKinds, wantedDaemons } from "../../kinds/index.ts";
 import {
+  asStored,
   type CachedKind,
   ConfigurationError,
   Deployment,
@@ -158,7 +159,7 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
  */
 async function reachClusters(deps: OperatorDependencies, onProgress: (progress: Progress) => void): Promise<string[]> {
   const running: string[] = [];
-  for (const [namespace, cluster] of new Map((await deps.kube.list(CephCluster)).map((each) => [each.metadata.namespace ?? "", each]))) {
+  for (const [namespace, cluster] of new Map((await deps.kube.list(CephCluster)).map((each) => [each.metadata.namespace, each]))) {
     if (!(await deps.kube.list(Deployment, { namespace })).some(isMonDeployment)) continue;
     onProgress({ type: "connecting", namespace });
     const reached = await reachCeph(deps, cluster, new AbortController().signal);
@@ -177,9 +178,7 @@ const idOf = ({ apiVersion, plural }: Kind, { metadata }: KubeObject) =>
 /** The objects that passes read, as they are now. */
 async function copyOf({ kube, namespace, operatorNamespace }: PlanOptions): Promise<ReturnType<typeof stateWith>> {
   const everywhere = heldKinds(operatorKinds, namespace);
-  const homes = new Set(
-    (await kube.list(CephCluster, namespace === undefined ? {} : { namespace })).map((c) => c.metadata.namespace ?? ""),
-  );
+  const homes = new Set((await kube.list(CephCluster, namespace === undefined ? {} : { namespace })).map((c) => c.metadata.namespace));
   const hasCsi = await isCsiInstalled(kube, operatorNamespace);
   const wanted: readonly CachedKind[] = [
     ...(hasCsi ? [CephConnection, ClientProfile].map((kind) => ({ kind, namespace: operatorNamespace })) : []),
@@ -234,7 +233,7 @@ function dependenciesFor(
     get: async (kind, key) => (isCopied(kind) && !(await isOfApplication(kind, key.namespace)) ? copy : real).get(kind, key),
     list: (kind, selection) => (isCopied(kind) ? copy : real).list(kind, selection),
   };
-  const kube = { ...copy, ...reader };
+  const kube = asStored({ ...copy, ...reader });
   return {
     ...{
       kube,
@@ -264,7 +263,7 @@ async function reconcileAll(dependencies: OperatorDependencies): Promise<void> {
   for (const operatorKind of operatorKinds) {
     const reconciler = createReconciler(operatorKind, dependencies);
     for (const { metadata } of await dependencies.kube.list(operatorKind.kind))
-      await reconciler.reconcile({ namespace: metadata.namespace ?? "", name: metadata.name ?? "" }, signal);
+      await reconciler.reconcile({ namespace: metadata.namespace, name: metadata.name }, signal);
   }
 }
 

@@ -14,7 +14,7 @@ import type { World } from "./observe.ts";
 export async function ensureProfile({ object, namespace, operatorNamespace }: World, act: Act): Promise<EnsuredProfile> {
   const owner = olderOf(object, await act.kube.list(CephBlockPoolRadosNamespace, { namespace }), profileOf) ?? object;
   return ensureClientProfile(act, {
-    owner: { kind: CephBlockPoolRadosNamespace, namespace, name: owner.metadata.name ?? "" },
+    owner: { kind: CephBlockPoolRadosNamespace, namespace, name: owner.metadata.name },
     operatorNamespace,
     clusterId: clusterIdOf(object),
     spec: profileSpec(object, await chosenSecret(act.kube, namespace, "rbdProvisioner")),

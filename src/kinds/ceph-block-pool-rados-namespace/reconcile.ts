@@ -34,7 +34,7 @@ async function ensureNamespace(world: World, act: Act): Promise<StepOutcome<Name
   const { ceph } = act;
   const place = placeOf(object);
   const say = (fact: NamespaceFact) => explainNamespace(place, fact);
-  const later = recheckDelay(Date.parse(object.metadata.creationTimestamp ?? ""), now);
+  const later = recheckDelay(Date.parse(object.metadata.creationTimestamp), now);
   const view = await look(world, act);
   switch (view.state) {
     case "poolMissing":

@@ -96,7 +96,8 @@ async function detach({ object, cluster, name, namespace }: World, act: Act, cla
     // the user of a granted claim may have no access to them, and then has set none
     const found = reached && (await unlessRefused(readEntries(act.ceph, reached.gateway, binding, name), "AccessDenied"));
     // an application, or a notification of another namespace, may use the same id with a topic of its own
-    if (found?.entries.some(({ topicArn }) => topics.includes(topicArn.split(":").at(-1))) === true) await removeEntries(act.ceph, found);
+    if (found?.entries.some(({ topicArn }) => topics.some((topic) => topic === topicArn.split(":").at(-1))) === true)
+      await removeEntries(act.ceph, found);
   }
   return done;
 }

@@ -9,7 +9,7 @@ import { appOf, doNotReconcileLabel } from "../../daemons/labels.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { runningSince } from "../../daemons/pod/pods.ts";
 import { usableSpec } from "../../daemons/usable-spec.ts";
-import { Deployment, Job, type Kind, type KubeObject, Node, Pod } from "../../kube/index.ts";
+import { Deployment, Job, type Kind, type KubeObject, Node, Pod, type Stored } from "../../kube/index.ts";
 import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { guarded } from "../../reconcile/pass/guarded.ts";
@@ -32,11 +32,11 @@ export interface Observed {
  */
 export async function observe(
   deps: OperatorDependencies,
-  cluster: CephCluster,
+  cluster: Stored<CephCluster>,
   { signal, release, mayRead = true }: Pick<Act, "signal" | "release"> & { readonly mayRead?: boolean },
 ): Promise<Observed> {
   const guard = guarded(CephCluster, cluster, deps, signal);
-  const { namespace = "", name = "" } = cluster.metadata;
+  const { namespace, name } = cluster.metadata;
   const labels = { rook_cluster: namespace };
   const [pods, deployments, jobs, nodes] = await Promise.all([
     mayRead ? deps.kube.list(Pod, { namespace, labels }) : [],
@@ -85,15 +85,15 @@ export async function observe(
 }
 
 /** Applies objects, but not these Deployments. */
-function applyExcept(untouchable: readonly Deployment[], apply: Act["apply"]): Act["apply"] {
+function applyExcept(untouchable: readonly Stored<Deployment>[], apply: Act["apply"]): Act["apply"] {
   return async <T extends KubeObject>(kind: Kind<T>, object: T) => {
     const asItIs = kind.kind === Deployment.kind ? untouchable.find((d) => d.metadata.name === object.metadata.name) : undefined;
-    return asItIs === undefined ? apply(kind, object) : (asItIs as KubeObject as T);
+    return asItIs === undefined ? apply(kind, object) : (asItIs as KubeObject as Stored<T>);
   };
 }
 
 /** `mon.a`; the Deployment's own name if it belongs to no daemon. */
-function daemonOf({ metadata: { labels = {}, name = "" } }: Deployment): string {
+function daemonOf({ metadata: { labels = {}, name } }: Stored<Deployment>): string {
   const { ceph_daemon_type: type, ceph_daemon_id: id } = labels;
   return type === undefined || id === undefined ? name : `${type}.${id}`;
 }

@@ -5,6 +5,7 @@ import { readKeyGenerations } from "../../daemons/key-record.ts";
 import { rotationOf } from "../../daemons/key-rotation.ts";
 import { isMsgr2Only } from "../../daemons/msgr2-only.ts";
 import type { WantedDaemon } from "../../daemons/rollout/roll-out.ts";
+import type { Stored } from "../../kube/index.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { wantedMgrs } from "./mgr/build.ts";
 import { wantedMons } from "./mon/pod/wanted-mons.ts";
@@ -17,7 +18,11 @@ import { updatedTypes } from "./pods/daemon-types.ts";
  *
  * @throws CephError if Ceph does not answer
  */
-export async function wantedDaemons(deps: OperatorDependencies, cluster: CephCluster, signal: AbortSignal): Promise<WantedDaemon[]> {
+export async function wantedDaemons(
+  deps: OperatorDependencies,
+  cluster: Stored<CephCluster>,
+  signal: AbortSignal,
+): Promise<WantedDaemon[]> {
   const { world, act } = await observe(deps, cluster, { signal, release: () => Promise.resolve() });
   const { ceph, context, deployments } = world;
   if (ceph === undefined) throw new CephError("timedOut", "status", "Ceph does not answer");

@@ -6,7 +6,7 @@ import { orUndefined, unansweredAgainMs } from "../../ceph/or-undefined.ts";
 import { harmfulFields, sayHarmfulField } from "../../daemons/diagnosis/harmful-fields.ts";
 import { isImported } from "../../daemons/external-import.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
-import { missingRight, Secret } from "../../kube/index.ts";
+import { missingRight, Secret, type Stored } from "../../kube/index.ts";
 import { takeOverRefusal } from "../../reconcile/cluster/take-over-refusal.ts";
 import { isNamespaceGoing } from "../../reconcile/deletion/is-namespace-going.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
@@ -86,7 +86,7 @@ async function removeUnseen(deps: OperatorDependencies, { world, act }: Observed
 }
 
 /** Why the operator must not create anything for a CephCluster yet, because of another one that exists or existed there. */
-async function whyNot({ kube, live }: OperatorDependencies, cluster: CephCluster): Promise<Outcome | undefined> {
+async function whyNot({ kube, live }: OperatorDependencies, cluster: Stored<CephCluster>): Promise<Outcome | undefined> {
   return (await refusalOf(kube, cluster)) ?? formerOf(kube, live, cluster);
 }
 

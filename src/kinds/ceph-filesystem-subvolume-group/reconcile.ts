@@ -55,7 +55,7 @@ function groupTaken(object: CephFilesystemSubVolumeGroup, { metadata }: CephFile
     "GroupTaken",
     explainGroup(
       { group: groupNameOf(object), filesystem: object.spec.filesystemName },
-      { type: "taken", other: metadata.name ?? "", since: metadata.creationTimestamp },
+      { type: "taken", other: metadata.name, since: metadata.creationTimestamp },
     ),
     recheck.repair,
   );
@@ -65,7 +65,7 @@ async function ensureGroup(world: World, act: Act): Promise<Outcome | Result> {
   const { object, now } = world;
   const { filesystemName } = object.spec;
   const say = (fact: GroupFact) => explainGroup({ group: groupNameOf(object), filesystem: filesystemName }, fact);
-  const later = recheckDelay(Date.parse(object.metadata.creationTimestamp ?? ""), now);
+  const later = recheckDelay(Date.parse(object.metadata.creationTimestamp), now);
   const view = await look(world, act);
   switch (view.state) {
     case "missing":

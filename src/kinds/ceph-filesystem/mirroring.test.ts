@@ -11,7 +11,12 @@ import { planRetention, planSchedules } from "./plan-snapshots.ts";
 
 const replicated = { size: 1 };
 const plain = { metadataPool: { replicated }, dataPools: [{ replicated }], metadataServer: { activeCount: 1 } };
-const withMirroring = (mirroring: object): CephFilesystem => ({ apiVersion: "", kind: "", metadata: {}, spec: { ...plain, mirroring } });
+const withMirroring = (mirroring: object): CephFilesystem => ({
+  apiVersion: "",
+  kind: "",
+  metadata: { namespace: "rook-ceph", name: "myfs" },
+  spec: { ...plain, mirroring },
+});
 
 describe("the snapshots of a directory", () => {
   const found = (schedule: string, start: string, retention = {}) => ({ path: "/", schedule, start, retention, active: true });

@@ -26,5 +26,5 @@ export async function isBeingRemoved(world: World, act: Act, { mdsmap }: Filesys
 /** The Ceph users of the MDSs whose Secrets belong to this CephFilesystem: `mds.myfs-a`. */
 async function ownEntities({ namespace, owner }: World, { live }: Act): Promise<string[]> {
   const secrets = await live.list(Secret, { namespace, ownerUid: owner.uid });
-  return secrets.flatMap(({ metadata }) => names.mdsOfKeyring(metadata.name ?? "") ?? []).map((mds) => `mds.${mds}`);
+  return secrets.flatMap(({ metadata }) => names.mdsOfKeyring(metadata.name) ?? []).map((mds) => `mds.${mds}`);
 }

@@ -19,7 +19,7 @@ export async function mdssLeft({ object, namespace, owner }: World, { kube }: Ac
   ]);
   const found = [
     ...deployments.flatMap(({ metadata }) => metadata.labels?.["mds"] ?? []),
-    ...secrets.flatMap(({ metadata }) => names.mdsOfKeyring(metadata.name ?? "") ?? []),
+    ...secrets.flatMap(({ metadata }) => names.mdsOfKeyring(metadata.name) ?? []),
     ...config.filter(({ name }) => name === "mds_join_fs").flatMap(({ section }) => /^mds\.(.+)$/.exec(section)?.[1] ?? []),
   ];
   return [...new Set(found)].filter((mds) => isMdsOf(object, mds)).sort();

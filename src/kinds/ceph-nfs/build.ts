@@ -24,14 +24,14 @@ export function nfsServers(name: string): ChildDaemons<CephNFS, NfsReason> {
     plural: "NFS servers",
     reasons: { noImage: "WaitingForDaemons", starting: "StartingServers", updating: "UpdatingServers" },
     ids: serversOf,
-    labels: ({ metadata }) => ({ ceph_nfs: metadata.name ?? "" }),
+    labels: ({ metadata }) => ({ ceph_nfs: metadata.name }),
     keyring,
     deployment: nfsDeployment,
   };
 }
 
 /** The labels of a server, and those that select it. They are Rook's: users' own Services select `ceph_nfs` and `instance`. */
-function labelsOf({ namespace, operatorNamespace }: DaemonContext, { metadata: { name = "" } }: CephNFS, id: string) {
+function labelsOf({ namespace, operatorNamespace }: DaemonContext, { metadata: { name } }: CephNFS, id: string) {
   const own = { ceph_nfs: name, instance: id.slice(name.length + 1) };
   return {
     labels: { ...daemonLabels({ namespace, clusterName: name, plural: CephNFS.plural, operatorNamespace, type: nfsType, id }), ...own },
@@ -42,7 +42,7 @@ function labelsOf({ namespace, operatorNamespace }: DaemonContext, { metadata: {
 /** The Deployment of a server, such as `my-nfs-a`. The context's owner is the CephNFS. */
 export function nfsDeployment(context: DaemonContext, nfs: CephNFS, id: string, image: BuiltImage): Deployment {
   const { server } = nfs.spec;
-  const { name = "" } = nfs.metadata;
+  const { name } = nfs.metadata;
   const [port, key, security] = [portOf(nfs), keyringVolume(keyring(id)), securityParts(nfs)];
   const { settings, pod } = movablePod(server, { ...appLabels(nfsApp, context.namespace), ceph_nfs: name });
   // the name is part of the Kerberos principal, and tells clients that a new Pod is the same server

@@ -6,7 +6,7 @@ import { userIdOf } from "./daemon-type.ts";
 export const cephConf = "/run/ganesha/ceph.conf";
 
 /** Where the servers of a CephNFS keep what they share. */
-export const placeOf = ({ metadata }: CephNFS): NfsPlace => ({ pool: nfsPool, namespace: metadata.name ?? "" });
+export const placeOf = ({ metadata }: CephNFS): NfsPlace => ({ pool: nfsPool, namespace: metadata.name });
 
 export const portOf = ({ spec }: CephNFS): number => spec.server.port ?? 2049;
 

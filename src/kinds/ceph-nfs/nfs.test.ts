@@ -19,7 +19,9 @@ test.each<[string, CephNFS["spec"], string[]]>([
     ["security.kerberos.keytabFile.volumeSource", "security.kerberos.principalName"],
   ],
 ])("%s with %j has the problems %j", (name, spec, fields) => {
-  expect(nfsProblems({ apiVersion: "", kind: "", metadata: { name }, spec }).map(({ field }) => field)).toEqual(fields);
+  expect(nfsProblems({ apiVersion: "", kind: "", metadata: { namespace: "rook-ceph", name }, spec }).map(({ field }) => field)).toEqual(
+    fields,
+  );
 });
 
 test("leaves the pool to the CephBlockPool that manages it", async () => {

@@ -20,14 +20,13 @@ const findPool = async ({ ceph }: Act) => (await poolDetails(ceph)).find(({ pool
  */
 export async function ensureSharedObjects({ object, namespace, now }: World, act: Act): Promise<StepOutcome<NfsReason>> {
   const { ceph, kube } = act;
-  const later = recheckDelay(Date.parse(object.metadata.creationTimestamp ?? ""), now);
+  const later = recheckDelay(Date.parse(object.metadata.creationTimestamp), now);
   const manager = (await kube.list(CephBlockPool, { namespace })).find((each) => poolNameOf(each) === nfsPool);
   const pool = await findPool(act);
   if (manager === undefined) {
     if (pool === undefined) await createPool(ceph, { name: nfsPool, type: "replicated", pgNum: 0 });
     if (pool?.application_metadata["nfs"] === undefined) await enablePoolApplication(ceph, nfsPool, "nfs");
-  } else if (pool === undefined)
-    return waiting("PoolMissing", explainNfs({ type: "poolMissing", manager: manager.metadata.name ?? "" }), later);
+  } else if (pool === undefined) return waiting("PoolMissing", explainNfs({ type: "poolMissing", manager: manager.metadata.name }), later);
   if (pool === undefined) return waiting("PoolNotServed", explainNfs({ type: "poolCreated" }), recheck.settling);
   if (hasFlag(pool, "creating")) return waiting("PoolNotServed", explainNfs({ type: "pgsMissing" }), later);
   try {

@@ -29,12 +29,12 @@ export const gateways: Readonly<Omit<ChildDaemons<CephNVMeOFGateway, NvmeofReaso
   plural: "gateways",
   reasons: { noImage: "WaitingForDaemons", starting: "StartingGateways", updating: "UpdatingGateways" },
   ids: gatewaysOf,
-  labels: ({ metadata }) => ({ "app.kubernetes.io/part-of": metadata.name ?? "" }),
+  labels: ({ metadata }) => ({ "app.kubernetes.io/part-of": metadata.name }),
   keyring: (id) => `${gatewayName(id)}-keyring`,
 };
 
 function labelsOf(context: DaemonContext, { metadata }: CephNVMeOFGateway, id: string): Record<string, string> {
-  return daemonLabels({ ...context, clusterName: metadata.name ?? "", plural: CephNVMeOFGateway.plural, type: nvmeofType, id });
+  return daemonLabels({ ...context, clusterName: metadata.name, plural: CephNVMeOFGateway.plural, type: nvmeofType, id });
 }
 
 /** The Deployment of a gateway, such as `nvmeof-a`. `image` is the gateway's, with the version of the cluster as its label. */

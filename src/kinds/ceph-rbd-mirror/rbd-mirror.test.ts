@@ -22,8 +22,8 @@ test("a second CephRBDMirror waits, and its deletion takes nothing from the firs
 test("Rook's Deployment, with its replicas and the user's labels in its selector, is replaced", async () => {
   const { world, put, ready, get } = await createScene();
   await put(CephRBDMirror, "mirror", { count: 2, labels: { team: "a" } });
-  const { metadata = {}, spec } = (await get(Deployment, name)) ?? {};
-  const { namespace = "", labels = {}, ownerReferences = [] } = metadata;
+  const { metadata, spec } = (await get(Deployment, name)) ?? {};
+  const { namespace = "", labels = {}, ownerReferences = [] } = metadata ?? {};
   await world.kube.delete(Deployment, { namespace, name });
   const template = spec?.template ?? {};
   const { metadata: ofRook } = await world.kube.writesAs("rook").create(Deployment, {

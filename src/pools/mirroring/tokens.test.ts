@@ -1,5 +1,5 @@
 import { expect, test } from "@jest/globals";
-import { Secret } from "../../kube/index.ts";
+import { asStored, Secret } from "../../kube/index.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { createFakeKube } from "../../simkube/index.ts";
 import { ownsMirroring } from "./tokens.ts";
@@ -7,7 +7,7 @@ import { ownsMirroring } from "./tokens.ts";
 test("a token Secret that only the cache still has proves nothing", async () => {
   const owner = { apiVersion: "ceph.rook.io/v1", kind: "CephBlockPool", name: "images", uid: "pool" };
   const cached = { apiVersion: "v1", kind: Secret.kind, metadata: { name: "pool-peer-token-images", ownerReferences: [owner] } };
-  const live: Act["live"] = createFakeKube();
+  const live: Act["live"] = asStored(createFakeKube());
 
   expect(await ownsMirroring({ namespace: "default", owner } as ChildWorld, { live } as Act, cached)).toHaveProperty("no");
 });

@@ -18,7 +18,7 @@ export type Reached =
 
 /** Checks whether the Ceph cluster of a CephCluster responds, with a short timeout. Only Ceph itself can show that. */
 export async function reachCeph(deps: OperatorDependencies, cluster: CephCluster, signal: AbortSignal): Promise<Reached> {
-  const { namespace = "" } = cluster.metadata;
+  const { namespace } = cluster.metadata;
   if (isExternal(cluster)) {
     const reached = await reachExternal(deps, namespace, signal);
     if (reached.type === "reached") return { state: "reached", connection: reached.connection, status: reached.status };

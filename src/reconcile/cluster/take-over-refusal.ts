@@ -37,7 +37,7 @@ export async function takeOverRefusal(
   if (isOnHosts && !withDefaults(cluster.spec).network.hostNetwork) return { type: "hostNetwork" };
   const version = olderRookOf(deployments);
   if (version === undefined) return undefined;
-  const listed = await monsInCsiConfig(live, { namespace: cluster.metadata.namespace ?? "", operatorNamespace });
+  const listed = await monsInCsiConfig(live, { namespace: cluster.metadata.namespace, operatorNamespace });
   if (listed?.length === 0 || ((await driversIn(live, operatorNamespace)) ?? []).length > 0) return undefined;
   return { type: "oldCsi", version };
 }

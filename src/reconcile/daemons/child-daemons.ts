@@ -81,7 +81,7 @@ export async function observeDaemons<T extends KubeObject>(
   const own = deployments.filter(isOwn);
   const compare = async (): Promise<boolean> => {
     const [liveCluster, liveObject, liveDeployments] = await Promise.all([
-      live.get(CephCluster, { namespace, name: cluster.metadata.name ?? "" }),
+      live.get(CephCluster, { namespace, name: cluster.metadata.name }),
       live.get(kind, { namespace, name }),
       live.list(Deployment, ofCluster),
     ]);
@@ -110,7 +110,7 @@ export async function observeDaemons<T extends KubeObject>(
 /** The `wantedDaemons` of a kind: the daemons of all its objects in a CephCluster. */
 export function wantedDaemonsOf<T extends KubeObject>({ kind, type, ids, keyring, deployment }: ChildDaemons<T>): WantedDaemons {
   return async ({ kube, operatorNamespace, hostAccess, daemonTypes }, cluster) => {
-    const { namespace = "" } = cluster.metadata;
+    const { namespace } = cluster.metadata;
     const objects = await kube.list(kind, { namespace });
     const deployments = await kube.list(Deployment, { namespace, labels: { rook_cluster: namespace } });
     const { fsid } = (objects.length === 0 ? undefined : await cephIdentity(kube, namespace, deployments)) ?? {};
@@ -154,7 +154,7 @@ async function contextOf(
   const spec = withDefaults(usableSpec(cluster.spec, deployments));
   return {
     namespace,
-    clusterName: cluster.metadata.name ?? "",
+    clusterName: cluster.metadata.name,
     operatorNamespace,
     ...(hostAccess ? { hostAccess } : {}),
     owner: ownerReference(object),

@@ -62,7 +62,7 @@ async function existingIds<T extends KubeObject>(
   const pattern = new RegExp(`^${keyring("(.+)")}$`);
   const ids = [
     ...[...deployments, ...services].filter((each) => isOwnedBy(each, owner.uid)).flatMap(idOf),
-    ...secrets.flatMap(({ metadata }) => pattern.exec(metadata.name ?? "")?.[1] ?? []),
+    ...secrets.flatMap(({ metadata }) => pattern.exec(metadata.name)?.[1] ?? []),
   ];
   return [...new Set(ids)].sort();
 }

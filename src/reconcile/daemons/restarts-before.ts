@@ -5,7 +5,7 @@ import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import { applier } from "../../daemons/names.ts";
 import { isReturning } from "../../daemons/rollout/is-returning.ts";
 import { lackOf } from "../../daemons/rollout/lack.ts";
-import { Deployment, hasPredecessor, type Kube, rejectionOf } from "../../kube/index.ts";
+import { Deployment, hasPredecessor, type Kube, rejectionOf, type Stored } from "../../kube/index.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 
 /**
@@ -16,10 +16,10 @@ import type { OperatorDependencies } from "../dependencies.ts";
 export async function restartsBefore(
   turn: number,
   deps: OperatorDependencies,
-  cluster: CephCluster,
+  cluster: Stored<CephCluster>,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const { namespace = "", labels } = cluster.metadata;
+  const { namespace, labels } = cluster.metadata;
   if (labels?.[doNotReconcileLabel] !== undefined) return undefined;
   const types = deps.daemonTypes.filter(({ updateTurn }) => updateTurn < turn);
   const find = imageFinder(types);

@@ -21,7 +21,7 @@ export async function asLastManager<T extends KubeObject>(
     ownership:
       heir === undefined
         ? { yes: `no other ${kind.kind} manages it` }
-        : { no: `${kind.kind} ${heir.metadata.name ?? ""} manages it too`, wayOut: "it stays as long as that object" },
+        : { no: `${kind.kind} ${heir.metadata.name} manages it too`, wayOut: "it stays as long as that object" },
     isForced: [object, ...others].every(isForced),
   };
 }

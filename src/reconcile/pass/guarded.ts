@@ -2,7 +2,7 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import { isMutation } from "../../ceph/is-mutation.ts";
 import { needsPermit } from "../../ceph/needs-permit.ts";
 import { refuseOversized } from "../../daemons/pod/oversized.ts";
-import { type Clock, type Kind, type Kube, type KubeObject, type KubeReader, monotonicMs } from "../../kube/index.ts";
+import { type Clock, type Kind, type KubeReader, monotonicMs, type NamespacedObject, type StoredKube } from "../../kube/index.ts";
 import { isForced } from "../deletion/is-forced.ts";
 
 /** The object was deleted, replaced by another one with its name, or has a newer spec, so the pass must stop. A watch event triggers the next. */
@@ -24,13 +24,13 @@ const trustedMs = 2000;
  *
  * @throws ObjectGoneError, or the signal's reason, from every call that would change something
  */
-export function guarded<T extends KubeObject>(
+export function guarded<T extends NamespacedObject>(
   kind: Kind<T>,
   object: T,
-  { kube, live, clock }: { readonly kube: Kube; readonly live: KubeReader; readonly clock: Clock },
+  { kube, live, clock }: { readonly kube: StoredKube; readonly live: KubeReader; readonly clock: Clock },
   signal: AbortSignal,
-): { readonly kube: Kube; readonly ceph: (connection: Ceph) => Ceph } {
-  const { namespace = "", name = "", uid, generation, deletionTimestamp } = object.metadata;
+): { readonly kube: StoredKube; readonly ceph: (connection: Ceph) => Ceph } {
+  const { namespace, name, uid, generation, deletionTimestamp } = object.metadata;
   let asked: Promise<void> | undefined;
   let askedAt = 0;
   const ask = async (): Promise<void> => {

@@ -2,7 +2,7 @@ import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import type { CephStatus, CephVersions } from "../../ceph/commands/cluster.ts";
 import { applier } from "../../daemons/names.ts";
-import { applyWhenDifferent, type Deployment, type Kind, type KubeObject, type OwnerReference } from "../../kube/index.ts";
+import { applyWhenDifferent, type Deployment, type Kind, type KubeObject, type OwnerReference, type Stored } from "../../kube/index.ts";
 import { restartsBefore } from "../daemons/restarts-before.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 import type { KindEvent } from "./pass-result.ts";
@@ -11,11 +11,11 @@ import type { KindEvent } from "./pass-result.ts";
 export interface World<T extends KubeObject = KubeObject> {
   /** Milliseconds since 1970, read once for each pass. */
   readonly now: number;
-  readonly object: T;
+  readonly object: Stored<T>;
   /** The CephCluster to which the object belongs, or the object itself. */
-  readonly cluster: CephCluster;
+  readonly cluster: Stored<CephCluster>;
   /** The cluster's Deployments, by the label `rook_cluster`. */
-  readonly deployments: readonly Deployment[];
+  readonly deployments: readonly Stored<Deployment>[];
   readonly operatorNamespace: string;
   /** Undefined while Ceph does not answer. */
   readonly ceph?: ObservedCeph;
@@ -45,7 +45,7 @@ export interface Act extends Pick<OperatorDependencies, "kube" | "live" | "log" 
   /** Use it only if the world shows that Ceph answers. */
   readonly ceph: Ceph;
   /** Applies `object` if it differs, and logs the change. */
-  readonly apply: <T extends KubeObject>(kind: Kind<T>, object: T) => Promise<T>;
+  readonly apply: <T extends KubeObject>(kind: Kind<T>, object: T) => Promise<Stored<T>>;
   /** Records an event about the object at once. It is for `gate`: other events follow the status, as `notes` of a step. */
   readonly record: (event: KindEvent) => void;
   /** The first type of daemons with a lower turn that restarts or has to. */
@@ -71,7 +71,7 @@ export function actOf(
     apply: async (kind, wanted) => {
       const { object, changed } = await applyWhenDifferent(kube, kind, wanted, applier);
       if (changed) log.info("applied", { kind: kind.kind, name: wanted.metadata.name });
-      return object;
+      return object as Stored<typeof object>;
     },
     record: (event) => deps.events.record(object, event),
     restartsBefore: (turn) => restartsBefore(turn, deps, cluster, signal),

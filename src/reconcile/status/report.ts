@@ -12,7 +12,7 @@ export async function report<T extends ManagedObject, Own extends string>(
   object: T,
   result: PassResult<Own>,
 ): Promise<void> {
-  const { namespace = "", name = "" } = object.metadata;
+  const { namespace, name } = object.metadata;
   const unsupported = kind.withoutEffect(object);
   const told = { ...result, remarks: [...(result.remarks ?? []), ...sayUnsupported(unsupported)] };
   const verdict = verdictFor(kind, object, told);

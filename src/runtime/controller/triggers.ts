@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { StoreChange } from "../../kube/cache/store.ts";
 import { groupOf, type Kind, type KubeObject } from "../../kube/object.ts";
+import type { Stored } from "../../kube/stored.ts";
 import type { Request } from "./reconciler.ts";
 
 /** Maps changes of objects of one kind to the requests that they trigger. */
@@ -40,10 +41,10 @@ export function triggerOwner<T extends KubeObject>(kind: Kind<T>, owner: Kind): 
 /**
  * Every change of an object of `kind` triggers the requests that `map` returns for the object before and after the change.
  *
- * @example const triggers = [triggerMapped(Secret, ({ metadata }) => [{ namespace: metadata.namespace ?? "", name: "web" }])];
+ * @example const triggers = [triggerMapped(Secret, ({ metadata }) => [{ namespace: metadata.namespace ?? "default", name: "web" }])];
  */
-export function triggerMapped<T extends KubeObject>(kind: Kind<T>, map: (object: T) => readonly Request[]): Trigger {
-  return { kind, requestsFor: (change) => forOldAndNew(change, (object) => map(object as T)) };
+export function triggerMapped<T extends KubeObject>(kind: Kind<T>, map: (object: Stored<T>) => readonly Request[]): Trigger {
+  return { kind, requestsFor: (change) => forOldAndNew(change, (object) => map(object as Stored<T>)) };
 }
 
 /**
@@ -54,13 +55,15 @@ export function triggerMapped<T extends KubeObject>(kind: Kind<T>, map: (object:
  */
 export function triggerViewed<T extends KubeObject>(
   kind: Kind<T>,
-  view: (object: T) => unknown,
-  map: (object: T) => readonly Request[],
+  view: (object: Stored<T>) => unknown,
+  map: (object: Stored<T>) => readonly Request[],
 ): Trigger {
   return {
     kind,
     requestsFor: (change) =>
-      change.type === "modified" && isDeepStrictEqual(view(change.old as T), view(change.object as T)) ? [] : [...map(change.object as T)],
+      change.type === "modified" && isDeepStrictEqual(view(change.old as Stored<T>), view(change.object as Stored<T>))
+        ? []
+        : [...map(change.object as Stored<T>)],
   };
 }
 

@@ -77,7 +77,7 @@ export async function ensureAgents(
   const [{ first, refusals, kept, restarted }] = await Promise.all([
     applyAgents(world, act, places, agent),
     ...current
-      .filter(({ metadata: { name = "" } }) => !keep.has(name) && !world.unmanaged.has(name))
+      .filter(({ metadata: { name } }) => !keep.has(name) && !world.unmanaged.has(name))
       .map((surplus) => remove(context, act, surplus)),
   ]);
   const late = places.filter(({ hostname, found }) => restarted.has(hostname) || !isUp(found));
@@ -178,7 +178,7 @@ function imagesToRun({ ceph, unmanaged }: World, { plan, image }: DaemonInputs):
 
 /** The names of nodes for a label, by hostname. A name that is too long is left out. */
 function nodeNamesIn({ nodes }: World): ReadonlyMap<string, string> {
-  return new Map(nodes.map((node) => [hostnameOf(node), node.metadata.name ?? ""] as const).filter(([, name]) => isLabelValue(name)));
+  return new Map(nodes.map((node) => [hostnameOf(node), node.metadata.name] as const).filter(([, name]) => isLabelValue(name)));
 }
 
 function hostsWithDaemons(world: World): string[] {
@@ -186,7 +186,7 @@ function hostsWithDaemons(world: World): string[] {
     world.pods.filter((pod) => pod.metadata.labels?.["ceph_daemon_type"] !== undefined).flatMap((pod) => pod.spec?.nodeName ?? []),
   );
   return world.nodes
-    .filter((node) => nodeNames.has(node.metadata.name ?? ""))
+    .filter((node) => nodeNames.has(node.metadata.name))
     .map(hostnameOf)
     .sort();
 }
@@ -195,7 +195,7 @@ function hostsWithDaemons(world: World): string[] {
 function tolerationsOfDaemons({ deployments }: World): Toleration[] {
   const all = deployments
     .filter(({ metadata }) => metadata.labels?.["ceph_daemon_type"] !== undefined)
-    .toSorted((a, b) => ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1))
+    .toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))
     .flatMap(({ spec }) => spec?.template.spec?.tolerations ?? [])
     .filter(({ tolerationSeconds }) => tolerationSeconds === undefined);
   return distinct(all);

@@ -1,4 +1,5 @@
 import { expect, test } from "@jest/globals";
+import { stored } from "../../../../test/support/stored.ts";
 import type { Deployment, Pod } from "../../../kube/kinds.ts";
 import { isAwaited } from "./ensure-agents.ts";
 
@@ -30,5 +31,5 @@ test.each<[boolean, string, Pod[], Deployment | undefined]>([
   [false, "was changed in a cluster at rest", [osd(600)], agent(590, 2, 2)],
   [false, "is new on a node of a cluster at rest", [osd(600)], agent(2, 2)],
 ])("whether the cluster waits for an agent: %j if it %s", (expected, _what, pods, found) => {
-  expect(isAwaited({ pods, now }, found)).toBe(expected);
+  expect(isAwaited({ pods: pods.map((pod) => stored(pod)), now }, found)).toBe(expected);
 });

@@ -52,7 +52,7 @@ export async function classRemarks({ context, nodes }: World, { kube }: Act, dri
     .filter(({ provisioner, parameters }) => provisioner.endsWith(driverSuffix) && parameters?.["clusterID"] === context.namespace)
     .filter(({ provisioner }) => !hasDriver(provisioner));
   if (lacking.length === 0) return [];
-  const classes = lacking.map(({ metadata }) => metadata.name ?? "").sort();
+  const classes = lacking.map(({ metadata }) => metadata.name).sort();
   const provisioners = [...new Set(lacking.map(({ provisioner }) => provisioner))].sort();
   return [explainCsi({ type: "classWithoutDriver", classes, provisioners, namespace: context.operatorNamespace, drivers: names })];
 }

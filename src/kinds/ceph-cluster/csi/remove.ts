@@ -32,7 +32,7 @@ async function remove({ context: { namespace, operatorNamespace } }: World, act:
   const left = own.length === 0 ? found : await list();
   const waitsFor = left.filter(isOwn);
   if (waitsFor.length > 0) {
-    const names = waitsFor.map(({ metadata }) => metadata.name ?? "").sort();
+    const names = waitsFor.map(({ metadata }) => metadata.name).sort();
     return waiting("Deleting", explainCsi({ type: "profilesLeft", namespace: operatorNamespace, names }), recheck.change);
   }
   const connection = await act.live.get(CephConnection, { namespace: operatorNamespace, name: namespace });

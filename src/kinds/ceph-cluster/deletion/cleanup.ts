@@ -85,7 +85,7 @@ async function removeAllClaims(world: World, act: Act, permit: Permission, deplo
   );
   const sets = new Set(spec.storage.deviceSets.map(({ name }) => name));
   for (const claim of sets.size + mons.length === 0 ? [] : await act.live.list(PersistentVolumeClaim, { namespace })) {
-    const { name = "", labels = {} } = claim.metadata;
+    const { name, labels = {} } = claim.metadata;
     const mon = mons.find(({ metadata }) => metadata.name === name);
     const isOfSet = sets.has(labels[claimLabels.set] ?? "") && labels[claimLabels.id] !== undefined;
     const isDone = ofOsds.some((each) => Object.values(each).includes(name));

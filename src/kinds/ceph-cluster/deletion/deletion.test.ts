@@ -5,8 +5,8 @@ import { CephClient } from "../../../api/ceph-client/ceph-client.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../../api/ceph-filesystem/ceph-filesystem.ts";
 import { ClientProfile } from "../../../api/shared/client-profile.ts";
+import type { StoredKube } from "../../../kube/index.ts";
 import { ConfigMap, CustomResourceDefinition, Deployment, PersistentVolume, Pod, Secret, Service } from "../../../kube/kinds.ts";
-import type { Kube } from "../../../kube/kube.ts";
 import { KubeError } from "../../../kube/kube-error.ts";
 import { type KubeObject } from "../../../kube/object.ts";
 import { createReconciler } from "../../../reconcile/create-reconciler.ts";
@@ -71,7 +71,7 @@ describe("a CephCluster", () => {
     await world.kube.mergePatch(CephCluster, request, { spec: { crashCollector: { disable: true } } });
     const now = await world.cluster();
     let isLate = true;
-    const get: Kube["get"] = async (kind, key) => {
+    const get: StoredKube["get"] = async (kind, key) => {
       if (kind.kind !== CephCluster.kind || !isLate) return world.kube.get(kind, key);
       isLate = false;
       return old as KubeObject as never;

@@ -62,10 +62,7 @@ export async function ensureCiphers(
   if (surplus === undefined && !isReported) return { outcome: done };
   const entries = [{ entity: "mon.", key: identity.monKey }, ...(await authList(act.ceph))];
   const clients = new Map(
-    (await act.kube.list(CephClient, { namespace: world.context.namespace })).map((each) => [
-      `client.${userOf(each)}`,
-      each.metadata.name ?? "",
-    ]),
+    (await act.kube.list(CephClient, { namespace: world.context.namespace })).map((each) => [`client.${userOf(each)}`, each.metadata.name]),
   );
   const old = Map.groupBy(usersWith("aes", entries), (entity) => ownerOf(entity, clients, world.daemonTypes));
   // the mons created these users, and no Secret keeps their keys

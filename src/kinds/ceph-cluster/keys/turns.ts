@@ -12,8 +12,7 @@ import { isMonKeyDue } from "./rotate-identity.ts";
 /** The Deployments of an app that the operator changes. */
 export function managedOf({ deployments }: Pick<World, "deployments">, app: string): Deployment[] {
   return deployments.filter(
-    (each) =>
-      appOf(each) === app && each.metadata.labels?.[doNotReconcileLabel] === undefined && !isMaintenanceTwin(each.metadata.name ?? ""),
+    (each) => appOf(each) === app && each.metadata.labels?.[doNotReconcileLabel] === undefined && !isMaintenanceTwin(each.metadata.name),
   );
 }
 

@@ -86,15 +86,15 @@ async function removeSurplus(world: World, act: Act, connection: Ceph, ids: read
   const { namespace, owner } = world.context;
   const isSurplus = (id: string) => !ids.includes(id) && !world.unmanaged.has(`mgr.${id}`);
   for (const deployment of world.deployments) {
-    const { labels, name = "", uid } = deployment.metadata;
+    const { labels, name, uid } = deployment.metadata;
     if (labels?.["app"] === apps.mgr && isSurplus(labels["mgr"] ?? ids[0] ?? ""))
       await act.kube.delete(Deployment, { namespace, name }, uid === undefined ? {} : { uid });
   }
   for (const { metadata } of await act.kube.list(Secret, { namespace, ownerUid: owner.uid })) {
-    const id = mgrOfKeyring(metadata.name ?? "");
+    const id = mgrOfKeyring(metadata.name);
     if (id === undefined || !isSurplus(id) || podsOf(world).some((pod) => pod.metadata.labels?.["mgr"] === id)) continue;
     await removeDaemonUser(connection, `mgr.${id}`);
-    await act.kube.delete(Secret, { namespace, name: metadata.name ?? "" }, metadata.uid === undefined ? {} : { uid: metadata.uid });
+    await act.kube.delete(Secret, { namespace, name: metadata.name }, metadata.uid === undefined ? {} : { uid: metadata.uid });
   }
 }
 

@@ -11,7 +11,7 @@ export async function removeCanaries({ deployments, context }: World, { kube }: 
   for (const { metadata } of deployments.filter(isCanary))
     await kube.delete(
       Deployment,
-      { namespace: context.namespace, name: metadata.name ?? "" },
+      { namespace: context.namespace, name: metadata.name },
       metadata.uid === undefined ? {} : { uid: metadata.uid },
     );
 }

@@ -2,16 +2,16 @@ import type { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import type { DaemonType } from "../../../daemons/daemon-type.ts";
 import type { Warnings } from "../../../daemons/diagnosis/warnings.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
-import type { Job, Node, Pod } from "../../../kube/index.ts";
+import type { Job, Node, Pod, Stored } from "../../../kube/index.ts";
 import type { World as CommonWorld } from "../../../reconcile/pass/pass.ts";
 
 /** The state of a CephCluster's objects and of Ceph at one moment, as one pass sees it. Steps do not change it. */
 export interface World extends CommonWorld<CephCluster> {
   readonly context: BuildContext;
   /** The cluster's objects, by the label `rook_cluster`, and all nodes. */
-  readonly pods: readonly Pod[];
-  readonly jobs: readonly Job[];
-  readonly nodes: readonly Node[];
+  readonly pods: readonly Stored<Pod>[];
+  readonly jobs: readonly Stored<Job>[];
+  readonly nodes: readonly Stored<Node>[];
   /** Warning events about objects that make no progress and whose status does not say why. */
   readonly warnings: Warnings;
   /** Daemons (`mon.a`, `osd.3`), and Deployments without a daemon, that a user excluded from reconciliation. */

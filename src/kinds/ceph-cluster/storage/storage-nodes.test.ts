@@ -1,5 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import { buildContexts } from "../../../../test/builders/build-contexts.ts";
+import { stored } from "../../../../test/support/stored.ts";
 import type { CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
 import type { Node } from "../../../kube/kinds.ts";
@@ -19,7 +20,7 @@ const nodes = [node("node1"), node("cordoned", true)];
 
 /** What the operator does on the nodes with this storage: the devices that it selects on each, and whom it cannot use. */
 function chosen(storage: Storage) {
-  const found = storageNodes(withDefaults({ storage }).storage, nodes, {});
+  const found = storageNodes(withDefaults({ storage }).storage, nodes.map(stored), {});
   return { ...Object.fromEntries(found.nodes.map(({ hostname, selection }) => [hostname, selection])), unusable: found.unusable };
 }
 

@@ -1,7 +1,7 @@
 import type { Device, NormalizedClusterSpec, NormalizedNode } from "../../../api/ceph-cluster/defaults.ts";
 import { layoutOf, type OsdLayout } from "../../../api/ceph-cluster/osd-settings.ts";
 import { hostnameOf, isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { Node } from "../../../kube/index.ts";
+import type { Node, Stored } from "../../../kube/index.ts";
 
 /** A device that the spec names. */
 export type SelectedDevice = Readonly<Omit<Device, "config">> & { readonly layout?: OsdLayout };
@@ -25,7 +25,7 @@ export interface DeviceSelection {
 
 /** A node on which the spec selects devices. */
 export interface StorageNode {
-  readonly node: Node;
+  readonly node: Stored<Node>;
   readonly hostname: string;
   readonly selection: DeviceSelection;
 }
@@ -80,7 +80,7 @@ function selectionOfAll(storage: Storage, hostname: string): DeviceSelection {
 /** The nodes on which the spec selects devices, the names in the spec that match no node, and the nodes that are not schedulable. */
 export function storageNodes(
   storage: Storage,
-  nodes: readonly Node[],
+  nodes: readonly Stored<Node>[],
   placement: Parameters<typeof isSchedulable>[1],
 ): { nodes: StorageNode[]; unknown: string[]; unusable: string[] } {
   if (storage.useAllNodes) {

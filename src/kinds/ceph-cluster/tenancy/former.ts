@@ -33,7 +33,7 @@ const owned: readonly { readonly kind: Kind; readonly isLabelled: boolean }[] = 
  * Undefined if there is nothing to wait for.
  */
 export async function formerOf(kube: KubeReader, live: KubeReader, cluster: CephCluster): Promise<Outcome | undefined> {
-  const { namespace = "", uid } = cluster.metadata;
+  const { namespace, uid } = cluster.metadata;
   const isFormers = ({ metadata }: KubeObject) =>
     metadata.ownerReferences?.some((owner) => owner.kind === CephCluster.kind && owner.uid !== uid) === true;
   for (const { kind, isLabelled } of owned) {

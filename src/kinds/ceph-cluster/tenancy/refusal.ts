@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { CephCluster, isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
-import { type KubeReader, missingRight, Secret } from "../../../kube/index.ts";
+import { missingRight, Secret, type StoredReader } from "../../../kube/index.ts";
 import { tenantOf } from "../../../reconcile/cluster/tenant.ts";
 import { hasFinalizer } from "../../../reconcile/deletion/finalizer.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
@@ -13,11 +13,11 @@ import { explainTenancy } from "./explain.ts";
  * Why the operator must create nothing for a CephCluster because of a conflict with another one. Undefined without a conflict. A cluster
  * that already has its identity is never refused for its folder: the two may have coexisted for years on different nodes.
  */
-export async function refusalOf(kube: KubeReader, cluster: CephCluster): Promise<Outcome | undefined> {
-  const { namespace = "", uid } = cluster.metadata;
+export async function refusalOf(kube: StoredReader, cluster: CephCluster): Promise<Outcome | undefined> {
+  const { namespace, uid } = cluster.metadata;
   const tenant = await tenantOf(kube, namespace);
   if (tenant !== undefined && tenant.metadata.uid !== uid)
-    return blocked("NamespaceTaken", explainTenancy({ type: "namespace", namespace, other: tenant.metadata.name ?? "" }), recheck.repair);
+    return blocked("NamespaceTaken", explainTenancy({ type: "namespace", namespace, other: tenant.metadata.name }), recheck.repair);
   if ((await kube.get(Secret, { namespace, name: names.identity })) !== undefined) return undefined;
   const rival = await rivalFor(kube, cluster);
   if (rival === undefined) return undefined;
@@ -27,7 +27,7 @@ export async function refusalOf(kube: KubeReader, cluster: CephCluster): Promise
       type: "folder",
       namespace,
       asked: cluster.spec.dataDirHostPath ?? "",
-      other: `${rival.metadata.namespace ?? ""}/${rival.metadata.name ?? ""}`,
+      other: `${rival.metadata.namespace}/${rival.metadata.name}`,
       otherFolder: folderOf(rival),
       isSame: folderOf(rival) === folderOf(cluster),
     }),
@@ -48,15 +48,14 @@ function overlap(one: string, other: string): boolean {
 }
 
 /** An older or already created CephCluster in another namespace whose folder on the nodes overlaps with this one's. */
-async function rivalFor(kube: KubeReader, cluster: CephCluster): Promise<CephCluster | undefined> {
-  const ageOf = ({ metadata: { creationTimestamp = "", namespace = "", name = "" } }: CephCluster) =>
-    `${creationTimestamp} ${namespace}/${name}`;
+async function rivalFor(kube: StoredReader, cluster: CephCluster): Promise<CephCluster | undefined> {
+  const ageOf = ({ metadata: { creationTimestamp = "", namespace, name } }: CephCluster) => `${creationTimestamp} ${namespace}/${name}`;
   const others = (await kube.list(CephCluster))
     .filter(({ metadata }) => metadata.namespace !== cluster.metadata.namespace)
     .filter((other) => overlap(folderOf(other), folderOf(cluster)))
     .sort((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1));
   for (const other of others) {
-    const namespace = other.metadata.namespace ?? "";
+    const namespace = other.metadata.namespace;
     if ((await tenantOf(kube, namespace))?.metadata.uid !== other.metadata.uid) continue;
     if (ageOf(other) < ageOf(cluster) || (await isMade(kube, other))) return other;
   }
@@ -67,9 +66,9 @@ async function rivalFor(kube: KubeReader, cluster: CephCluster): Promise<CephClu
  * Whether a cluster has its identity. If the operator may not read the Secret, it checks the cluster's finalizer, which it adds before it
  * creates anything.
  */
-async function isMade(kube: KubeReader, cluster: CephCluster): Promise<boolean> {
+async function isMade(kube: StoredReader, cluster: CephCluster): Promise<boolean> {
   try {
-    return (await kube.get(Secret, { namespace: cluster.metadata.namespace ?? "", name: names.identity })) !== undefined;
+    return (await kube.get(Secret, { namespace: cluster.metadata.namespace, name: names.identity })) !== undefined;
   } catch (error) {
     if (missingRight(error) === undefined) throw error;
     return hasFinalizer(CephCluster, cluster);

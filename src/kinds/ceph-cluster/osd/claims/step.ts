@@ -77,9 +77,9 @@ export async function ensureClaims(world: World, act: Act, settings: ClaimSettin
   const looks: ClaimLook[] = [];
   for (const slot of open) looks.push(...(await prepareSlot(world, act, settings, slot, write)));
   const needed = new Set(looks.map(({ name }) => claimJobName(name)));
-  for (const job of world.jobs.filter(isClaimJob)) if (!needed.has(job.metadata.name ?? "")) await removeJob(world, act, job);
+  for (const job of world.jobs.filter(isClaimJob)) if (!needed.has(job.metadata.name)) await removeJob(world, act, job);
   const sizes = all.flatMap(({ metadata, status }) =>
-    status?.capacity?.["storage"] ? [[metadata.name ?? "", status.capacity["storage"]] as const] : [],
+    status?.capacity?.["storage"] ? [[metadata.name, status.capacity["storage"]] as const] : [],
   );
   return { looks, sizes: new Map(sizes), rejected, isWhole: slots.every(({ osd }) => osd !== undefined) };
 }

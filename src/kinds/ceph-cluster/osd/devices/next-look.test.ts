@@ -1,4 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
+import { stored } from "../../../../../test/support/stored.ts";
+import type { Stored } from "../../../../kube/index.ts";
 import type { Job, Node } from "../../../../kube/kinds.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import type { DeviceSelection } from "../../storage/storage-nodes.ts";
@@ -8,7 +10,7 @@ const hour = 3_600_000;
 const now = Date.UTC(2026, 0, 1, 12);
 const everyDevice: DeviceSelection = { devices: [], deviceFilter: "", devicePathFilter: "", useAllDevices: true, deviceClass: "" };
 const named: DeviceSelection = { ...everyDevice, devices: [{ name: "sdb" }], useAllDevices: false };
-const node = (bootID?: string) => ({ metadata: { name: "node1" }, status: { nodeInfo: { bootID } } }) as unknown as Node;
+const node = (bootID?: string) => ({ metadata: { name: "node1" }, status: { nodeInfo: { bootID } } }) as unknown as Stored<Node>;
 const job = (bootId?: string) =>
   ({ metadata: { name: "look", annotations: bootId === undefined ? {} : { "ceph.rook.io/boot-id": bootId } } }) as unknown as Job;
 const found = (hoursAgo: number, refused = 0) => ({
@@ -68,7 +70,7 @@ describe("when the operator inspects a node's devices again", () => {
       for (let minutes = 60; ; minutes += 0.5)
         if (
           isLookDue({
-            node: { ...node("first"), metadata: { name } },
+            node: stored<Node>({ ...node("first"), metadata: { name } }),
             nodes: [],
             selection: everyDevice,
             job: job("first"),

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
-import type { Job, Node } from "../../../../kube/index.ts";
+import type { Job, Node, Stored } from "../../../../kube/index.ts";
 import { osdsOn, type PlacedOsd } from "../../storage/placed-osd.ts";
 import { type DeviceSelection } from "../../storage/storage-nodes.ts";
 import { isDevice } from "../crush/requested-class.ts";
@@ -31,9 +31,9 @@ const failures: ReadonlySet<DeviceRefusal["code"]> = new Set([
  * replaced; and while an OSD's node is gone: its disk may be here now. Earlier if the creation of an OSD failed, or an id waits for a disk.
  */
 export function isLookDue(input: {
-  readonly node: Node;
+  readonly node: Stored<Node>;
   /** All nodes of Kubernetes. */
-  readonly nodes: readonly Node[];
+  readonly nodes: readonly Stored<Node>[];
   readonly selection: DeviceSelection;
   readonly job: Job;
   readonly findings: Findings;
@@ -52,7 +52,7 @@ export function isLookDue(input: {
   if (isSoon && findings.refused.some(({ refusal }) => failures.has(refusal.code))) return true;
   const [before, bootId] = [job.metadata.annotations?.[bootIdAnnotation], node.status?.nodeInfo?.bootID];
   if (before !== undefined && bootId && before !== bootId) return true;
-  return intervalMs > 0 && age >= intervalMs * (1 + spread(node.metadata.name ?? ""));
+  return intervalMs > 0 && age >= intervalMs * (1 + spread(node.metadata.name));
 }
 
 /** Whether an OSD that the Job found on a named device has no Deployment on this node. */

@@ -26,7 +26,7 @@ export async function othersKept({ context: { namespace, spec } }: World, { live
   if (!spec.cleanupPolicy.wipeDevicesFromOtherClusters) return { type: "all" };
   const others = (await live.list(CephCluster)).filter(({ metadata }) => metadata.namespace !== namespace);
   const found = await Promise.all(
-    others.map(async ({ metadata: { namespace: theirs = "", name = "" } }) => {
+    others.map(async ({ metadata: { namespace: theirs, name } }) => {
       const secret = await orUnread(live.get(Secret, { namespace: theirs, name: names.identity }));
       const fsid = Buffer.from(secret?.data?.["fsid"] ?? "", "base64")
         .toString()

@@ -35,7 +35,7 @@ export async function ensureOsdKeys(
   const { context, image, wanted, dump } = input;
   const up = new Set(dump.osds.filter((osd) => osd.up === 1).map(({ osd }) => osd));
   const down = wanted.filter(({ id, claims }) => !up.has(id) && claims === undefined);
-  const jobs = new Map(world.jobs.filter(isKeyJob).map((job) => [job.metadata.name ?? "", job]));
+  const jobs = new Map(world.jobs.filter(isKeyJob).map((job) => [job.metadata.name, job]));
   const findings = new Map<number, KeyFinding>();
   for (const [name, job] of jobs) if (!down.some(({ id }) => keyJobName(id) === name)) await remove(world, act, job);
   let running = [...jobs.values()].filter((job) => !job.status?.succeeded && !job.status?.failed).length;

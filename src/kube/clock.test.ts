@@ -16,3 +16,20 @@ test("a clock without monotonic time measures durations with its time of day, al
   expect(monotonicMs(own)).toBe(7);
   expect(monotonicMs({ ...systemClock, now: () => 7 })).toBe(7);
 });
+
+test("a timer for 60 days fires after 60 days, unless it is cancelled on the way", () => {
+  const dayMs = 86_400_000;
+  const fired: string[] = [];
+  jest.useFakeTimers();
+  try {
+    systemClock.after(60 * dayMs, () => fired.push("kept"));
+    const cancel = systemClock.after(60 * dayMs, () => fired.push("cancelled"));
+    jest.advanceTimersByTime(60 * dayMs - 1);
+    expect(fired).toEqual([]);
+    cancel();
+    jest.advanceTimersByTime(1);
+    expect(fired).toEqual(["kept"]);
+  } finally {
+    jest.useRealTimers();
+  }
+});

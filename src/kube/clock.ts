@@ -42,9 +42,16 @@ export function sleepBy(after: Clock["after"]): Clock["sleep"] {
     });
 }
 
+/** Node fires a longer timer at once. */
+const longestTimerMs = 2 ** 31 - 1;
+
 const after: Clock["after"] = (ms, fn) => {
-  const timer = setTimeout(fn, ms);
-  timer.unref();
+  let timer: NodeJS.Timeout;
+  const wait = (restMs: number): void => {
+    timer = restMs > longestTimerMs ? setTimeout(() => wait(restMs - longestTimerMs), longestTimerMs) : setTimeout(fn, restMs);
+    timer.unref();
+  };
+  wait(ms);
   return () => clearTimeout(timer);
 };
 

@@ -160,3 +160,22 @@ describe("applyWhenDifferent", () => {
     await expect(applyWhenDifferent(kube, Service, wrong, options)).rejects.toThrow(/ports\[0\]\.name/);
   });
 });
+
+test("a Secret with stringData is written once, and loses a key that is no longer applied", async () => {
+  const kube = createFakeKube();
+  const apply = (stringData: Record<string, string>) => {
+    const secret = {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { namespace: "default", name: "login" },
+      data: { user: "b2xk" },
+      stringData,
+    };
+    return applyWhenDifferent(kube, Secret, secret, { fieldManager: "widgets" });
+  };
+  await apply({ user: "me", password: "open" });
+  await apply({ user: "me", password: "open" });
+
+  expect(kube.writes()).toHaveLength(1);
+  expect((await apply({ user: "me" })).object.data).toEqual({ user: btoa("me") });
+});

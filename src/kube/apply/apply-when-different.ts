@@ -1,15 +1,16 @@
+import { Secret } from "../kinds.ts";
 import type { Kube } from "../kube.ts";
 import { isKubeError } from "../kube-error.ts";
-import type { Kind, KubeObject, ManagedFields } from "../object.ts";
+import { isSameKind, type Kind, type KubeObject, type ManagedFields } from "../object.ts";
 import { type Applier, isApplied, isOfPredecessor } from "./is-applied.ts";
 import { takeOver, withManagers } from "./take-over.ts";
 
 /**
- * Applies `desired` with server-side apply, but only if the object differs: a pass without changes sends no write. Reads through `kube`;
+ * Applies an object with server-side apply, but only if the object differs: a pass without changes sends no write. Reads through `kube`;
  * with a cache, reading causes no request either.
  *
  * Guarantees: fields that the applier no longer sets are removed, whether it applied or updated them before, and so are the fields of its
- * predecessors. Fields of other clients stay. If they are incompatible with `desired` (a volume with two sources, two ports with one name),
+ * predecessors. Fields of other clients stay. If they are incompatible with the object (a volume with two sources, two ports with one name),
  * the API server rejects the apply; then all fields of other clients in this object are removed. Caveat: the kind must have
  * `keepsManagers`; objects of other kinds are applied on every call.
  *
@@ -21,9 +22,10 @@ import { takeOver, withManagers } from "./take-over.ts";
 export async function applyWhenDifferent<T extends KubeObject>(
   kube: Pick<Kube, "get" | "apply" | "mergePatch">,
   kind: Kind<T>,
-  desired: T,
+  given: T,
   applier: Applier,
 ): Promise<{ object: T; changed: boolean }> {
+  const desired = isSameKind(kind, Secret) ? withoutStringData(given) : given;
   const { fieldManager } = applier;
   const { name = "", namespace } = desired.metadata;
   const found = await kube.get(kind, { name, ...(namespace === undefined ? {} : { namespace }) });
@@ -47,4 +49,11 @@ export async function applyWhenDifferent<T extends KubeObject>(
     if (taken === actual) throw error;
     return answer(await apply());
   }
+}
+
+/** The API server stores `stringData` in `data`, without an owner: the Secret would always differ, and a removed key would stay. */
+function withoutStringData<T extends KubeObject>(secret: T & Pick<Secret, "data" | "stringData">): T {
+  if (secret.stringData === undefined) return secret;
+  const encoded = Object.entries(secret.stringData).map(([key, text]) => [key, Buffer.from(text).toString("base64")]);
+  return { ...secret, stringData: undefined, data: { ...secret.data, ...Object.fromEntries(encoded) } };
 }

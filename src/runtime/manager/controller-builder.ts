@@ -111,7 +111,7 @@ export function createControllerBuilder<T extends KubeObject>(
       declarations.watch(child, { keepsManagers: true });
       declarations.allow(child, [...readVerbs, "create", "update", "patch", "delete"]);
       // some clusters demand this right for `blockOwnerDeletion`
-      declarations.allow(kind, ["update"], "finalizers");
+      declarations.allow({ ...kind, subresource: "finalizers" }, ["update"]);
       return add(triggerOwner(child, kind), how);
     },
     references: (named, namesOf, how) => {
@@ -143,7 +143,7 @@ export function createControllerBuilder<T extends KubeObject>(
       return register(kind, settings, triggers, reconciler, deps);
     },
   };
-  declarations.allow(kind, ["patch"], "status");
+  declarations.allow({ ...kind, subresource: "status" }, ["patch"]);
   return add(selfTrigger(kind, writing), settings);
 }
 

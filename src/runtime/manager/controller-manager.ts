@@ -22,7 +22,7 @@ import { registerProcessMetrics } from "../metrics/process-metrics.ts";
 import { readReadiness } from "../metrics/readiness.ts";
 import { isResource, type Resource } from "../program/resource.ts";
 import { type ControllerBuilder, type ControllerSettings, createControllerBuilder, type Registered } from "./controller-builder.ts";
-import { type CacheSettings, createDeclarations, type Declarations, type PolicyRule, type Verb } from "./declarations.ts";
+import { type CacheSettings, createDeclarations, type Declarations, type PolicyRule, type RightTarget, type Verb } from "./declarations.ts";
 import { type Manager, type ManagerOptions, manageParts } from "./manager.ts";
 
 /** Options of a manager. Only `name` and `kube` are required. */
@@ -68,8 +68,8 @@ export interface ControllerManager extends Manager {
   cache<T extends KubeObject>(kind: Kind<T>, settings?: CacheSettings<T>): void;
   /** Caches a kind, and indexes it by the values that the function returns. */
   index<T extends KubeObject>(kind: Kind<T>, valuesOf: (object: Stored<T>) => IndexValues): Index<T>;
-  /** Adds a right to `rules`, for requests that no other declaration shows. */
-  allow(kind: Kind, ...verbs: readonly Verb[]): void;
+  /** Adds a right to `rules`, for requests that no other declaration shows. `{ ...Pod, subresource: "log", names: ["web"] }` narrows it. */
+  allow(kind: RightTarget, ...verbs: readonly Verb[]): void;
   /** Adds a background task, which runs while this process is the leader. */
   add(task: ManagerOptions["controllers"][number]): void;
   /** For tests: runs one pass without `run`, and so without a cache. Rejects with the error of the pass. */
@@ -83,8 +83,8 @@ export interface ControllerManager extends Manager {
    * @throws ConfigurationError if a kind has two versions
    */
   crds(): CustomResourceDefinition[];
-  /** The rights that the declarations need, without those for the Lease. */
-  rules(): PolicyRule[];
+  /** The rights that the declarations need, without those for the Lease. `scope` selects those for a Role, or the others. */
+  rules(scope?: "Namespaced" | "Cluster"): PolicyRule[];
   /** The declared kinds. */
   kinds(): Kind[];
   /** The client with the cache. */
@@ -198,6 +198,8 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
   return {
     controller: (kind, settings = {}) => {
       begun.push(kind);
+      // events about cluster-scoped objects are outside the watched namespace
+      if (!kind.namespaced) declarations.allow({ ...Event, namespaced: false }, []);
       return createControllerBuilder(kind, settings, deps);
     },
     cache: (kind, settings) => declarations.watch(kind, settings),
@@ -207,7 +209,7 @@ function createControllerManager(options: ControllerManagerOptions): ControllerM
     reconcile: (kind, key) => reconcileOnce({ registered, declarations, kube, events }, kind, key),
     provide: (kind) => void provided.push(kind),
     crds: () => ownCrds({ declared: kinds(), controlled: begun, provided }),
-    rules: () => declarations.rules(),
+    rules: (scope) => declarations.rules(scope),
     kinds,
     kube,
     events,

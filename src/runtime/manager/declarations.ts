@@ -15,7 +15,12 @@ export interface PolicyRule {
   readonly apiGroups: string[];
   readonly resources: string[];
   readonly verbs: Verb[];
+  /** All objects if absent. */
+  readonly resourceNames?: string[];
 }
+
+/** What a right is for: a kind, or only one of its subresources, or only the objects with these names. */
+export type RightTarget = Kind & { readonly subresource?: string; readonly names?: readonly string[] };
 
 /** Which objects of a kind are cached, and which of their fields. */
 export type CacheSettings<T extends KubeObject> = Omit<CachedKind<T>, "kind">;
@@ -26,11 +31,11 @@ export const readVerbs: readonly Verb[] = ["get", "list", "watch"];
 export interface Declarations {
   watch<T extends KubeObject>(kind: Kind<T>, settings?: CacheSettings<T> & { readonly keepsManagers?: true }): void;
   index<T extends KubeObject>(kind: Kind<T>, valuesOf: (object: Stored<T>) => IndexValues): Index<T>;
-  allow(kind: Kind, verbs: readonly Verb[], subresource?: string): void;
+  allow(target: RightTarget, verbs: readonly Verb[]): void;
   /** The kinds to cache. */
   kinds(): CachedKind[];
   indexes(): readonly { readonly kind: Kind; readonly index: Pick<FilledIndex<KubeObject>, "note" | "clear"> }[];
-  rules(): PolicyRule[];
+  rules(scope?: "Namespaced" | "Cluster"): PolicyRule[];
   /** Updates the indexes. */
   note(kind: Kind, change: StoreChange): void;
   /** From now on, `watch` throws: a running cache takes no more kinds. */
@@ -44,7 +49,7 @@ export interface Declarations {
  */
 export function createDeclarations(log: Logger): Declarations {
   const kinds = new Map<string, CachedKind>();
-  const rules = new Map<string, PolicyRule>();
+  const rules = new Map<string, { readonly rule: PolicyRule; readonly namespaced: boolean }>();
   const indexes: ReturnType<Declarations["indexes"]>[number][] = [];
   let isClosed = false;
   const declarations: Declarations = {
@@ -62,14 +67,24 @@ export function createDeclarations(log: Logger): Declarations {
       indexes.push({ kind, index });
       return index;
     },
-    allow: ({ apiVersion, plural }, verbs, subresource) => {
+    allow: ({ apiVersion, plural, namespaced, subresource, names }, verbs) => {
+      // Kubernetes reads an empty list as all names
+      if (names?.length === 0) return;
       const [group, resource] = [groupOf(apiVersion), subresource === undefined ? plural : `${plural}/${subresource}`];
-      const known = rules.get(`${group} ${resource}`)?.verbs ?? [];
-      rules.set(`${group} ${resource}`, { apiGroups: [group], resources: [resource], verbs: [...new Set([...known, ...verbs])] });
+      const id = [group, resource, ...(names ?? [])].join(" ");
+      const known = rules.get(id);
+      const rule = { apiGroups: [group], resources: [resource], verbs: [...new Set([...(known?.rule.verbs ?? []), ...verbs])] };
+      rules.set(id, {
+        rule: { ...rule, ...(names && { resourceNames: [...names] }) },
+        namespaced: namespaced && known?.namespaced !== false,
+      });
     },
     kinds: () => [...kinds.values()],
     indexes: () => indexes,
-    rules: () => [...rules].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, rule]) => rule),
+    rules: (scope) =>
+      [...rules]
+        .sort(([one], [other]) => (one < other ? -1 : 1))
+        .flatMap(([, { rule, namespaced }]) => (scope === (namespaced ? "Cluster" : "Namespaced") ? [] : [rule])),
     note: (changed, change) => {
       for (const { kind, index } of indexes) if (isSameKind(kind, changed)) index.note(change);
     },

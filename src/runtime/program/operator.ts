@@ -4,8 +4,8 @@ import type { ControllerManager } from "../manager/controller-manager.ts";
 export interface Operator {
   /** See `ControllerManagerOptions.name`. */
   readonly name: string;
-  /** Declares the controllers. It is called once in each process, and must not use the cluster. */
-  readonly setup: (manager: ControllerManager) => void;
+  /** Declares the controllers. It is called once in each process, and must not use the cluster. If it returns a promise, that is awaited. */
+  readonly setup: (manager: ControllerManager) => unknown;
 }
 
 /**

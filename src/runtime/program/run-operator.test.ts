@@ -2,12 +2,13 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
+import { setImmediate } from "node:timers/promises";
 import { expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import { z } from "zod";
-import { ConfigMap, CustomResourceDefinition, Namespace, Node, Secret, systemClock } from "../../kube/index.ts";
+import { ConfigMap, CustomResourceDefinition, type Kind, Namespace, Node, Pod, Secret, systemClock } from "../../kube/index.ts";
 import { createFakeKube, kubeconfigFor, makeCertificate, startApiServer } from "../../simkube/index.ts";
-import { defineOperator, defineResource, describeOperator } from "../index.ts";
+import { defineOperator, defineResource, describeOperator, manifestsOf } from "../index.ts";
 import { runCommand } from "./run-operator.ts";
 
 const Widget = defineResource({ group: "example.org", kind: "Widget", spec: z.object({ mode: z.enum(["on", "off"]).default("on") }) });
@@ -26,7 +27,10 @@ function widgets(onPass = () => {}) {
 
 async function run(args: string[], env = {}) {
   const [stdout, stderr, stop] = [new PassThrough({ highWaterMark: 1e6 }), new PassThrough(), new AbortController()];
-  const operator = widgets(() => stop.abort());
+  const operator = defineOperator("widgets", async (manager) => {
+    await setImmediate();
+    widgets(() => stop.abort()).setup(manager);
+  });
   const exitCode = await runCommand(operator, { program: "node main.ts", args, env, stdout, stderr, stop: stop.signal });
   return { exitCode, stdout: String(stdout.read() ?? ""), stderr: String(stderr.read() ?? "") };
 }
@@ -89,6 +93,53 @@ test("manifests has a namespace only if it is the operator's own", async () => {
   const rest = ["ServiceAccount", "ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding", "Deployment"];
   expect(await kinds()).toEqual(["CustomResourceDefinition", "Namespace", ...rest]);
   expect(await kinds("-n", "shared")).toEqual(["CustomResourceDefinition", ...rest]);
+});
+
+test("manifests passes its flags on, and limits the rights to the watched namespace", async () => {
+  const { stdout } = await run(["manifests", "--image", "widgets:1", "--watch-namespace", "team", "--port", "9090", "--verbose"]);
+  const objects = parseAllDocuments(stdout).map((document) => document.toJS());
+  const args = ["--production", "--namespace", "widgets-system", "--watch-namespace", "team", "--port", "9090", "--verbose"];
+  const inTeam = { name: "widgets-operator", namespace: "team" };
+
+  expect(objects.slice(3)).toMatchObject([
+    { kind: "ClusterRole", rules: [{ resources: ["nodes"] }] },
+    { kind: "ClusterRoleBinding" },
+    { kind: "Role", metadata: inTeam, rules: describeOperator(widgets()).rules().toSpliced(2, 1) },
+    { kind: "RoleBinding", metadata: inTeam, roleRef: { kind: "Role", name: inTeam.name }, subjects: [{ namespace: "widgets-system" }] },
+    { kind: "Role", metadata: { namespace: "widgets-system" }, rules: [{ resources: ["leases"] }] },
+    { kind: "RoleBinding" },
+    { spec: { template: { spec: { containers: [{ args, ports: [{ containerPort: 9090 }] }] } } } },
+  ]);
+  expect((await run(["manifests", "--image", "widgets:1", "--port", "0"])).stdout).not.toMatch(/Probe|containerPort/);
+});
+
+test("an operator for one namespace has a ClusterRole only for cluster-scoped kinds, and for the events about them", () => {
+  const clusterRoles = (kind: Kind) => {
+    const operator = defineOperator("one", (manager) => manager.controller(kind).reconcile(() => {}));
+    return manifestsOf(operator, { image: "one:1", watchNamespace: "team" }).filter((object) => object.kind === "ClusterRole");
+  };
+
+  expect(clusterRoles(Pod)).toEqual([]);
+  expect(clusterRoles(Node)).toMatchObject([{ rules: ["events", "nodes", "nodes/status"].map((name) => ({ resources: [name] })) }]);
+});
+
+test("a right can be for a subresource or for some names, and no names give no right", () => {
+  const operator = defineOperator("narrow", (manager) => {
+    manager.allow({ ...Pod, subresource: "log" }, "get");
+    manager.allow({ ...Secret, names: ["key"] }, "get");
+    manager.allow({ ...Secret, names: [] }, "delete");
+    manager.allow(Secret, "create");
+  });
+
+  expect(describeOperator(operator).rules().slice(1)).toEqual([
+    { apiGroups: [""], resources: ["pods/log"], verbs: ["get"] },
+    { apiGroups: [""], resources: ["secrets"], verbs: ["create"] },
+    { apiGroups: [""], resources: ["secrets"], verbs: ["get"], resourceNames: ["key"] },
+  ]);
+});
+
+test("describeOperator refuses a setup for which it cannot wait", () => {
+  expect(() => describeOperator(defineOperator("late", () => setImmediate()))).toThrow("The setup of late is async");
 });
 
 test.each([

@@ -14,7 +14,7 @@ import { groupOf, type Kind } from "../../kube/object.ts";
 import { createWinstonLogger } from "../logging/logging.ts";
 import { type ControllerManager, createManager, metricsPrefixOf } from "../manager/controller-manager.ts";
 import { createRuntimeMetrics } from "../metrics/metrics.ts";
-import { describeOperator, manifestsOf } from "./manifests.ts";
+import { awaitDescription, manifestsOf } from "./manifests.ts";
 import type { Operator } from "./operator.ts";
 import { isResource } from "./resource.ts";
 
@@ -108,10 +108,12 @@ export async function runCommand(operator: Operator, io: CommandIo): Promise<num
       return 0;
     }
     if (command === "run") return await run(operator, values, io);
-    if (command === "crds") return await print(describeOperator(operator).crds());
+    if (command === "crds") return await print((await awaitDescription(operator)).crds());
     if (command !== "manifests") throw new ConfigurationError(`There is no command "${command}"; use run, crds or manifests.`);
     if (!values.image) throw new ConfigurationError("manifests needs the operator's image; add --image NAME.");
-    return await print(manifestsOf(operator, { image: values.image, namespace: values.namespace }));
+    const { image, namespace, "watch-namespace": watchNamespace, port, verbose } = values;
+    const options = { image, namespace, watchNamespace, port: port === undefined ? undefined : Number(port), verbose };
+    return await print(manifestsOf(operator, options, await awaitDescription(operator)));
   } catch (error) {
     if (!(error instanceof ConfigurationError)) throw error;
     io.stderr.write(`${operator.name}: ${error.message}\n`);
@@ -154,7 +156,7 @@ async function run({ name, setup }: Operator, values: Flags, io: CommandIo): Pro
     const watched = values["watch-namespace"];
     const serving = { production: { namespace, port: Number(port) }, election: { namespace, kube: electionKube } };
     const manager = createManager({ name, kube, log, registry, metrics, namespace: watched, ...(production ? serving : {}) });
-    setup(manager);
+    await setup(manager);
     // a user on the command line gets an error at once; a Pod keeps trying, and reports in its log and at /readyz what it waits for
     if (!production) for (const kind of manager.kinds()) await checkAccess(kube, kind, watched, () => installHint(manager, kind, io));
     log.info("Starting", { operator: name, server: credentials.server });

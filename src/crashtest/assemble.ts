@@ -1,7 +1,10 @@
-import { CustomResourceDefinition, defineKind, type Kube } from "../kube/index.ts";
-import { type ControllerManager, createManager, type Manager } from "../runtime/index.ts";
+import { isPromise } from "node:util/types";
+import { CustomResourceDefinition, defineKind, type Kind, type Kube } from "../kube/index.ts";
+import { isSameKind } from "../kube/object.ts";
+import { buildCrd, type ControllerManager, createManager, type Manager } from "../runtime/index.ts";
 import { isResource } from "../runtime/program/resource.ts";
 import { authorizedKube, type FakeKube, type SimObject, typedStore } from "../simkube/index.ts";
+import type { CallQueue } from "./calls.ts";
 import type { OperatorParts, Scenario } from "./scenario.ts";
 
 const rbac = { apiVersion: "rbac.authorization.k8s.io/v1", namespaced: false } as const;
@@ -11,8 +14,7 @@ const ClusterRoleBinding = defineKind<SimObject>({ ...rbac, kind: "ClusterRoleBi
 /** The manager of one process. `tap` puts a client under the plan's fault. */
 export function assemble<Service>(
   { operator }: Pick<Scenario<Service>, "operator">,
-  kube: FakeKube,
-  tap: (kube: FakeKube) => Kube,
+  { kube, tap, calls }: { readonly kube: FakeKube; readonly tap: (kube: FakeKube) => Kube; readonly calls: CallQueue },
   parts: Omit<OperatorParts<Service>, "kube">,
 ): Pick<Manager, "run"> {
   const made = typeof operator === "function" ? operator({ ...parts, kube: tap(kube) }) : operator;
@@ -21,9 +23,14 @@ export function assemble<Service>(
   const { name } = made;
   const election = identity === undefined ? undefined : { namespace: "default", identity, kube: tap(kube) };
   const manager = createManager({ name, kube: tap(authorizedKube(kube, name)), clock, random, log, metrics, election, freeze: true });
-  made.setup(manager);
-  install(kube, name, manager);
-  return manager;
+  const setup = made.setup(manager);
+  if (!isPromise(setup)) {
+    install(kube, name, manager);
+    return manager;
+  }
+  // a function has `query` to stop the virtual time, and its calls would wait behind this one
+  const installed = (typeof operator === "function" ? setup : calls.add(() => setup)).then(() => install(kube, name, manager));
+  return { run: (stop) => installed.then(() => manager.run(stop)) };
 }
 
 /** Creates the CRDs of all declared kinds, and the rights that the operator's manifests would, unless an earlier process has. */
@@ -31,7 +38,8 @@ function install(kube: FakeKube, name: string, manager: ControllerManager): void
   const store = typedStore(kube.store);
   if (store.get(ClusterRole, { name }) !== undefined) return;
   const known = new Set(store.list(CustomResourceDefinition).map(({ metadata }) => metadata.name));
-  const declared = manager.kinds().flatMap((kind) => (isResource(kind) ? [kind.crd()] : []));
+  const isServed = (kind: Kind) => kube.store.resources().some((served) => isSameKind(served, kind));
+  const declared = manager.kinds().flatMap((kind) => (isServed(kind) ? [] : [isResource(kind) ? kind.crd() : openCrdOf(kind)]));
   const crds = new Map([...declared, ...manager.crds()].map((crd) => [crd.metadata.name, crd]));
   for (const [crdName, crd] of crds) if (!known.has(crdName)) store.create(CustomResourceDefinition, crd);
   const [apiVersion, apiGroup, metadata] = [rbac.apiVersion, "rbac.authorization.k8s.io", { name }];
@@ -43,4 +51,11 @@ function install(kube: FakeKube, name: string, manager: ControllerManager): void
     roleRef: { apiGroup, kind: ClusterRole.kind, name },
     subjects: [{ apiGroup, kind: "User", name }],
   });
+}
+
+/** A definition that accepts any field. */
+function openCrdOf({ apiVersion, kind, plural, namespaced }: Kind): CustomResourceDefinition {
+  const schema = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
+  const scope = namespaced ? "Namespaced" : "Cluster";
+  return buildCrd({ apiVersion, names: { kind, plural }, shortNames: undefined, scope, columns: [], schema });
 }

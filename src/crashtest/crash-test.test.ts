@@ -1,8 +1,9 @@
+import { setTimeout } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "@jest/globals";
 import { applyWhenDifferent, ConfigMap, defineKind, type Kube, type KubeObject, type ObjectKey, Secret } from "../kube/index.ts";
 import { createManager, defineOperator } from "../runtime/index.ts";
 import { commandFor } from "./crash-test.ts";
-import { type CrashTestOptions, crashTest, type OperatorParts, runWorkload, type Scenario, type Workload } from "./index.ts";
+import { type CrashTestOptions, crashTest, type OperatorParts, runWorkload, type Scenario, type Workload, type World } from "./index.ts";
 
 interface Note extends KubeObject {
   spec: { text: string };
@@ -144,7 +145,9 @@ describe("runWorkload", () => {
         (found, { kube, clock }) =>
           clock.sleep(60_000 - 1).then(() => write(kube, found, `${clock.now()}`)),
     );
-    expect(failures.get("none")).toEqual(["the operator does not come to rest within an hour after act()"]);
+    expect(failures.get("none")).toEqual([
+      expect.stringMatching(/^the operator does not come to rest within an hour after act\(\); .+ durationMs$/),
+    ]);
   });
 
   test("a request without a declared right is refused", async () => {
@@ -172,6 +175,46 @@ describe("runWorkload", () => {
   test("a failed check ends the workload", async () => {
     const failures = await failed(() => copy, { ...create, check: () => Promise.reject(new Error("no greeting")) });
     expect([...failures]).toEqual([["none", ["check() failed: no greeting"]]]);
+  });
+});
+
+describe("an operator that writes a ConfigMap each minute", () => {
+  const operator = defineOperator("minutes", async (manager) => {
+    await setTimeout(1);
+    manager
+      .controller(Note)
+      .owns(ConfigMap)
+      .reconcile(async ({ metadata, spec }, { apply, clock }) => {
+        await apply(ConfigMap, {
+          metadata: { name: metadata.name },
+          data: { ...spec, minute: new Date(clock.now()).toJSON().slice(11, 16) },
+        });
+        return { requeueAfterMs: 60_000 - (clock.now() % 60_000) };
+      });
+  });
+  const workload = (durationMs: number, data: object): Workload => ({
+    name: "minutes",
+    durationMs,
+    act: ({ user, clock }) => {
+      user.create(Note, note);
+      clock.after(4 * 3_600_000, () => user.change(Note, note, (now) => ({ ...now, spec: { text: "later" } })));
+    },
+    check: ({ user }) => expect(user.get(ConfigMap, key)?.data).toEqual(data),
+  });
+
+  test("passes every plan of a workload with a duration, with an async setup and without a CRD", async () => {
+    const short = { ...workload(120_000, { text: "Hello", minute: "00:03" }), act: ({ user }: World) => user.create(Note, note) };
+    const { plans, failures } = await runWorkload({ operator }, short);
+    expect(failures).toEqual([]);
+    expect(plans).toContain("write:pause:3");
+  });
+
+  test("sees an action after four hours", async () => {
+    expect((await runWorkload({ operator }, workload(5 * 3_600_000, { text: "later", minute: "05:01" }), "none")).failures).toEqual([]);
+  });
+
+  test("needs a duration that ends", async () => {
+    await expect(runWorkload({ operator }, workload(Number.NaN, {}))).rejects.toThrow('durationMs of "minutes" is NaN');
   });
 });
 

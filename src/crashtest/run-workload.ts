@@ -34,19 +34,20 @@ interface Outcome {
  * Runs a workload without a fault, and then once for each fault at each place; if the first run fails, no other follows. `only` selects
  * plans by their name or its beginning: `write`, `write:kill`, `write:kill:3`.
  *
- * @throws Error if `only` names no plan.
+ * @throws Error if `only` names no plan, or the workload's duration is invalid.
  */
 export async function runWorkload<Service>(
   scenario: Omit<Scenario<Service>, "workloads">,
   workload: Workload<Service>,
   only?: string,
 ): Promise<WorkloadReport> {
+  const { name, durationMs = 0 } = workload;
+  if (!Number.isFinite(durationMs) || durationMs < 0) throw new Error(`durationMs of "${name}" is ${durationMs}; use a number from 0 on`);
   const wanted = await runPlan(scenario, workload, { type: "none" });
   if (wanted.result.problems.length > 0) return { plans: ["none"], failures: [wanted.result] };
   const all = plansFor(wanted.counts, 1, workload);
   const faults = all.filter((fault) => only === undefined || `${nameOfFault(fault)}:`.startsWith(`${only}:`));
-  if (faults.length === 0)
-    throw new Error(`The workload "${workload.name}" has no plan ${only}. Its plans: ${all.map(nameOfFault).join(" ")}`);
+  if (faults.length === 0) throw new Error(`The workload "${name}" has no plan ${only}. Its plans: ${all.map(nameOfFault).join(" ")}`);
   // `search` ignores `lastIndex`, so the flag g does no harm
   const isOpen = (what: string) => [scenario.mayDiffer, workload.mayDiffer].some((open) => open !== undefined && what.search(open) >= 0);
   const plans: string[] = [];
@@ -70,16 +71,25 @@ async function runPlan<Service>(
 ): Promise<Outcome> {
   const planWorld = createWorld(scenario, fault);
   const { world, testbed, observer, timeline } = planWorld;
+  const { durationMs } = workload;
   const problems: string[] = [];
   const attempt = async (step: "before" | "act", act: () => void): Promise<void> => {
     try {
       act();
-      if (!(await testbed.settle())) problems.push(`the operator does not come to rest within an hour after ${step}()`);
+      if (durationMs !== undefined) {
+        await testbed.runFor(step === "act" ? durationMs : 60_000);
+        if (step === "before") return;
+        planWorld.slowDown();
+      }
+      const remedy = durationMs === undefined ? "; for a schedule or a later action, give the workload a durationMs" : " and durationMs";
+      if (!(await testbed.settle())) problems.push(`the operator does not come to rest within an hour after ${step}()${remedy}`);
     } catch (error) {
       problems.push(`${step}() failed: ${messageOf(error)}`);
     }
   };
   testbed.startOperators();
+  // the CRDs exist once an asynchronous setup has ended
+  await testbed.runFor(0);
   await attempt("before", () => workload.before?.(world));
   testbed.journal.begin();
   observer.begin();

@@ -8,7 +8,7 @@ import type { FaultKind } from "./fault.ts";
 export interface World<Service = undefined> {
   /** Reads and writes objects as a user, at once and without faults. */
   readonly user: TypedStore;
-  /** Virtual time. `clock.after(ms, act)` plans a later action; a plan lasts at most an hour. */
+  /** Virtual time. `clock.after(ms, act)` plans a later action; after more than an hour, it needs the workload's `durationMs`. */
   readonly clock: Clock;
   /** What the scenario's `service` has returned for this plan. */
   readonly service: Service;
@@ -21,7 +21,12 @@ export interface Workload<Service = undefined> {
   readonly before?: ((world: World<Service>) => void) | undefined;
   /** The user's action. Faults come from here on. */
   readonly act: (world: World<Service>) => void;
-  /** Runs when nothing changes any more. The plan fails if it throws or returns false. */
+  /**
+   * For a controller that acts by the clock: `before` gets one minute, and `act` this long, whether or not the operator rests. Then the
+   * operator's time of day all but stops, so that it finishes what is due and begins nothing new.
+   */
+  readonly durationMs?: number | undefined;
+  /** Runs when nothing changes any more. The plan fails if it throws or returns false, but not undefined, as `missing?.isReady` does. */
   readonly check?: ((world: World<Service>) => unknown) | undefined;
   /** Like the scenario's `mayDiffer`, for this workload alone. */
   readonly mayDiffer?: RegExp | undefined;
@@ -50,7 +55,7 @@ export interface Scenario<Service = undefined> {
    */
   readonly operator: Operator | ((parts: OperatorParts<Service>) => Operator | Pick<Manager, "run">);
   readonly workloads: readonly Workload<Service>[];
-  /** CustomResourceDefinitions besides those of `defineResource`. The statuses of all custom resources get wiped. */
+  /** CustomResourceDefinitions besides those of `defineResource`; a declared kind without one takes any field. The statuses of all custom resources get wiped. */
   readonly crds?: readonly CustomResourceDefinition[] | undefined;
   /** Creates the state of a system outside Kubernetes, as plain data with Maps and Sets. It is part of the end that plans must share. */
   readonly service?: (() => Service) | undefined;

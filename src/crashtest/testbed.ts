@@ -56,6 +56,8 @@ export interface Testbed<Command> {
   readonly stopOperators: () => void;
   /** Lets time go on until nothing changes any more, for at least `restForMs`; false if that takes more than an hour. */
   readonly settle: (restForMs?: number) => Promise<boolean>;
+  /** Lets exactly this much time pass, whatever happens. */
+  readonly runFor: (ms: number) => Promise<void>;
 }
 
 /** An operator that makes this many changes without rest is stopped, because an endless loop may not even let time pass. */
@@ -116,7 +118,22 @@ export function createTestbed<Command>(options: TestbedOptions): Testbed<Command
       const stirs = () => changes + interference.stirs();
       return settle({ ...options, planned: [userClock, faultClock], sim: simClock, operators, serviceDueAt, changes: stirs }, restForMs);
     },
+    runFor: (ms) => runFor(options, ms, () => void (changesAtRest = changes)),
   };
+}
+
+/** `onMinute` is called once in each minute in which something happens. */
+async function runFor({ clock, finishCalls }: TestbedOptions, ms: number, onMinute: () => void): Promise<void> {
+  const end = clock.now() + ms;
+  for (let minuteEnd = 0; ; await clock.advanceToNext(end - clock.now())) {
+    if (clock.now() >= minuteEnd) {
+      minuteEnd = clock.now() + 60_000;
+      onMinute();
+    }
+    await clock.turn();
+    await finishCalls?.();
+    if (clock.now() >= end) return;
+  }
 }
 
 /** Starts and stops the processes, as Kubernetes would. */

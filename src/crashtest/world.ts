@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { CustomResourceDefinition, type LogFields, type Logger, Namespace, Node, type Pod } from "../kube/index.ts";
+import { type Clock, CustomResourceDefinition, type LogFields, type Logger, Namespace, Node, type Pod } from "../kube/index.ts";
 import {
   createFakeKube,
   createKubeStore,
@@ -39,6 +39,8 @@ export interface PlanWorld<Service> {
   readonly testbed: Testbed<string>;
   readonly observer: Observer;
   readonly timeline: readonly Happening[];
+  /** From now on, the operators' time of day is a thousand times slower than their timers. At a standstill, no Lease could be renewed. */
+  readonly slowDown: () => void;
 }
 
 /** A furnished cluster in which no operator runs yet. */
@@ -65,6 +67,7 @@ export function createWorld<Service>(scenario: Omit<Scenario<Service>, "workload
     changed("modified service");
   });
   let processes = 0;
+  const { slowDown, ...time } = createOperatorTime(clock);
   const testbed: Testbed<string> = createTestbed({
     fault,
     clock,
@@ -78,15 +81,9 @@ export function createWorld<Service>(scenario: Omit<Scenario<Service>, "workload
       tell("note", `${name} starts`);
       process.onKill(() => tell("note", `${name} is killed`));
       const tap = (client: FakeKube) => tapKube(client, process, testbed.interference, testbed.journal);
-      return assemble(scenario, kube, tap, {
-        ...callsOf(calls, process, testbed.interference),
-        clock: process.clock,
-        random: () => 0.5,
-        log: logOf((type, text) => tell(type, `${name}: ${text}`)),
-        metrics,
-        identity,
-        service,
-      });
+      const log = logOf((type, text) => tell(type, `${name}: ${text}`));
+      const parts = { clock: { ...process.clock, ...time }, random: () => 0.5, log, metrics, identity, service };
+      return assemble(scenario, { kube, tap, calls }, { ...callsOf(calls, process, testbed.interference), ...parts });
     },
   });
   const world: World<Service> = { user: testbed.user, clock: testbed.clock, service };
@@ -95,7 +92,16 @@ export function createWorld<Service>(scenario: Omit<Scenario<Service>, "workload
   store.subscribe(({ kind }, { type, object }) => {
     if (!isIgnored(kind)) changed(`${type} ${idOf(kind, object.metadata)}`);
   });
-  return { world, testbed, observer, timeline };
+  return { world, testbed, observer, timeline, slowDown };
+}
+
+function createOperatorTime(clock: Clock) {
+  let slowSince = Number.POSITIVE_INFINITY;
+  return {
+    now: () => Math.min(clock.now(), slowSince) + Math.floor(Math.max(0, clock.now() - slowSince) / 1000),
+    monotonic: () => clock.now(),
+    slowDown: () => void (slowSince = clock.now()),
+  };
 }
 
 function furnish({ user, clock }: World<unknown>, crds: readonly CustomResourceDefinition[]): void {

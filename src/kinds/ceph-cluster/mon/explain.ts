@@ -49,7 +49,9 @@ export type MonsFact =
   /** On the host network: the node has no address of the family. */
   | { readonly type: "nodeWithoutAddress"; readonly id: string; readonly hostname: string; readonly family: IpFamily }
   /** On the Pod network: the mon's Service has no cluster IP. */
-  | { readonly type: "serviceWithoutAddress"; readonly id: string };
+  | { readonly type: "serviceWithoutAddress"; readonly id: string }
+  /** The API server has not let the operator read or change the EndpointSlices of this Service. */
+  | { readonly type: "activeMonsOutdated"; readonly service: string; readonly words: string };
 
 /** Renders a fact as a sentence. */
 export function explainMons(fact: MonsFact): string {
@@ -71,6 +73,8 @@ export function explainMons(fact: MonsFact): string {
       return `node ${fact.hostname} has no ${fact.family} address for mon ${fact.id}; name one in its annotation ${monIpAnnotation}`;
     case "serviceWithoutAddress":
       return `Service ${names.mon(fact.id)} has no cluster IP`;
+    case "activeMonsOutdated":
+      return `If Rook has left EndpointSlices for the DNS name ${fact.service}, they may list former mons, because the operator cannot update them: ${fact.words}; clients can use ConfigMap ${names.endpoints} instead`;
   }
 }
 
@@ -89,6 +93,16 @@ export function explainRejectedService(id: string, family: IpFamily, message: st
     help: "set spec.network.ipFamily to a family that it assigns",
   };
   return { object: `mon ${id}`, trouble };
+}
+
+/** A mon whose Service and endpoints disagree, while neither the monmap nor its Deployment shows which is right. */
+export function explainAddressInDoubt(id: string): Troubled {
+  const trouble: Trouble = {
+    what: `has another address than ConfigMap ${names.endpoints} lists for its mon`,
+    since: undefined,
+    help: "if a backup tool has restored the Service, delete it, and the operator creates it with the listed address; otherwise correct the ConfigMap",
+  };
+  return { object: `Service ${names.mon(id)}`, trouble };
 }
 
 /** What the step of the mons found and did. */

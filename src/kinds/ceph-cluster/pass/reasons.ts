@@ -199,6 +199,11 @@ export const clusterEvents = {
   MonAdded: { type: "Normal", meaning: "the operator added a mon because `mon.count` requests more", helps: "–" },
   MonFailover: { type: "Warning", meaning: "a mon is lost; the message says since when, and which mon replaces it", helps: "–" },
   MonRemoved: { type: "Normal", meaning: "the operator removes a mon from the monmap", helps: "–" },
+  ActiveMonsOutdated: {
+    type: "Warning",
+    meaning: "the operator cannot read or update the EndpointSlices that Rook has left for the DNS name `rook-ceph-active-mons`",
+    helps: "see the API server's error in the message: often the permissions are older than the operator (manifests/common.yaml)",
+  },
   OSDDestroyed: {
     type: "Normal",
     meaning: "the operator destroyed an OSD on request, and wiped its disk or deleted its claims",

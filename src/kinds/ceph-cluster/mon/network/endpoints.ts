@@ -7,6 +7,7 @@ import { apps, names } from "../../pass/names.ts";
 import { type PlacedMon } from "../../pass/placed-mon.ts";
 import type { World } from "../../pass/world.ts";
 import type { MonPlan } from "../plan.ts";
+import { updateActiveMons } from "./active-mons.ts";
 import { configSecret, endpointsConfigMap, joiningKey } from "./build-endpoints.ts";
 
 /** Milliseconds out of quorum below which a mon is not recorded: a restarted mon is back by then. */
@@ -40,6 +41,7 @@ export async function writeEndpoints(world: World, act: Act, plan: MonPlan, mons
   const endpoints = endpointsConfigMap(world.context, mons, { maxMonId, outOfQuorum, nodes: world.nodes });
   const isRight = objects.endpoints !== undefined && isApplied(endpoints, objects.endpoints, applier);
   if (!isRight) {
+    await updateActiveMons(world, act, { mons, endpoints: objects.endpoints });
     const { resourceVersion } = objects.endpoints?.metadata ?? {};
     const version = resourceVersion === undefined ? {} : { resourceVersion };
     await act.apply(ConfigMap, { ...endpoints, metadata: { ...endpoints.metadata, ...version } });

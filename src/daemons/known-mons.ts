@@ -73,7 +73,8 @@ export function monPortOf(deployment: Deployment): MonPort {
   return daemonContainer(deployment)?.ports?.some(({ containerPort }) => containerPort === msgr1Port) === true ? msgr1Port : msgr2Port;
 }
 
-function addressArgument(deployment: Deployment | undefined): string | undefined {
+/** The address with which a Deployment starts its mon. */
+export function addressArgument(deployment: Deployment | undefined): string | undefined {
   const args = deployment && daemonContainer(deployment)?.args;
   return args?.find((a) => a.startsWith("--public-addr="))?.slice("--public-addr=".length);
 }

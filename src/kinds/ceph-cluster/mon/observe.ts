@@ -1,6 +1,6 @@
 import { daemonIndex } from "../../../ceph/daemon-letters.ts";
 import type { MonPort } from "../../../ceph/mon-host.ts";
-import { byIndex, clusterIpOf, isMonDeployment, type KnownMon, knownMons } from "../../../daemons/known-mons.ts";
+import { addressArgument, byIndex, clusterIpOf, isMonDeployment, type KnownMon, knownMons } from "../../../daemons/known-mons.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { hasEnded, isReady, readySince, runningSince } from "../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
@@ -35,8 +35,8 @@ export interface MonQuorum {
 export interface MonView extends MonLocation {
   readonly id: string;
   readonly address?: string;
-  /** The address of a member's Service, if it is not the mon's. Nothing reaches the mon then. */
-  readonly wrongServiceAddress?: string;
+  /** A member's Service, if it has another address. `disprovedBy` shows that the Service is wrong; without it, `address` may be. */
+  readonly otherService?: { readonly address: string; readonly disprovedBy: "monmap" | "Deployment" | undefined };
   /** The port in the monmap, or as recorded while Ceph has not been asked; undefined for a new mon. */
   readonly port?: MonPort;
   /** On the host network: the new address of its node. Clients cannot reach the mon at its old address. */
@@ -129,7 +129,7 @@ export function monViews(input: {
       const pods = objects.pods.filter((pod) => isPodOf(pod, id) && !hasEnded(pod));
       const recorded = known.get(id)?.hostname ?? hostnameSelector(deployment);
       const location = locationOf({ deployment, recorded, pods, nodes: objects.nodes, zoneLabel: input.zoneLabel });
-      const addresses = addressesOf(known.get(id), quorum?.map.get(id)?.address, clusterIpOf(objects.services, id));
+      const addresses = addressesOf(known.get(id), quorum?.map.get(id)?.address, clusterIpOf(objects.services, id), deployment);
       const port = quorum?.map.get(id)?.port ?? known.get(id)?.port;
       const node = location.hostname === undefined ? undefined : objects.nodes.find((n) => hostnameOf(n) === location.hostname);
       const network = networkOfMon({ address: addresses.address, hasService: services.has(id), deployment, node });
@@ -202,17 +202,23 @@ function hostnameSelector(deployment: Deployment | undefined): string | undefine
   return deployment?.spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"];
 }
 
-/** A Service that the monmap confirms is right, whatever is recorded. */
+/** Behind a Service, the monmap decides whatever is recorded. Without its answer, only the mon's Deployment can confirm the endpoints. */
 function addressesOf(
   known: KnownMon | undefined,
   inMap: string | undefined,
   served: string | undefined,
-): Pick<MonView, "address" | "wrongServiceAddress"> {
-  const address = served !== undefined && served === inMap ? served : (known?.address ?? inMap);
+  deployment: Deployment | undefined,
+): Pick<MonView, "address" | "otherService"> {
+  const address = served === undefined ? (known?.address ?? inMap) : (inMap ?? known?.address);
   if (address === undefined) return {};
-  const isServedElsewhere = known !== undefined && served !== undefined && served !== address;
-  return isServedElsewhere ? { address, wrongServiceAddress: served } : { address };
+  if (known === undefined || served === undefined || served === address) return { address };
+  const disprovedBy = address === inMap ? "monmap" : address === addressArgument(deployment) ? "Deployment" : undefined;
+  return { address, otherService: { address: served, disprovedBy } };
 }
+
+/** Whether nothing shows if the mon has the address of its Service, or the one in the endpoints. */
+export const hasAddressInDoubt = ({ otherService }: Pick<MonView, "otherService">): boolean =>
+  otherService !== undefined && otherService.disprovedBy === undefined;
 
 function movedTo(address: string | undefined, network: MonNetwork | undefined, node: Node | undefined): Pick<MonView, "movedTo"> {
   const addresses = nodeAddresses(node);

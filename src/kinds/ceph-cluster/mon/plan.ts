@@ -45,7 +45,7 @@ export async function planMons(world: World, act: Act, { mayChange }: { mayChang
   const seen = { objects, quorum: await monQuorum(world, act, { fresh: hasOtherPorts(world, objects) }) };
   const plan = { isLive: false, ...decideFrom(world, seen, mayChange) };
   const isOld = !changes(plan.decision) && lacksObjects(plan) && !(await hasTheseEndpoints(world, act, plan));
-  const hasWrongService = plan.views.some((mon) => mon.wrongServiceAddress !== undefined);
+  const hasWrongService = plan.views.some((mon) => mon.otherService !== undefined);
   if (!changes(plan.decision) && !isOld && !hasWrongService) return plan;
   const now = { objects: await objectsIn(world, act, live), quorum: await monQuorum(world, act, { fresh: true }) };
   return { isLive: true, ...decideFrom(world, now, mayChange) };

@@ -27,13 +27,13 @@ import { askToStopMon } from "./ask-to-stop.ts";
 import { changeMons } from "./change.ts";
 import { type MonDecision, makingRoom } from "./decide.ts";
 import { resultOfMons } from "./decide-outcome.ts";
-import { explainMons, explainRejectedService } from "./explain.ts";
+import { explainAddressInDoubt, explainMons, explainRejectedService } from "./explain.ts";
 import type { MonHold } from "./hold.ts";
 import { writeEndpoints } from "./network/endpoints.ts";
 import { askedNetwork, contextOfMon, type MonNetwork } from "./network/network.ts";
 import { nodeAddress } from "./network/node-address.ts";
 import { removeWrongServices } from "./network/remove-wrong-services.ts";
-import type { MonView } from "./observe.ts";
+import { hasAddressInDoubt, type MonView } from "./observe.ts";
 import { monFields } from "./placement/explain-placement.ts";
 import { findPlaces, newMonIds } from "./placement/known.ts";
 import { type KnownLocation, locateMon } from "./placement/locate-mon.ts";
@@ -48,7 +48,7 @@ import { removeCanaries } from "./remove-canaries.ts";
 export interface PlannedMons {
   readonly plan: MonPlan;
   readonly placed: readonly PlacedMon[];
-  /** Services of mons that the API server rejects. */
+  /** Services of mons that the API server rejects, or whose addresses are in doubt. */
   readonly rejected: readonly Troubled[];
 }
 
@@ -158,7 +158,9 @@ async function bringAbout(
     };
   const contextOf = ({ id }: PlacedMon) => contextOfMon(context, networkOf(world, plan, id), plan.mayShare);
   const kept: Troubled[] = [];
-  for (const mon of placed) {
+  // a Deployment that the operator builds from the endpoints alone would confirm them in the next pass
+  const certain = placed.filter(({ id }) => !plan.views.some((mon) => mon.id === id && hasAddressInDoubt(mon)));
+  for (const mon of certain) {
     const isStopped = stopped.includes(mon.id);
     const found = world.deployments.find((d) => d.metadata.name === names.mon(mon.id));
     // starting a stopped mon interrupts no client, so it needs no roll-out
@@ -174,7 +176,7 @@ async function bringAbout(
   const rollout = await rollOut<MonHold>(
     world,
     act,
-    placed
+    certain
       .filter(({ id }) => !stopped.includes(id))
       .map((mon) => ({ daemon: `mon.${mon.id}`, build: (image) => monDeployment(contextOf(mon), mon, image) })),
     {
@@ -231,7 +233,7 @@ async function stoppedFor(
 }
 
 /** A wanted mon and what is known about its place. */
-interface Member extends KnownLocation {
+interface Member extends KnownLocation, Pick<MonView, "otherService"> {
   readonly id: string;
   readonly address?: string;
   readonly port?: MonPort;
@@ -277,7 +279,7 @@ function addressMade(views: MonPlan["views"], id: string): Pick<Member, "address
 
 /**
  * The mon's address in the monmap, now or later: that of its Service or, on the host network, of its node. `rejected`: its Service, if the
- * API server rejects it.
+ * API server rejects it or its address is in doubt.
  */
 async function locate(
   world: World,
@@ -285,6 +287,7 @@ async function locate(
   mon: Member & Pick<PlacedMon, "port">,
   hostname: string,
 ): Promise<{ readonly address: string | undefined; readonly rejected?: Troubled }> {
+  if (hasAddressInDoubt(mon)) return { address: mon.address, rejected: explainAddressInDoubt(mon.id) };
   const network = mon.network ?? askedNetwork(world.context.spec);
   if (network.onHost) {
     if (mon.address !== undefined) return { address: mon.address };

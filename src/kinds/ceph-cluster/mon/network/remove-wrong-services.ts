@@ -6,17 +6,17 @@ import { names } from "../../pass/names.ts";
 import type { MonPlan } from "../plan.ts";
 
 /**
- * Deletes each Service that has another address than its mon, as after a restore from a backup. Neither of the two can change its address,
- * so only a new Service brings the mon back. A plan with such a Service comes from the API server, not from the cache.
+ * Deletes each Service that is proven to have another address than its mon, as after a restore from a backup. Neither of the two can change
+ * its address, so only a new Service brings the mon back. A plan with such a Service comes from the API server, not from the cache.
  */
 export async function removeWrongServices(act: Act, { views, objects }: MonPlan): Promise<void> {
-  for (const { id, address, wrongServiceAddress, isUnmanaged } of views) {
+  for (const { id, address, otherService, isUnmanaged } of views) {
     const service = objects.services.find(({ metadata }) => metadata.name === names.mon(id));
-    if (wrongServiceAddress === undefined || service === undefined) continue;
+    if (otherService?.disprovedBy === undefined || service === undefined) continue;
     const { namespace = "", name = "", uid = "" } = service.metadata;
     const permit = await gate(act, {
       what: `replace Service ${name}`,
-      request: { yes: `it has the address ${wrongServiceAddress}, but mon ${id} has ${address}` },
+      request: { yes: `it has the address ${otherService.address}, but the ${otherService.disprovedBy} has ${address} for mon ${id}` },
       ownership: isUnmanaged
         ? { no: `mon ${id} has the label ${doNotReconcileLabel}`, wayOut: "remove that label" }
         : { yes: "it has this mon's name and labels" },

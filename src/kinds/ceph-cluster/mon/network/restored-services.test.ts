@@ -1,5 +1,5 @@
 import { expect, test } from "@jest/globals";
-import { change, endpointsKey, keyOf, sayOf, startWith } from "../../../../../test/support/mon-world.ts";
+import { change, endpointsKey, keyOf, live, sayOf, startWith } from "../../../../../test/support/mon-world.ts";
 import type { TestWorld } from "../../../../../test/support/test-world.ts";
 import { CephError } from "../../../../ceph/ceph-error.ts";
 import { doNotReconcileLabel } from "../../../../daemons/labels.ts";
@@ -22,7 +22,6 @@ async function restore(world: TestWorld, id: string, clusterIP = `10.96.7.${ids.
 
 test.each<[string, (world: TestWorld) => Promise<unknown>]>([
   ["everything else", async () => {}],
-  ["the endpoints alone", (world) => Promise.all(ids.map((id) => removeDeployment(world, id)))],
   ["the Deployments alone", (world) => world.kube.delete(ConfigMap, endpointsKey)],
 ])("Services that are restored with other addresses, beside %s, get the mons' addresses again", async (_what, lose) => {
   const world = await startWith(3);
@@ -33,6 +32,46 @@ test.each<[string, (world: TestWorld) => Promise<unknown>]>([
 
   expect([await listed(world), await addresses(world)]).toEqual(before);
   expect(await sayOf(world)).toMatchObject({ status: "True" });
+});
+
+const silenceCeph = (world: TestWorld) =>
+  world.ceph.surround(({ prefix }) => Promise.reject(new CephError("unreachable", prefix, "no mon answers")));
+const mistype = async (world: TestWorld) =>
+  world.kube.mergePatch(ConfigMap, endpointsKey, { data: { data: (await listed(world)).replace(/c=[^:]+/, "c=10.96.7.9") } });
+
+test("Services that are restored beside the endpoints alone stay until the user deletes them, as the status asks", async () => {
+  const world = await startWith(3);
+  const before = [await listed(world), await addresses(world)];
+  for (const id of ids) await Promise.all([restore(world, id), removeDeployment(world, id)]);
+  await world.clock.advance(60_000);
+  await live(world, 30);
+  expect([await listed(world), await addresses(world)]).toEqual([before[0], ["10.96.7.1", "10.96.7.2", "10.96.7.3"]]);
+  expect((await sayOf(world)).message).toMatch(/Service rook-ceph-mon-a .*Service rook-ceph-mon-c.* has another address .* delete it/);
+
+  for (const id of ids) await world.kube.delete(Service, keyOf(`rook-ceph-mon-${id}`));
+  await world.settle();
+
+  expect([await listed(world), await addresses(world)]).toEqual(before);
+  expect(await sayOf(world)).toMatchObject({ status: "True" });
+});
+
+test("a wrong address in the endpoints alone costs a mon no Service, also not in later passes", async () => {
+  const world = await startWith(3);
+  const service = await serviceOf(world, "c");
+  await Promise.all([mistype(world), removeDeployment(world, "c")]);
+  silenceCeph(world);
+  await live(world, 30);
+
+  expect(await serviceOf(world, "c")).toEqual(service);
+});
+
+test("a restored Service gets the address in the monmap, not a wrong one in the endpoints", async () => {
+  const world = await startWith(3);
+  const before = [await listed(world), await addresses(world)];
+  await Promise.all([mistype(world), restore(world, "c")]);
+  await world.reconcile(keyOf("rook-ceph"));
+
+  expect([await listed(world), await addresses(world)]).toEqual(before);
 });
 
 test("if another Service has taken a mon's address, the status says so, and the address stays recorded", async () => {
@@ -57,9 +96,9 @@ test.each([
 ])("a wrong address in the endpoints does not cost a mon the Service that %s", async (_what, losesDeployment) => {
   const world = await startWith(3);
   const [before, service] = [await listed(world), await serviceOf(world, "c")];
-  await world.kube.mergePatch(ConfigMap, endpointsKey, { data: { data: before.replace(/c=[^:]+/, "c=10.96.7.9") } });
+  await mistype(world);
   if (losesDeployment) await removeDeployment(world, "c");
-  else world.ceph.surround(({ prefix }) => Promise.reject(new CephError("unreachable", prefix, "no mon answers")));
+  else silenceCeph(world);
   await world.reconcile(keyOf("rook-ceph"));
 
   expect([await listed(world), (await serviceOf(world, "c"))?.metadata.uid]).toEqual([before, service?.metadata.uid]);

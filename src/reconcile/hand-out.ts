@@ -24,17 +24,21 @@ export const handOutReasons = {
 } as const satisfies Meanings;
 
 /** A Secret or ConfigMap for an application. Values are plain text; an undefined one is removed. */
-export interface Handout {
+export interface Handout<R extends string = "NameTaken"> {
   readonly name: string;
   readonly type?: string;
   /** They also identify one that has lost its owner, as after a restore from a backup. */
-  readonly labels: Readonly<Record<string, string>>;
-  /** Identifies one without its owner by what it contains, instead of by the labels. */
-  readonly isLeftOver?: (current: Texts) => boolean;
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+  /** Identifies one without its owner by its content or type, instead of by the labels. */
+  readonly isLeftOver?: (current: Texts, type: string | undefined) => boolean;
   /** Gets what it contains now. */
   readonly data: (current: Texts) => Texts;
   /** A finalizer to remove from it. */
   readonly formerFinalizer?: string;
+  /** Whether a foreground deletion of its owner waits for it. That needs a right that the operator has only in the namespaces of clusters. */
+  readonly blocksDeletion?: true;
+  /** What to report if it belongs to something else, for a kind with a reason or a remedy of its own. */
+  readonly taken?: { readonly reason?: R; readonly message: string };
 }
 
 type Texts = Readonly<Record<string, string | undefined>>;
@@ -43,36 +47,36 @@ type Texts = Readonly<Record<string, string | undefined>>;
  * Creates or updates a Secret or ConfigMap that the object owns, in the object's namespace. Outside the namespaces of clusters nothing is
  * cached, and only `get`, `create` and `patch` are needed. Never changes an object of another owner; keys and labels of others stay.
  */
-export async function handOut(
+export async function handOut<R extends string = "NameTaken">(
   world: ChildWorld,
   { kube }: Act,
   kind: Kind<Secret> | Kind<ConfigMap>,
-  { name, type, labels, isLeftOver, data: textsOf, formerFinalizer }: Handout,
-): Promise<StepOutcome<"NameTaken" | "MissingRights">> {
-  const of = kind as Kind<KubeObject & { data?: Record<string, string> }>;
+  { name, type, labels, isLeftOver, data: textsOf, formerFinalizer, blocksDeletion, taken }: Handout<R>,
+): Promise<StepOutcome<R | "NameTaken" | "MissingRights">> {
+  const of = kind as Kind<KubeObject & { data?: Record<string, string>; type?: string }>;
   const key = { namespace: world.namespace, name };
   const recode = (texts: Texts, from: BufferEncoding, to: BufferEncoding): Texts =>
     kind.kind === "Secret"
       ? Object.fromEntries(Object.entries(texts).map(([field, text]) => [field, text && Buffer.from(text, from).toString(to)]))
       : texts;
-  // a reference that blocks its owner's deletion needs one more right
-  const owner = { ...world.owner, blockOwnerDeletion: false };
+  const owner = { ...world.owner, blockOwnerDeletion: blocksDeletion === true };
+  const reason = taken?.reason ?? "NameTaken";
   try {
     const found = await kube.get(of, key);
     const current = recode(found?.data ?? {}, "base64", "utf8");
     const data = recode(textsOf(current), "utf8", "base64");
     if (found === undefined) {
-      const metadata = { ...key, labels, ownerReferences: [owner] };
+      const metadata = { ...key, ...(labels && { labels }), ownerReferences: [owner] };
       const made = { apiVersion: "v1", kind: kind.kind, metadata, ...mergePatchTo({}, { type }), data: { ...mergePatchTo({}, data) } };
       const isCreated = await createOnce(() => kube.create<KubeObject>(of, made));
-      return isCreated ? done : waiting("NameTaken", `Another client has just created ${kind.kind} ${name}`, recheck.conflict);
+      return isCreated ? done : waiting(reason, `Another client has just created ${kind.kind} ${name}`, recheck.conflict);
     }
     const isOwn = isOwnedBy(found, owner.uid);
-    if (!isOwn && !isAbandoned(found, world, isLeftOver?.(current) ?? hasLabels(found, labels)))
-      return blocked("NameTaken", `${kind.kind} ${name} exists and does not belong to this ${owner.kind}`, recheck.repair);
+    if (!isOwn && !isAbandoned(found, world, isLeftOver?.(current, found.type) ?? hasLabels(found, labels)))
+      return blocked(reason, taken?.message ?? `${kind.kind} ${name} exists and does not belong to this ${owner.kind}`, recheck.repair);
     const { uid, resourceVersion, finalizers } = found.metadata;
     const patch = mergePatchTo(
-      { data: found.data, metadata: { labels: found.metadata.labels, finalizers } },
+      { data: found.data, metadata: { labels: found.metadata.labels ?? {}, finalizers } },
       {
         data: { ...found.data, ...data },
         metadata: {
@@ -86,13 +90,14 @@ export async function handOut(
       await kube.mergePatch(of, key, { ...patch, metadata: { ...(patch["metadata"] as object), uid, resourceVersion } });
     return done;
   } catch (error) {
-    if (missingRight(error) === undefined) throw error;
+    // in the namespace of its cluster, `run` names the command that grants all rights there
+    if (missingRight(error) === undefined || world.namespace === world.cluster.metadata.namespace) throw error;
     return blocked("MissingRights", explainMissingRole(world), recheck.repair);
   }
 }
 
 const hasLabels = ({ metadata }: KubeObject, labels: Handout["labels"]) =>
-  Object.entries(labels).every(([label, value]) => metadata.labels?.[label] === value);
+  labels !== undefined && Object.entries(labels).every(([label, value]) => metadata.labels?.[label] === value);
 
 /** Whether it was made for an earlier object of this kind and name. */
 function isAbandoned({ metadata }: KubeObject, { owner }: ChildWorld, isRecognized: boolean): boolean {

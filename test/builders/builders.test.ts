@@ -122,7 +122,7 @@ describe("a builder", () => {
   test("is found wherever one is", () => {
     const found = builderModules.flatMap(({ names }) => names);
     expect(found.length).toBe(tried.size);
-    expect(found).toEqual(expect.arrayContaining(["monDeployment", "mdsBudget", "clientSecret", "prepareJob"]));
+    expect(found).toEqual(expect.arrayContaining(["monDeployment", "mdsBudget", "identitySecret", "prepareJob"]));
   });
 });
 

@@ -6,7 +6,6 @@ import { cephConnection, clientProfile } from "../../src/csi/configure/build.ts"
 import { daemonKeySecret } from "../../src/daemons/daemon-key-secret.ts";
 import { endpointSlice } from "../../src/daemons/endpoint-slice.ts";
 import { profileSpec as namespaceProfile } from "../../src/kinds/ceph-block-pool-rados-namespace/profile.ts";
-import { clientSecret } from "../../src/kinds/ceph-client/build.ts";
 import { crashCollector } from "../../src/kinds/ceph-cluster/agents/crash-collectors.ts";
 import { exporter, exporterMetrics } from "../../src/kinds/ceph-cluster/agents/exporter.ts";
 import { logCollector } from "../../src/kinds/ceph-cluster/agents/log-collectors.ts";
@@ -210,11 +209,4 @@ export const builtObjects: BuiltObjects = {
     ["192.0.2.7"],
     [{ name: "metrics", port: 9283 }],
   ),
-  "client-secret": built(clientSecret, {
-    namespace: "rook-ceph",
-    name: "rook-ceph-client-images",
-    owner: { apiVersion: "ceph.rook.io/v1", kind: "CephClient", name: "images", uid: "client-uid" },
-    user: "images",
-    key,
-  }),
 };

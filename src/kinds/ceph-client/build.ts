@@ -1,14 +1,20 @@
-import type { OwnerReference, Secret } from "../../kube/index.ts";
+import { type CephClient, secretNameOf, userOf } from "../../api/ceph-client/ceph-client.ts";
+import type { Handout } from "../../reconcile/hand-out.ts";
+import { explainClient } from "./explain.ts";
+
+/** The type of the Secrets that Rook and this operator write for a CephClient. They have no labels. */
+export const secretType = "kubernetes.io/rook";
 
 /** The Secret with a user's key, with Rook's field names. */
-export function clientSecret(input: { namespace: string; name: string; owner: OwnerReference; user: string; key: string }): Secret {
-  const { namespace, name, owner, user, key } = input;
-  const base64 = (text: string) => Buffer.from(text).toString("base64");
+export function clientSecret(client: CephClient, key: string): Handout<"SecretTaken"> {
+  const [name, user] = [secretNameOf(client), userOf(client)];
   return {
-    apiVersion: "v1",
-    kind: "Secret",
-    type: "kubernetes.io/rook",
-    metadata: { name, namespace, ownerReferences: [owner] },
-    data: { [user]: base64(key), userID: base64(user), userKey: base64(key) },
+    name,
+    type: secretType,
+    blocksDeletion: true,
+    isLeftOver: (_current, type) => type === secretType,
+    // a Secret that is left over may have the key of another user under that user's name
+    data: ({ userID = user }) => ({ [userID]: undefined, [user]: key, userID: user, userKey: key }),
+    taken: { reason: "SecretTaken", message: explainClient({ type: "secretTaken", secret: name }) },
   };
 }

@@ -103,6 +103,20 @@ describe("a CephClient", () => {
     expect(await ready("greedy")).toMatchObject({ status: "False", reason: "SecretTaken" });
   });
 
+  test.each([
+    ["kubernetes.io/rook", "ReconcileSucceeded", ["note", "restored", "userID", "userKey"]],
+    ["Opaque", "SecretTaken", ["former", "note", "userID"]],
+  ])("finds a Secret of type %s without an owner: %s", async (type, reason, keys) => {
+    const metadata = { namespace, name: "rook-ceph-client-restored" };
+    const stringData = { userID: "former", former: "its key", note: "of a user" };
+    await world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", type, metadata, stringData });
+    await world.kube.create(CephClient, clientOf("restored"));
+    await world.settle();
+
+    expect(await ready("restored")).toMatchObject({ reason });
+    expect(Object.keys((await secretOf(metadata.name))?.data ?? {}).sort()).toEqual(keys);
+  });
+
   test("does not overwrite a Secret that another client creates at the same moment", async () => {
     const name = "rook-ceph-client-hasty";
     const theirs = { apiVersion: "v1", kind: "Secret", metadata: { namespace, name }, data: { theirs: "dGhlaXJz" } };

@@ -17,9 +17,7 @@ export type ClientFact =
   /** The Secret belongs to another object. */
   | { readonly type: "secretTaken"; readonly secret: string }
   /** The CephClient owns a Secret that its spec no longer names. */
-  | { readonly type: "formerSecret"; readonly secret: string }
-  /** Another client has just created it. */
-  | { readonly type: "secretMadeByOthers"; readonly secret: string };
+  | { readonly type: "formerSecret"; readonly secret: string };
 
 /** The sentence for a fact. */
 export function explainClient(fact: ClientFact): string {
@@ -34,8 +32,6 @@ export function explainClient(fact: ClientFact): string {
       return `Secret ${fact.secret} exists and does not belong to this CephClient; set spec.secretName to another name`;
     case "formerSecret":
       return `Secret ${fact.secret} still contains a key of this user, but spec.secretName no longer names it; delete it when no application uses it`;
-    case "secretMadeByOthers":
-      return `Another client has just created Secret ${fact.secret}`;
   }
 }
 

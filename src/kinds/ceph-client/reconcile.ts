@@ -12,19 +12,18 @@ import { laterImages } from "../../daemons/image/later-images.ts";
 import { generationOf } from "../../daemons/key-record.ts";
 import { keySupport } from "../../daemons/key-rotation.ts";
 import { type Rotatable, recordFirstKey, rotateUserKey, type UserKey } from "../../daemons/rotate-user-key.ts";
-import { createOnce, isOwnedBy, Secret } from "../../kube/index.ts";
+import { Secret } from "../../kube/index.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
+import { handOut } from "../../reconcile/hand-out.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
-import { clientSecret } from "./build.ts";
+import { clientSecret, secretType } from "./build.ts";
 import type { KeyTypeRefusal } from "./explain.ts";
 import { explainClient } from "./explain.ts";
 
 type World = ChildWorld<CephClient>;
-
-const secretType = "kubernetes.io/rook";
 
 /** Runs all steps in order: the user in Ceph, then its Secret. */
 export async function reconcileClient(world: World, act: Act, { run, report }: Steps): Promise<OwnStatus<CephClient>> {
@@ -61,11 +60,6 @@ async function removeSecrets(world: World, act: Act): Promise<StepOutcome<never>
   const owned = await ownSecrets(world, act);
   for (const { name = "", uid = "" } of owned.map(({ metadata }) => metadata)) await kube.delete(Secret, { namespace, name }, { uid });
   return done;
-}
-
-/** Reports Secrets under former names. They stay, because applications may still mount them. */
-function formerSecrets(owned: readonly Secret[], current: string): string[] {
-  return owned.flatMap(({ metadata: { name = "" } }) => (name === current ? [] : [explainClient({ type: "formerSecret", secret: name })]));
 }
 
 /** Two CephClients for one user would overwrite each other's capabilities again and again. */
@@ -123,31 +117,12 @@ async function rotatable({ object, cluster, deployments, daemonTypes }: World, {
   return { type: decided.type, cephVersion: support.cephVersion };
 }
 
-/** Creates or updates the Secret. It never changes a Secret of another owner. */
-async function ensureSecret(world: World, act: Act, key: string): Promise<StepOutcome<"SecretTaken"> | StepResult> {
-  const { namespace, owner, object } = world;
-  const name = secretNameOf(object);
-  const owned = await ownSecrets(world, act);
-  const found = await act.kube.get(Secret, { namespace, name });
-  const isOurs = isOwnedBy(found, owner.uid);
-  // the cache may be behind: a Secret that it does not contain may exist, so the API server is asked
-  const actual = found ?? (await act.live.get(Secret, { namespace, name }));
-  if (actual !== undefined && !isOurs && !(await isAbandoned(world, act, actual)))
-    return blocked("SecretTaken", explainClient({ type: "secretTaken", secret: name }), 30_000);
-  const wanted = clientSecret({ namespace, name, owner, user: userOf(object), key });
-  if (actual !== undefined) await act.apply(Secret, wanted);
-  // a Secret created since then is not overwritten: the next pass checks its owner
-  else if (!(await createOnce(() => act.kube.create(Secret, wanted))))
-    return waiting("SecretTaken", explainClient({ type: "secretMadeByOthers", secret: name }), 500);
-  return { outcome: done, remarks: formerSecrets(owned, name) };
-}
-
-/** After a CephClient was deleted and restored, its Secret has no owner, or an owner that no longer exists. */
-async function isAbandoned({ namespace }: World, { live }: Act, { type, metadata }: Secret): Promise<boolean> {
-  const { ownerReferences = [] } = metadata;
-  if (type !== secretType || ownerReferences.some(({ kind }) => kind !== CephClient.kind)) return false;
-  const living = new Set((await live.list(CephClient, { namespace })).map(({ metadata: { uid } }) => uid));
-  return !ownerReferences.some(({ uid }) => living.has(uid));
+/** Hands out the key. Secrets under former names stay, because applications may still mount them. */
+async function ensureSecret(world: World, act: Act, key: string): Promise<StepResult> {
+  const wanted = clientSecret(world.object, key);
+  const former = (await ownSecrets(world, act)).flatMap(({ metadata: { name = "" } }) => (name === wanted.name ? [] : [name]));
+  const outcome = await handOut(world, act, Secret, wanted);
+  return { outcome, remarks: former.map((secret) => explainClient({ type: "formerSecret", secret })) };
 }
 
 /** The key type to request from Ceph, if any; or why Ceph cannot create a key of the type in the spec. */

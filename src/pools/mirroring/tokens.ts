@@ -117,21 +117,20 @@ export const tokenLabel = "ceph.rook.io/peer-token";
  * Hands out this cluster's token in Rook's form; `more` are the Secret's other keys. A peer's Secret has the same name, so one without an
  * owner is taken only if it has a token of this cluster.
  */
-export async function handOutToken(
+export function handOutToken(
   world: ChildWorld,
   act: Act,
   name: string,
   { fields, more }: Readonly<Record<"fields" | "more", Readonly<Record<string, string>>>>,
 ): Promise<StepOutcome<"NameTaken" | "MissingRights">> {
-  const outcome = await handOut(world, act, Secret, {
+  return handOut(world, act, Secret, {
     name,
     type: "kubernetes.io/rook",
     labels: { [tokenLabel]: "true" },
     isLeftOver: ({ token = "" }) => objectIn(decode(token))?.["fsid"] === fields["fsid"],
     data: () => ({ token: Buffer.from(JSON.stringify(fields)).toString("base64"), ...more }),
+    taken: { message: explainMirroring({ type: "tokenTaken", secret: name }) },
   });
-  const isTaken = outcome.state === "blocked" && outcome.reason === "NameTaken";
-  return isTaken ? { ...outcome, message: explainMirroring({ type: "tokenTaken", secret: name }) } : outcome;
 }
 
 /** Deletes what `ownTokenSecret` has found. */

@@ -44,7 +44,12 @@ describe("a second namespace that uses a CephCluster as an external cluster", ()
 
   test("is Connected after the output of export-external is applied", async () => {
     const reader = await Reader.create();
-    const oneCluster = { jackdaw: `node '${top}/dist/main.mjs'`, " --context provider": "", " --context consumer": "" };
+    const oneCluster = {
+      "npx --no jackdaw": `node '${top}/dist/main.mjs'`,
+      myfs: "files",
+      " --context provider": "",
+      " --context consumer": "",
+    };
     await reader.follow("docs/external-clusters.md", "Connect", oneCluster);
     await reader.leave();
     await waitFor(consumer, `cephcluster/${consumer}`);

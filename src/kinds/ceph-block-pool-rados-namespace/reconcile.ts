@@ -17,15 +17,15 @@ import type { NamespaceReason } from "./reasons.ts";
  * namespace.
  */
 export async function reconcileNamespace(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephBlockPoolRadosNamespace>> {
-  const namespace = await run("radosNamespace", () => ensureNamespace(world, act));
-  if (isDone(namespace)) await run("clientProfile", () => ensureProfile(world, act));
+  const namespace = await run("rados namespace", () => ensureNamespace(world, act));
+  if (isDone(namespace)) await run("client profile", () => ensureProfile(world, act));
   const mirroring = isDone(namespace) ? await run("mirroring", () => ensureMirroring(world, act)) : undefined;
   return { info: { clusterID: clusterIdOf(world.object) }, ...mirroring?.found };
 }
 
 /** In an external cluster the namespace is its admin's, and the imported key may not even read it: only the ClientProfile is left. */
 export async function referToNamespace(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephBlockPoolRadosNamespace>> {
-  await run("clientProfile", () => ensureProfile(world, act));
+  await run("client profile", () => ensureProfile(world, act));
   return { info: { clusterID: clusterIdOf(world.object) } };
 }
 

@@ -30,7 +30,8 @@ interface Target {
 
 /** Runs all steps in order: the topic, the bucket of each labelled claim, and the buckets of the other claims. */
 export async function reconcileNotification(world: World, act: Act, { run, report }: Steps): Promise<object> {
-  const claims = await observeClaims(act.kube, world.object);
+  const { found: claims } = await run("claims", async () => ({ outcome: done, found: await observeClaims(act.kube, world.object) }));
+  if (claims === undefined) return {};
   const labelled = claims.filter(({ isLabelled }) => isLabelled);
   const { found: target } = await run("topic", () => findTarget(world, act));
   if (target !== undefined) for (const claim of labelled) await run(`claim ${claim.name}`, () => attach(world, act, claim, target));

@@ -3,7 +3,7 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
 import { hasSettings, setTopic, type TopicSettings } from "../../ceph/gateway/topics.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
-import { blocked, done } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
 import { createSecretReader } from "../../reconcile/read-secrets.ts";
@@ -15,19 +15,20 @@ import { explainTopic } from "./explain.ts";
 type World = ChildWorld<CephBucketTopic>;
 
 /** Runs all steps in order: the store, the login for Kafka, and the topic. */
-export async function reconcileTopic(world: World, act: Act, { run, report }: Steps): Promise<OwnStatus<CephBucketTopic>> {
-  const { object, name } = world;
-  // otherwise one namespace could redirect the notifications of another
-  const older = await olderTopic(act.kube, object);
-  if (older !== undefined) {
-    report(blocked("TopicTaken", explainTopic(name, { type: "olderObject", namespace: older.metadata.namespace ?? "" })));
-    return {};
-  }
+export async function reconcileTopic(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephBucketTopic>> {
+  const { object } = world;
+  if (!isDone(await run("topic name", () => checkTopicName(world, act)))) return {};
   const { found: reached } = await run("store", () => reachStore(act.kube, storeOf(object)));
-  const { found: given } = await run("secrets", () => readLogin(world, act));
+  const { found: given } = await run("kafka login", () => readLogin(world, act));
   if (reached === undefined || given === undefined) return {};
   const { found: arn } = await run("topic", () => ensureTopic(world, act, reached.gateway, topicSettings(object, given.login)));
   return { ARN: arn || undefined, secrets: given.secrets };
+}
+
+/** Only the oldest object manages a topic; otherwise one namespace could redirect the notifications of another. */
+async function checkTopicName({ object, name }: World, { kube }: Act): Promise<StepOutcome<"TopicTaken">> {
+  const namespace = (await olderTopic(kube, object))?.metadata.namespace;
+  return namespace === undefined ? done : blocked("TopicTaken", explainTopic(name, { type: "olderObject", namespace }));
 }
 
 /** Finds the user and password for Kafka if the spec names Secrets, and those Secrets. */

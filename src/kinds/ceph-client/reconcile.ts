@@ -26,13 +26,9 @@ import { explainClient } from "./explain.ts";
 type World = ChildWorld<CephClient>;
 
 /** Runs all steps in order: the user in Ceph, then its Secret. */
-export async function reconcileClient(world: World, act: Act, { run, report }: Steps): Promise<OwnStatus<CephClient>> {
-  const { object, namespace } = world;
-  const older = olderOf(object, await act.kube.list(CephClient, { namespace }), userOf);
-  if (older !== undefined) {
-    report(userTaken(object, older));
-    return {};
-  }
+export async function reconcileClient(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephClient>> {
+  const { object } = world;
+  if (!isDone(await run("user name", () => checkUserName(world, act)))) return {};
   const { found: user } = await run("user", () => ensureUser(world, act));
   if (user === undefined) return {};
   const { key, record } = user;
@@ -41,7 +37,7 @@ export async function reconcileClient(world: World, act: Act, { run, report }: S
     ? { cephx: { keyGeneration: generationOf(record), ...version, keyType: cephxKeyType(key) ?? "" } }
     : {};
   if (object.spec.removeSecret === true) {
-    await run("secret", () => removeSecrets(world, act));
+    await run("secret removal", () => removeSecrets(world, act));
     return cephx;
   }
   const secret = await run("secret", () => ensureSecret(world, act, key));
@@ -63,12 +59,11 @@ async function removeSecrets(world: World, act: Act): Promise<StepOutcome<never>
 }
 
 /** Two CephClients for one user would overwrite each other's capabilities again and again. */
-function userTaken(object: CephClient, { metadata }: CephClient): StepOutcome<"UserTaken"> {
-  return blocked(
-    "UserTaken",
-    explainClient({ type: "userTaken", user: userOf(object), other: metadata.name ?? "", since: metadata.creationTimestamp }),
-    10_000,
-  );
+async function checkUserName({ object, namespace }: World, { kube }: Act): Promise<StepOutcome<"UserTaken">> {
+  const older = olderOf(object, await kube.list(CephClient, { namespace }), userOf);
+  if (older === undefined) return done;
+  const { name: other, creationTimestamp: since } = older.metadata;
+  return blocked("UserTaken", explainClient({ type: "userTaken", user: userOf(object), other, since }), 10_000);
 }
 
 /** Reports an existing key whose type differs from the spec. The key stays, because its clients use it. */

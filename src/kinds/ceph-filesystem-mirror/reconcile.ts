@@ -1,6 +1,6 @@
 import { CephFilesystemMirror } from "../../api/ceph-filesystem-mirror/ceph-filesystem-mirror.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
-import { ensureMirrors, olderMirror } from "../../reconcile/daemons/mirror-daemons.ts";
+import { checkOldestMirror, ensureMirrors } from "../../reconcile/daemons/mirror-daemons.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { Steps } from "../../reconcile/pass/steps.ts";
 import { filesystemMirrors } from "./build.ts";
@@ -9,10 +9,9 @@ import { filesystemMirrors } from "./build.ts";
 export async function reconcileFilesystemMirror(
   world: ChildWorld<CephFilesystemMirror>,
   act: Act,
-  { run, report }: Steps,
+  { run }: Steps,
 ): Promise<OwnStatus<CephFilesystemMirror>> {
-  const older = await olderMirror(world, act.kube, CephFilesystemMirror);
-  if (older === undefined) await run("daemon", () => ensureMirrors(world, act, filesystemMirrors));
-  else report(older);
+  const oldest = await run("other mirrors", () => checkOldestMirror(world, act.kube, CephFilesystemMirror));
+  await run("daemon", () => ensureMirrors(world, act, filesystemMirrors), { needs: oldest });
   return {};
 }

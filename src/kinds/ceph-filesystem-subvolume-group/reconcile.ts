@@ -38,14 +38,14 @@ export async function reconcileGroup(world: World, act: Act, { run, report }: St
     report(groupTaken(object, older));
     return { info: { clusterID } };
   }
-  const group = await run("subvolumeGroup", () => ensureGroup(world, act));
-  if (isDone(group)) await run("clientProfile", () => ensureProfile(world, act));
+  const group = await run("subvolume group", () => ensureGroup(world, act));
+  if (isDone(group)) await run("client profile", () => ensureProfile(world, act));
   return { info: { clusterID, ...(group.found === undefined ? {} : { pinning: group.found }) } };
 }
 
 /** In an external cluster the group is its admin's, and the imported key may not even read it: only the ClientProfile is left. */
 export async function referToGroup(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephFilesystemSubVolumeGroup>> {
-  await run("clientProfile", () => ensureProfile(world, act));
+  await run("client profile", () => ensureProfile(world, act));
   return { info: { clusterID: clusterIdOf(world.object) } };
 }
 

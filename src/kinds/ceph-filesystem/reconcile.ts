@@ -42,8 +42,8 @@ export async function reconcileFilesystem(world: World, act: Act, { run, report 
   await run("ranks", () =>
     ensureRanks(world, act, filesystem, { versions: view.versions, standbys: standbys.length, asSeen: view.isAsSeen }),
   );
-  await run("surplusMdss", () => removeSurplus(world, act, { ...view, filesystem }));
-  if (isServed(filesystem.mdsmap)) await run("csiGroup", () => ensureCsiGroup(world, act));
+  await run("surplus mdss", () => removeSurplus(world, act, { ...view, filesystem }));
+  if (isServed(filesystem.mdsmap)) await run("csi group", () => ensureCsiGroup(world, act));
   const mirroring = await run("mirroring", () => ensureMirroring(world, act, filesystem));
   const token = (await ownTokenSecret(world, act, names.token(world.name)))?.metadata.name;
   return { info: { ...infoOf(filesystem, standbys), ...(token ? { fsMirrorBootstrapPeerSecretName: token } : {}) }, ...mirroring.found };

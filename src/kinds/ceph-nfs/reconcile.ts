@@ -19,12 +19,12 @@ export async function reconcileNfs(world: World, act: Act, { run }: Steps): Prom
   const seen = await observeDaemons(world, act, servers);
   const services = serversOf(object).map((id) => nfsService(seen.context, object, id));
 
-  const shared = await run("sharedObjects", () => ensureSharedObjects(world, act));
+  const shared = await run("shared objects", () => ensureSharedObjects(world, act));
   // a server that restarts without the pool does not come back
   if (isDone(shared)) await run("servers", () => ensureDaemons(world, act, servers, { seen }));
   await run("services", () => ensureServices(world, act, services));
-  await run("surplusServers", () => removeSurplusDaemons(world, act, servers, (id) => forgetServer(world, act, id)));
-  await run("mgrModule", () => ensureModule(world, act));
+  await run("surplus servers", () => removeSurplusDaemons(world, act, servers, (id) => forgetServer(world, act, id)));
+  await run("mgr module", () => ensureModule(world, act));
   return {};
 }
 

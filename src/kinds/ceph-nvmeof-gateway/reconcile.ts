@@ -39,7 +39,7 @@ export async function reconcileNvmeof(world: World, act: Act, { run }: Steps): P
     const services = gatewaysOf(object).map((id) => gatewayService(seen.context, object, id));
     await run("services", () => ensureServices(world, act, services));
   }
-  await run("surplusGateways", () => removeSurplusDaemons(world, act, gateways, (id) => forgetGateway(world, act, id)));
+  await run("surplus gateways", () => removeSurplusDaemons(world, act, gateways, (id) => forgetGateway(world, act, id)));
   return {};
 }
 

@@ -16,9 +16,9 @@ type World = ChildWorld<CephObjectRealm>;
 /** Runs all steps in order: the pool for the configuration, the realm, its keys, and the default realm. */
 export async function reconcileRealm(world: World, act: Act, { run }: Steps): Promise<object> {
   const url = pullEndpointOf(world.object);
-  if (!isDone(await run("pool", () => ensureRootPool(world, act)))) return {};
+  if (!isDone(await run("root pool", () => ensureRootPool(world, act)))) return {};
   if (!isDone(await run("realm", () => (url === undefined ? createRealm(world, act) : copyRealm(world, act, url))))) return {};
-  if (url === undefined) await run("keys", () => ensureKeys(world, act));
+  if (url === undefined) await run("realm keys", () => ensureKeys(world, act));
   if (realmSpecOf(world.object).defaultRealm === true) await run("default realm", () => makeDefault(world, act));
   return {};
 }

@@ -25,7 +25,7 @@ export async function reconcileAccount(world: World, act: Act, { run, hold }: Ho
   const { found: reached } = await run("store", () => reachStore(act.kube, { namespace, name: object.spec.store }));
   if (reached === undefined) return { accountID: object.status?.accountID };
   const { gateway } = reached;
-  const { found: seen } = await run("observation", () => admit(world, act, gateway));
+  const { found: seen } = await run("account lookup", () => admit(world, act, gateway));
   if (seen === undefined) return {};
   await hold();
   const isEnsured = isDone(await run("account", () => ensureAccount(world, act, gateway, seen)));
@@ -33,7 +33,7 @@ export async function reconcileAccount(world: World, act: Act, { run, hold }: Ho
   const accountID = seen.isOwn || (seen.account === undefined && isEnsured) ? accountIdOf(object) : undefined;
   if (!isEnsured) return { accountID };
   if (object.spec.rootUser?.skipCreate === true) {
-    await run("root user", () => dropRootUser(world, act, gateway, seen.root));
+    await run("root user removal", () => dropRootUser(world, act, gateway, seen.root));
     return { accountID };
   }
   const root = await run("root user", () => ensureRootUser(world, act, reached, seen));

@@ -29,18 +29,18 @@ export async function reconcileStoreUser(world: World, act: Act, { run, hold }: 
   const { found: reached } = await run("store", () => reachStore(act.kube, storeOfUser(object)));
   if (reached === undefined) return {};
   const { store, gateway } = reached;
-  const { found: seen } = await run("observation", async () => ({ outcome: done, found: await observeUser(world, act, reached) }));
+  const { found: seen } = await run("user lookup", async () => ({ outcome: done, found: await observeUser(world, act, reached) }));
   if (seen === undefined) return {};
   const { tenure } = seen;
   // an earlier release takes the finalizer as the permission to remove the user
   if (tenure === "own") await hold();
-  const { found: account } = await run("observation", () => admit(world, act, reached, seen));
+  const { found: account } = await run("admission", () => admit(world, act, reached, seen));
   if (account === undefined) return {};
   const labels = { app: "rook-ceph-rgw", user: labelValue(name), rook_cluster: namespace, rook_object_store: labelValue(gateway.store) };
   const info = { secretName: userSecretOf(object) };
   const handOutKeys = (keys: readonly S3Keys[]) => handOut(world, act, Secret, userSecret(store, keys, { name: info.secretName, labels }));
   if (seen.tenure === "borrowed") {
-    const borrowed = await run("secret", async () => {
+    const borrowed = await run("borrowed keys", async () => {
       await markAsFound(act.ceph, gateway, seen.user, object);
       return handOutKeys(usableKeysOf(seen.user));
     });
@@ -61,7 +61,7 @@ export async function reconcileStoreUser(world: World, act: Act, { run, hold }: 
   );
   if (user === undefined) return {};
   await run("capabilities", () => orRefused(() => ensureCapabilities(world, act, gateway, user)));
-  const { found: given } = await run("keys", () => orRefused(() => ensureGivenKeys(world, act, gateway, user)));
+  const { found: given } = await run("given keys", () => orRefused(() => ensureGivenKeys(world, act, gateway, user)));
   if (given === undefined) return {};
   if (!isDone(await run("secret", () => handOutKeys(wanted.hasKey ? usableKeysOf(user) : given.keys.slice(0, 1))))) return {};
   if (wanted.hasKey) return { info };

@@ -3,7 +3,7 @@ import { type CephObjectStore, gatewayOf } from "../../api/ceph-object-store/cep
 import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { type Vault, vaultsOf } from "../../api/ceph-object-store/vault.ts";
 import { type KubeReader, type Secret, secretText } from "../../kube/index.ts";
-import type { StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { type StepResult } from "../../reconcile/pass/steps.ts";
 import { createSecretReader } from "../../reconcile/read-secrets.ts";
 
 /** What the RGWs get from the Secrets that the spec names. */
@@ -12,8 +12,6 @@ export interface SecretInputs {
   readonly options: Readonly<Record<string, string>>;
   /** Changes with the files that an RGW reads only when it starts: certificates and tokens. Empty without any. */
   readonly filesHash: string;
-  /** Done if all Secrets can be used. */
-  readonly outcome: StepOutcome<"SecretUnusable">;
 }
 
 /** The files that a Vault needs: the field that names each Secret, its key, and the name of the file. */
@@ -35,8 +33,8 @@ const keystoneOptions = {
   OS_PROJECT_DOMAIN_NAME: "rgw_keystone_admin_domain",
 } as const;
 
-/** Reads the Secrets that a store names. */
-export async function readSecrets(kube: KubeReader, store: CephObjectStore): Promise<SecretInputs> {
+/** Reads the Secrets that a store names; finds nothing unless all of them can be used. */
+export async function readSecrets(kube: KubeReader, store: CephObjectStore): Promise<StepResult<SecretInputs, "SecretUnusable">> {
   const { caBundleRef, rgwConfigFromSecret } = gatewayOf(store);
   const secrets = createSecretReader(kube, store.metadata.namespace ?? "", "SecretUnusable");
 
@@ -66,7 +64,8 @@ export async function readSecrets(kube: KubeReader, store: CephObjectStore): Pro
     const value = await secrets.text({ ...ref, of: `spec.gateway.rgwConfigFromSecret.${option}` });
     if (value !== "") options[option] = value.trimEnd();
   }
-  return { options, filesHash: files.length === 0 ? "" : hashOf(files), outcome: secrets.outcome() };
+  const outcome = secrets.outcome();
+  return outcome.state === "done" ? { outcome, found: { options, filesHash: files.length === 0 ? "" : hashOf(files) } } : { outcome };
 }
 
 /** An RGW with any other certificate does not start. */

@@ -61,15 +61,15 @@ export const wantedRgws: WantedDaemons = async (deps, cluster, signal) => {
   const wanted = stores
     .filter((store) => !isExternal(store))
     .map(async (store) => {
-      const [zone, { filesHash, outcome }] = await Promise.all([servedZoneOf(deps.kube, store), readSecrets(deps.kube, store)]);
+      const [zone, { found: secrets }] = await Promise.all([servedZoneOf(deps.kube, store), readSecrets(deps.kube, store)]);
       const deployment = await deps.kube.get(Deployment, {
         namespace: store.metadata.namespace ?? "",
         name: names.deployment(nameOf(store)),
       });
       // other daemons must not wait for a move that the store's pass may refuse
-      if (zone === undefined || outcome.state !== "done" || zoneToLeave(store, zone, deployment) !== undefined) return [];
+      if (zone === undefined || secrets === undefined || zoneToLeave(store, zone, deployment) !== undefined) return [];
       const ids = (each: CephObjectStore) => (nameOf(each) === nameOf(store) ? rgwDaemons.ids(each) : []);
-      return wantedDaemonsOf({ ...rgwsWith({ ...zone, filesHash }), ids })(deps, cluster, signal);
+      return wantedDaemonsOf({ ...rgwsWith({ ...zone, filesHash: secrets.filesHash }), ids })(deps, cluster, signal);
     });
   return (await Promise.all(wanted)).flat();
 };

@@ -11,12 +11,12 @@ import { givenPool } from "../../api/shared/zone-pools.ts";
 import { refusalCode } from "../../ceph/gateway/gateway.ts";
 import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { youngest } from "../../daemons/pod/pods.ts";
-import { Service } from "../../kube/index.ts";
+import { type Deployment, Service } from "../../kube/index.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { type DaemonsSeen, observeDaemons } from "../../reconcile/daemons/child-daemons.ts";
 import { ensureDaemons } from "../../reconcile/daemons/ensure-daemons.ts";
-import { done, doneFor, notYet, recheckDelay, waiting } from "../../reconcile/pass/outcome.ts";
+import { done, doneFor, notYet, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
 import { whyNotDefault } from "../../rgw/default-realm.ts";
@@ -24,7 +24,8 @@ import { findJoinedSite } from "../../rgw/joined-site.ts";
 import { ensureZonePools, rootStateOf } from "../../rgw/zone-pools.ts";
 import { hasOldSettings, majorOf, rgwBudget, rgwDaemons, rgwService } from "./build.ts";
 import { explainStore, type StoreFact } from "./explain.ts";
-import { readSecrets } from "./inputs.ts";
+import { type ServedZone } from "./flags.ts";
+import { readSecrets, type SecretInputs } from "./inputs.ts";
 import { type AdminOps, type Answers, adminOpsOf, askGateways, rgwsWith, servedZoneOf, type World, zoneToLeave } from "./observe.ts";
 import { ensureOptions } from "./options.ts";
 import type { StoreReason } from "./reasons.ts";
@@ -38,68 +39,107 @@ import { ensureAdminUser, ensureDashboardUser } from "./users.ts";
  * RGWs start only once their zone exists; those that exist are managed whatever the state of their pools.
  */
 export async function reconcileStore(world: World, act: Act, steps: Steps): Promise<OwnStatus<CephObjectStore>> {
-  const { object, namespace, name } = world;
+  const { object } = world;
   const { run, report } = steps;
   if (isExternal(object)) {
-    report(judge(world, await askGateways(world, act), undefined));
+    await run("requests", async () => checkAnswers(world, await askGateways(world, act), undefined));
     return statusOf(object, undefined);
   }
-  const [seen, secrets, zone] = await Promise.all([
-    observeDaemons(world, act, rgwDaemons),
-    readSecrets(act.kube, object),
-    servedZoneOf(act.kube, object),
-  ]);
-  const deployment = seen.own.find(({ metadata }) => metadata.name === names.deployment(name));
+  const { found: rgws } = await run("rgw lookup", () => observeRgws(world, act));
+  if (rgws === undefined) return {};
+  const { seen, zone, deployment, major } = rgws;
+  const status = statusOf(object, deployment);
   const former = zoneToLeave(object, zone, deployment);
-  if (former !== undefined && !isDone(await run("zone", () => checkMove(world, act, former)))) return statusOf(object, deployment);
-  const answers = (deployment?.status?.readyReplicas ?? 0) > 0 ? await askGateways(world, act) : undefined;
+  if (former !== undefined && !isDone(await run("change of zone", () => checkMove(world, act, former)))) return status;
+  const isServing = (deployment?.status?.readyReplicas ?? 0) > 0;
+  const { found: answers } = await run("requests", async () => ({
+    outcome: done,
+    found: isServing ? await askGateways(world, act) : undefined,
+  }));
   const admin = adminOpsOf(answers);
 
-  const { filesHash } = secrets;
-  const pods = seen.pods.filter(({ metadata }) => metadata.labels?.[storeLabel] === name);
-  const replacement = replacementOf(deployment, pods);
-  if (!isDone(secrets)) report(secrets.outcome);
-  // OpenShift issues a certificate for the Service; otherwise the Service keeps the ports of the RGWs that run
-  if (isDone(secrets) || deployment === undefined || (await act.kube.get(Service, { namespace, name: names.service(name) })) === undefined)
-    await run("service", () => act.apply(Service, rgwService(seen.context, object, deployment, replacement)).then(() => done));
+  const { found: secrets } = await run("secrets", () => readSecrets(act.kube, object));
+  await run("service", () => ensureService(world, act, rgws, secrets));
   const site = await ensureZone(world, act, steps, { admin, isNew: deployment === undefined || former !== undefined });
 
-  const image = (deployment && imageOfDeployment(deployment)) ?? seen.oldest;
-  if (zone !== undefined && isDone(secrets) && (site ?? deployment) !== undefined) {
-    if (image !== undefined) await run("options", () => ensureOptions(world, act, secrets, majorOf(image)));
-    const budget = ({ context }: DaemonsSeen) => ({ name: names.budget(name), wanted: rgwBudget(context, object) });
-    // a certificate or a token expires, however long the OSDs take
-    const isUrgent = deployment !== undefined && hasOldSettings(object, filesHash, deployment);
-    await run("rgws", () => ensureDaemons(world, act, rgwsWith({ ...zone, filesHash, replacement }), { seen, budget, isUrgent }));
+  const canRunGateways = site !== undefined || deployment !== undefined;
+  if (zone !== undefined && secrets !== undefined && canRunGateways) {
+    if (major !== undefined) await run("options", () => ensureOptions(world, act, secrets, major));
+    await run("rgws", () => ensureRgws(world, act, { ...rgws, zone }, secrets));
   }
-  const made = site && (await run("adminUser", () => ensureAdminUser(world, act, site, { ...seen, answers })));
-  report(judge(world, answers, seen, image && majorOf(image)));
+  const made = site && (await run("admin user", () => ensureAdminUser(world, act, site, { ...seen, answers })));
+  report(checkAnswers(world, answers, seen, major));
   const keys = admin?.gateway.keys ?? made?.found;
   if (site !== undefined && keys !== undefined)
-    await run("dashboardUser", () => ensureDashboardUser(world, act, site, { gateway: admin?.gateway, keys }));
-  return statusOf(object, deployment);
+    await run("dashboard user", () => ensureDashboardUser(world, act, site, { gateway: admin?.gateway, keys }));
+  return status;
+}
+
+/** What exists of a store's RGWs, and the zone that the spec gives them. */
+interface Rgws {
+  readonly seen: DaemonsSeen;
+  readonly zone: ServedZone | undefined;
+  readonly deployment: Deployment | undefined;
+  readonly replacement: ReturnType<typeof replacementOf>;
+  /** The major version of Ceph that they run, or will; undefined while that of the mons is unknown. */
+  readonly major: number | undefined;
+}
+
+async function observeRgws(world: World, act: Act): Promise<StepResult<Rgws>> {
+  const { object, name } = world;
+  const [seen, zone] = await Promise.all([observeDaemons(world, act, rgwDaemons), servedZoneOf(act.kube, object)]);
+  const deployment = seen.own.find(({ metadata }) => metadata.name === names.deployment(name));
+  const pods = seen.pods.filter(({ metadata }) => metadata.labels?.[storeLabel] === name);
+  const image = (deployment && imageOfDeployment(deployment)) ?? seen.oldest;
+  return { outcome: done, found: { seen, zone, deployment, replacement: replacementOf(deployment, pods), major: image && majorOf(image) } };
+}
+
+/** Without usable Secrets, the Service keeps the ports of the RGWs that run. A missing one is created, because OpenShift issues a certificate for it. */
+async function ensureService(
+  { object, namespace, name }: World,
+  { kube, apply }: Act,
+  { seen, deployment, replacement }: Rgws,
+  secrets: SecretInputs | undefined,
+): Promise<StepOutcome<never>> {
+  const keepsPorts = secrets === undefined && deployment !== undefined;
+  if (!keepsPorts || (await kube.get(Service, { namespace, name: names.service(name) })) === undefined)
+    await apply(Service, rgwService(seen.context, object, deployment, replacement));
+  return done;
+}
+
+function ensureRgws(
+  world: World,
+  act: Act,
+  { seen, zone, deployment, replacement }: Rgws & { zone: ServedZone },
+  { filesHash }: SecretInputs,
+) {
+  const { object, name } = world;
+  const budget = ({ context }: DaemonsSeen) => ({ name: names.budget(name), wanted: rgwBudget(context, object) });
+  // a certificate or a token expires, however long the OSDs take
+  const isUrgent = deployment !== undefined && hasOldSettings(object, filesHash, deployment);
+  return ensureDaemons(world, act, rgwsWith({ ...zone, filesHash, replacement }), { seen, budget, isUrgent });
 }
 
 /** The store's own pools and zone, or the zone that a CephObjectZone has made; undefined until RGWs can start in it. `isNew`: none serves it yet. */
 async function ensureZone(
   world: World,
   act: Act,
-  { run, report }: Steps,
+  { run }: Steps,
   { admin, isNew }: { readonly admin: AdminOps | undefined; readonly isNew: boolean },
 ): Promise<ReadySite | undefined> {
   const joined = joinedZoneOf(world.object);
   if (joined === undefined) {
-    if (isNew && !isDone(await run("zone", () => checkZoneName(world, act)))) return undefined;
+    if (isNew && !isDone(await run("zone name", () => checkZoneName(world, act)))) return undefined;
     const pools = await run("pools", () => ensureZonePools(world, act));
-    const asksForDefault = world.object.spec.defaultRealm === true;
-    const whyNot = asksForDefault ? await whyNotDefault(act.kube, world.object) : undefined;
-    if (whyNot !== undefined) report({ outcome: done, remarks: [whyNot] });
-    return (
-      pools.found &&
-      (await run("zone", () => ensureOwnSite(world, act, { admin, isDefault: asksForDefault && whyNot === undefined }))).found
-    );
+    const { found: isDefault } = await run("default realm", async () => {
+      const isAsked = world.object.spec.defaultRealm === true;
+      const whyNot = isAsked ? await whyNotDefault(act.kube, world.object) : undefined;
+      return { outcome: done, found: isAsked && whyNot === undefined, remarks: whyNot === undefined ? [] : [whyNot] };
+    });
+    if (pools.found === undefined || isDefault === undefined) return undefined;
+    return (await run("zone", () => ensureOwnSite(world, act, { admin, isDefault }))).found;
   }
-  const zone = await run("zone", async (): Promise<StepResult<ReadySite, StoreReason>> => {
+  const zone = await run("joined zone", async (): Promise<StepResult<ReadySite, StoreReason>> => {
     if ((await rootStateOf(poolPassOf(world, act))) === "unreadable")
       return { outcome: waiting("WaitingForZone", explainStore(world.object, { type: "rootInactive", zone: joined }), 5000) };
     const found = await findJoinedSite(act.kube, act.ceph, world.namespace, joined);
@@ -109,7 +149,7 @@ async function ensureZone(
 }
 
 /** Done if the RGWs have answered. Without `answers` none is ready, and an earlier step says why. */
-function judge(
+function checkAnswers(
   { object, now }: World,
   answers: Answers | undefined,
   seen: DaemonsSeen | undefined,

@@ -31,7 +31,7 @@ export async function reconcileZone(world: World, act: Act, { run }: Steps): Pro
   if (start === undefined) return {};
   const { place, view, endpoints } = start;
   if ((await run("pools", () => ensureZonePools(world, act))).found !== true) return {};
-  const { found: current } = await run("master", () => currentView(world, act, place, { view, endpoints }));
+  const { found: current } = await run("master zone", () => currentView(world, act, place, { view, endpoints }));
   if (current === undefined) return {};
   const { found: member } = await run("zone", () => ensureZone(world, act, place.site, current));
   if (member === undefined) return {};

@@ -5,26 +5,22 @@ import { ensurePeer } from "../../pools/mirroring/peers.ts";
 import { mirroringWaits, withRefusals } from "../../pools/mirroring/place.ts";
 import { readPeerSecret, unusableSecret } from "../../pools/mirroring/tokens.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
-import { ensureMirrors, olderMirror } from "../../reconcile/daemons/mirror-daemons.ts";
+import { checkOldestMirror, ensureMirrors } from "../../reconcile/daemons/mirror-daemons.ts";
 import { removeSurplusDaemons } from "../../reconcile/daemons/remove-daemons.ts";
 import type { StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
-import type { Steps } from "../../reconcile/pass/steps.ts";
+import { isDone, type Steps } from "../../reconcile/pass/steps.ts";
 import { rbdMirrors } from "./build.ts";
 
 type World = ChildWorld<CephRBDMirror>;
 
 /** Runs all steps in order: the daemons, then the peers that the spec names. */
-export async function reconcileRbdMirror(world: World, act: Act, { run, report }: Steps): Promise<OwnStatus<CephRBDMirror>> {
-  const older = await olderMirror(world, act.kube, CephRBDMirror);
-  if (older !== undefined) {
-    report(older);
-    return {};
-  }
+export async function reconcileRbdMirror(world: World, act: Act, { run }: Steps): Promise<OwnStatus<CephRBDMirror>> {
+  if (!isDone(await run("other mirrors", () => checkOldestMirror(world, act.kube, CephRBDMirror)))) return {};
   await run("daemons", () => ensureMirrors(world, act, rbdMirrors));
-  await run("surplusDaemons", () => removeSurplusDaemons(world, act, rbdMirrors));
+  await run("surplus daemons", () => removeSurplusDaemons(world, act, rbdMirrors));
   for (const name of world.object.spec.peers?.secretNames ?? [])
-    await run("peers", () => withRefusals(async () => ({ outcome: await ensurePeerOfPool(world, act, name) })));
+    await run(`peer ${name}`, () => withRefusals(async () => ({ outcome: await ensurePeerOfPool(world, act, name) })));
   return {};
 }
 

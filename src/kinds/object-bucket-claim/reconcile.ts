@@ -47,16 +47,19 @@ export async function reconcileClaim(
   const heldEarly = source.bound === undefined ? undefined : await hold();
   const { found: reached } = await run("store", () => reachStore(act.kube, source.store));
   if (reached === undefined) return;
-  const { found: choice } = await run("observation", () => chooseUser(claim, act, { ...reached, source, config }));
+  const { found: choice } = await run("choice of user", () => chooseUser(claim, act, { ...reached, source, config }));
   if (choice === undefined) return;
   const known = { ...choice, ...reached, claim, source, config };
   const endpoint = advertisedEndpointOf(reached.store);
   const recorded = { source: isKept(known) ? { ...source, reclaimPolicy: "Retain" } : source, uid: choice.uid, config, endpoint };
   // the mark comes first, because an ObjectBucket would make the claim look like the creator of a user without one
-  if (choice.tenure === "borrowed" && !isDone(await run("user", () => borrowUser(act, known)))) return;
+  if (choice.tenure === "borrowed" && !isDone(await run("borrowed user", () => borrowUser(act, known)))) return;
   const held = heldEarly ?? (await hold());
-  const record =
-    source.bound?.object ?? (await act.kube.create(ObjectBucket, objectBucket(claim, { ...recorded, bucketId: choice.bucket?.marker })));
+  const { found: record } = await run("new object bucket", async () => {
+    const first = objectBucket(claim, { ...recorded, bucketId: choice.bucket?.marker });
+    return { outcome: done, found: source.bound?.object ?? (await act.kube.create(ObjectBucket, first)) };
+  });
+  if (record === undefined) return;
   const { found: user } = await run("user", () => ensureUser(act, known));
   if (user === undefined) return;
   const bucket = await run("bucket", () => (source.isShared ? ensureAccess(act, known, user) : ensureBucket(act, known, user)));
@@ -69,7 +72,7 @@ export async function reconcileClaim(
     await run("settings", async () => ({ outcome: done, parts: await ensureSettings(act, own, config, fieldsIn(config)) }));
   const secret = await run("secret", () => handOut(world, act, Secret, claimSecret(name, source, usableKeysOf(user))));
   const address = await run("config map", () => handOut(world, act, ConfigMap, claimConfigMap(name, source, endpoint)));
-  if (isDone(secret) && isDone(address)) await bind(held, act, source, updated);
+  if (isDone(secret, address)) await run("binding", () => bind(held, act, source, updated));
 }
 
 /** Whether the ObjectBucket must say Retain: another claim or a `bucketOwner` has the bucket, and this claim has not created it. */
@@ -196,12 +199,13 @@ async function updateRecord(
 }
 
 /** Tells applications, and Rook, that the claim has its bucket. */
-async function bind(claim: ObjectBucketClaim, { kube }: Act, source: Source, record: ObjectBucket): Promise<void> {
+async function bind(claim: ObjectBucketClaim, { kube }: Act, source: Source, record: ObjectBucket): Promise<StepOutcome<never>> {
   const objectBucketName = record.metadata.name ?? "";
   if (record.status?.phase !== "Bound")
     await kube.mergePatch(ObjectBucket, { name: objectBucketName }, { status: { phase: "Bound" } }, { subresource: "status" });
-  const { namespace = "", name = "", uid, resourceVersion, labels } = claim.metadata;
+  const { namespace, name, uid, resourceVersion, labels } = claim.metadata;
   const spec = mergePatchTo(claim.spec, { ...claim.spec, bucketName: source.bucket, objectBucketName });
   const metadata = { uid, resourceVersion, labels: { ...source.labels, ...labels } };
   if (spec !== undefined) await kube.mergePatch(ObjectBucketClaim, { namespace, name }, { metadata, spec });
+  return done;
 }

@@ -49,14 +49,14 @@ export function mirrorDaemons<T extends Mirror>(parts: MirrorProgram & Pick<Chil
   };
 }
 
-/** The outcome for an object that is not the oldest of its kind in the namespace; undefined for that one. */
-export async function olderMirror<T extends Mirror>(
+/** Done only for the oldest object of its kind in the namespace. */
+export async function checkOldestMirror<T extends Mirror>(
   { object, namespace }: ChildWorld<T>,
   reader: Act["live"],
   kind: Kind<T>,
-): Promise<StepOutcome<Reason> | undefined> {
+): Promise<StepOutcome<Reason>> {
   const older = olderOf(object, await reader.list(kind, { namespace }), () => "")?.metadata.name;
-  if (older === undefined) return undefined;
+  if (older === undefined) return done;
   return blocked(
     "MirrorExists",
     `${kind.kind} ${older} already runs the mirror daemons of this cluster; delete one of the two`,
@@ -89,5 +89,5 @@ export async function removeMirrors<T extends Mirror>(
   act: Act,
   daemons: ChildDaemons<T>,
 ): Promise<StepOutcome<Reason>> {
-  return (await olderMirror(world, act.live, daemons.kind)) === undefined ? removeDaemons(world, act, daemons) : done;
+  return (await checkOldestMirror(world, act.live, daemons.kind)).state === "done" ? removeDaemons(world, act, daemons) : done;
 }

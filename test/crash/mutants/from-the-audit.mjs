@@ -80,7 +80,7 @@ export const mutants = [
     what: "an event holds the key of a user",
     file: "src/kinds/ceph-client/reconcile.ts",
     find: "const { key, record } = user;",
-    put: 'const { key, record } = user;\n  report({ outcome: done, notes: [{ type: "Normal", reason: "UserCreated", message: `User ${userOf(object)} has key ${key}` }] });',
+    put: 'const { key, record } = user;\n  await run("note", async () => ({ outcome: done, notes: [{ type: "Normal", reason: "UserCreated", message: `User ${userOf(object)} has key ${key}` }] }));',
     workload: "create-client",
     plan: "none",
   },

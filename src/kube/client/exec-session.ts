@@ -1,10 +1,12 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
+import { Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
-import type { WebSocket } from "ws";
+import type { V1Status } from "@kubernetes/client-node";
+import type { WebSocketInterface } from "@kubernetes/client-node/dist/web-socket-handler.js";
 import type { ClusterCredentials } from "../credentials/cluster-credentials.ts";
 import { withRenewedCredentials } from "../credentials/renew-credentials.ts";
-import { KubeError, type KubeStatus } from "../kube-error.ts";
-import { createConnectionPool, identityHeaders, noAnswer, withoutCredentials } from "./connections.ts";
+import { KubeError } from "../kube-error.ts";
+import { type ConnectionPool, createConnectionPool, identityHeaders, noAnswer, withoutCredentials } from "./connections.ts";
 import { errorFromAnswer } from "./error-from-answer.ts";
 
 /** A command for a container, and the receivers of its output. */
@@ -21,93 +23,96 @@ export interface ExecRequest {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A running command. */
+/** A command that is starting or running. */
 export interface ExecSession {
-  /** Writes to its standard input; no effect after it has exited. */
+  /** Writes to its standard input, as soon as it has started; no effect after it has exited. */
   write(input: string): void;
   /** Ends its standard input; only for `input: "ending"`. */
   endInput(): void;
-  /** Its exit code, after all its output. Rejects with a `KubeError`: `unreachable` if the code is unknown, `aborted` by the signal. */
+  /** Its exit code, after all its output. Rejects with a `KubeError`: `aborted` by the signal, else `unreachable`, with the server's message and status if it refuses. */
   readonly exitCode: Promise<number>;
 }
 
-/** The first byte of each message. */
-const channels = { stdin: 0, stdout: 1, stderr: 2, status: 3, close: 255 } as const;
 const handshakeTimeout = 30_000;
 /** Gateways limit the size of a message. */
 const chunkBytes = 32_768;
 
 /**
- * Starts commands in containers, with the same credentials and proxy as all other requests. Loads `ws` with the first command.
+ * Starts commands in containers with client-node's `Exec`, over a connection with the same credentials and proxy as all other requests.
  *
- * @throws KubeError `unreachable` if the command could not be started, with the server's message and status; `aborted` by the signal
  * @example
  * const where = { namespace: "default", pod: "web", container: "web" };
- * const session = await createExecSessions(credentials)({ ...where, command: ["cat"], input: "open", onStdout: console.log, onStderr: console.log });
+ * const session = createExecSessions(credentials)({ ...where, command: ["cat"], input: "open", onStdout: console.log, onStderr: console.log });
  * session.write("hello\n");
  */
-export function createExecSessions(credentials: ClusterCredentials): (request: ExecRequest) => Promise<ExecSession> {
+export function createExecSessions(credentials: ClusterCredentials): (request: ExecRequest) => ExecSession {
   const pool = createConnectionPool(credentials);
-  return (request) =>
-    withRenewedCredentials(credentials, async () => {
-      const { WebSocket } = await import("ws");
-      const [agent, headers] = [await pool.agent(), await identityHeaders(credentials)];
-      if (request.signal?.aborted === true) throw canceled(request);
-      const protocols = request.input === "ending" ? ["v5.channel.k8s.io"] : ["v5.channel.k8s.io", "v4.channel.k8s.io"];
-      const socket = new WebSocket(credentials.server + pathOf(request), protocols, {
-        agent,
-        headers,
-        handshakeTimeout,
-        perMessageDeflate: false,
-      });
-      const exitCode = exitCodeFrom(socket, request, { credentials, headers });
-      await Promise.race([new Promise<void>((resolve) => socket.once("open", resolve)), exitCode]);
-      return {
-        write: (input) => {
-          const bytes = Buffer.from(input);
-          for (let at = 0; at < bytes.length; at += chunkBytes)
-            socket.send(Buffer.concat([Buffer.of(channels.stdin), bytes.subarray(at, at + chunkBytes)]));
-        },
-        endInput: () => socket.send(Buffer.of(channels.close, channels.stdin)),
-        exitCode,
-      };
-    });
-}
-
-function pathOf({ namespace, pod, container, command, input }: ExecRequest): string {
-  const query = new URLSearchParams({ container, stdin: String(input !== "none"), stdout: "true", stderr: "true" });
-  for (const word of command) query.append("command", word);
-  return `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(pod)}/exec?${query.toString()}`;
+  return (request) => {
+    const stdin = new Readable({ objectMode: true, read: () => {} });
+    return {
+      write: (input) => {
+        const bytes = Buffer.from(input);
+        for (let at = 0; at < bytes.length; at += chunkBytes) stdin.push(bytes.subarray(at, at + chunkBytes));
+      },
+      endInput: () => void stdin.push(null),
+      exitCode: withRenewedCredentials(credentials, () => run(request, request.input === "none" ? null : stdin, { credentials, pool })),
+    };
+  };
 }
 
 /** Delivers the output until the command exits or anything fails, and then closes the connection. */
-function exitCodeFrom(
-  socket: WebSocket,
+async function run(
   request: ExecRequest,
-  { credentials, headers }: { readonly credentials: ClusterCredentials; readonly headers: OutgoingHttpHeaders },
+  stdin: Readable | null,
+  { credentials, pool }: { credentials: ClusterCredentials; pool: ConnectionPool },
 ): Promise<number> {
-  const what = whatOf(request);
-  const { promise, resolve, reject } = Promise.withResolvers<number>();
-  const onAbort = (): void => reject(canceled(request));
-  request.signal?.addEventListener("abort", onAbort, { once: true });
-  socket.on("unexpected-response", (_request, response) => void refusal(what, response, headers).then(reject));
-  socket.on("error", (error) => reject(noAnswer(what, credentials, error)));
-  socket.on("close", () => reject(new KubeError("unreachable", `Cannot ${what}: the connection closed before the command exited`)));
-  socket.on("message", (message) => {
-    // the server begins with an empty message
-    if (message.length < 2) return;
-    const data = message.subarray(1);
-    try {
-      if (message[0] === channels.stdout) request.onStdout(data);
-      if (message[0] === channels.stderr) request.onStderr(data);
-      if (message[0] === channels.status) resolve(exitCodeOf(what, data.toString()));
-    } catch (error) {
-      reject(error);
-    }
-  });
-  return promise.finally(() => {
-    request.signal?.removeEventListener("abort", onAbort);
-    socket.terminate();
+  const [{ WebSocket }, { Exec, KubeConfig }] = await Promise.all([import("ws"), import("../credentials/client-library.ts")]);
+  const [agent, headers] = [await pool.agent(), await identityHeaders(credentials)];
+  const { namespace, pod, container, command, signal } = request;
+  const what = `exec in Pod ${namespace}/${pod}`;
+  const canceled = () => new KubeError("aborted", `${what} was canceled`, { cause: signal?.reason });
+  if (signal?.aborted === true) throw canceled();
+  const { promise: ended, resolve, reject } = Promise.withResolvers<V1Status>();
+  const onAbort = (): void => reject(canceled());
+  signal?.addEventListener("abort", onAbort, { once: true });
+  let close = () => {};
+  // client-node's own connection hides why the server refuses, cannot be canceled, and loses the output if the protocol cannot end the input
+  const connect: WebSocketInterface["connect"] = (path, _onText, onMessage) => {
+    const protocols = request.input === "ending" ? ["v5.channel.k8s.io"] : ["v5.channel.k8s.io", "v4.channel.k8s.io"];
+    const socket = new WebSocket(credentials.server + path, protocols, { agent, headers, handshakeTimeout, perMessageDeflate: false });
+    close = () => socket.terminate();
+    socket.on("unexpected-response", (_request, response) => void refusal(what, response, headers).then(reject));
+    socket.on("error", (error) => reject(noAnswer(what, credentials, error)));
+    socket.on("close", () => reject(new KubeError("unreachable", `Cannot ${what}: the connection closed before the command exited`)));
+    socket.on("message", (message) => {
+      try {
+        // client-node throws for other channels than output, errors and status
+        const [channel = 0] = message;
+        if (channel >= 1 && channel <= 3) onMessage?.(channel, message.subarray(1));
+      } catch (cause) {
+        reject(new KubeError("unreachable", `Cannot ${what}: ${String(cause)}`, { cause }));
+      }
+    });
+    return new Promise((opened) => socket.once("open", () => opened(socket)));
+  };
+  const [stdout, stderr] = [sinkOf(request.onStdout), sinkOf(request.onStderr)];
+  new Exec(new KubeConfig(), { connect })
+    .exec(encodeURIComponent(namespace), encodeURIComponent(pod), container, [...command], stdout, stderr, stdin, false, resolve)
+    .catch(reject);
+  try {
+    return exitCodeOf(what, await ended);
+  } finally {
+    signal?.removeEventListener("abort", onAbort);
+    close();
+  }
+}
+
+function sinkOf(receive: (chunk: Buffer) => void): Writable {
+  return new Writable({
+    write: (chunk: Buffer, _encoding, done) => {
+      receive(chunk);
+      done();
+    },
   });
 }
 
@@ -118,23 +123,9 @@ async function refusal(what: string, response: IncomingMessage, headers: Outgoin
 }
 
 /** @throws KubeError for a failure without an exit code, such as a program that the container lacks */
-function exitCodeOf(what: string, said: string): number {
-  let status: KubeStatus & { readonly status?: string };
-  try {
-    status = { ...(JSON.parse(said) as object) };
-  } catch {
-    status = { message: said };
-  }
+function exitCodeOf(what: string, status: V1Status): number {
   if (status.status === "Success") return 0;
   const code = status.details?.causes?.find((cause) => cause.reason === "ExitCode")?.message ?? "";
   if (/^-?\d+$/.test(code)) return Number(code);
   throw new KubeError("unreachable", `Cannot ${what}: ${status.message ?? "the command failed without an exit code"}`, { status });
-}
-
-function whatOf({ namespace, pod }: ExecRequest): string {
-  return `exec in Pod ${namespace}/${pod}`;
-}
-
-function canceled(request: ExecRequest): KubeError {
-  return new KubeError("aborted", `${whatOf(request)} was canceled`, { cause: request.signal?.reason });
 }

@@ -37,7 +37,7 @@ describe.each([v5, v4])("with the protocol %s", (protocol) => {
     let heard = "";
     const output = { onStdout: (chunk: Buffer) => void (heard += chunk.toString()), onStderr: () => {} };
     const start = createExecSessions(await kubelet([protocol]));
-    const session = await start({ ...where, command: ["cat"], input: "open", signal: stop.signal, ...output });
+    const session = start({ ...where, command: ["cat"], input: "open", signal: stop.signal, ...output });
     for (const word of ["one", "two"]) {
       session.write(word);
       await until(() => heard.endsWith(word));
@@ -59,13 +59,20 @@ describe("the error names the cause", () => {
       ...{ code: "unreachable", httpStatus: 403 },
       message: `Cannot exec in Pod default/web: ${message} (HTTP 403)`,
     });
-    expect(paths).toEqual(["/api/v1/namespaces/default/pods/web/exec?container=main&stdin=true&stdout=true&stderr=true&command=cat"]);
+    expect(paths).toEqual([
+      "/api/v1/namespaces/default/pods/web/exec?stdout=true&stderr=true&stdin=true&tty=false&command=cat&container=main",
+    ]);
   });
 
   test("of a failure without an exit code", async () => {
     const message = 'exec: "python3": executable file not found in $PATH';
     const exec = createPodExec(await kubelet([v5], (socket) => sendExecStatus(socket, { status: "Failure", message })));
     await expect(exec({ ...where, command: ["python3"] }, {})).rejects.toThrow(`Cannot exec in Pod default/web: ${message}`);
+  });
+
+  test("of a status that is not JSON", async () => {
+    const exec = createPodExec(await kubelet([v5], (socket) => socket.send(Buffer.from("\x03no runtime"))));
+    await expect(exec({ ...where, command: ["date"] }, {})).rejects.toThrow(/^Cannot exec in Pod default\/web: .*no runtime/);
   });
 
   test("of a lost connection", async () => {

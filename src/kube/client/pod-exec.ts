@@ -35,7 +35,7 @@ export function createPodExec(
     const [stdout, stderr]: [Buffer[], Buffer[]] = [[], []];
     const run = async (input: ExecRequest["input"], command = target.command): Promise<ExecResult> => {
       const output = { onStdout: (chunk: Buffer) => void stdout.push(chunk), onStderr: (chunk: Buffer) => void stderr.push(chunk) };
-      const session = await start({ ...target, command, input, signal, ...output });
+      const session = start({ ...target, command, input, signal, ...output });
       if (stdin !== undefined) session.write(stdin);
       if (input === "ending") session.endInput();
       const exitCode = await session.exitCode;

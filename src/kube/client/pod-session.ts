@@ -48,18 +48,13 @@ export function createPodSessions(credentials: ClusterCredentials): OpenPodSessi
     const onStderr = (chunk: Buffer): void => {
       errors = (errors + err.write(chunk)).slice(-keptErrors);
     };
-    const started = start({ ...target, input: "open", onStdout, onStderr, signal: closing.signal });
-    void started
-      .then(({ exitCode }) => exitCode)
+    const session = start({ ...target, input: "open", onStdout, onStderr, signal: closing.signal });
+    void session.exitCode
       .then((code) => sayExit(code, errors), sayFailure)
       .then((why) => {
         if (!closing.signal.aborted) onEnd(why);
       });
-    return {
-      // `onEnd` reports a failed start
-      send: (line) => void started.then((session) => session.write(`${line}\n`)).catch(() => {}),
-      close: () => closing.abort(),
-    };
+    return { send: (line) => session.write(`${line}\n`), close: () => closing.abort() };
   };
 }
 

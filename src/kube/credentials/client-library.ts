@@ -3,6 +3,7 @@ import { KubeConfig } from "@kubernetes/client-node/dist/config.js";
 import type { Cluster, User } from "@kubernetes/client-node/dist/config_types.js";
 
 export { bufferFromFileOrString } from "@kubernetes/client-node/dist/config.js";
+export { Exec } from "@kubernetes/client-node/dist/exec.js";
 export { KubeConfig };
 
 /**

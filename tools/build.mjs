@@ -10,8 +10,22 @@ const ownRequire = 'import { createRequire as jackdawRequire } from "node:module
 const httpWithoutUndici = {
   name: "http-without-undici",
   setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^node:http$/ }, ({ path }) => ({ path, namespace: "builtin" }));
+    onResolve({ filter: /^(?:node:)?http$/ }, () => ({ path: "node:http", namespace: "builtin" }));
     onLoad({ filter: /./, namespace: "builtin" }, ({ path }) => ({ contents: `module.exports = process.getBuiltinModule("${path}");` }));
+  },
+};
+
+/**
+ * The command sends no request through client-node's own clients, but `KubeConfig` imports undici and all generated models for them. The
+ * library keeps both, since a program may call `makeApiClient`.
+ */
+const withoutApiClients = {
+  name: "without-api-clients",
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^(?:undici|\.\/gen\/index\.js)$/ }, ({ path, importer }) =>
+      /client-node[\\/]dist[\\/]config\.js$/.test(importer) ? { path, namespace: "left-out" } : undefined,
+    );
+    onLoad({ filter: /./, namespace: "left-out" }, () => ({ contents: "module.exports = {};" }));
   },
 };
 
@@ -57,6 +71,7 @@ await bundle("dist", {
   loader: { ".py": "text", ".sh": "text", ".txt": "text" },
   // a native module, which only the in-cluster Ceph transport loads
   external: ["koffi"],
+  plugins: [httpWithoutUndici, withoutApiClients],
   banner: { js: ownRequire },
 });
 

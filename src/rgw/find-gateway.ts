@@ -28,7 +28,7 @@ export async function findGateway(
   store: CephObjectStore,
   endpoint: StoreEndpoint = advertisedEndpointOf(store),
 ): Promise<StepResult<Gateway, "StoreNotReady">> {
-  const namespace = store.metadata.namespace ?? "";
+  const namespace = store.metadata.namespace;
   const read = async (name: string | null | undefined) => (name ? kube.get(Secret, { namespace, name }) : undefined);
   const secret = await read(adminOpsSecretOf(store));
   const [accessKey, secretKey] = [secretText(secret, "accessKey")?.trim(), secretText(secret, "secretKey")?.trim()];

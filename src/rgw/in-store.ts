@@ -5,7 +5,7 @@ import { visible } from "../ceph/quote.ts";
 import { type KubeReader, type ObjectKey, Secret } from "../kube/index.ts";
 import { forceDeletion, isForced } from "../reconcile/deletion/is-forced.ts";
 import type { TriggerContext } from "../reconcile/kind-definition.ts";
-import { done, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
+import { done, recheck, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
 import type { Act } from "../reconcile/pass/pass.ts";
 import type { StepResult } from "../reconcile/pass/steps.ts";
 import { type Trigger, triggerViewed } from "../runtime/index.ts";
@@ -61,7 +61,7 @@ export async function removeFromStore(
   const isGivenUp = store?.metadata.deletionTimestamp !== undefined && isForced(store);
   if (!isGivenUp) {
     const wayOut = `or once the store is deleted with the annotation ${forceDeletion}, which gives up all its buckets`;
-    return waiting("StoreNotReady", `${problem}; the deletion continues once an RGW can be asked, ${wayOut}`, 5000);
+    return waiting("StoreNotReady", `${problem}; the deletion continues once an RGW can be asked, ${wayOut}`, recheck.slowWork);
   }
   const message = `${problem}; the store is being deleted by force, so this object goes, and its keys stay as long as the store's data`;
   act.record({ type: "Normal", reason: "Preserved", message });

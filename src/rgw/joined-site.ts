@@ -6,7 +6,7 @@ import { CephObjectZoneGroup } from "../api/ceph-object-zone-group/ceph-object-z
 import { getIfInstalled, listIfInstalled } from "../api/if-installed.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { getPeriod, getZone, type RgwPeriod, type RgwSite, type RgwZoneGroup } from "../ceph/commands/rgw.ts";
-import type { Kind, KubeObject, KubeReader } from "../kube/index.ts";
+import { type Kind, type KubeObject, type KubeReader, namespaceOf } from "../kube/index.ts";
 import type { Dependents } from "../reconcile/deletion/dependents.ts";
 import type { TriggerContext } from "../reconcile/kind-definition.ts";
 import { type Trigger, triggerViewed } from "../runtime/index.ts";
@@ -25,7 +25,7 @@ const missing = (type: "objectMissing" | "notInCeph", { kind }: Kind, name: stri
 /** The names of a CephObjectZone's site, and the object of its realm. Asks only Kubernetes. */
 export async function findSite(
   kube: KubeReader,
-  { metadata: { namespace = "", name = "" }, spec }: CephObjectZone,
+  { metadata: { namespace, name }, spec }: CephObjectZone,
 ): Promise<{ readonly site: RgwSite; readonly realm: CephObjectRealm } | MissingSite> {
   const group = await getIfInstalled(kube, CephObjectZoneGroup, namespace, spec.zoneGroup);
   if (group === undefined) return missing("objectMissing", CephObjectZoneGroup, spec.zoneGroup);
@@ -94,8 +94,8 @@ export function followerDependents(followers: readonly string[]): Dependents[] {
 
 /** An object of `kind` triggers all objects in its namespace when it comes, goes, or changes its spec or a condition. */
 export function triggerNeighbors(kind: Kind, { triggerNamespace }: TriggerContext): Trigger {
-  return triggerViewed(kind, progressOf, ({ metadata }) => {
-    triggerNamespace(metadata.namespace ?? "");
+  return triggerViewed(kind, progressOf, (object) => {
+    triggerNamespace(namespaceOf(object));
     return [];
   });
 }

@@ -3,7 +3,7 @@ import { isCephError } from "../ceph/ceph-error.ts";
 import type { RgwPeriod } from "../ceph/commands/rgw.ts";
 import { pullRealm, type SystemKeys } from "../ceph/commands/rgw-multisite.ts";
 import type { KubeReader } from "../kube/index.ts";
-import { done, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
+import { done, recheck, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
 import type { Act } from "../reconcile/pass/pass.ts";
 import type { StepResult } from "../reconcile/pass/steps.ts";
 import { createSecretReader } from "../reconcile/read-secrets.ts";
@@ -44,7 +44,7 @@ export async function pull({ ceph, kube }: Act, { namespace, realm, url, keys }:
     return done;
   } catch (error) {
     if (!isCephError(error, "EACCES", "ENOENT", "EIO", "EUNKNOWN", "EINVAL", "timedOut")) throw error;
-    return waiting("MasterUnreachable", explainMultisite({ type: "pullFailed", realm, url, error }), 10_000);
+    return waiting("MasterUnreachable", explainMultisite({ type: "pullFailed", realm, url, error }), recheck.repair);
   }
 }
 

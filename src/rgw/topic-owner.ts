@@ -42,13 +42,13 @@ export function topicMark(namespace: string): { readonly "managed-by": string } 
  * that Rook has made.
  */
 export async function findOwnTopic(ceph: Ceph, gateway: Gateway, object: CephBucketTopic): Promise<RgwTopic | "foreign" | undefined> {
-  const topic = await getTopic(ceph, gateway, object.metadata.name ?? "").catch((error: unknown) => {
+  const topic = await getTopic(ceph, gateway, object.metadata.name).catch((error: unknown) => {
     if (refusalCode(error) !== "AuthorizationError") throw error;
     return "foreign" as const;
   });
   if (typeof topic !== "object") return topic;
   const mark = topic.options["managed-by"];
-  if (mark !== undefined) return mark === topicMark(object.metadata.namespace ?? "")["managed-by"] ? topic : "foreign";
+  if (mark !== undefined) return mark === topicMark(object.metadata.namespace)["managed-by"] ? topic : "foreign";
   if (topic.owner === adminOpsUser) return topic;
   const { http, amqp, kafka } = object.spec.endpoint;
   const withoutLogin = (uri = "") => uri.replace(/^([^/]*\/\/)[^/]*@/, "$1");

@@ -6,7 +6,7 @@ import { isServing, type PoolPass } from "../pools/ensure-pool.ts";
 import { isCountedEmpty } from "../pools/why-uncounted.ts";
 import type { Dependents } from "../reconcile/deletion/dependents.ts";
 import type { Refusal } from "../reconcile/deletion/gate.ts";
-import { blocked, type StepOutcome } from "../reconcile/pass/outcome.ts";
+import { blocked, recheck, type StepOutcome } from "../reconcile/pass/outcome.ts";
 import { explainZonePools } from "./explain.ts";
 import { poolOf, sharedMetadataPool } from "./placements.ts";
 
@@ -58,5 +58,5 @@ export function bucketDependents(names: readonly string[] | undefined): Dependen
 export function waitForDependents(zone: string, refusal: Refusal): Refusal | StepOutcome<"PlacementGroupsInactive"> {
   const dependents = refusal.dependents.filter((each) => each !== hidden);
   if (dependents.length > 0) return { ...refusal, dependents };
-  return blocked("PlacementGroupsInactive", explainZonePools(zone, { type: "bucketsUnknown" }), 10_000);
+  return blocked("PlacementGroupsInactive", explainZonePools(zone, { type: "bucketsUnknown" }), recheck.repair);
 }

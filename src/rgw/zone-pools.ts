@@ -10,7 +10,7 @@ import { type PoolDetail, poolDetails } from "../ceph/commands/pool.ts";
 import { listRealms, type RgwZone, radosgwAdmin, rootPool } from "../ceph/commands/rgw.ts";
 import { zonesExcept } from "../ceph/commands/rgw-multisite.ts";
 import type { Permit } from "../ceph/permit.ts";
-import { type KubeObject, type KubeReader } from "../kube/index.ts";
+import type { KubeReader, NamespacedObject } from "../kube/index.ts";
 import { ensurePool, isServing, type PoolPass, specOfCopies } from "../pools/ensure-pool.ts";
 import { lookAtMaps } from "../pools/look-at-pool.ts";
 import { otherService } from "../pools/plan-settings.ts";
@@ -22,7 +22,7 @@ import { deletionOf, gate, nothing, type Proof } from "../reconcile/deletion/gat
 import { isForced } from "../reconcile/deletion/is-forced.ts";
 import { isCreatedSince } from "../reconcile/deletion/last-manager.ts";
 import { olderOf } from "../reconcile/older-of.ts";
-import { blocked, done, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../reconcile/pass/pass.ts";
 import type { StepResult } from "../reconcile/pass/steps.ts";
 import { explainZonePools, type ZonePoolFact } from "./explain.ts";
@@ -30,7 +30,7 @@ import { namedPools, placesOf, poolOf, sharedMetadataPool } from "./placements.t
 import type { ZonePoolReason } from "./reasons.ts";
 
 /** A CephObjectStore without `zone.name`, or a CephObjectZone: its name is that of its zone. */
-type ZoneOwner = KubeObject & { readonly spec: ZonePoolsSpec };
+type ZoneOwner = NamespacedObject & { readonly spec: ZonePoolsSpec };
 
 type Outcome = StepOutcome<ZonePoolReason>;
 
@@ -71,7 +71,7 @@ export async function ensureZonePools(world: ChildWorld<ZoneOwner>, act: Act): P
   const found = await Promise.all(wanted.map((pool) => ensurePool(pass, pool, maps)));
   const used = [...shared.all, ...own, rootPool].filter((pool) => wanted.every((each) => each.name !== pool));
   const lack = await lackOf(used, there, (pool) => isServing(pass, pool), shared.all.length > 0);
-  const ofUsed: Outcome = lack === undefined ? done : waiting("PoolsMissing", explainZonePools(name, lack), 2000);
+  const ofUsed: Outcome = lack === undefined ? done : waiting("PoolsMissing", explainZonePools(name, lack), recheck.settling);
   // six pools with the same settings have the same trouble
   const parts = [...Map.groupBy([...found.map(({ outcome }) => outcome), ofUsed], reasonOf).values()].flatMap(([first]) => first ?? []);
   return {
@@ -150,13 +150,13 @@ export async function purgeSharedPools(pass: PoolPass, permit: Permit, zone: Rgw
     if (found === undefined || (!(await isServing(pass, found)) && (mayLeave || (await isCountedEmpty(pass, found))))) continue;
     const namespaces = own.map((place) => place.slice(pool.length + 1));
     if (!(await purgeNamespaces(permit, pool, namespaces)))
-      return waiting("Deleting", explainZonePools(zone.name, { type: "purging", place: pool }), 500);
+      return waiting("Deleting", explainZonePools(zone.name, { type: "purging", place: pool }), recheck.conflict);
   }
   return done;
 }
 
 /** The pools that go with the object's zone. */
-function ownPoolsOf({ metadata: { name = "" }, spec }: ZoneOwner): string[] {
+function ownPoolsOf({ metadata: { name }, spec }: ZoneOwner): string[] {
   // Ceph creates the last one on demand
   const metadata = givenPool(spec.metadataPool) ? [...metadataPoolsOf(name), `${name}.rgw.dedup`] : [];
   return [...metadata, ...(givenPool(spec.dataPool) ? [dataPoolOf(name)] : [])];
@@ -176,7 +176,7 @@ export async function guestsOfPools(world: ChildWorld<ZoneOwner>, act: Act): Pro
     ...(await listIfInstalled(act.live, CephObjectZone, namespace)),
   ];
   const poolsOf = ({ spec }: ZoneOwner) => namedPools(spec.sharedPools ?? {}).all;
-  const nameOf = ({ metadata }: ZoneOwner) => metadata.name ?? "";
+  const nameOf = ({ metadata }: ZoneOwner) => metadata.name;
   const sharing = owners.filter((each) => each.metadata.uid !== object.metadata.uid && poolsOf(each).length > 0);
   const guests = sharing.filter((each) => poolsOf(each).some((pool) => own.includes(pool)));
   const known = [name, ...guests.map(nameOf)];

@@ -8,7 +8,7 @@ import { namedPools } from "../../rgw/placements.ts";
 
 /** The object stores, zones, NFS clusters and NVMe-oF gateways that keep their data in a pool. They need it also while it is empty. */
 export async function servicesOn(live: KubeReader, namespace: string, pool: string): Promise<Dependents[]> {
-  const usesPool = ({ metadata: { name = "" }, spec }: CephObjectStore | CephObjectZone) =>
+  const usesPool = ({ metadata: { name }, spec }: CephObjectStore | CephObjectZone) =>
     namedPools(spec.sharedPools ?? {}).all.includes(pool) || pool.startsWith(`${name}.rgw.`);
   const found = await Promise.all([
     dependentObjects(live, CephObjectStore, namespace, usesPool),

@@ -1,6 +1,6 @@
 import { CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { configDump, configRemove, configSet } from "../../ceph/commands/config.ts";
-import { done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainBlockPool } from "./explain.ts";
 
@@ -24,7 +24,7 @@ export async function rbdStats(world: ChildWorld<CephBlockPool>, act: Act): Prom
   if (wanted.length === 0) await configRemove(ceph, "mgr", option);
   else if (world.ceph.status.mgrmap.available) await configSet(ceph, "mgr", option, wanted.join(","));
   // the mons know the options of mgr modules only from the active mgr
-  else return waiting("ConfiguringStats", explainBlockPool({ type: "noMgrForStats" }), 5000);
+  else return waiting("ConfiguringStats", explainBlockPool({ type: "noMgrForStats" }), recheck.slowWork);
   return done;
 }
 

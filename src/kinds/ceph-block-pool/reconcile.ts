@@ -6,7 +6,7 @@ import { hasFlag, otherService } from "../../pools/plan-settings.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type Steps } from "../../reconcile/pass/steps.ts";
 import { explainBlockPool } from "./explain.ts";
@@ -47,7 +47,7 @@ async function checkPoolName({ object, namespace }: World, { kube }: Act): Promi
   const older = olderOf(object, await kube.list(CephBlockPool, { namespace }), poolNameOf);
   if (older === undefined) return done;
   const { name: other, creationTimestamp: since } = older.metadata;
-  return blocked("PoolNameTaken", explainBlockPool({ type: "nameTaken", pool: poolNameOf(object), other, since }), 10_000);
+  return blocked("PoolNameTaken", explainBlockPool({ type: "nameTaken", pool: poolNameOf(object), other, since }), recheck.repair);
 }
 
 function wantedPool({ object, cluster }: World): WantedPool {

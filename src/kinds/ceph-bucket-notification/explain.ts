@@ -7,7 +7,7 @@ export type NotificationFact =
   | { readonly type: "invalid"; readonly words: string };
 
 /** The sentence for a fact. */
-export function explainNotification({ metadata: { name = "" }, spec }: CephBucketNotification, fact: NotificationFact): string {
+export function explainNotification({ metadata: { name }, spec }: CephBucketNotification, fact: NotificationFact): string {
   switch (fact.type) {
     case "noTopic":
       return `There is no CephBucketTopic ${spec.topic} in this namespace; create it, or correct spec.topic`;

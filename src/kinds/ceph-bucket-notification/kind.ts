@@ -29,7 +29,7 @@ const child = defineChildKind<CephBucketNotification>({
       ObjectBucketClaim,
       ({ metadata, status }) => [metadata.labels, status?.phase],
       ({ metadata }) => {
-        context.triggerNamespace(metadata.namespace ?? "");
+        context.triggerNamespace(metadata.namespace);
         return [];
       },
     ),

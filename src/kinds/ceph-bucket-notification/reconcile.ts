@@ -7,7 +7,7 @@ import { type Gateway, refusalCode, unlessRefused } from "../../ceph/gateway/gat
 import type { RgwNotification } from "../../ceph/gateway/notifications.ts";
 import { getTopic, hasSettings } from "../../ceph/gateway/topics.ts";
 import type { ObjectKey } from "../../kube/index.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { StepResult, Steps } from "../../reconcile/pass/steps.ts";
 import { reachStore, reachStoreIfAny } from "../../rgw/in-store.ts";
@@ -76,14 +76,14 @@ async function attach({ object, name }: World, { ceph }: Act, { name: claim, bin
     return blocked("NotificationRefused", explainNotification(object, { type: "otherStore", claim }));
   try {
     const found = binding && (await readEntries(ceph, target.gateway, binding, name));
-    if (found === undefined) return waiting("ClaimNotBound", explainNotification(object, { type: "notBound", claim }), 3000);
+    if (found === undefined) return waiting("ClaimNotBound", explainNotification(object, { type: "notBound", claim }), recheck.settling);
     await ensureEntry(ceph, found, target.notification, target.isStale);
     return done;
   } catch (error) {
     const code = refusalCode(error);
     if (!isCephError(error) || (code !== "AccessDenied" && code !== "InvalidArgument")) throw error;
     const fact = code === "AccessDenied" ? ({ type: "denied", claim } as const) : ({ type: "invalid", words: error.words } as const);
-    return blocked("NotificationRefused", explainNotification(object, fact), 30_000);
+    return blocked("NotificationRefused", explainNotification(object, fact), recheck.refusal);
   }
 }
 

@@ -1,7 +1,7 @@
 import { CephBucketNotification } from "../../api/ceph-bucket-notification/ceph-bucket-notification.ts";
 import { CephBucketTopic } from "../../api/ceph-bucket-topic/ceph-bucket-topic.ts";
 import { topicProblems } from "../../api/ceph-bucket-topic/problems.ts";
-import { Secret } from "../../kube/index.ts";
+import { namespaceOf, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { storeTriggers } from "../../rgw/in-store.ts";
 import { triggerNeighbors } from "../../rgw/joined-site.ts";
@@ -25,8 +25,8 @@ export const topicKind = defineChildKind<CephBucketTopic>({
     triggerViewed(
       Secret,
       ({ data }) => data,
-      ({ metadata }) => {
-        context.triggerNamespace(metadata.namespace ?? "");
+      (secret) => {
+        context.triggerNamespace(namespaceOf(secret));
         return [];
       },
     ),

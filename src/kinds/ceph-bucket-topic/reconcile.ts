@@ -3,7 +3,7 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
 import { hasSettings, setTopic, type TopicSettings } from "../../ceph/gateway/topics.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
-import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
 import { createSecretReader } from "../../reconcile/read-secrets.ts";
@@ -51,7 +51,7 @@ async function ensureTopic(
   gateway: Gateway,
   wanted: TopicSettings,
 ): Promise<StepResult<string>> {
-  const taken = { outcome: blocked("TopicTaken", explainTopic(name, { type: "otherOwner" }), 30_000) };
+  const taken = { outcome: blocked("TopicTaken", explainTopic(name, { type: "otherOwner" }), recheck.refusal) };
   try {
     const topic = await findOwnTopic(ceph, gateway, object);
     if (topic === "foreign") return taken;
@@ -63,6 +63,6 @@ async function ensureTopic(
     if (code === "AuthorizationError") return taken;
     if (!isCephError(error) || code !== "InvalidArgument") throw error;
     const isCleartext = Boolean(URL.parse(wanted.uri)?.password) && gateway.url.startsWith("http:");
-    return { outcome: blocked("TopicRefused", explainTopic(name, { type: "refused", words: error.words, isCleartext }), 30_000) };
+    return { outcome: blocked("TopicRefused", explainTopic(name, { type: "refused", words: error.words, isCleartext }), recheck.refusal) };
   }
 }

@@ -12,11 +12,11 @@ import { laterImages } from "../../daemons/image/later-images.ts";
 import { generationOf } from "../../daemons/key-record.ts";
 import { keySupport } from "../../daemons/key-rotation.ts";
 import { type Rotatable, recordFirstKey, rotateUserKey, type UserKey } from "../../daemons/rotate-user-key.ts";
-import { Secret } from "../../kube/index.ts";
+import { Secret, type Stored } from "../../kube/index.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
 import { clientSecret, secretType } from "./build.ts";
@@ -45,7 +45,7 @@ export async function reconcileClient(world: World, act: Act, { run }: Steps): P
 }
 
 /** The Secrets that an operator created for the CephClient. Users may make it the owner of other Secrets, for garbage collection. */
-async function ownSecrets({ namespace, owner }: World, { kube }: Act): Promise<Secret[]> {
+async function ownSecrets({ namespace, owner }: World, { kube }: Act): Promise<Stored<Secret>[]> {
   return (await kube.list(Secret, { namespace, ownerUid: owner.uid })).filter(({ type }) => type === secretType);
 }
 
@@ -54,7 +54,7 @@ async function removeSecrets(world: World, act: Act): Promise<StepOutcome<never>
   const { namespace } = world;
   const { kube } = act;
   const owned = await ownSecrets(world, act);
-  for (const { name = "", uid = "" } of owned.map(({ metadata }) => metadata)) await kube.delete(Secret, { namespace, name }, { uid });
+  for (const { name, uid } of owned.map(({ metadata }) => metadata)) await kube.delete(Secret, { namespace, name }, { uid });
   return done;
 }
 
@@ -63,7 +63,7 @@ async function checkUserName({ object, namespace }: World, { kube }: Act): Promi
   const older = olderOf(object, await kube.list(CephClient, { namespace }), userOf);
   if (older === undefined) return done;
   const { name: other, creationTimestamp: since } = older.metadata;
-  return blocked("UserTaken", explainClient({ type: "userTaken", user: userOf(object), other, since }), 10_000);
+  return blocked("UserTaken", explainClient({ type: "userTaken", user: userOf(object), other, since }), recheck.repair);
 }
 
 /** Reports an existing key whose type differs from the spec. The key stays, because its clients use it. */
@@ -87,7 +87,9 @@ async function ensureUser(world: World, act: Act): Promise<StepResult<UserKey<st
     const asked = keyTypeOf(object);
     const decided = await newKeyType(ceph, asked);
     if ("refused" in decided)
-      return { outcome: blocked("KeyTypeRefused", explainClient({ type: "keyTypeRefused", asked, refusal: decided.refused }), 30_000) };
+      return {
+        outcome: blocked("KeyTypeRefused", explainClient({ type: "keyTypeRefused", asked, refusal: decided.refused }), recheck.refusal),
+      };
     const record = await recordFirstKey(ceph, entity, settings);
     const { key } = await authGetOrCreate(ceph, entity, caps, decided.type);
     return { outcome: done, found: { key, record }, remarks: otherKeyType(object, key) };
@@ -115,7 +117,7 @@ async function rotatable({ object, cluster, deployments, daemonTypes }: World, {
 /** Hands out the key. Secrets under former names stay, because applications may still mount them. */
 async function ensureSecret(world: World, act: Act, key: string): Promise<StepResult> {
   const wanted = clientSecret(world.object, key);
-  const former = (await ownSecrets(world, act)).flatMap(({ metadata: { name = "" } }) => (name === wanted.name ? [] : [name]));
+  const former = (await ownSecrets(world, act)).flatMap(({ metadata: { name } }) => (name === wanted.name ? [] : [name]));
   const outcome = await handOut(world, act, Secret, wanted);
   return { outcome, remarks: former.map((secret) => explainClient({ type: "formerSecret", secret })) };
 }

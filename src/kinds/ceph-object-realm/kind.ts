@@ -1,7 +1,7 @@
 import { CephObjectRealm } from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { realmProblems } from "../../api/ceph-object-realm/problems.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
-import { Secret } from "../../kube/index.ts";
+import { namespaceOf, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { triggerNeighbors } from "../../rgw/joined-site.ts";
 import { triggerMapped } from "../../runtime/index.ts";
@@ -19,9 +19,10 @@ export const realmKind = defineChildKind<CephObjectRealm>({
   isDependent: true,
   reads: [],
   moreTriggers: (context) => [
-    triggerMapped(Secret, ({ metadata: { namespace = "", name = "" } }) =>
-      name.endsWith("-keys") ? [{ namespace, name: name.slice(0, -"-keys".length) }] : [],
-    ),
+    triggerMapped(Secret, (secret) => {
+      const { name } = secret.metadata;
+      return name.endsWith("-keys") ? [{ namespace: namespaceOf(secret), name: name.slice(0, -"-keys".length) }] : [];
+    }),
     triggerNeighbors(CephObjectZoneGroup, context),
   ],
   problems: realmProblems,

@@ -7,7 +7,7 @@ import { poolDetails } from "../../ceph/commands/pool.ts";
 import { rootPool } from "../../ceph/commands/rgw.ts";
 import { ensurePool, isServing, specOfCopies } from "../../pools/ensure-pool.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
-import { done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainRealm } from "./explain.ts";
 
@@ -21,7 +21,7 @@ export async function ensureRootPool(world: ChildWorld, act: Act): Promise<StepO
   const pools = await poolDetails(act.ceph);
   const root = pools.find(({ pool_name }) => pool_name === rootPool);
   if (root !== undefined)
-    return (await isServing(pass, root)) ? done : waiting("PoolsMissing", explainRealm({ type: "rootNotServing" }), 1000);
+    return (await isServing(pass, root)) ? done : waiting("PoolsMissing", explainRealm({ type: "rootNotServing" }), recheck.change);
 
   const ofZone = (await listIfInstalled(act.live, CephObjectZone, namespace))
     .flatMap(({ spec }) => givenPool(spec.metadataPool) ?? [])
@@ -29,7 +29,7 @@ export async function ensureRootPool(world: ChildWorld, act: Act): Promise<StepO
   const replicated = pools.filter(({ type }) => type === 1);
   const model = replicated[(await Promise.all(replicated.map((pool) => isServing(pass, pool)))).indexOf(true)];
   const spec = ofZone ?? (model && (await specOfCopies(act.ceph, model)));
-  if (spec === undefined) return waiting("PoolsMissing", explainRealm({ type: "noModelPool" }), 3000);
+  if (spec === undefined) return waiting("PoolsMissing", explainRealm({ type: "noModelPool" }), recheck.settling);
   const crushRoot = cluster.spec.storage?.config?.["crushRoot"] || "default";
   const defaults = poolDefaultsOf(cluster.spec.cephConfig);
   return (await ensurePool(pass, { name: rootPool, application: "rgw", spec, crushRoot, defaults, initialPgs: 8 })).outcome;

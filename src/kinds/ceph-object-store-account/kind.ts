@@ -18,7 +18,7 @@ export const storeAccountKind = defineChildKind<CephObjectStoreAccount>({
   moreTriggers: storeTriggers,
   holdsItself: true,
   problems: (account) => {
-    const { store, name = account.metadata.name ?? "", rootUser } = account.spec;
+    const { store, name = account.metadata.name, rootUser } = account.spec;
     return [
       ...(isDnsSubdomain(store) ? [] : [{ field: "store", value: store, message: "it must be the name of a CephObjectStore" }]),
       ...(name.trim() === name ? [] : [{ field: "name", value: name, message: "it must not begin or end with a space" }]),

@@ -3,6 +3,7 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import { getAccount, type RgwAccount } from "../../ceph/gateway/accounts.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
 import { getUser, type RgwUser } from "../../ceph/gateway/users.ts";
+import { type Stored } from "../../kube/index.ts";
 import { adoptionMark, hasMark, markIn, ownerMark } from "../../rgw/owner-mark.ts";
 
 /** The account with an object's id, and the object's root user; each is undefined if it does not exist. */
@@ -14,10 +15,14 @@ export interface SeenAccount {
 }
 
 /** Finds the account, and whose it is; `unsupported` if the gateways have no accounts. */
-export async function observeAccount(ceph: Ceph, gateway: Gateway, object: CephObjectStoreAccount): Promise<SeenAccount | "unsupported"> {
+export async function observeAccount(
+  ceph: Ceph,
+  gateway: Gateway,
+  object: Stored<CephObjectStoreAccount>,
+): Promise<SeenAccount | "unsupported"> {
   try {
     const account = await getAccount(ceph, gateway, accountIdOf(object));
-    const root = await getUser(ceph, gateway, object.metadata.uid ?? "");
+    const root = await getUser(ceph, gateway, object.metadata.uid);
     return { account, root, isOwn: account !== undefined && isCreator(object, account, root) };
   } catch (error) {
     if (refusalCode(error) !== "MethodNotAllowed") throw error;

@@ -7,7 +7,7 @@ import type { HoldingSteps, OwnStatus } from "../../reconcile/child-work.ts";
 import { hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import { blocked, done, notYet, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, notYet, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult } from "../../reconcile/pass/steps.ts";
 import { type ReachedStore, reachStore } from "../../rgw/in-store.ts";
@@ -40,16 +40,16 @@ export async function reconcileAccount(world: World, act: Act, { run, hold }: Ho
   return isDone(root) ? { accountID, rootAccountSecretName: rootSecretOf(object) } : { accountID };
 }
 
-const taken = (fact: AccountFact) => blocked("AccountTaken", explainAccount(fact), 10_000);
+const taken = (fact: AccountFact) => blocked("AccountTaken", explainAccount(fact), recheck.repair);
 
 /** Finds the account, if it exists; nothing if the object must not enter it, because a root user gets all its buckets. */
 async function admit({ object, namespace }: World, { kube, ceph }: Act, gateway: Gateway): Promise<StepResult<SeenAccount>> {
   const id = accountIdOf(object);
   const found = await unlessRefused(observeAccount(ceph, gateway, object), "AccessDenied");
   if (found === undefined)
-    return { outcome: blocked("AccountsNotSupported", explainAccount({ type: "denied", store: gateway.store }), 10_000) };
+    return { outcome: blocked("AccountsNotSupported", explainAccount({ type: "denied", store: gateway.store }), recheck.repair) };
   if (found === "unsupported")
-    return { outcome: blocked("AccountsNotSupported", explainAccount({ type: "tooOld", store: gateway.store }), 30_000) };
+    return { outcome: blocked("AccountsNotSupported", explainAccount({ type: "tooOld", store: gateway.store }), recheck.refusal) };
   if (found.isOwn) return { outcome: done, found };
   const holders = (await kube.list(CephObjectStoreAccount, { namespace })).filter((each) => hasFinalizer(CephObjectStoreAccount, each));
   const hasRival = olderOf(object, holders, (each) => `${each.spec.store} ${accountIdOf(each)}`) !== undefined;
@@ -105,6 +105,6 @@ async function dropRootUser({ object, namespace, owner }: World, act: Act, gatew
   if (root !== undefined) await removeRootUser(act, gateway, root, { yes: "spec.rootUser.skipCreate is true" });
   const key = { namespace, name: rootSecretOf(object) };
   const secret = await kube.get(Secret, key);
-  if (secret !== undefined && isOwnedBy(secret, owner.uid)) await kube.delete(Secret, key, { uid: secret.metadata.uid ?? "" });
+  if (secret !== undefined && isOwnedBy(secret, owner.uid)) await kube.delete(Secret, key, { uid: secret.metadata.uid });
   return done;
 }

@@ -7,7 +7,7 @@ import { type RgwUser, removeUser, usableKeysOf } from "../../ceph/gateway/users
 import type { Dependents } from "../../reconcile/deletion/dependents.ts";
 import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/deletion/gate.ts";
 import { isForced } from "../../reconcile/deletion/is-forced.ts";
-import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { removeFromStore } from "../../rgw/in-store.ts";
 import { bucketsOf } from "../../rgw/store-users.ts";
@@ -52,7 +52,11 @@ async function removeOwnAccount(world: World, act: Act, gateway: Gateway): Promi
   } catch (error) {
     const code = refusalCode(error);
     if (code !== "BucketNotEmpty" && code !== "BucketAlreadyExists") throw error;
-    return blocked("AccountInUse", explainAccount({ type: "inUse", id, by: code === "BucketNotEmpty" ? "user" : "bucket" }), 10_000);
+    return blocked(
+      "AccountInUse",
+      explainAccount({ type: "inUse", id, by: code === "BucketNotEmpty" ? "user" : "bucket" }),
+      recheck.repair,
+    );
   }
 }
 
@@ -60,7 +64,7 @@ async function removeOwnAccount(world: World, act: Act, gateway: Gateway): Promi
 async function membersOf({ object, namespace, name }: World, act: Act, gateway: Gateway, root: RgwUser | undefined): Promise<Dependents[]> {
   const users = (await act.live.list(CephObjectStoreUser, { namespace }))
     .filter(({ spec }) => spec.accountRef?.name === name && spec.store === object.spec.store)
-    .map(({ metadata }) => metadata.name ?? "");
+    .map(({ metadata }) => metadata.name);
   const [keys] = root === undefined ? [] : usableKeysOf(root);
   const others = (keys === undefined ? [] : await listAccountUsers(act.ceph, { ...gateway, keys })).filter((id) => !users.includes(id));
   return [

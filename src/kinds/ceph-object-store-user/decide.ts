@@ -9,7 +9,7 @@ export function wantedUser(object: CephObjectStoreUser, accountId: string | unde
   const { quotas, opMask, keys = [] } = object.spec;
   const operations = (["read", "write", "delete"] as const).filter((operation) => opMask?.includes(operation) ?? true);
   return {
-    uid: object.metadata.name ?? "",
+    uid: object.metadata.name,
     displayName: displayNameOf(object),
     maxBuckets: Math.max(-1, quotas?.maxBuckets ?? 1000),
     opMask: operations.join(", ") || "<none>",

@@ -1,7 +1,7 @@
 import { CephObjectStoreAccount } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
 import { CephObjectStoreUser, storeOfUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { storeUserProblems } from "../../api/ceph-object-store-user/problems.ts";
-import { type KubeObject, Secret } from "../../kube/index.ts";
+import { type KubeObject, namespaceOf, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { storeTriggers } from "../../rgw/in-store.ts";
 import { triggerViewed } from "../../runtime/index.ts";
@@ -19,8 +19,8 @@ export const storeUserKind = defineChildKind<CephObjectStoreUser>({
   isDependent: true,
   reads: [{ kind: Secret, where: "homes" }],
   moreTriggers: (context) => {
-    const inNamespace = ({ metadata }: KubeObject): [] => {
-      context.triggerNamespace(metadata.namespace ?? "");
+    const inNamespace = (object: KubeObject): [] => {
+      context.triggerNamespace(namespaceOf(object));
       return [];
     };
     // `spec.keys` may name any Secret but the operator's own

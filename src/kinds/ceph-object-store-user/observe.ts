@@ -6,7 +6,7 @@ import { isOwnedBy, type KubeReader, Secret, secretText } from "../../kube/index
 import { hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
 import { explainMissingRole, findHandout } from "../../reconcile/hand-out.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
-import { blocked, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { ReachedStore } from "../../rgw/in-store.ts";
 import { adoptionMark, explainHandOver, hasMark, markIn, ownerMark } from "../../rgw/owner-mark.ts";
@@ -34,9 +34,8 @@ export async function observeUser(
   const { object, name, namespace } = world;
   const user = await getUser(act.ceph, gateway, name);
   const refuse = (fact: StoreUserFact) =>
-    ({ tenure: "refused", user, refusal: blocked("UserTaken", explainStoreUser(fact), 10_000) }) as const;
-  const takenBy = ({ metadata }: CephObjectStoreUser) =>
-    refuse({ type: "managedByOther", user: name, namespace: metadata.namespace ?? "" });
+    ({ tenure: "refused", user, refusal: blocked("UserTaken", explainStoreUser(fact), recheck.repair) }) as const;
+  const takenBy = ({ metadata }: CephObjectStoreUser) => refuse({ type: "managedByOther", user: name, namespace: metadata.namespace });
   if (user === undefined ? isReservedUid(name) : isReservedUser(user, gateway)) return refuse({ type: "reserved", user: name });
   if (user !== undefined && hasMark(user, ownerMark(object))) return { tenure: "own", user };
   const rivals = await rivalsOf(act.kube, object, store);
@@ -55,18 +54,17 @@ export async function observeUser(
   const handOver = explainHandOver(object, name);
   if (isHome(object) && markIn(user.placement_tags) === undefined) return { tenure: "adopted", user };
   const { found: secret, isForbidden } = await secretOf(act.live, object);
-  if (isForbidden) return { tenure: "refused", user, refusal: blocked("MissingRights", explainMissingRole(world), 10_000) };
+  if (isForbidden) return { tenure: "refused", user, refusal: blocked("MissingRights", explainMissingRole(world), recheck.repair) };
   const mayBorrow = isHome(object) ? keysOf(user).length > 0 : hasKeys(user, keysIn(secret));
   return mayBorrow ? { tenure: "borrowed", user } : refuse({ type: "exists", user: name, handOver });
 }
 
 /** The other objects that may have the same user. */
 async function rivalsOf(kube: KubeReader, object: CephObjectStoreUser, store: CephObjectStore): Promise<CephObjectStoreUser[]> {
-  const where = (store.spec.allowUsersInNamespaces ?? []).length > 0 ? {} : { namespace: store.metadata.namespace ?? "" };
+  const where = (store.spec.allowUsersInNamespaces ?? []).length > 0 ? {} : { namespace: store.metadata.namespace };
   const userOf = (each: CephObjectStoreUser) => `${storeOfUser(each).namespace}/${storeOfUser(each).name}/${each.metadata.name}`;
   return (await kube.list(CephObjectStoreUser, where)).filter(
-    (each) =>
-      userOf(each) === userOf(object) && each.metadata.uid !== object.metadata.uid && allowsUsersIn(store, each.metadata.namespace ?? ""),
+    (each) => userOf(each) === userOf(object) && each.metadata.uid !== object.metadata.uid && allowsUsersIn(store, each.metadata.namespace),
   );
 }
 
@@ -85,13 +83,13 @@ async function isCreator(live: KubeReader, object: CephObjectStoreUser, user: Rg
   if (markIn(user.placement_tags) !== undefined) return hasMark(user, ownerMark(object));
   if (hasMark(user, adoptionMark(object)) || !hasFinalizer(CephObjectStoreUser, object)) return false;
   const { found: secret } = await secretOf(live, object);
-  if (secret === undefined || !isOwnedBy(secret, object.metadata.uid ?? "")) return false;
+  if (secret === undefined || !isOwnedBy(secret, object.metadata.uid)) return false;
   // with `spec.keys`, Rook leaves the keys in the Secret empty
   const isLeftEmpty = (object.spec.keys ?? []).length > 0 && keysIn(secret).accessKey === undefined;
   return isLeftEmpty || hasKeys(user, keysIn(secret));
 }
 
 const secretOf = (live: KubeReader, object: CephObjectStoreUser) =>
-  findHandout(live, Secret, { namespace: object.metadata.namespace ?? "", name: userSecretOf(object) });
+  findHandout(live, Secret, { namespace: object.metadata.namespace, name: userSecretOf(object) });
 
 const keysIn = (secret: Secret | undefined) => ({ accessKey: secretText(secret, "AccessKey"), secretKey: secretText(secret, "SecretKey") });

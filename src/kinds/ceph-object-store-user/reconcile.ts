@@ -10,7 +10,7 @@ import type { HoldingSteps, OwnStatus } from "../../reconcile/child-work.ts";
 import { hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
 import { gate, nothing } from "../../reconcile/deletion/gate.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
-import { blocked, done, notYet, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, notYet, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult } from "../../reconcile/pass/steps.ts";
 import { createSecretReader } from "../../reconcile/read-secrets.ts";
@@ -90,7 +90,9 @@ async function admit(
   const isUsable = found?.spec.store === gateway.store && hasFinalizer(CephObjectStoreAccount, found);
   const accountId = isUsable ? (await getAccount(ceph, gateway, accountIdOf(found)))?.id : undefined;
   if (accountId === undefined)
-    return { outcome: waiting("AccountNotReady", explainStoreUser({ type: "accountMissing", account, store: gateway.store }), 5000) };
+    return {
+      outcome: waiting("AccountNotReady", explainStoreUser({ type: "accountMissing", account, store: gateway.store }), recheck.slowWork),
+    };
   if (user !== undefined && user.account_id !== accountId) remarks.push(explainStoreUser({ type: "outsideAccount", account }));
   return { outcome: done, found: { id: accountId }, remarks };
 }
@@ -102,7 +104,7 @@ async function orRefused<T>(step: () => Promise<StepResult<T>>): Promise<StepRes
   } catch (error) {
     const code = refusalCode(error);
     if (code !== "KeyExists" && code !== "InvalidCapability" && code !== "UserAlreadyExists") throw error;
-    return { outcome: blocked("UserRefused", explainStoreUser({ type: "refused", code }), 10_000) };
+    return { outcome: blocked("UserRefused", explainStoreUser({ type: "refused", code }), recheck.repair) };
   }
 }
 

@@ -36,7 +36,7 @@ const keystoneOptions = {
 /** Reads the Secrets that a store names; finds nothing unless all of them can be used. */
 export async function readSecrets(kube: KubeReader, store: CephObjectStore): Promise<StepResult<SecretInputs, "SecretUnusable">> {
   const { caBundleRef, rgwConfigFromSecret } = gatewayOf(store);
-  const secrets = createSecretReader(kube, store.metadata.namespace ?? "", "SecretUnusable");
+  const secrets = createSecretReader(kube, store.metadata.namespace, "SecretUnusable");
 
   // the files are not trimmed, because another hash restarts the RGWs
   const files: (string | undefined)[] = [];

@@ -1,7 +1,7 @@
 import { CephObjectStore, isExternal } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { objectStoreProblems } from "../../api/ceph-object-store/problems.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
-import { Deployment, Pod, PodDisruptionBudget, Secret, Service } from "../../kube/index.ts";
+import { Deployment, namespaceOf, Pod, PodDisruptionBudget, Secret, Service } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { triggerNeighbors } from "../../rgw/joined-site.ts";
 import { triggerViewed } from "../../runtime/index.ts";
@@ -35,8 +35,8 @@ export const objectStoreKind = defineChildKind<CephObjectStore>({
     triggerViewed(
       Secret,
       ({ data }) => data,
-      ({ metadata, type }) => {
-        if (type !== "kubernetes.io/rook") context.triggerNamespace(metadata.namespace ?? "");
+      (secret) => {
+        if (secret.type !== "kubernetes.io/rook") context.triggerNamespace(namespaceOf(secret));
         return [];
       },
     ),

@@ -63,7 +63,7 @@ export const wantedRgws: WantedDaemons = async (deps, cluster, signal) => {
     .map(async (store) => {
       const [zone, { found: secrets }] = await Promise.all([servedZoneOf(deps.kube, store), readSecrets(deps.kube, store)]);
       const deployment = await deps.kube.get(Deployment, {
-        namespace: store.metadata.namespace ?? "",
+        namespace: store.metadata.namespace,
         name: names.deployment(nameOf(store)),
       });
       // other daemons must not wait for a move that the store's pass may refuse

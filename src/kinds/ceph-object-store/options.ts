@@ -4,7 +4,7 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import { type ConfigSetting, configDump, configRemove, configSet, settingOwner } from "../../ceph/commands/config.ts";
 import { optionType } from "../../ceph/commands/config-help.ts";
 import { isStoredAs } from "../../ceph/stored-value.ts";
-import { blocked, done } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { explainStore } from "./explain.ts";
@@ -67,7 +67,7 @@ export async function ensureOptions(
   if (others.includes(syncOption)) await configRemove(ceph, section, syncOption);
   const options = others.filter((name) => name !== syncOption);
   return {
-    outcome: refused.length === 0 ? done : blocked("OptionRefused", refused.join("; "), 30_000),
+    outcome: refused.length === 0 ? done : blocked("OptionRefused", refused.join("; "), recheck.refusal),
     remarks: options.length === 0 ? [] : [explainStore(object, { type: "optionsLeft", options })],
   };
 }

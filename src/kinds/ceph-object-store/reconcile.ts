@@ -16,7 +16,7 @@ import { poolPassOf } from "../../pools/pool-pass.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { type DaemonsSeen, observeDaemons } from "../../reconcile/daemons/child-daemons.ts";
 import { ensureDaemons } from "../../reconcile/daemons/ensure-daemons.ts";
-import { done, doneFor, notYet, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { done, doneFor, notYet, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
 import { whyNotDefault } from "../../rgw/default-realm.ts";
@@ -141,9 +141,9 @@ async function ensureZone(
   }
   const zone = await run("joined zone", async (): Promise<StepResult<ReadySite, StoreReason>> => {
     if ((await rootStateOf(poolPassOf(world, act))) === "unreadable")
-      return { outcome: waiting("WaitingForZone", explainStore(world.object, { type: "rootInactive", zone: joined }), 5000) };
+      return { outcome: waiting("WaitingForZone", explainStore(world.object, { type: "rootInactive", zone: joined }), recheck.slowWork) };
     const found = await findJoinedSite(act.kube, act.ceph, world.namespace, joined);
-    return "missing" in found ? { outcome: waiting("WaitingForZone", found.missing, 2000) } : { outcome: done, found };
+    return "missing" in found ? { outcome: waiting("WaitingForZone", found.missing, recheck.settling) } : { outcome: done, found };
   });
   return zone.found;
 }
@@ -179,7 +179,7 @@ function checkAnswers(
   if (joinedZoneOf(object) !== undefined && ownPools.length > 0) facts.push({ type: "poolsOfZone", fields: ownPools });
   // no watch reports that Admin Ops answer again
   return {
-    outcome: admin !== undefined && "error" in admin ? doneFor(10_000) : done,
+    outcome: admin !== undefined && "error" in admin ? doneFor(recheck.repair) : done,
     remarks: facts.map((fact) => explainStore(object, fact)),
   };
 }

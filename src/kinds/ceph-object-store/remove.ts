@@ -24,7 +24,7 @@ import { poolPassOf } from "../../pools/pool-pass.ts";
 import { type Dependents, sayAllDependents } from "../../reconcile/deletion/dependents.ts";
 import { deletionOf, type Evidence, gate, leaveOrWait, type Permission, type Proof, type Refusal } from "../../reconcile/deletion/gate.ts";
 import { isForced } from "../../reconcile/deletion/is-forced.ts";
-import { done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { findGateway } from "../../rgw/find-gateway.ts";
 import { committedGroupOf, followerDependents, followersOf, storesOfZone } from "../../rgw/joined-site.ts";
@@ -51,7 +51,7 @@ export async function storeDependents(world: World, act: Act): Promise<readonly 
 async function clientsOf({ object, namespace, name }: World, kube: KubeReader): Promise<Dependents[]> {
   const isThis = (store: ObjectKey | undefined) => store?.namespace === namespace && store.name === name;
   const users = (await listIfInstalled(kube, CephObjectStoreUser)).filter(
-    (user) => isThis(storeOfUser(user)) && allowsUsersIn(object, user.metadata.namespace ?? ""),
+    (user) => isThis(storeOfUser(user)) && allowsUsersIn(object, user.metadata.namespace),
   );
   const accounts = (await listIfInstalled(kube, CephObjectStoreAccount, namespace)).filter(({ spec }) => spec.store === name);
   const records = isForced(object) ? [] : (await listIfInstalled(kube, ObjectBucket)).filter((record) => isThis(bindingOf(record)?.store));
@@ -71,7 +71,13 @@ async function clientsOf({ object, namespace, name }: World, kube: KubeReader): 
 async function waitForClients(world: World, live: KubeReader): Promise<Refusal | undefined> {
   const dependents = await clientsOf(world, live);
   if (dependents.length === 0) return undefined;
-  return { state: "blocked", reason: "ObjectHasDependents", message: sayAllDependents(dependents), recheckAfterMs: 1000, dependents };
+  return {
+    state: "blocked",
+    reason: "ObjectHasDependents",
+    message: sayAllDependents(dependents),
+    recheckAfterMs: recheck.change,
+    dependents,
+  };
 }
 
 /** The zones and buckets that no other RGW serves, of a store whose data stays. */
@@ -169,7 +175,7 @@ export async function removeStore(world: World, act: Act): Promise<StepOutcome<s
   const inUse = await waitForClients(world, live);
   if (inUse !== undefined) return inUse;
   if (uid !== undefined) await kube.delete(Deployment, key, { uid });
-  if (!haveEnded) return waiting("Deleting", explainStore(object, { type: "endingGateways" }), 1000);
+  if (!haveEnded) return waiting("Deleting", explainStore(object, { type: "endingGateways" }), recheck.change);
 
   const outcome = permit.state === "permitted" ? await removeData(world, act, permit, state) : leaveOrWait(act, permit);
   if (outcome.state !== "done") return outcome;

@@ -20,7 +20,7 @@ import {
 import { askGateway } from "../../ceph/gateway/gateway.ts";
 import type { KubeReader } from "../../kube/index.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
-import { blocked, done, notYet, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, notYet, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { findSite } from "../../rgw/joined-site.ts";
@@ -118,7 +118,11 @@ export async function checkMove(world: World, act: Act, former: string): Promise
   const zone = root === "serving" ? await getZone(act.ceph, { zone: former }) : undefined;
   const buckets = root === "unreadable" ? undefined : await bucketsIn(pass, bucketPlaces(former, {}, zone));
   if (buckets?.length === 0) return done;
-  return blocked("ZoneHasBuckets", explainStore(world.object, { type: "leavesBuckets", zone: former, count: buckets?.length }), 10_000);
+  return blocked(
+    "ZoneHasBuckets",
+    explainStore(world.object, { type: "leavesBuckets", zone: former, count: buckets?.length }),
+    recheck.repair,
+  );
 }
 
 /** Whether the realm with the store's name serves only other zonegroups. The store would replace their master, and take the realm with it. */
@@ -130,14 +134,14 @@ export function isOfOthers(period: RgwPeriod | undefined, site: RgwSite): boolea
 /** Whether a CephObjectZone manages the store's zone, with its endpoints and placements. */
 async function isAdopted(kube: KubeReader, store: CephObjectStore): Promise<boolean> {
   const site = ownSiteOf(store);
-  const zone = await getIfInstalled(kube, CephObjectZone, store.metadata.namespace ?? "", site.zone);
+  const zone = await getIfInstalled(kube, CephObjectZone, store.metadata.namespace, site.zone);
   const found = zone && (await findSite(kube, zone));
   return found !== undefined && "site" in found && isDeepStrictEqual(found.site, site);
 }
 
 function refusal(store: CephObjectStore, what: "zone" | "zonegroup" | "realm" | "members"): StepResult<never, StoreReason> {
   const message = explainStore(store, what === "members" ? { type: "onlyOtherZones" } : { type: "zoneTaken", what });
-  return { outcome: blocked("ZoneTaken", message, 30_000) };
+  return { outcome: blocked("ZoneTaken", message, recheck.refusal) };
 }
 
 async function periodByGateway(ceph: Ceph, { realm }: RgwSite, admin: AdminOps | undefined): Promise<RgwPeriod | undefined> {

@@ -20,6 +20,6 @@ export function statusOf(store: CephObjectStore, deployment: Deployment | undefi
     endpoints: { insecure, secure },
   };
   if (isExternal(store)) return urls;
-  const selector = Object.entries(daemonSelector(rgwType, store.metadata.namespace ?? "", nameOf(store))).map((label) => label.join("="));
+  const selector = Object.entries(daemonSelector(rgwType, store.metadata.namespace, nameOf(store))).map((label) => label.join("="));
   return { ...urls, replicas: deployment?.status?.replicas ?? 0, selector: selector.sort().join(",") };
 }

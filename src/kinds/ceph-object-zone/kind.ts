@@ -3,7 +3,7 @@ import { CephObjectStore, joinedZoneOf, nameOf } from "../../api/ceph-object-sto
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { zoneProblems } from "../../api/ceph-object-zone/problems.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
-import { Secret } from "../../kube/index.ts";
+import { namespaceOf, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { triggerNeighbors } from "../../rgw/joined-site.ts";
 import { triggerMapped, triggerViewed } from "../../runtime/index.ts";
@@ -25,10 +25,10 @@ export const zoneKind = defineChildKind<CephObjectZone>({
     triggerViewed(
       CephObjectStore,
       ({ spec }) => spec,
-      (store) => [{ namespace: store.metadata.namespace ?? "", name: joinedZoneOf(store) ?? nameOf(store) }],
+      (store) => [{ namespace: store.metadata.namespace, name: joinedZoneOf(store) ?? nameOf(store) }],
     ),
-    triggerMapped(Secret, ({ metadata: { namespace = "", name = "" } }) => {
-      if (name.endsWith("-keys")) context.triggerNamespace(namespace);
+    triggerMapped(Secret, (secret) => {
+      if (secret.metadata.name.endsWith("-keys")) context.triggerNamespace(namespaceOf(secret));
       return [];
     }),
   ],

@@ -53,7 +53,7 @@ export async function observeMaster(ceph: Ceph, realm: string, { zone, group, pe
 /** The URLs at which other zones should reach this one, each once. */
 export async function wantedEndpoints(
   kube: KubeReader,
-  { metadata: { namespace = "" }, spec }: CephObjectZone,
+  { metadata: { namespace }, spec }: CephObjectZone,
   site: RgwSite,
 ): Promise<string[]> {
   if (spec.customEndpoints?.length) return [...new Set(spec.customEndpoints)];

@@ -1,7 +1,7 @@
 import { type CephObjectRealm, pullEndpointOf } from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import type { RgwSite } from "../../ceph/commands/rgw.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { pullAgain } from "../../rgw/realm-keys.ts";
 import { explainZone } from "./explain.ts";
@@ -20,7 +20,7 @@ export interface Place {
  */
 export function catchUp(act: Act, { site, realm }: Place, master: Master, { zone, period }: ZoneView): Promise<StepOutcome<ZoneReason>> {
   const keys = zone?.system_key.access_key ? zone.system_key : undefined;
-  const source = { namespace: realm.metadata.namespace ?? "", realm: site.realm, given: pullEndpointOf(realm), keys };
+  const source = { namespace: realm.metadata.namespace, realm: site.realm, given: pullEndpointOf(realm), keys };
   return pullAgain(act, source, period, { name: master.site.zone, endpoints: master.endpoints });
 }
 
@@ -33,10 +33,10 @@ export async function committing(site: RgwSite, master: Master, commands: () => 
     if (!isCephError(error)) throw error;
     const { words } = error;
     const zonegroup = /zonegroup (\S+) should have a master zone/.exec(words)?.[1];
-    if (zonegroup !== undefined) return blocked("ZoneGroupEmpty", explainZone(site, { type: "emptyZoneGroup", zonegroup }), 10_000);
+    if (zonegroup !== undefined) return blocked("ZoneGroupEmpty", explainZone(site, { type: "emptyZoneGroup", zonegroup }), recheck.repair);
     if (master.isLocal || !isCephError(error, "EACCES", "ENOENT", "EIO", "EUNKNOWN", "EINVAL", "timedOut")) throw error;
     const fact = { type: "commitFailed", master: master.site.zone, endpoints: master.endpoints, words } as const;
     // EINVAL: another zone has just committed
-    return waiting("MasterUnreachable", explainZone(site, fact), error.code === "EINVAL" ? 2000 : 10_000);
+    return waiting("MasterUnreachable", explainZone(site, fact), error.code === "EINVAL" ? recheck.settling : recheck.repair);
   }
 }

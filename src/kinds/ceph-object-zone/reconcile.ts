@@ -5,7 +5,7 @@ import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-objec
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { findUser, type RgwSite, type RgwZone, radosgwAdmin, setZoneGroup } from "../../ceph/commands/rgw.ts";
 import { keyOptions } from "../../ceph/commands/rgw-multisite.ts";
-import { blocked, done, notYet, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, notYet, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { StepResult, Steps } from "../../reconcile/pass/steps.ts";
 import { explainMultisite } from "../../rgw/explain-multisite.ts";
@@ -66,7 +66,9 @@ async function viewOf({ ceph }: Act, site: RgwSite): Promise<Result<ZoneView>> {
       outcome: waiting("SiteMissing", explainMultisite({ type: "notInCeph", kind: CephObjectZoneGroup.kind, name: site.zonegroup })),
     };
   const conflict = nameConflict(site.zone, view);
-  return conflict === undefined ? { outcome: done, found: view } : { outcome: blocked("NameTaken", explainZone(site, conflict), 30_000) };
+  return conflict === undefined
+    ? { outcome: done, found: view }
+    : { outcome: blocked("NameTaken", explainZone(site, conflict), recheck.refusal) };
 }
 
 /** Finds the view on which changes can build. A zone without changes does not need its master. */

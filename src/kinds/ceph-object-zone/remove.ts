@@ -10,7 +10,7 @@ import { poolPassOf } from "../../pools/pool-pass.ts";
 import { type Dependents, objectDependents } from "../../reconcile/deletion/dependents.ts";
 import { deletionOf, gate, leaveOrWait, nothing, type Proof, type Refusal } from "../../reconcile/deletion/gate.ts";
 import { isForced } from "../../reconcile/deletion/is-forced.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainMultisite } from "../../rgw/explain-multisite.ts";
 import { committedGroupOf, findSite, followerDependents, followersOf, isNameOfStore, storesOfZone } from "../../rgw/joined-site.ts";
@@ -102,7 +102,7 @@ export async function removeZone(world: World, act: Act): Promise<Outcome | Refu
   const isKept = keepsData(object);
   const found = await findZone(world, act);
   if (!isForced(object) && isKept && found.type === "unreadable")
-    return blocked("PlacementGroupsInactive", explainStuck(rootUnreadable, isKept), 10_000);
+    return blocked("PlacementGroupsInactive", explainStuck(rootUnreadable, isKept), recheck.repair);
   if (!isForced(object) && !isKept && found.type === "unplaced") return waiting("SiteMissing", explainStuck(found.cause, isKept));
   const permit = await gate(act, {
     what: `delete zone ${name} ${isKept ? "without" : "with"} its pools`,
@@ -158,5 +158,5 @@ async function leaveRealm(act: Act, permit: Permit, place: Place, view: ZoneView
   if (outcome.state !== "done") return outcome;
   // the pass of another zone may have staged its own period in between
   const isOut = committedGroupOf(await getPeriod(ceph, site.realm), id) === undefined;
-  return isOut ? done : waiting("Deleting", explainZone(site, { type: "leaving" }), 1000);
+  return isOut ? done : waiting("Deleting", explainZone(site, { type: "leaving" }), recheck.change);
 }

@@ -7,7 +7,7 @@ import { readPeerSecret, unusableSecret } from "../../pools/mirroring/tokens.ts"
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { checkOldestMirror, ensureMirrors } from "../../reconcile/daemons/mirror-daemons.ts";
 import { removeSurplusDaemons } from "../../reconcile/daemons/remove-daemons.ts";
-import type { StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type Steps } from "../../reconcile/pass/steps.ts";
 import { rbdMirrors } from "./build.ts";
@@ -32,6 +32,6 @@ async function ensurePeerOfPool(world: World, act: Act, name: string): Promise<S
   if (pool === undefined) return unusableSecret(name, { type: "noPool" });
   const exists = (await poolDetails(act.ceph)).some(({ pool_name }) => pool_name === pool);
   const info = exists ? await mirrorInfo(act.ceph, { pool, namespace: "" }) : undefined;
-  if (info === undefined || info.mode === "disabled") return mirroringWaits({ type: "poolNotMirrored", pool }, 10_000);
+  if (info === undefined || info.mode === "disabled") return mirroringWaits({ type: "poolNotMirrored", pool }, recheck.repair);
   return ensurePeer(world, act, { pool, peers: info.peers }, secret);
 }

@@ -8,7 +8,7 @@ import { isSameQuota, quotaOf } from "../../ceph/gateway/admin-ops.ts";
 import { createBucket, getDocument, type RgwBucket, setBucketQuota, setDocument } from "../../ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
 import { getUser, type RgwUser, usableKeysOf } from "../../ceph/gateway/users.ts";
-import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { ensureMark, withKey } from "../../rgw/store-users.ts";
 import { explainClaim } from "./explain.ts";
@@ -31,7 +31,7 @@ async function orRefused(
     return (await request) ?? done;
   } catch (error) {
     if (!isCephError(error, "EINVAL", "EACCES", "EEXIST") || refusalCode(error) === undefined) throw error;
-    return blocked("BucketRefused", explainClaim({ type: "refused", what, words: error.words }), 10_000);
+    return blocked("BucketRefused", explainClaim({ type: "refused", what, words: error.words }), recheck.repair);
   }
 }
 

@@ -3,6 +3,7 @@ import type { ClaimConfig } from "../../api/object-bucket-claim/claim-config.ts"
 import { ObjectBucket, ObjectBucketClaim, objectBucketNameOf } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import type { S3Keys } from "../../ceph/ceph.ts";
+import { type Stored } from "../../kube/index.ts";
 import { finalizerOf } from "../../reconcile/deletion/finalizer.ts";
 import type { Handout } from "../../reconcile/hand-out.ts";
 import { keysToHandOut } from "../../rgw/store-users.ts";
@@ -20,8 +21,8 @@ export interface Recorded {
 }
 
 /** The ObjectBucket of a claim, with Rook's fields. */
-export function objectBucket(claim: ObjectBucketClaim, { source, uid, config, endpoint, bucketId }: Recorded): ObjectBucket {
-  const { namespace = "", name = "", uid: claimUid = "" } = claim.metadata;
+export function objectBucket(claim: Stored<ObjectBucketClaim>, { source, uid, config, endpoint, bucketId }: Recorded): ObjectBucket {
+  const { namespace, name, uid: claimUid } = claim.metadata;
   return {
     apiVersion: ObjectBucket.apiVersion,
     kind: ObjectBucket.kind,

@@ -4,7 +4,7 @@ import { bucketPath, getBucket, type RgwBucket } from "../../ceph/gateway/bucket
 import { getUser, type RgwUser } from "../../ceph/gateway/users.ts";
 import { Secret, secretText } from "../../kube/index.ts";
 import { findHandout } from "../../reconcile/hand-out.ts";
-import { blocked, done, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import type { ReachedStore } from "../../rgw/in-store.ts";
@@ -27,7 +27,7 @@ export interface Choice {
 
 type Asked = ReachedStore & { readonly source: Source; readonly config: ClaimConfig };
 
-const refuse = (reason: string, fact: ClaimFact) => blocked(reason, explainClaim(fact), 10_000);
+const refuse = (reason: string, fact: ClaimFact) => blocked(reason, explainClaim(fact), recheck.repair);
 
 /**
  * Chooses the claim's user, and changes nothing. A claim gets an existing bucket only if its StorageClass names it, its user owns it, or a
@@ -62,7 +62,7 @@ export async function chooseUser(claim: ObjectBucketClaim, act: Act, asked: Aske
 
 /** Why a claim must not get the keys of its `bucketOwner`; undefined if it may. */
 function refuseOwner(uid: string, user: RgwUser | undefined, { gateway }: Asked, isInTenant: boolean): StepOutcome<string> | undefined {
-  if (user === undefined) return waiting("OwnerUnusable", explainClaim({ type: "ownerMissing", user: uid }), 5000);
+  if (user === undefined) return waiting("OwnerUnusable", explainClaim({ type: "ownerMissing", user: uid }), recheck.slowWork);
   const opensAllBuckets = user.system === true || user.admin === true;
   if (opensAllBuckets || isReservedUser(user, gateway)) return refuse("OwnerUnusable", { type: "ownerReserved", user: uid });
   return isInTenant ? undefined : refuse("OwnerUnusable", { type: "ownerInOtherTenant", user: uid });
@@ -75,7 +75,7 @@ function refuseBucket(bucket: RgwBucket | undefined, { source, gateway }: Asked)
     const isReplaced = isShared && (bound?.bucketId ?? bucket.marker) !== bucket.marker;
     return isReplaced ? refuse("BucketMissing", { type: "sharedBucketReplaced", bucket: name }) : undefined;
   }
-  if (isShared) return waiting("BucketMissing", explainClaim({ type: "bucketMissing", bucket: name }), 10_000);
+  if (isShared) return waiting("BucketMissing", explainClaim({ type: "bucketMissing", bucket: name }), recheck.repair);
   const hadBucket = bound?.bucketId !== undefined || bound?.object.status?.phase === "Bound";
   return hadBucket ? refuse("BucketMissing", { type: "bucketLost", bucket: name, store: gateway.store }) : undefined;
 }
@@ -88,7 +88,7 @@ async function inherit(claim: ObjectBucketClaim, act: Act, { gateway }: Asked, b
   const found = { uid, user, bucket, former: user };
   if (isLeftTo(claim, user) || isOwnUser(claim, undefined, user)) return { outcome: done, found: { ...found, tenure: "own" } };
   // a restored claim looks like one whose original is in use in another cluster, so it gets only the keys that it already has
-  const { namespace = "", name = "" } = claim.metadata;
+  const { namespace, name } = claim.metadata;
   const { found: secret } = await findHandout(act.live, Secret, { namespace, name });
   if (hasKeys(user, { accessKey: secretText(secret, "AWS_ACCESS_KEY_ID"), secretKey: secretText(secret, "AWS_SECRET_ACCESS_KEY") }))
     return { outcome: done, found: { ...found, tenure: "borrowed" } };

@@ -5,7 +5,7 @@ import { ConfigMap, Secret } from "../../kube/index.ts";
 import { childTraits } from "../../reconcile/child-kind.ts";
 import { workOnChild } from "../../reconcile/child-work.ts";
 import type { Holding, KindDefinition, Worked } from "../../reconcile/kind-definition.ts";
-import { blocked, done } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck } from "../../reconcile/pass/outcome.ts";
 import { storeTriggers } from "../../rgw/in-store.ts";
 import { triggerMapped, triggerOwner } from "../../runtime/index.ts";
 import { explainClaim } from "./explain.ts";
@@ -58,7 +58,9 @@ async function workOnClaim(holding: Holding<ObjectBucketClaim>): Promise<Worked<
   if (isDeleting && ("type" in source || source.bound === undefined)) return release().then(() => "released");
   if ("type" in source)
     return {
-      outcomes: [blocked(source.type === "objectBucketTaken" ? "BucketTaken" : "StorageClassUnusable", explainClaim(source), 10_000)],
+      outcomes: [
+        blocked(source.type === "objectBucketTaken" ? "BucketTaken" : "StorageClassUnusable", explainClaim(source), recheck.repair),
+      ],
     };
   const ofConfig = await configProblems(object, deps.claimFields ?? usualClaimFields);
   return workOnChild<ObjectBucketClaim>(

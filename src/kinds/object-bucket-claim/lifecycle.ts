@@ -3,7 +3,7 @@ import type { Gateway } from "../../ceph/gateway/gateway.ts";
 import { getLifecycle, removeLifecycle, setLifecycle } from "../../ceph/gateway/lifecycle.ts";
 import { element, textOf, type XmlElement } from "../../ceph/gateway/xml.ts";
 import { gate, nothing } from "../../reconcile/deletion/gate.ts";
-import { blocked, done, notYet, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, notYet, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { explainClaim } from "./explain.ts";
 
@@ -40,7 +40,7 @@ export async function ensureLifecycle(
   }
   if (areSame(wanted, shown)) return done;
   const [change] = wanted.flatMap((rule) => changeOf(rule, shown));
-  return change === undefined ? notYet : blocked("BucketRefused", explainClaim({ type: "ruleChanged", ...change }), 60_000);
+  return change === undefined ? notYet : blocked("BucketRefused", explainClaim({ type: "ruleChanged", ...change }), recheck.refusal);
 }
 
 async function rulesIn(json: string): Promise<XmlElement[]> {

@@ -5,11 +5,11 @@ import { limitOf } from "../../api/shared/limit.ts";
 import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
 import { bucketPath, getBucket, linkBucket, objectsIn, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import { type RgwUser, usableKeysOf } from "../../ceph/gateway/users.ts";
-import { ConfigMap, mergePatchTo, Secret } from "../../kube/index.ts";
+import { ConfigMap, mergePatchTo, Secret, type Stored } from "../../kube/index.ts";
 import type { HoldingSteps } from "../../reconcile/child-work.ts";
 import { gate } from "../../reconcile/deletion/gate.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
-import { blocked, done, notYet, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, notYet, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult } from "../../reconcile/pass/steps.ts";
 import { type ReachedStore, reachStore } from "../../rgw/in-store.ts";
@@ -28,7 +28,7 @@ type World = ChildWorld<ObjectBucketClaim>;
 
 /** What the steps that change Ceph know. */
 interface Known extends Choice, ReachedStore {
-  readonly claim: ObjectBucketClaim;
+  readonly claim: Stored<ObjectBucketClaim>;
   readonly source: Source;
   readonly config: ClaimConfig;
 }
@@ -99,7 +99,7 @@ async function ensureUser({ ceph }: Act, { claim, uid, user, tenure, source, con
   if (tenure !== "own") {
     if (asUser(gateway, user) !== undefined)
       return { outcome: done, found: user, remarks: tenure === "named" ? notOwn(config, "user", ["maxObjects", "maxSize"]) : [] };
-    return { outcome: blocked("OwnerUnusable", explainClaim({ type: "ownerWithoutKey", bucket: source.bucket }), 10_000) };
+    return { outcome: blocked("OwnerUnusable", explainClaim({ type: "ownerWithoutKey", bucket: source.bucket }), recheck.repair) };
   }
   const quota = quotaOf(limitOf(config.maxSize), limitOf(config.maxObjects));
   const wanted = {
@@ -148,7 +148,7 @@ async function moveBucket(act: Act, known: Known, bound: Bound, bucket: RgwBucke
     contents: () => Promise.resolve(objects === 0 ? [] : [{ what: "objects, which that user could not read", count: objects, names: [] }]),
     wayOut: `${back}, or have an administrator run ${command("link")} and then ${command("chown")}`,
   });
-  if (permit.state !== "permitted") return blocked("OwnerUnusable", permit.message, 10_000);
+  if (permit.state !== "permitted") return blocked("OwnerUnusable", permit.message, recheck.repair);
   await linkBucket(permit, gateway, path, uid);
   return done;
 }
@@ -171,15 +171,15 @@ async function ensureAccess(act: Act, { uid, bucket, source, config, gateway }: 
     withAccess(withOwner(former === uid ? policy : withoutAccess(policy, former), source.bucket, bucket.owner), source.bucket, uid),
   );
   if (isChanged) return { outcome: done, found, remarks };
-  return { outcome: blocked("OwnerUnusable", explainClaim({ type: "ownerWithoutKey", bucket: source.bucket }), 10_000) };
+  return { outcome: blocked("OwnerUnusable", explainClaim({ type: "ownerWithoutKey", bucket: source.bucket }), recheck.repair) };
 }
 
 /** Removes the user and the settings that only the ObjectBucket still names, and then updates it. */
 async function updateRecord(
   act: Act,
   known: Known,
-  { record, wanted, own }: { readonly record: ObjectBucket; readonly wanted: ObjectBucket; readonly own: OwnBucket | undefined },
-): Promise<StepResult<ObjectBucket>> {
+  { record, wanted, own }: { readonly record: Stored<ObjectBucket>; readonly wanted: ObjectBucket; readonly own: OwnBucket | undefined },
+): Promise<StepResult<Stored<ObjectBucket>>> {
   const { kube } = act;
   const { claim, uid, former, source, config } = known;
   if (source.bound?.isGenerated === true && source.bound.user !== uid && former !== undefined)
@@ -193,14 +193,14 @@ async function updateRecord(
   const claimRef = { ...record.spec.claimRef, ...wanted.spec.claimRef };
   const reclaimPolicy = isKept(known) ? "Retain" : record.spec.reclaimPolicy;
   const spec = mergePatchTo(record.spec, { ...record.spec, ...wanted.spec, claimRef, reclaimPolicy });
-  const { name = "", uid: recordUid, resourceVersion } = record.metadata;
+  const { name, uid: recordUid, resourceVersion } = record.metadata;
   const patch = { metadata: { uid: recordUid, resourceVersion }, spec };
   return { outcome: done, found: spec === undefined ? record : await kube.mergePatch(ObjectBucket, { name }, patch) };
 }
 
 /** Tells applications, and Rook, that the claim has its bucket. */
-async function bind(claim: ObjectBucketClaim, { kube }: Act, source: Source, record: ObjectBucket): Promise<StepOutcome<never>> {
-  const objectBucketName = record.metadata.name ?? "";
+async function bind(claim: ObjectBucketClaim, { kube }: Act, source: Source, record: Stored<ObjectBucket>): Promise<StepOutcome<never>> {
+  const objectBucketName = record.metadata.name;
   if (record.status?.phase !== "Bound")
     await kube.mergePatch(ObjectBucket, { name: objectBucketName }, { status: { phase: "Bound" } }, { subresource: "status" });
   const { namespace, name, uid, resourceVersion, labels } = claim.metadata;

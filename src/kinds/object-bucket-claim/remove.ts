@@ -8,14 +8,14 @@ import {
 import { bucketPath, getBucket, purgeBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import { type Gateway, unlessRefused } from "../../ceph/gateway/gateway.ts";
 import { getUser, keysOf, type RgwUser, removeUser } from "../../ceph/gateway/users.ts";
-import { ConfigMap, isOwnedBy, type Kind, type Kube, type KubeObject, type ObjectKey, Secret } from "../../kube/index.ts";
+import { ConfigMap, isOwnedBy, type Kind, type Kube, type KubeObject, type ObjectKey, Secret, type Stored } from "../../kube/index.ts";
 import type { Dependents } from "../../reconcile/deletion/dependents.ts";
 import { finalizerOf, hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
 import { deletionOf, gate, leaveOrWait, nothing, type Proof } from "../../reconcile/deletion/gate.ts";
 import { isForced } from "../../reconcile/deletion/is-forced.ts";
 import { findHandout } from "../../reconcile/hand-out.ts";
 import type { Holding } from "../../reconcile/kind-definition.ts";
-import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { isDone } from "../../reconcile/pass/steps.ts";
 import { type ReachedStore, reachStoreIfAny } from "../../rgw/in-store.ts";
@@ -29,7 +29,7 @@ import { withoutAccess } from "./policy.ts";
 import type { Bound, Source } from "./source.ts";
 
 /** Deletes the bucket if the gate allows it, and takes the claim's access away. */
-export async function removeClaim(claim: ObjectBucketClaim, act: Act, source: Source, bound: Bound): Promise<StepOutcome<string>> {
+export async function removeClaim(claim: Stored<ObjectBucketClaim>, act: Act, source: Source, bound: Bound): Promise<StepOutcome<string>> {
   const { outcome, found: reached } = await reachStoreIfAny(act, source.store);
   if (reached === undefined) return outcome;
   const { gateway } = reached;
@@ -45,7 +45,9 @@ export async function removeClaim(claim: ObjectBucketClaim, act: Act, source: So
   if (!isGuest || isBorrowed) return done;
   const change = changeSharedPolicy(act, gateway, bucket, (policy) => withoutAccess(policy, bound.user));
   const isClosed = (await unlessRefused(change, "AccessDenied", "UserSuspended")) === true || bound.isGenerated;
-  return isClosed ? done : blocked("OwnerUnusable", explainClaim({ type: "accessStays", bucket: source.bucket, user: bound.user }), 10_000);
+  return isClosed
+    ? done
+    : blocked("OwnerUnusable", explainClaim({ type: "accessStays", bucket: source.bucket, user: bound.user }), recheck.repair);
 }
 
 async function deleteBucket(claim: ObjectBucketClaim, act: Act, gateway: Gateway, found: BoundBucket): Promise<StepOutcome<string>> {
@@ -89,7 +91,7 @@ export async function retireUser(
     bound,
     user,
     request,
-  }: { readonly claim: ObjectBucketClaim; readonly bound: Bound; readonly user: RgwUser; readonly request: Proof },
+  }: { readonly claim: Stored<ObjectBucketClaim>; readonly bound: Bound; readonly user: RgwUser; readonly request: Proof },
 ): Promise<void> {
   const [{ gateway }, uid] = [reached, user.user_id];
   const hasBucket = (await bucketsOf(act.ceph, gateway, uid)).length > 0;
@@ -103,7 +105,7 @@ export async function retireUser(
   });
   if (permit.state !== "permitted") return void leaveOrWait(act, permit);
   if (!hasBucket) return removeUser(permit, gateway, uid);
-  await revokeKeys(permit, reached, { uid, keys: keysOf(user), holder: claim.metadata.uid ?? "" });
+  await revokeKeys(permit, reached, { uid, keys: keysOf(user), holder: claim.metadata.uid });
   await ensureMark(act.ceph, gateway, user, namespaceMark(claim));
 }
 
@@ -114,7 +116,7 @@ async function release(kube: Kube, kind: Kind, object: KubeObject, key: ObjectKe
 
 /** Removes Rook's finalizer from the Secret and the ConfigMap of a deleted claim. It comes first, because a foreground deletion waits for them. */
 export async function releaseHandouts({ deps: { kube, live }, object: claim }: Holding<ObjectBucketClaim>): Promise<void> {
-  const { namespace = "", name = "", uid = "" } = claim.metadata;
+  const { namespace, name, uid } = claim.metadata;
   const key = { namespace, name };
   for (const kind of [Secret, ConfigMap] as readonly Kind[]) {
     // a deletion need not wait for the right
@@ -133,7 +135,7 @@ export async function releaseClaim(holding: Holding<ObjectBucketClaim>): Promise
   const record = await live.get(ObjectBucket, key);
   if (record !== undefined && isBoundTo(record, claim)) {
     await release(kube, ObjectBucket, record, key);
-    await kube.delete(ObjectBucket, key, { uid: record.metadata.uid ?? "" });
+    await kube.delete(ObjectBucket, key, { uid: record.metadata.uid });
   }
   await holding.release(claim);
 }

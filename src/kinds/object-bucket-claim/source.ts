@@ -10,7 +10,7 @@ import {
 import { isBucketProvisioner, StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import type { SpecProblem } from "../../api/shared/spec-problem.ts";
-import { isDnsLabel, isDnsSubdomain, type KubeReader } from "../../kube/index.ts";
+import { isDnsLabel, isDnsSubdomain, type KubeReader, type Stored, type StoredReader } from "../../kube/index.ts";
 import { labelValue } from "../../rgw/store-users.ts";
 import type { ClaimFact } from "./explain.ts";
 
@@ -30,7 +30,7 @@ export interface Source extends Pick<Binding, "store" | "bucket"> {
 
 /** What a claim's ObjectBucket records. */
 export interface Bound {
-  readonly object: ObjectBucket;
+  readonly object: Stored<ObjectBucket>;
   readonly user: string;
   readonly isGenerated: boolean;
   /** The marker of the bucket; undefined until that exists, and in an ObjectBucket of Rook or an earlier release. */
@@ -40,7 +40,7 @@ export interface Bound {
 }
 
 /** The source of a claim, or why it has none; `foreign` if another provisioner serves it. */
-export async function sourceOf(kube: KubeReader, claim: ObjectBucketClaim): Promise<Source | ClaimFact | "foreign"> {
+export async function sourceOf(kube: StoredReader, claim: ObjectBucketClaim): Promise<Source | ClaimFact | "foreign"> {
   const name = objectBucketNameOf(claim);
   const found = await kube.get(ObjectBucket, { name });
   const object = found !== undefined && isBoundTo(found, claim) ? found : undefined;

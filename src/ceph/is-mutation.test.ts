@@ -84,6 +84,7 @@ const changing = [
   "fs snap-schedule retention remove",
   "fs snapshot mirror enable",
   "fs snapshot mirror peer_bootstrap import",
+  "fs snapshot mirror peer_remove",
   "fs subvolume rm",
   "fs subvolume snapshot rm",
   "fs subvolumegroup create",

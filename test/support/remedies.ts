@@ -15,7 +15,7 @@ export interface Remedy {
 const crash = { crash_id: "example", timestamp: "2099-01-01T00:00:00.000000Z", entity_name: "osd.0", backtrace: [] };
 
 /** What the reader puts in. */
-export const remedyPlaceholders = { " ID": " example", DEVICE: "disk", FILESYSTEM: "myfs", PG: "1.0", NEW: "0.25" };
+export const remedyPlaceholders = { " ID": " example", "<uuid>": "example", DEVICE: "disk", FILESYSTEM: "myfs", PG: "1.0", NEW: "0.25" };
 
 const inspection: readonly Remedy[] = [
   { command: "ceph status", prints: /3 osds: 3 up/ },
@@ -115,6 +115,7 @@ const osdsAndKeys: readonly Remedy[] = [
     after: "! ceph auth get client.csi-rbd-node",
     prints: /failed to find client\.csi-rbd-node/,
   },
+  { command: "ceph auth get-or-create client.osd-lockbox.<uuid>", prints: /\[client\.osd-lockbox\.example\]/ },
   { command: "ceph osd destroy 1 --force", prints: /destroyed osd\.1/ },
   { command: "ceph auth rotate --key-type=aes256k client.x", before: "ceph auth get-or-create client.x", prints: /\[client\.x\]/ },
   { command: "ceph auth rotate osd.0", prints: /\[osd\.0\]/ },

@@ -26,6 +26,7 @@ import type { TypedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { createVirtualClock, type VirtualClock } from "../../src/simkube/virtual-clock.ts";
 import { giveHomeRights, giveOperatorRights, operatorAccount } from "../support/give-rights.ts";
 import { watchInvariants } from "./invariants.ts";
+import { watchSwallowedErrors } from "./swallowed-errors.ts";
 import { tapCeph } from "./tap.ts";
 
 export interface CrashWorldOptions {
@@ -150,7 +151,7 @@ export function createCrashWorld(options: CrashWorldOptions): CrashWorld {
         clock: process.clock,
         random: () => 0.5,
         randomBytes: determined.bytes,
-        metrics,
+        metrics: swallowed.through(metrics),
         namespace: operatorNamespace,
         cephPatienceMs: 300,
         deviceIntervalMs,
@@ -165,9 +166,10 @@ export function createCrashWorld(options: CrashWorldOptions): CrashWorld {
   for (const crd of from ? [] : crds) user.create(CustomResourceDefinition, crd);
   if (from === undefined) furnish(user, { operatorNamespace, hostnames });
 
+  const swallowed = watchSwallowedErrors(testbed.violated);
   const waistOf = (process: SimProcess): Waist => ({
     kube: tapKube(invariants.kube(operatorsKube), process, interference, journal),
-    connect: () => tapCeph(sim.ceph, process, interference, journal),
+    connect: () => tapCeph(sim.ceph, process, { interference, journal, given: swallowed.given }),
     log: invariants.log,
   });
   sim.ceph.intercept((command, when) => {

@@ -10,13 +10,16 @@ interface Way {
   readonly namespace: string;
 }
 
+/** Who decides on the faults of calls, and who hears of them. */
+interface Listeners {
+  readonly interference: Interference<CephCommand>;
+  readonly journal: Journal<CephCommand>;
+  /** Hears the error that a fault gives to the operator. */
+  readonly given: (error: CephError) => void;
+}
+
 /** The way to Ceph, as one process sees it; what it asks and commands stands in the journal. */
-export function tapCeph(
-  connector: CephConnector,
-  process: SimProcess,
-  interference: Interference<CephCommand>,
-  journal: Journal<CephCommand>,
-): CephConnector {
+export function tapCeph(connector: CephConnector, process: SimProcess, { interference, journal, given }: Listeners): CephConnector {
   const run = <T>({ inner, namespace }: Way, command: CephCommand, options: CephCommandOptions | undefined): Promise<T> => {
     const changes = isMutation(command);
     const act = async (): Promise<T> => {
@@ -27,8 +30,18 @@ export function tapCeph(
         throw error;
       }
     };
-    const timeout = () => new CephError("timedOut", command.prefix, "no answer");
-    const garbage = () => decodeAnswer(command, { ret: 0, out: '{"half":[{"an', outs: "" }) as T;
+    const told = <E>(error: E): E => {
+      if (error instanceof CephError) given(error);
+      return error;
+    };
+    const timeout = () => told(new CephError("timedOut", command.prefix, "no answer"));
+    const garbage = (): T => {
+      try {
+        return decodeAnswer(command, { ret: 0, out: '{"half":[{"an', outs: "" }) as T;
+      } catch (error) {
+        throw told(error);
+      }
+    };
     const call = changes ? { command, act, timeout, garbage } : { question: `ceph ${command.prefix}`, act, timeout, garbage };
     return tapCall(call, process, interference);
   };

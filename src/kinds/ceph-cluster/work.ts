@@ -66,7 +66,7 @@ export async function workOnCluster(holding: Holding<CephCluster>): Promise<Work
     additions: [...(invalid === undefined ? [] : [invalid]), ...additions, ...sayUnmanaged(seen.unmanaged), ...sayHarmfulFields(seen)],
     warnings,
     deletion: how?.state === "released" ? undefined : how,
-    rechecks: [...unanswered(observed.world), ...classes.rechecks, ...(how?.state === "blocked" ? [recheck.slowWork] : [])],
+    rechecks: [...unanswered(seen), ...classes.rechecks, ...(how?.state === "blocked" ? [recheck.slowWork] : [])],
   };
 }
 

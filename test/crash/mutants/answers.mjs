@@ -71,6 +71,15 @@ export const mutants = [
     plan: "command:timeOutBefore",
   },
   {
+    name: "swallows-an-error-that-a-later-pass-repairs",
+    what: "a pass that has not got the device classes asks for no other",
+    file: "src/kinds/ceph-cluster/work.ts",
+    find: "found === undefined ? { rechecks: [unansweredAgainMs] }",
+    put: "found === undefined ? { rechecks: [] }",
+    workload: "delete-configmap-rook-config-override",
+    plan: "read:garbage",
+  },
+  {
     name: "takes-nonsense-for-nothing",
     what: "a user of whom the answer makes no sense counts as not there",
     file: "src/ceph/commands/auth.ts",

@@ -1,5 +1,4 @@
 import { configKeyNames } from "../../../ceph/commands/config-key.ts";
-import { orUndefined } from "../../../ceph/or-undefined.ts";
 import { jobTrouble } from "../../../daemons/diagnosis/job-trouble.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
@@ -62,7 +61,7 @@ export function passphraseLocks(
 
 async function missingInCeph(world: World, { ceph }: Act, osds: readonly PlacedOsd[]): Promise<PassphraseRisk[]> {
   if (osds.length === 0) return [];
-  const names = world.ceph && (await orUndefined(configKeyNames(ceph)));
+  const names = world.ceph && (await configKeyNames(ceph));
   if (names === undefined) return osds.map(({ id }) => ({ id, type: "unknown" }));
   const stored = new Set(names);
   return osds.flatMap(({ id, uuid }) =>

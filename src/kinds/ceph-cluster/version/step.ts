@@ -1,4 +1,3 @@
-import { isCephError } from "../../../ceph/ceph-error.ts";
 import { type CephVersion, cephVersionSupport, formatCephVersion, parseCephVersion } from "../../../ceph/ceph-version.ts";
 import { osdDump } from "../../../ceph/commands/osd.ts";
 import { faultsOf } from "../../../ceph/known-faults.ts";
@@ -114,7 +113,7 @@ async function refusalFor(world: World, act: Act, found: FoundVersion): Promise<
     daemons,
     versions: world.ceph?.versions,
     health: world.ceph?.status.health,
-    requiredRelease: isUpdate({ target: found, daemons }) ? await requiredRelease(world, act) : undefined,
+    requiredRelease: world.ceph && isUpdate({ target: found, daemons }) ? (await osdDump(act.ceph)).require_osd_release : undefined,
     exists: daemons.length > 0 || (await act.kube.get(Secret, { namespace, name: names.identity })) !== undefined,
     allowUnsupported: spec.allowUnsupported,
     skipUpgradeChecks: spec.upgrade.skipChecks,
@@ -122,21 +121,6 @@ async function refusalFor(world: World, act: Act, found: FoundVersion): Promise<
   if (refusal === undefined) return undefined;
   const { reason, message } = explainVersionRefusal(refusal, found);
   return blocked(reason, message, recheck.repair);
-}
-
-/**
- * The release that Ceph requires from its OSDs; undefined if Ceph refuses to report it.
- *
- * @throws CephError if Ceph does not answer, so that no later step waits for the same timeout
- */
-async function requiredRelease(world: World, act: Act): Promise<string | undefined> {
-  if (world.ceph === undefined) return undefined;
-  try {
-    return (await osdDump(act.ceph)).require_osd_release;
-  } catch (error) {
-    if (isCephError(error) && !error.unanswered) return undefined;
-    throw error;
-  }
 }
 
 /** Adds the version at which the cluster stays to the outcome. */

@@ -1,0 +1,50 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { CephError } from "../../src/ceph/ceph-error.ts";
+import type { RuntimeMetrics } from "../../src/runtime/index.ts";
+
+/** Calls whose failure needs no further pass. */
+const harmless: readonly { readonly what: RegExp; readonly why: string }[] = [
+  { what: /^rgw (period get|bucket ls)$/, why: "the same pass then reads the answer from the pools" },
+  { what: /^fs snapshot mirror peer_remove$/, why: "a lost peer must not hold up the end of mirroring, and an event names what is left" },
+];
+
+/** Watches the passes that get an error from a fault. */
+export interface SwallowedErrors {
+  /** `metrics` for an operator, through which its passes are seen to begin and end. */
+  readonly through: (metrics: RuntimeMetrics) => RuntimeMetrics;
+  /** The caller's pass gets this error now. */
+  readonly given: (error: CephError) => void;
+}
+
+/**
+ * A pass that gets an error from Ceph must fail, or ask for another pass. The end alone does not show one that swallows it, because a later
+ * pass, which something else triggers by chance, often repairs the damage.
+ */
+export function watchSwallowedErrors(say: (violation: string) => void): SwallowedErrors {
+  const passes = new AsyncLocalStorage<{ error?: CephError }>();
+  return {
+    given: (error) => {
+      const pass = passes.getStore();
+      if (pass !== undefined && !harmless.some(({ what }) => what.test(error.prefix))) pass.error = error;
+    },
+    through: (metrics) => ({
+      ...metrics,
+      controller: (name, workers) => {
+        const inner = metrics.controller(name, workers);
+        return {
+          ...inner,
+          started: () => {
+            passes.enterWith({});
+            inner.started();
+          },
+          ended: (result, ms) => {
+            const error = passes.getStore()?.error;
+            if (result === "success" && error !== undefined)
+              say(`a pass of ${name} swallows an error, and asks for no other: ${error.message}`);
+            inner.ended(result, ms);
+          },
+        };
+      },
+    }),
+  };
+}

@@ -113,8 +113,19 @@ export const allowances: Readonly<Record<FaultKind, Allowance>> = {
 /** After so long an operator looks again by itself at what only Ceph can tell. */
 const intervalMs = 60_000;
 
-/** How much more of what, with the milliseconds that it may end later as `delayMs`. */
-export function allowed(fault: Fault, { onlyCephTells }: Pick<Workload, "onlyCephTells">): Readonly<Record<string, number>> {
+/** Reads of a new operator that finds nothing to do, and of the passes that wait for a fault to end. */
+const readsOfAnyWorkload = 200;
+
+/**
+ * How much more of what, with the milliseconds that it may end later as `delayMs`. `reads` are those of the workload without a fault: a small
+ * workload may cost only a part of the reads in the table.
+ */
+export function allowed(fault: Fault, { onlyCephTells }: Pick<Workload, "onlyCephTells">, reads: number): Readonly<Record<string, number>> {
   const { why: _why, mayMoveTimes: _moves, moreDelayMs, ...efforts } = allowances[kindOfFault(fault)];
-  return { ...efforts, delayMs: moreDelayMs + delayOf(fault) + (onlyCephTells === undefined ? 0 : intervalMs) };
+  const share = Math.min(1, (readsOfAnyWorkload + reads) / again.reads);
+  return {
+    ...efforts,
+    reads: Math.ceil(efforts.reads * share),
+    delayMs: moreDelayMs + delayOf(fault) + (onlyCephTells === undefined ? 0 : intervalMs),
+  };
 }

@@ -112,7 +112,7 @@ export function excessOf(golden: Golden, outcome: Outcome): Readonly<Record<stri
 }
 
 function boundDifferences(workload: Workload, golden: Golden, outcome: Outcome, fault: Fault): string[] {
-  const limits = allowed(fault, workload);
+  const limits = allowed(fault, workload, sumOf(golden.tally.efforts.reads));
   return Object.entries(excessOf(golden, outcome)).flatMap(([what, more]) =>
     more > (limits[what] ?? 0) ? [`${more} more ${what} than without a fault, where ${String(limits[what])} are allowed`] : [],
   );

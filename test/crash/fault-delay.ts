@@ -4,12 +4,10 @@ import { type Fault, type FaultKind, kindOfFault } from "../../src/crashtest/ind
 const restartMs = 1000;
 /** How long a failed pass waits before it is tried again: 200 ms the first time, twice that the next. */
 const retryMs = 600;
-/** How long a CephCluster waits one of whose steps failed. */
+/** How long an object waits one of whose steps failed. */
 const stepRetryMs = 3000 + retryMs;
 /** How long a pass over a child waits that Ceph did not answer; the CephCluster's waits 3 s. */
 const askAgainMs = 5000;
-/** How long a pass over a child waits whose step failed; the CephCluster's waits 3 s. */
-const stepAgainMs = 10_000;
 /** How long an operator that comes back sees the old world. */
 const staleMs = 10_000;
 
@@ -33,10 +31,10 @@ const delays: Readonly<Record<FaultKind, number>> = {
   "command:hang": 2000 + restartMs,
   "command:timeOutAfter": askAgainMs,
   "command:timeOutBefore": askAgainMs,
-  "command:garbage": stepAgainMs,
+  "command:garbage": stepRetryMs,
   "command:slow": 20_000,
   "read:timeOut": askAgainMs,
-  "read:garbage": stepAgainMs,
+  "read:garbage": stepRetryMs,
   "read:slow": 20_000,
   "watch:late": 3000,
   "watch:freeze": 15_000,

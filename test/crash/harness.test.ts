@@ -132,6 +132,17 @@ describe("what a plan is compared with", () => {
     expect(said(tallyOf(golden.tally.deeds, 2), { type: "none" })).toEqual([expect.stringMatching(/^requests, apply Secret/)]);
   });
 
+  test("is more reads than a workload of its size may cost", () => {
+    const reading = (times: number) => ({
+      tally: { ...golden.tally, efforts: { ...efforts(1), reads: new Map([["ceph status", times]]) } },
+    });
+    const saidOf = (usual: number, more: number) =>
+      differences(workload, { ...golden, ...reading(usual) }, { ...outcome, ...reading(usual + more) }, kill);
+    expect(saidOf(50, 300)).toEqual(["300 more reads than without a fault, where 250 are allowed"]);
+    expect(saidOf(400, 300)).toEqual([]);
+    expect(saidOf(4000, 501)).toHaveLength(1);
+  });
+
   test("is another number of reads at rest, without a fault", () => {
     expect(said({ readsAtRest: 3 }, { type: "none" })).toEqual(["3 reads a minute at rest instead of 0"]);
   });

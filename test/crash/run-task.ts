@@ -1,10 +1,10 @@
-import { type Fault, kindOfFault, nameOfFault, plansFor, shareOf, usualEvery } from "../../src/crashtest/index.ts";
+import { type Fault, kindOfFault, nameOfFault, shareOf } from "../../src/crashtest/index.ts";
 import { differences, excessOf } from "./compare.ts";
 import type { Golden } from "./golden.ts";
 import type { GoldenFiles } from "./golden-files.ts";
 import type { Report } from "./report.ts";
 import { type Outcome, runPlan } from "./run-plan.ts";
-import type { Workload } from "./workload.ts";
+import { plansOfWorkload, type Workload } from "./workload.ts";
 import { workloads } from "./workloads.ts";
 
 /** Which plans of one workload a worker runs. */
@@ -37,10 +37,10 @@ export async function runTask(files: GoldenFiles, task: Task): Promise<Report> {
     return { workload: name, planned: 0, kinds: {}, golden, missed: 0, failures, excess: {}, seconds: 0 };
   }
   // another share of each workload, so that every kind of fault has its turn
-  const plans = shareOf(plansFor(golden.counts, every, workload), { share, turn: workloads.indexOf(workload) + turn }).filter(
+  const plans = shareOf(plansOfWorkload(workload, golden.counts, every), { share, turn: workloads.indexOf(workload) + turn }).filter(
     (fault, index) => index % of === part && (only === undefined || isNamed(fault, only)) && !(task.onlyFaults && fault.type === "none"),
   );
-  const planned = plansFor(golden.counts, usualEvery, workload).length;
+  const planned = plansOfWorkload(workload, golden.counts).length;
   let missed = 0;
   const excess: Record<string, Record<string, number>> = {};
   for (const fault of plans) {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { CephCluster, type CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
-import type { FaultKind } from "../../src/crashtest/index.ts";
+import { type Fault, type FaultKind, type JournalCounts, plansFor } from "../../src/crashtest/index.ts";
 import type { ConditionReason } from "../../src/kinds/ceph-cluster/pass/reasons.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import type { IpFamily } from "../../src/kube/objects/ip-family.ts";
@@ -56,10 +56,15 @@ export interface Workload {
   readonly mayLack?: MayLack;
   /** What comes of it instead under some faults, to the letter. */
   readonly otherwise?: readonly Otherwise[];
-  /** Runs only under these faults: for a long workload whose parts others run under all of them. */
-  readonly underFaults?: readonly FaultKind[];
+  /** Runs only under these faults. */
+  readonly underFaults?: { readonly only: readonly FaultKind[]; readonly why: string };
   /** What must be so in the end beside that; a sentence where it is not. */
   readonly wants?: (world: CrashWorld) => string | undefined;
+}
+
+/** The plans of a workload that has so many places for faults; `every` as for `plansFor`. */
+export function plansOfWorkload({ underFaults }: Workload, counts: JournalCounts, every?: number): Fault[] {
+  return plansFor(counts, every, { underFaults: underFaults?.only });
 }
 
 /** A CephCluster is created where there is none. */

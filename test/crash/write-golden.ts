@@ -1,4 +1,3 @@
-import { plansFor } from "../../src/crashtest/index.ts";
 import { beginningOf, optionsOf } from "./beginnings.ts";
 import { askEachCluster } from "./clusters.ts";
 import { clusterOf, createCrashWorld } from "./crash-world.ts";
@@ -6,7 +5,7 @@ import { type EndState, endStateOf } from "./end-state.ts";
 import { createGoldenFiles, writeGoldenFiles } from "./golden-files.ts";
 import { type GoldenEntry, layOut } from "./golden-layout.ts";
 import { runPlan } from "./run-plan.ts";
-import type { Workload } from "./workload.ts";
+import { plansOfWorkload, type Workload } from "./workload.ts";
 import { workloads } from "./workloads.ts";
 
 /** Undefined if the workload begins with nothing. */
@@ -22,7 +21,7 @@ async function record(workload: Workload, standard: EndState): Promise<GoldenEnt
   const { counts, endsAfterMs, readsAtRest = 0, end, tally, problems } = await runPlan(workload, { type: "none" });
   for (const problem of problems) process.stdout.write(`${workload.name}: ${problem}\n`);
   if (problems.length > 0) process.exitCode = 1;
-  const plans = plansFor(counts, undefined, workload).length;
+  const plans = plansOfWorkload(workload, counts).length;
   return { golden: { counts, plans, endsAfterMs, readsAtRest, end, tally }, start: (await startOf(workload)) ?? standard };
 }
 

@@ -228,8 +228,7 @@ export const deletionWorkloads: readonly Workload[] = [
     // whoever has not heard yet that the cluster is back must not let the client go, whose user would stay in Ceph
     name: "delete-client-whose-cluster-is-just-back",
     nodes: 1,
-    // how a cluster comes back is in the workload before this one
-    underFaults: ["none", "watch:late", "watch:freeze", "watch:gone"],
+    underFaults: { only: ["watch:late", "watch:freeze", "watch:gone"], why: "how a cluster comes back is in the workload before this one" },
     from: smallCluster(),
     before: (world) => {
       createClient(world, "glance");

@@ -72,14 +72,11 @@ const exited = ({ user }: CrashWorld): string | undefined =>
     .filter(({ status }) => status?.containerStatuses?.some(({ restartCount }) => restartCount > 0) === true)
     .map(({ metadata }) => `${metadata.generateName ?? ""} has exited`)[0];
 
-/**
- * A cluster goes from Rook to the operator, back, and to the operator again. These plans are the longest, so only kills interrupt them;
- * `take-over-what-rook-made` has all faults.
- */
+/** A cluster goes from Rook to the operator, back, and to the operator again. */
 export const fromRookWorkloads: readonly Workload[] = [
   {
     name: "take-over-a-cluster-from-rook-twice",
-    underFaults: ["write:kill"],
+    underFaults: { only: ["write:kill"], why: "these plans are the longest, and take-over-what-rook-made has all faults" },
     from: clusterOf({ dashboard: { enabled: true, ssl: false }, crashCollector: { disable: false } }),
     before: (world) => {
       const metadata = (name: string) => ({ namespace, name });
@@ -114,7 +111,7 @@ export const fromRookWorkloads: readonly Workload[] = [
   {
     name: "take-over-a-cluster-whose-keys-rook-rotated",
     nodes: 1,
-    underFaults: ["write:kill"],
+    underFaults: { only: ["write:kill"], why: "only the keys differ from take-over-what-rook-made, which has all faults" },
     from: smallCluster(),
     act: (world) => {
       const said: string[] = [];

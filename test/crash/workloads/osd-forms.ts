@@ -59,7 +59,10 @@ export const osdFormWorkloads: readonly Workload[] = [
     nodes: 1,
     disks: () => "sdb nvme0n1",
     mayDiffer: bothRotate,
-    underFaults: ["write:kill", "write:stale", "command:kill", "command:timeOutBefore", "command:timeOutAfter", "twoOperators"],
+    underFaults: {
+      only: ["write:kill", "write:pause", "write:stale", "command:kill", "command:timeOutBefore", "command:timeOutAfter", "twoOperators"],
+      why: "it is long; these faults can part a key from its OSD, and the others only repeat a pass",
+    },
     from: oneCopy(onVolumes),
     act: (world) => setClusterSpec(world, { security: { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } } }),
     wants: (world) => {

@@ -31,8 +31,10 @@ export function updateFrom({ commit, clusters }: Release, name: ClusterName): Wo
       const problems = [...(restarts.get(world)?.problems() ?? []), ...notReady(world), ...changedIdentity(world, cluster()), ...csi];
       return problems.join("; ") || undefined;
     },
-    // the workloads that change templates and ports run the same steps under all faults
-    underFaults: ["write:kill", "command:kill"],
+    underFaults: {
+      only: ["write:kill", "command:kill"],
+      why: "the workloads that change templates and ports run the same steps under all faults",
+    },
   };
 }
 

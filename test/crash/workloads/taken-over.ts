@@ -59,7 +59,7 @@ export const takenOverWorkloads: readonly Workload[] = [
   {
     name: "take-over-objects-without-field-managers",
     nodes: 1,
-    underFaults: ["write:kill"],
+    underFaults: { only: ["write:kill"], why: "it writes every object once, as the take-over from Rook does under all faults" },
     from: smallCluster(),
     act: (world) => {
       world.stopOperators();

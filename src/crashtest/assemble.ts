@@ -1,15 +1,11 @@
 import { isPromise } from "node:util/types";
-import { CustomResourceDefinition, defineKind, type Kind, type Kube } from "../kube/index.ts";
+import { ClusterRole, ClusterRoleBinding, CustomResourceDefinition, type Kind, type Kube } from "../kube/index.ts";
 import { isSameKind } from "../kube/object.ts";
 import { buildCrd, type ControllerManager, createManager, type Manager } from "../runtime/index.ts";
 import { isResource } from "../runtime/program/resource.ts";
-import { authorizedKube, type FakeKube, type SimObject, typedStore } from "../simkube/index.ts";
+import { authorizedKube, type FakeKube, typedStore } from "../simkube/index.ts";
 import type { CallQueue } from "./calls.ts";
 import type { OperatorParts, Scenario } from "./scenario.ts";
-
-const rbac = { apiVersion: "rbac.authorization.k8s.io/v1", namespaced: false } as const;
-const ClusterRole = defineKind<SimObject>({ ...rbac, kind: "ClusterRole", plural: "clusterroles" });
-const ClusterRoleBinding = defineKind<SimObject>({ ...rbac, kind: "ClusterRoleBinding", plural: "clusterrolebindings" });
 
 /** The manager of one process. `tap` puts a client under the plan's fault. */
 export function assemble<Service>(
@@ -42,7 +38,7 @@ function install(kube: FakeKube, name: string, manager: ControllerManager): void
   const declared = manager.kinds().flatMap((kind) => (isServed(kind) ? [] : [isResource(kind) ? kind.crd() : openCrdOf(kind)]));
   const crds = new Map([...declared, ...manager.crds()].map((crd) => [crd.metadata.name, crd]));
   for (const [crdName, crd] of crds) if (!known.has(crdName)) store.create(CustomResourceDefinition, crd);
-  const [apiVersion, apiGroup, metadata] = [rbac.apiVersion, "rbac.authorization.k8s.io", { name }];
+  const [apiVersion, apiGroup, metadata] = [ClusterRole.apiVersion, "rbac.authorization.k8s.io", { name }];
   store.create(ClusterRole, { apiVersion, kind: ClusterRole.kind, metadata, rules: manager.rules() });
   store.create(ClusterRoleBinding, {
     apiVersion,

@@ -55,8 +55,27 @@ export interface ObjectKey {
   name: string;
 }
 
-/** Client-node's types adapted to the wire format: `Date` is an RFC 3339 string, and `kind` and `apiVersion` are always present. */
-export type Wire<T> = T extends Date ? string : T extends (infer U)[] ? Wire<U>[] : T extends object ? { [K in keyof T]: Wire<T[K]> } : T;
+/** Client-node's types adapted to the wire format: `Date` is an RFC 3339 string, and fields such as `_from` have their real names. */
+export type Wire<T> = T extends Date
+  ? string
+  : T extends (infer U)[]
+    ? Wire<U>[]
+    : T extends object
+      ? { [K in keyof T as WireName<K, T>]: Wire<T[K]> }
+      : T;
+
+/** Client-node renames reserved words, and the keywords of a CRD's schema. */
+type WireName<K, T> = K extends `_${infer Word extends "continue" | "default" | "enum" | "from" | "int"}`
+  ? Word
+  : K extends `x_kubernetes_${string}`
+    ? Dashed<K>
+    : K extends "ref" | "schema"
+      ? "x_kubernetes_list_type" extends keyof T
+        ? `$${K}`
+        : K
+      : K;
+
+type Dashed<Name> = Name extends `${infer First}_${infer Rest}` ? `${First}-${Dashed<Rest>}` : Name;
 
 /** A kind of the Kubernetes API with the TypeScript type of its objects. */
 export interface Kind<T extends KubeObject = KubeObject> {

@@ -7,6 +7,7 @@ interface Node {
   readonly type?: string;
   readonly format?: string;
   readonly properties?: Readonly<Record<string, Node>>;
+  readonly required?: readonly string[];
   readonly items?: Node;
   readonly additionalProperties?: Node | boolean;
   readonly "x-kubernetes-list-type"?: string;
@@ -63,7 +64,8 @@ function shapeOf(node: Node, reach: (name: string) => void): Shape {
     return leaf ?? { type: "ref", name: shortName(name) };
   }
   const atomic = node["x-kubernetes-map-type"] === "atomic" ? ({ atomic: true } as const) : {};
-  if (node.properties !== undefined) return { type: "object", ...atomic, fields: fieldsOf(node.properties, reach) };
+  const required = node.required && { required: node.required };
+  if (node.properties !== undefined) return { type: "object", ...atomic, ...required, fields: fieldsOf(node.properties, reach) };
   if (typeof node.additionalProperties === "object") return { type: "map", ...atomic, values: shapeOf(node.additionalProperties, reach) };
   if (node.items !== undefined) {
     const keys = node["x-kubernetes-list-map-keys"];

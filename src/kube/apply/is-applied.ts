@@ -45,6 +45,15 @@ const filledIn: ReadonlySet<string> = new Set([
  */
 export const isFilledIn = (name: string): boolean => filledIn.has(name);
 
+/** What the API server adds to a StatefulSet's claims, which are owned as a whole. */
+const isClaimDefault = (parent: string, name: string, value: unknown): boolean =>
+  parent === "volumeClaimTemplates"
+    ? name === "kind" || name === "status"
+    : parent === "spec" && name === "volumeMode" && value === "Filesystem";
+
+/** Selectors that select everything if they are empty, unlike absent ones. */
+const selectors: readonly string[] = ["podSelector", "namespaceSelector"];
+
 /** Fields whose values are or contain quantities. */
 const quantities: ReadonlySet<string> = new Set(["limits", "requests", "divisor", "sizeLimit"]);
 
@@ -128,7 +137,7 @@ function agree(desired: unknown, actual: unknown, applied: FieldSet | undefined,
   const first = firstElement(applied) ?? firstElement(written);
   if (Array.isArray(desired))
     return first === undefined ? isSame(desired, actual, name) : agreeOnList(desired, actual, applied, written, first);
-  if (first === undefined) return hasNoFields(desired as Fields) || isSame(desired, actual, name);
+  if (first === undefined) return (hasNoFields(desired as Fields) && !selectors.includes(name)) || isSame(desired, actual, name);
   return agreeOnFields(desired as Fields, isRecord(actual) ? actual : {}, applied, written, name);
 }
 
@@ -231,8 +240,9 @@ function isSame(desired: unknown, actual: unknown, name: string): boolean {
   if (!isRecord(desired)) return quantities.has(name) && sameQuantity(desired, actual);
   if (!isRecord(actual)) return false;
   for (const field in desired) if (!isSame(desired[field], actual[field], quantities.has(name) ? name : field)) return false;
-  for (const field in actual) if (!filledIn.has(field) && isLeft(field, desired, actual)) return false;
-  return true;
+  for (const field in actual)
+    if (!filledIn.has(field) && isLeft(field, desired, actual) && !isClaimDefault(name, field, actual[field])) return false;
+  return selectors.every((field) => isRecord(desired[field]) === isRecord(actual[field]));
 }
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -1,3 +1,4 @@
+import { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from "../../kube/kinds.ts";
 import { KubeError } from "../../kube/kube-error.ts";
 import type { Kind, ObjectKey } from "../../kube/object.ts";
 import { groupOf, qualified } from "./resources.ts";
@@ -54,18 +55,10 @@ export function isAllowed(store: KubeStore, user: string, request: Attributes): 
 
 /** The rules that are bound to `user` in a namespace, and in the whole cluster. */
 export function rulesFor(store: KubeStore, user: string, namespace: string | undefined): readonly unknown[] {
-  const inNamespace = namespace === undefined ? [] : store.list(store.resource(kinds.RoleBinding), namespace);
-  const bindings = [...inNamespace, ...store.list(store.resource(kinds.ClusterRoleBinding))];
+  const inNamespace = namespace === undefined ? [] : store.list(store.resource(RoleBinding), namespace);
+  const bindings = [...inNamespace, ...store.list(store.resource(ClusterRoleBinding))];
   return bindings.filter((binding) => isFor(binding, user)).flatMap((binding) => rulesOf(store, binding));
 }
-
-const role = { apiVersion: "rbac.authorization.k8s.io/v1", namespaced: true } as const;
-const kinds = {
-  Role: { ...role, kind: "Role", plural: "roles" },
-  RoleBinding: { ...role, kind: "RoleBinding", plural: "rolebindings" },
-  ClusterRole: { ...role, kind: "ClusterRole", plural: "clusterroles", namespaced: false },
-  ClusterRoleBinding: { ...role, kind: "ClusterRoleBinding", plural: "clusterrolebindings", namespaced: false },
-} as const satisfies Readonly<Record<string, Kind>>;
 
 function isFor(binding: SimObject, user: string): boolean {
   return listOf(binding["subjects"]).some((subject) => {
@@ -78,8 +71,8 @@ function rulesOf(store: KubeStore, { metadata, roleRef }: SimObject): readonly u
   const { kind, name } = fieldsOf(roleRef);
   const found =
     kind === "ClusterRole"
-      ? store.get(store.resource(kinds.ClusterRole), { name: String(name) })
-      : store.get(store.resource(kinds.Role), { namespace: metadata.namespace ?? "", name: String(name) });
+      ? store.get(store.resource(ClusterRole), { name: String(name) })
+      : store.get(store.resource(Role), { namespace: metadata.namespace ?? "", name: String(name) });
   return listOf(found?.["rules"]);
 }
 

@@ -1,4 +1,6 @@
-import type { Kind } from "../../kube/object.ts";
+import * as kinds from "../../kube/kinds.ts";
+import { isSameKind, type Kind } from "../../kube/object.ts";
+import { shapeOfKind } from "./shape/fit.ts";
 import type { Structural } from "./structural.ts";
 
 /** A column of `kubectl get`, as in a CustomResourceDefinition. */
@@ -60,8 +62,7 @@ const inAll = { categories: ["all"] } as const;
 const clusterWide = { namespaced: false } as const;
 const workload = { ...inAll, hasStatus: true, hasGeneration: true } as const;
 
-/** The served built-in kinds. */
-export const builtInResources: readonly SimResource[] = [
+const described: readonly SimResource[] = [
   builtIn("v1", "ConfigMap", "configmaps", { shortNames: ["cm"] }),
   builtIn("v1", "Event", "events", { shortNames: ["ev"] }),
   builtIn("v1", "Namespace", "namespaces", { ...clusterWide, shortNames: ["ns"], hasStatus: true }),
@@ -93,6 +94,28 @@ export const builtInResources: readonly SimResource[] = [
     hasStatus: true,
     hasGeneration: true,
   }),
+];
+
+const shortNamesOf: Readonly<Record<string, string[]>> = {
+  Endpoints: ["ep"],
+  HorizontalPodAutoscaler: ["hpa"],
+  Ingress: ["ing"],
+  NetworkPolicy: ["netpol"],
+  ResourceQuota: ["quota"],
+};
+
+/** A kind whose traits follow from its fields. */
+function plain({ apiVersion, kind, plural, namespaced }: Kind): SimResource {
+  const shape = shapeOfKind({ apiVersion, kind });
+  const has = (field: string) => shape?.type === "object" && field in shape.fields;
+  const shortNames = shortNamesOf[kind] ?? [];
+  return builtIn(apiVersion, kind, plural, { namespaced, shortNames, hasStatus: has("status"), hasGeneration: has("spec") });
+}
+
+/** The served built-in kinds: all that `jackdaw/kube` exports. */
+export const builtInResources: readonly SimResource[] = [
+  ...described,
+  ...Object.values<Kind>(kinds).flatMap((kind) => (described.some((each) => isSameKind(each, kind)) ? [] : [plain(kind)])),
 ];
 
 /** A kind without a definition, served as a custom resource with a status and arbitrary fields. */

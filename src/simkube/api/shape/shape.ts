@@ -1,7 +1,12 @@
 /** The shape of a value of a built-in kind, from the API server's OpenAPI document: names and types without descriptions. */
 export type Shape =
   /** `atomic`: a manager that changes a part of it owns all of it. */
-  | { readonly type: "object"; readonly atomic?: true; readonly fields: Readonly<Record<string, Shape>> }
+  | {
+      readonly type: "object";
+      readonly atomic?: true;
+      readonly required?: readonly string[];
+      readonly fields: Readonly<Record<string, Shape>>;
+    }
   /** A map from any keys to values of one shape. */
   | { readonly type: "map"; readonly atomic?: true; readonly values: Shape }
   /** `keys`: applies merge the list by these fields; `set`: by the elements themselves. */

@@ -17,14 +17,14 @@ export function podMaker(store: TypedStore, faults: Pick<SimFaults, "refusalOf">
       store.create(PodKind, pod);
       return undefined;
     } catch (error) {
-      if (isKubeError(error, "forbidden", "invalid")) return error.message;
+      if (isKubeError(error, "forbidden", "invalid", "alreadyExists")) return error.message;
       throw error;
     }
   };
   return (owner, pod) => {
     // controllers ignore a name in the template: each Pod has its own
     const { name: _name, ...metadata } = pod.metadata;
-    const message = refusalOf({ ...pod, metadata });
+    const message = refusalOf(owner.kind === "StatefulSet" ? pod : { ...pod, metadata });
     if (message === undefined) return undefined;
     warn(store, owner, { reason: "FailedCreate", message: `Error creating: ${message}` }, { component, now: now() });
     return message;

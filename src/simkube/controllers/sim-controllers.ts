@@ -32,9 +32,9 @@ export interface SimControllersOptions {
 
 /**
  * The controllers and kubelets of a simulated cluster, driven by changes of the store and by the clock: Deployments with their ReplicaSets,
- * Jobs, scheduling, the lifecycle of Pods and nodes, disruption budgets, Namespaces, and garbage collection. Not simulated: completions and
- * parallelism of Jobs, resources, quotas, preemption, probes, init containers, endpoints and networks, storage classes, DaemonSets, StatefulSets,
- * CronJobs, autoscaling, service accounts except the `default` of each namespace, tokens, and the speed of real controllers.
+ * StatefulSets, Jobs, scheduling, the lifecycle of Pods and nodes, disruption budgets, Namespaces, and garbage collection. Not simulated:
+ * completions and parallelism of Jobs, resources, quotas, preemption, probes, init containers, endpoints and networks, storage classes,
+ * DaemonSets, CronJobs, autoscaling, service accounts except the `default` of each namespace, tokens, and the speed of real controllers.
  */
 export interface SimControllers {
   /** The containers of a Pod exit with an error, and with these last words in their log; those of a daemon are restarted. */
@@ -113,6 +113,8 @@ function react(parts: Parts, resource: SimResource, { type, object, before }: Ch
       return isThere ? workloads.markDeployment(object) : markGarbage();
     case "Job":
       return isThere ? workloads.markJob(object) : markGarbage();
+    case "StatefulSet":
+      return isThere ? workloads.markStatefulSet(object) : markGarbage();
     case "PodDisruptionBudget":
       return isThere ? markBudgets(parts, object.metadata.namespace ?? "") : undefined;
     case "PersistentVolumeClaim":

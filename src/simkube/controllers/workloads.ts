@@ -1,5 +1,5 @@
 import type { Clock } from "../../kube/clock.ts";
-import { Deployment, Job, type Pod } from "../../kube/kinds.ts";
+import { Deployment, Job, type Pod, StatefulSet } from "../../kube/kinds.ts";
 import type { KubeObject } from "../../kube/object.ts";
 import type { Agenda } from "./agenda.ts";
 import { reconcileJob } from "./jobs.ts";
@@ -7,12 +7,14 @@ import { podMaker } from "./make-pod.ts";
 import { availableAt, createTemplateHash, reconcileDeployment, reconcileReplicaSet } from "./replicas.ts";
 import type { SimFaults } from "./sim-faults.ts";
 import { ReplicaSet, type TypedStore } from "./sim-kinds.ts";
+import { reconcileStatefulSet } from "./stateful-sets.ts";
 
 /** The controllers of workloads. */
 export interface Workloads {
   markDeployment(deployment: Deployment): void;
   markSet(set: ReplicaSet): void;
   markJob(job: Job): void;
+  markStatefulSet(set: StatefulSet): void;
   /** Marks an object for its controller. */
   markOwner(object: KubeObject): void;
 }
@@ -32,6 +34,7 @@ export function createWorkloads(options: {
   const makeFor = (component: string) => ({ owned: podsOf, makePod: podMaker(store, faults, component, () => clock.now()) });
   const forSets = makeFor("replicaset-controller");
   const forJobs = makeFor("job-controller");
+  const forStatefulSets = { ...makeFor("statefulset-controller"), hashOf };
 
   const markDeployment = (deployment: Deployment): void =>
     agenda.markObject(Deployment, deployment, (now) =>
@@ -46,6 +49,10 @@ export function createWorkloads(options: {
     });
   const markJob = (job: Job): void =>
     agenda.markObject(Job, job, (now) => again(job, reconcileJob(store, now, clock.now(), forJobs), [1000, 60_000], () => markJob(job)));
+  const markStatefulSet = (set: StatefulSet): void =>
+    agenda.markObject(StatefulSet, set, (now) =>
+      again(set, reconcileStatefulSet(store, now, forStatefulSets), [5, 1_000_000], () => markStatefulSet(set)),
+    );
   const markOwner = (object: KubeObject): void => {
     const owner = object.metadata.ownerReferences?.find((o) => o.controller === true);
     if (owner === undefined) return;
@@ -61,9 +68,12 @@ export function createWorkloads(options: {
     } else if (owner.kind === "Job") {
       const job = store.get(Job, key);
       if (job !== undefined) markJob(job);
+    } else if (owner.kind === "StatefulSet") {
+      const set = store.get(StatefulSet, key);
+      if (set !== undefined) markStatefulSet(set);
     }
   };
-  return { markDeployment, markSet, markJob, markOwner };
+  return { markDeployment, markSet, markJob, markStatefulSet, markOwner };
 }
 
 /** Retries after a refusal like the real controllers: after `firstMs`, then with doubled delays. */

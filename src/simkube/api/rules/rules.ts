@@ -8,7 +8,7 @@ import { podRules } from "./pod.ts";
 import { bindingRules, roleRules } from "./rbac.ts";
 import { serviceRules } from "./service.ts";
 import { budgetRules, claimRules, eventRules, leaseRules, priorityClassRules } from "./small-kinds.ts";
-import { deploymentRules, jobRules, replicaRules } from "./workloads.ts";
+import { deploymentRules, jobRules, replicaRules, statefulSetRules } from "./workloads.ts";
 
 /** All violations of the API server's validation rules by an object. Its shape must have been checked before. */
 export function causesOf(resource: SimResource, next: SimObject, before: SimObject | undefined): RefusedField[] {
@@ -33,8 +33,9 @@ function kindRules(next: never, before: never, kind: string): Causes | readonly 
       return deploymentRules(next, before);
     case "ReplicaSet":
     case "DaemonSet":
-    case "StatefulSet":
       return replicaRules(next, before);
+    case "StatefulSet":
+      return statefulSetRules(next, before);
     case "Job":
       return jobRules(next, before);
     case "Secret":

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type * as k8s from "@kubernetes/client-node";
-import type { Deployment, Job } from "../../../kube/kinds.ts";
+import type { Deployment, Job, StatefulSet } from "../../../kube/kinds.ts";
 import type { Wire } from "../../../kube/object.ts";
 import { atLeast, type Causes, forbidden, immutable, invalid, notSupported, required } from "./cause.ts";
 import { podTemplateRules } from "./pod.ts";
@@ -53,6 +53,19 @@ export function* deploymentRules(deployment: Deployment, before: Deployment | un
   yield* atLeast("spec.revisionHistoryLimit", revisionHistoryLimit, 0);
   if (progressDeadlineSeconds <= minReadySeconds)
     yield invalid("spec.progressDeadlineSeconds", progressDeadlineSeconds, "must be greater than minReadySeconds");
+}
+
+/** Containers can mount its claims, which cannot change. */
+export function* statefulSetRules({ spec }: StatefulSet, before: StatefulSet | undefined): Causes {
+  const claims = (spec?.volumeClaimTemplates ?? []).map(({ metadata: { name = "" } = {} }) => ({
+    name,
+    persistentVolumeClaim: { claimName: name },
+  }));
+  const pod = spec?.template?.spec;
+  const volumes = [...(pod?.volumes ?? []).filter(({ name }) => claims.every((claim) => claim.name !== name)), ...claims];
+  yield* replicaRules({ spec: { ...spec, ...(pod && { template: { ...spec?.template, spec: { ...pod, volumes } } }) } }, before);
+  if (before !== undefined && !isDeepStrictEqual(before.spec?.volumeClaimTemplates ?? [], spec?.volumeClaimTemplates ?? []))
+    yield forbidden("spec", "updates to statefulset spec for the field 'volumeClaimTemplates' are forbidden");
 }
 
 export function* jobRules({ metadata, spec }: Job, before: Job | undefined): Causes {

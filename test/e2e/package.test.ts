@@ -95,7 +95,7 @@ test("the subpaths have types that a strict compiler accepts", async () => {
 test("the subpaths contain only their own folders, and do not name koffi", async () => {
   const sources = await packed.do("grep -rhoE '^// src/[^/]+' node_modules/jackdaw/lib | sort -u");
 
-  expect(sources.match(/(?<=src\/).+/g)).toEqual(["crashtest", "kube", "runtime", "simkube"]);
+  expect(sources.match(/(?<=src\/).+/g)).toEqual(["crashtest", "kube", "runtime", "schemas", "simkube"]);
   expect(await packed.do("grep -rl koffi node_modules/jackdaw/lib || true")).toBe("");
 });
 

@@ -21,7 +21,7 @@ export async function offersOf(tree: string): Promise<string[]> {
     ...matches(read("docs/reference/metrics.md") || read("docs/metrics.md"), /^\| `(\w+)` \| (?:counter|gauge|histogram) /gm).map(
       (name) => `metric ${name}`,
     ),
-    ...["kube", "runtime", "simkube", "crashtest"].flatMap((kit) =>
+    ...["kube", "runtime", "schemas", "simkube", "crashtest"].flatMap((kit) =>
       exportsOf(read(`src/${kit}/index.ts`)).map((name) => `export ${kit} ${name}`),
     ),
   ];

@@ -121,7 +121,10 @@ function addController(manager: ControllerManager, definition: KindDefinition, d
   const triggers = definition.triggers({
     reader: manager.kube,
     enqueue: (request) => handle.enqueue(request),
-    triggerNamespace: (namespace) => handle.enqueueAll(namespace),
+    triggerNamespace: (namespace) => {
+      handle.enqueueAll(namespace);
+      return [];
+    },
   });
   const handle: ControllerHandle = manager
     .controller(definition.kind, {

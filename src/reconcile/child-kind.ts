@@ -48,10 +48,7 @@ export function defineChildKind<T extends ManagedObject>(child: ChildParts<T>): 
     reads: [...cluster, ...reads],
     triggers: (context) => [
       ...reads.map((read) => triggerOwner(read.kind, kind)),
-      triggerViewed(CephCluster, clusterView, ({ metadata }) => {
-        context.triggerNamespace(metadata.namespace);
-        return [];
-      }),
+      triggerViewed(CephCluster, clusterView, ({ metadata }) => context.triggerNamespace(metadata.namespace)),
       ...(child.moreTriggers?.(context) ?? []),
     ],
     intervalFor: ({ status }) => (status?.phase === "Ready" ? 30_000 : 10_000),

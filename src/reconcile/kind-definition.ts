@@ -23,8 +23,8 @@ export interface TriggerContext {
   readonly reader: StoredReader;
   /** Enqueues one object of the kind. */
   readonly enqueue: (request: Request) => void;
-  /** Enqueues all objects of the kind in a namespace, or in all that the operator watches if it is missing. */
-  readonly triggerNamespace: (namespace?: string) => void;
+  /** Enqueues all objects of the kind in a namespace, or in all if it is missing. A trigger can return its result: no further request. */
+  readonly triggerNamespace: (namespace?: string) => [];
 }
 
 /** Status fields of every kind. */

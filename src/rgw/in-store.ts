@@ -70,21 +70,17 @@ export async function removeFromStore(
 
 /** Triggers passes over all objects of a kind, in any namespace, when a store or the operator's keys for it change. */
 export function storeTriggers({ triggerNamespace }: TriggerContext): Trigger[] {
-  const all = (): [] => {
-    triggerNamespace();
-    return [];
-  };
   const storeView = ({ metadata: { uid, generation, deletionTimestamp }, status }: CephObjectStore) => {
     const conditions = status?.conditions?.map(({ type, status: value, reason }) => [type, value, reason]);
     return { uid, generation, deletionTimestamp, conditions };
   };
   const hasKeys = ({ data }: Secret) => data?.["accessKey"] !== undefined;
   return [
-    triggerViewed(CephObjectStore, storeView, all),
+    triggerViewed(CephObjectStore, storeView, () => triggerNamespace()),
     triggerViewed(
       Secret,
       ({ data }) => data,
-      (secret) => (hasKeys(secret) ? all() : []),
+      (secret) => (hasKeys(secret) ? triggerNamespace() : []),
     ),
   ];
 }

@@ -94,10 +94,7 @@ export function followerDependents(followers: readonly string[]): Dependents[] {
 
 /** An object of `kind` triggers all objects in its namespace when it comes, goes, or changes its spec or a condition. */
 export function triggerNeighbors(kind: Kind, { triggerNamespace }: TriggerContext): Trigger {
-  return triggerViewed(kind, progressOf, (object) => {
-    triggerNamespace(namespaceOf(object));
-    return [];
-  });
+  return triggerViewed(kind, progressOf, (object) => triggerNamespace(namespaceOf(object)));
 }
 
 function progressOf({ metadata, status }: KubeObject & { status?: CephObjectZone["status"] }): unknown {

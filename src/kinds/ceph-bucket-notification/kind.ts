@@ -28,10 +28,7 @@ const child = defineChildKind<CephBucketNotification>({
     triggerViewed(
       ObjectBucketClaim,
       ({ metadata, status }) => [metadata.labels, status?.phase],
-      ({ metadata }) => {
-        context.triggerNamespace(metadata.namespace);
-        return [];
-      },
+      ({ metadata }) => context.triggerNamespace(metadata.namespace),
     ),
   ],
   problems: notificationProblems,

@@ -25,19 +25,13 @@ export const topicKind = defineChildKind<CephBucketTopic>({
     triggerViewed(
       Secret,
       ({ data }) => data,
-      (secret) => {
-        context.triggerNamespace(namespaceOf(secret));
-        return [];
-      },
+      (secret) => context.triggerNamespace(namespaceOf(secret)),
     ),
     // a rival of any namespace may have come or gone
     triggerViewed(
       CephBucketTopic,
       ({ metadata }) => metadata.uid,
-      () => {
-        context.triggerNamespace();
-        return [];
-      },
+      () => context.triggerNamespace(),
     ),
   ],
   clusterNamespace: ({ spec }) => spec.objectStoreNamespace,

@@ -54,19 +54,14 @@ export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
     ),
     triggerMapped(Pod, (pod) => {
       const namespace = pod.metadata.labels?.["rook_cluster"];
-      if (namespace !== undefined) triggerNamespace(namespace);
-      return [];
+      return namespace === undefined ? [] : triggerNamespace(namespace);
     }),
     triggerMapped(StorageClass, ({ parameters }) => {
       const namespace = parameters?.["clusterID"];
-      if (namespace !== undefined) triggerNamespace(namespace);
-      return [];
+      return namespace === undefined ? [] : triggerNamespace(namespace);
     }),
     // any cluster may use any node
-    triggerViewed(Node, nodeView, () => {
-      triggerNamespace();
-      return [];
-    }),
+    triggerViewed(Node, nodeView, () => triggerNamespace()),
   ],
   traits: clusterTraits,
   withoutEffect: ({ spec }) => unsupportedFields(spec),

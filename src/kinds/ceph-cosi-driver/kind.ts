@@ -21,10 +21,7 @@ export const cosiDriverKind = defineChildKind<CephCOSIDriver>({
       triggerViewed<CephObjectStore | CephCOSIDriver>(
         kind,
         ({ metadata }) => metadata.generation,
-        () => {
-          triggerNamespace();
-          return [];
-        },
+        () => triggerNamespace(),
       ),
     ),
     triggerMapped(Pod, (pod) =>

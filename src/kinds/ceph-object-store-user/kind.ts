@@ -19,10 +19,7 @@ export const storeUserKind = defineChildKind<CephObjectStoreUser>({
   isDependent: true,
   reads: [{ kind: Secret, where: "homes" }],
   moreTriggers: (context) => {
-    const inNamespace = (object: KubeObject): [] => {
-      context.triggerNamespace(namespaceOf(object));
-      return [];
-    };
+    const inNamespace = (object: KubeObject) => context.triggerNamespace(namespaceOf(object));
     // `spec.keys` may name any Secret but the operator's own
     const isForeign = ({ type }: Secret) => type !== "kubernetes.io/rook";
     return [

@@ -35,10 +35,7 @@ export const objectStoreKind = defineChildKind<CephObjectStore>({
     triggerViewed(
       Secret,
       ({ data }) => data,
-      (secret) => {
-        if (secret.type !== "kubernetes.io/rook") context.triggerNamespace(namespaceOf(secret));
-        return [];
-      },
+      (secret) => (secret.type !== "kubernetes.io/rook" ? context.triggerNamespace(namespaceOf(secret)) : []),
     ),
   ],
   problems: objectStoreProblems,

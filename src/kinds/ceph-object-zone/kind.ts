@@ -27,10 +27,7 @@ export const zoneKind = defineChildKind<CephObjectZone>({
       ({ spec }) => spec,
       (store) => [{ namespace: store.metadata.namespace, name: joinedZoneOf(store) ?? nameOf(store) }],
     ),
-    triggerMapped(Secret, (secret) => {
-      if (secret.metadata.name.endsWith("-keys")) context.triggerNamespace(namespaceOf(secret));
-      return [];
-    }),
+    triggerMapped(Secret, (secret) => (secret.metadata.name.endsWith("-keys") ? context.triggerNamespace(namespaceOf(secret)) : [])),
   ],
   problems: zoneProblems,
   reconcile: reconcileZone,

@@ -31,10 +31,7 @@ export const claimKind: Readonly<KindDefinition<ObjectBucketClaim, never>> = {
     triggerOwner(Secret, ObjectBucketClaim),
     triggerOwner(ConfigMap, ObjectBucketClaim),
     triggerMapped(ObjectBucket, ({ spec: { claimRef } }) => [{ namespace: claimRef?.["namespace"] ?? "", name: claimRef?.["name"] ?? "" }]),
-    triggerMapped(StorageClass, () => {
-      context.triggerNamespace();
-      return [];
-    }),
+    triggerMapped(StorageClass, () => context.triggerNamespace()),
     ...storeTriggers(context),
   ],
   intervalFor: ({ status }) => (status?.phase === "Bound" ? 30_000 : 10_000),

@@ -5,6 +5,7 @@ import { clientProblems } from "../../api/ceph-client/problems.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { cephxKeyType } from "../../ceph/cephx-key.ts";
 import { Secret } from "../../kube/kinds.ts";
+import { KubeError } from "../../kube/kube-error.ts";
 
 const namespace = "rook-ceph";
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
@@ -131,6 +132,15 @@ describe("a CephClient", () => {
 
     expect((await secretOf(name))?.data).toEqual(theirs.data);
     expect(await ready("hasty")).toMatchObject({ status: "False", reason: "SecretTaken" });
+  });
+
+  test("names the command that grants the rights of its cluster's namespace if it may not create its Secret", async () => {
+    const words = 'secrets is forbidden: User "x" cannot create resource "secrets" in API group "" in the namespace "rook-ceph"';
+    world.kube.intercept(({ name }) => (name === "rook-ceph-client-poor" ? new KubeError("forbidden", words) : undefined));
+    await world.kube.create(CephClient, clientOf("poor"));
+    await world.settle();
+
+    expect(await ready("poor")).toMatchObject({ reason: "MissingRights", message: expect.stringContaining("rook rights rook-ceph") });
   });
 
   test("preserves the key generation that Rook wrote", async () => {

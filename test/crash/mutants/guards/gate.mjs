@@ -157,6 +157,15 @@ export const mutants = [
     named: "keeps the peer's token",
   },
   {
+    name: "gate-overwrites-a-secret-of-a-user",
+    what: "a CephClient writes its key into a Secret that a user has created",
+    file: "src/kinds/ceph-client/build.ts",
+    find: "type === secretType",
+    put: "true",
+    test: "src/kinds/ceph-client/client.test.ts",
+    named: "of type Opaque without an owner",
+  },
+  {
     name: "gate-deletes-a-namespace-with-images",
     what: "a RADOS namespace is not checked for images",
     file: "src/kinds/ceph-block-pool-rados-namespace/remove.ts",

@@ -1,5 +1,6 @@
 import { CephCluster } from "./api/ceph-cluster/ceph-cluster.ts";
 import type { CephConnector } from "./ceph/ceph.ts";
+import { createLane } from "./ceph/lane.ts";
 import { createCsiProbe } from "./csi/configure/csi-probe.ts";
 import type { HostAccess } from "./daemons/pod/host-access.ts";
 import { daemonTypes, dependentKinds, operatorKinds, wantedDaemons } from "./kinds/index.ts";
@@ -8,7 +9,6 @@ import { createReconciler } from "./reconcile/create-reconciler.ts";
 import { heldKinds } from "./reconcile/deletion/held-kinds.ts";
 import type { OperatorDependencies } from "./reconcile/dependencies.ts";
 import type { KindDefinition } from "./reconcile/kind-definition.ts";
-import { createTurns } from "./reconcile/pass/turns.ts";
 import {
   type ControllerHandle,
   type ControllerManager,
@@ -149,7 +149,7 @@ function dependenciesOf(
     clock,
     log,
     random: randomBytes,
-    inTurn: createTurns(),
+    inTurn: createLane(1),
     daemonTypes,
     wantedDaemons,
     dependentKinds,

@@ -1,11 +1,11 @@
 import type { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import type { CephConnector } from "../ceph/ceph.ts";
+import type { Lane } from "../ceph/lane.ts";
 import type { DaemonType } from "../daemons/daemon-type.ts";
 import type { HostAccess } from "../daemons/pod/host-access.ts";
 import type { WantedDaemon } from "../daemons/rollout/roll-out.ts";
 import type { Clock, Kind, Logger, Stored, StoredKube, StoredReader } from "../kube/index.ts";
 import type { EventRecorder } from "../runtime/index.ts";
-import type { InTurn } from "./pass/turns.ts";
 
 /**
  * Lists the daemons of one kind in a CephCluster, each with the Deployment that it should have. Changes nothing. Daemons that do not exist yet
@@ -29,8 +29,8 @@ export interface OperatorDependencies {
   readonly log: Logger;
   /** Cryptographically strong random bytes, for keys. */
   readonly random: (bytes: number) => Uint8Array;
-  /** Shared by all passes of this operator. */
-  readonly inTurn: InTurn;
+  /** One task of each key at a time, among all passes: for a read and a write that Ceph cannot make one step. */
+  readonly inTurn: Lane;
   /** All daemon types in update order. */
   readonly daemonTypes: readonly DaemonType[];
   /** For each kind with daemons: what lists them. */

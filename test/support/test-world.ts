@@ -1,5 +1,6 @@
 import { CephCluster, type CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { crdOf } from "../../src/api/crd/crd.ts";
+import { createLane } from "../../src/ceph/lane.ts";
 import { isCsiInstalled } from "../../src/csi/configure/is-csi-installed.ts";
 import { fieldManager } from "../../src/daemons/names.ts";
 import { clusterKind } from "../../src/kinds/ceph-cluster/kind.ts";
@@ -12,7 +13,6 @@ import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import type { IpFamily } from "../../src/kube/objects/ip-family.ts";
 import { createReconciler } from "../../src/reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "../../src/reconcile/dependencies.ts";
-import { createTurns } from "../../src/reconcile/pass/turns.ts";
 import type { Request, Result } from "../../src/runtime/controller/reconciler.ts";
 import type { EventNote } from "../../src/runtime/events/event-recorder.ts";
 import type { Condition } from "../../src/runtime/pass/conditions.ts";
@@ -152,7 +152,7 @@ export async function createTestWorld({
     dependentKinds,
     operatorNamespace: "rook-ceph",
     hasCsi: () => isCsiInstalled(kube, "rook-ceph"),
-    inTurn: createTurns(),
+    inTurn: createLane(1),
     cephPatienceMs: 300,
     deviceIntervalMs: 3_600_000,
   };

@@ -9,9 +9,9 @@ import { readScriptAnswer, scriptCall } from "../exec/script-call.ts";
 import { exchange } from "../gateway/exchange.ts";
 import { createDirectSender } from "../gateway/send-directly.ts";
 import { isMutation } from "../is-mutation.ts";
+import { createLane } from "../lane.ts";
 import { withinLimits } from "../limits.ts";
 import { needsOwnMgrSession, parseTarget } from "../target.ts";
-import { createLane } from "./lane.ts";
 import type { Rados } from "./rados.ts";
 import { RadosSession } from "./rados-session.ts";
 

@@ -2,6 +2,7 @@ import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { crdOf } from "../../api/crd/crd.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
 import type { CephCommand, CephConnector } from "../../ceph/ceph.ts";
+import { createLane } from "../../ceph/lane.ts";
 import { CephConnection } from "../../csi/configure/ceph-connection.ts";
 import { isCsiInstalled } from "../../csi/configure/is-csi-installed.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
@@ -24,7 +25,6 @@ import { reachCeph } from "../../reconcile/cluster/reach-ceph.ts";
 import { createReconciler } from "../../reconcile/create-reconciler.ts";
 import { heldKinds } from "../../reconcile/deletion/held-kinds.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
-import { createTurns } from "../../reconcile/pass/turns.ts";
 import { whoIs } from "../../reconcile/status/report.ts";
 import type { Condition, EventRecorder } from "../../runtime/index.ts";
 import {
@@ -252,7 +252,7 @@ function dependenciesFor(
     hasCsi: () => Promise.resolve(copied.has(`${CephConnection.apiVersion}/${CephConnection.plural}`)),
     events,
     log: silentLogger,
-    inTurn: createTurns(),
+    inTurn: createLane(1),
     cephPatienceMs: 15_000,
   };
 }

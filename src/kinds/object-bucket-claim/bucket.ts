@@ -41,12 +41,18 @@ export function createOwnBucket(ceph: Ceph, owner: Gateway, bucket: string): Pro
 }
 
 /** RGW can only replace a whole policy, so the claims of a bucket take turns. Several stores may serve it. */
-export function changePolicy({ ceph, inTurn }: Act, owner: Gateway, bucket: string, change: (current: Policy) => Policy): Promise<void> {
-  return inTurn(`policy of ${bucket}`, async () => {
+export function changePolicy(
+  { ceph, inTurn, signal }: Act,
+  owner: Gateway,
+  bucket: string,
+  change: (current: Policy) => Policy,
+): Promise<void> {
+  const update = async () => {
     const current = (await getDocument(ceph, owner, bucket, "policy")) as Policy;
     const wanted = change(current);
     if (!isDeepStrictEqual(wanted, current)) await setDocument(ceph, owner, bucket, "policy", wanted && JSON.stringify(wanted));
-  });
+  };
+  return inTurn(signal, update, `policy of ${bucket}`);
 }
 
 /** Changes the policy of a shared bucket, which only its owner can. False if that is no user with a key. */

@@ -29,6 +29,15 @@ describe("a lane", () => {
     expect(await Promise.all(tasks)).toEqual([0, 1, 2, 3]);
   });
 
+  test("lets a task wait only for those with its key", async () => {
+    const lane = createLane(1);
+    const begun: string[] = [];
+    for (const key of ["a", "b", "a"]) void lane(patient, () => new Promise(() => begun.push(key)), key);
+    await Promise.resolve();
+
+    expect(begun).toEqual(["a", "b"]);
+  });
+
   test("skips a task whose caller no longer waits, and continues with the next", async () => {
     const lane = createLane(1);
     const impatient = new AbortController();

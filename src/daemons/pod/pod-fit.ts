@@ -196,14 +196,22 @@ function roomMisfit(spec: PodSpec | undefined, node: Node, others: readonly Pod[
   }
   const { allocatable } = node.status ?? {};
   if (allocatable === undefined) return undefined;
-  const asked = (spec?.containers ?? []).flatMap(({ resources }) => Object.keys({ ...resources?.limits, ...resources?.requests }));
-  const resource = asked.find((name) => {
+  const resource = resourcesOf(spec).find((name) => {
     const wanted = requestOf(spec, name);
     const used = others.reduce((sum, pod) => sum + requestOf(pod.spec, name), 0);
     return wanted > 0 && wanted + used > thousandths(allocatable[name]);
   });
   return resource === undefined ? undefined : { type: "resources", resource };
 }
+
+/** Whether a Pod needs no more of a node's resources and ports than `other` has, whatever else runs on that node. */
+export function needsNoMore(spec: PodSpec | undefined, other: PodSpec | undefined): boolean {
+  const hasPorts = hostPortsOf(spec).every((port) => hostPortsOf(other).includes(port));
+  return hasPorts && resourcesOf(spec).every((name) => requestOf(spec, name) <= requestOf(other, name));
+}
+
+const resourcesOf = (spec: PodSpec | undefined): string[] =>
+  (spec?.containers ?? []).flatMap(({ resources }) => Object.keys({ ...resources?.limits, ...resources?.requests }));
 
 /** On the host network, every port of a container is one of its node. */
 function hostPortsOf(spec: PodSpec | undefined): number[] {

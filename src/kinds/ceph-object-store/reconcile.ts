@@ -1,17 +1,10 @@
-import {
-  type CephObjectStore,
-  gatewayOf,
-  isExternal,
-  joinedZoneOf,
-  names,
-  storeLabel,
-} from "../../api/ceph-object-store/ceph-object-store.ts";
+import { type CephObjectStore, gatewayOf, isExternal, joinedZoneOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { givenPool } from "../../api/shared/zone-pools.ts";
 import { refusalCode } from "../../ceph/gateway/gateway.ts";
 import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { youngest } from "../../daemons/pod/pods.ts";
-import { type Deployment, Service } from "../../kube/index.ts";
+import { type Deployment, Node, Service } from "../../kube/index.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { type DaemonsSeen, observeDaemons } from "../../reconcile/daemons/child-daemons.ts";
@@ -29,7 +22,7 @@ import { readSecrets, type SecretInputs } from "./inputs.ts";
 import { type AdminOps, type Answers, adminOpsOf, askGateways, rgwsWith, servedZoneOf, type World, zoneToLeave } from "./observe.ts";
 import { ensureOptions } from "./options.ts";
 import type { StoreReason } from "./reasons.ts";
-import { replacementOf } from "./replacement.ts";
+import { isPinned, replacementOf } from "./replacement.ts";
 import { checkMove, checkZoneName, ensureOwnSite, type ReadySite } from "./site.ts";
 import { statusOf } from "./status.ts";
 import { ensureAdminUser, ensureDashboardUser } from "./users.ts";
@@ -89,9 +82,9 @@ async function observeRgws(world: World, act: Act): Promise<StepResult<Rgws>> {
   const { object, name } = world;
   const [seen, zone] = await Promise.all([observeDaemons(world, act, rgwDaemons), servedZoneOf(act.kube, object)]);
   const deployment = seen.own.find(({ metadata }) => metadata.name === names.deployment(name));
-  const pods = seen.pods.filter(({ metadata }) => metadata.labels?.[storeLabel] === name);
+  const replacement = replacementOf(deployment, { now: world.now, nodes: await act.kube.list(Node), pods: seen.pods });
   const image = (deployment && imageOfDeployment(deployment)) ?? seen.oldest;
-  return { outcome: done, found: { seen, zone, deployment, replacement: replacementOf(deployment, pods), major: image && majorOf(image) } };
+  return { outcome: done, found: { seen, zone, deployment, replacement, major: image && majorOf(image) } };
 }
 
 /** Without usable Secrets, the Service keeps the ports of the RGWs that run. A missing one is created, because OpenShift issues a certificate for it. */
@@ -102,8 +95,10 @@ async function ensureService(
   secrets: SecretInputs | undefined,
 ): Promise<StepOutcome<never>> {
   const keepsPorts = secrets === undefined && deployment !== undefined;
-  if (!keepsPorts || (await kube.get(Service, { namespace, name: names.service(name) })) === undefined)
-    await apply(Service, rgwService(seen.context, object, deployment, replacement));
+  const wanted = rgwService(seen.context, object, deployment, replacement);
+  const found = keepsPorts ? await kube.get(Service, { namespace, name: names.service(name) }) : undefined;
+  if (found === undefined) await apply(Service, wanted);
+  else if (isPinned(found)) await apply(Service, { ...wanted, spec: { ...wanted.spec, ports: found.spec?.ports ?? [] } });
   return done;
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import { keyOf, objectOf, storeSpec } from "../../../test/support/store-objects.ts";
-import { createSettledWorld } from "../../../test/support/test-world.ts";
+import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
@@ -24,10 +24,22 @@ async function scene(gateway: NonNullable<CephObjectStore["spec"]["gateway"]>) {
     pods,
     deployment: () => world.kube.get(Deployment, rgws),
     edit: () => world.kube.mergePatch(CephObjectStore, keyOf("it"), { spec: { gateway: { annotations: { changed: "true" } } } }),
-    /** For each second in 90: the ready Pods, and those of them in the Service. */
-    watch: async () => {
+    selector: async () => (await world.kube.get(Service, keyOf("rook-ceph-rgw-it")))?.spec?.selector,
+    /** Replaces the RGWs by ones like Rook's, which end without draining. */
+    leaveToRook: async () => {
+      const { spec } = (await world.kube.get(Deployment, rgws)) ?? {};
+      const containers = spec?.template.spec?.containers.map(({ lifecycle: _hook, ...container }) => container);
+      await world.kube.mergePatch(Deployment, rgws, {
+        metadata: { labels: { [doNotReconcileLabel]: "true" } },
+        spec: { strategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } }, template: { spec: { containers } } },
+      });
+      await world.clock.advance(120_000);
+      await world.kube.mergePatch(Deployment, rgws, { metadata: { labels: { [doNotReconcileLabel]: null } } });
+    },
+    /** For each second: the ready Pods, and those of them in the Service. */
+    watch: async (seconds = 90) => {
       const seen = [];
-      for (let n = 0; n < 90; n += 1) {
+      for (let n = 0; n < seconds; n += 1) {
         await world.reconcileOthers();
         await world.clock.advance(1000);
         const ready = (await pods()).filter(isReady);
@@ -39,6 +51,7 @@ async function scene(gateway: NonNullable<CephObjectStore["spec"]["gateway"]>) {
   };
 }
 
+const beside = (...pods: Pod[]) => ({ now: 0, nodes: [], pods });
 const isChanged = ({ metadata }: Pod) => metadata.annotations?.["changed"] === "true";
 
 describe("the RGWs of a store", () => {
@@ -60,16 +73,10 @@ describe("the RGWs of a store", () => {
   });
 
   test("of Rook leave the Service when a successor is ready, and run on for their clients", async () => {
-    const { world, pods, watch, deployment } = await scene({ port: 80 });
+    const { pods, watch, deployment, leaveToRook, selector } = await scene({ port: 80 });
     const { spec } = (await deployment()) ?? {};
-    const containers = spec?.template.spec?.containers.map(({ lifecycle: _hook, ...container }) => container);
-    await world.kube.mergePatch(Deployment, rgws, {
-      metadata: { labels: { [doNotReconcileLabel]: "true" } },
-      spec: { strategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } }, template: { spec: { containers } } },
-    });
-    await world.clock.advance(120_000);
+    await leaveToRook();
     const [rooks] = await pods();
-    await world.kube.mergePatch(Deployment, rgws, { metadata: { labels: { [doNotReconcileLabel]: null } } });
 
     const seen = await watch();
 
@@ -77,7 +84,81 @@ describe("the RGWs of a store", () => {
     expect(seen.filter(({ serving }) => serving.length === 0)).toEqual([]);
     expect(seen.filter(({ ready, serving }) => has(ready) && !has(serving)).length).toBeGreaterThan(20);
     expect([has(await pods()), (await deployment())?.spec?.minReadySeconds]).toEqual([false, undefined]);
-    expect((await world.kube.get(Service, keyOf("rook-ceph-rgw-it")))?.spec?.selector).toEqual(spec?.selector.matchLabels);
+    expect(await selector()).toEqual(spec?.selector.matchLabels);
+  });
+
+  test.each<[string, (world: TestWorld) => Promise<unknown>]>([
+    ["the roll-out stands still", (world) => world.kube.mergePatch(Deployment, rgws, { spec: { minReadySeconds: 500 } })],
+    [
+      "a Secret is missing",
+      (world) => world.kube.mergePatch(CephObjectStore, keyOf("it"), { spec: { gateway: { caBundleRef: "missing" } } }),
+    ],
+  ])("are all in the Service again after a take-over during which %s", async (_, disturb) => {
+    const { world, watch, leaveToRook, selector } = await scene({ port: 80 });
+    const all = await selector();
+    await leaveToRook();
+    await watch(15);
+    expect(await selector()).toHaveProperty("pod-template-hash");
+
+    await world.kube.mergePatch(Deployment, rgws, { metadata: { labels: { [doNotReconcileLabel]: "true" } } });
+    await disturb(world);
+    await watch();
+
+    expect(await selector()).toEqual(all);
+  });
+
+  test.each([
+    ["a later change replaces it", [true, true], true],
+    ["a user goes back to Rook's template", [true], false],
+  ])("of Rook stay in the Service if their successor is about to go, because %s", (_, successors, wantsDraining) => {
+    const specOf = (drains: boolean) => ({ containers: [{ name: "rgw", ...(drains && { lifecycle: { preStop: {} } }) }] });
+    const pods = [false, ...successors].map((drains, n) => ({
+      ...{ apiVersion: "v1", kind: "Pod", metadata: { labels: { "pod-template-hash": String(n) } }, spec: specOf(drains) },
+      status: { conditions: [{ type: "Ready", status: n < 2 ? "True" : "False" }] },
+    }));
+    const spec = { selector: {}, template: { spec: specOf(wantsDraining) } };
+    expect(replacementOf({ apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec }, beside(...pods)).successors).toBeUndefined();
+  });
+
+  test("keep the only one running if its successor asks for memory that other namespaces use", async () => {
+    const { world, pods, watch } = await scene({ port: 80 });
+    const resources = { requests: { memory: "20Gi" } };
+    for (const nodeName of ["node1", "node2", "node3"]) {
+      const spec = { nodeName, containers: [{ name: "app", image: "app", resources }] };
+      await world.kube.create(Pod, { apiVersion: "v1", kind: "Pod", metadata: { namespace: "default", name: nodeName }, spec });
+    }
+    await world.kube.mergePatch(CephObjectStore, keyOf("it"), { spec: { gateway: { resources } } });
+
+    const seen = await watch();
+
+    expect([Math.min(...seen.map(({ serving }) => serving.length)), (await pods()).length]).toEqual([1, 2]);
+  });
+
+  test("replace the only one in its place if no other node can take its successor", async () => {
+    const nodeSelectorTerms = [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["node1"] }] }];
+    const placement = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+    const { pods, edit, watch } = await scene({ port: 80, hostNetwork: true, placement });
+    await edit();
+    await watch();
+
+    expect((await pods()).map((pod) => [isChanged(pod), isReady(pod)])).toEqual([[true, true]]);
+  });
+
+  test("keep the only one if its successor needs a port of the nodes, which a Pod of another namespace may have", () => {
+    const containers = [{ name: "rgw", ports: [{ containerPort: 80 }] }];
+    const pods = [
+      { type: "Ready", status: "True" },
+      { type: "PodScheduled", status: "False", reason: "Unschedulable" },
+    ].map((each) => ({ apiVersion: "v1", kind: "Pod", metadata: {}, spec: { nodeName: "a", containers }, status: { conditions: [each] } }));
+    const nodes = [
+      { apiVersion: "v1", kind: "Node", metadata: { name: "a" }, status: { conditions: [{ type: "Ready", status: "True" }] } },
+    ];
+    const startsFirst = (hostNetwork: boolean) => {
+      const spec = { selector: {}, template: { spec: { hostNetwork, containers } } };
+      const deployment = { apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec, status: { replicas: 2, updatedReplicas: 1 } };
+      return replacementOf(deployment, { now: 0, nodes, pods }).startsFirst;
+    };
+    expect([startsFirst(true), startsFirst(false)]).toEqual([true, false]);
   });
 
   test("stop first if they mount a claim, which a second node may not get", async () => {
@@ -91,7 +172,7 @@ describe("the RGWs of a store", () => {
     ["violates PodSecurity", true],
   ])("stop first only if that makes room for a Pod that is refused with '%s'", (message, startsFirst) => {
     const status = { replicas: 1, conditions: [{ type: "ReplicaFailure", status: "True", message }] };
-    expect(replacementOf({ apiVersion: "apps/v1", kind: "Deployment", metadata: {}, status }, [])).toMatchObject({ startsFirst });
+    expect(replacementOf({ apiVersion: "apps/v1", kind: "Deployment", metadata: {}, status }, beside())).toMatchObject({ startsFirst });
   });
 
   test("keep their strategy beside a Pod without a node, while Kubernetes has not seen the last change", () => {
@@ -103,7 +184,7 @@ describe("the RGWs of a store", () => {
       status: { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }] },
     };
     const deployment = { apiVersion: "apps/v1", kind: "Deployment", metadata: { generation: 2 }, status };
-    expect(replacementOf(deployment, [pod])).toMatchObject({ startsFirst: true });
+    expect(replacementOf(deployment, beside(pod))).toMatchObject({ startsFirst: true });
   });
 
   test.each([
@@ -115,7 +196,7 @@ describe("the RGWs of a store", () => {
     const pod = { apiVersion: "v1", kind: "Pod", metadata: {}, status: { nominatedNodeName, conditions } };
     const status = { observedGeneration: 2, replicas: 2, updatedReplicas: 1 };
     const deployment = { apiVersion: "apps/v1", kind: "Deployment", metadata: { generation: 2 }, status };
-    expect(replacementOf(deployment, [pod])).toMatchObject({ startsFirst });
+    expect(replacementOf(deployment, beside(pod))).toMatchObject({ startsFirst });
   });
 
   test("get a renewed certificate while a restart of the OSDs is held up, but no other change", async () => {

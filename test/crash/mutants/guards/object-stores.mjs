@@ -288,4 +288,13 @@ export const mutants = [
     test: "src/rgw/zone-buckets.test.ts",
     named: "keeps an unreadable",
   },
+  {
+    name: "last-rgw-stops-in-vain",
+    what: "the only RGW stops for a successor that cannot run in its place",
+    file: "src/kinds/ceph-object-store/replacement.ts",
+    find: "!makesRoom(last, deployment, around)",
+    put: "false",
+    test: "src/kinds/ceph-object-store/replacement.test.ts",
+    named: "keep the only one running",
+  },
 ];

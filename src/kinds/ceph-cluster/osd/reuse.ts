@@ -7,6 +7,7 @@ import { apps, names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
 import type { StorageNode } from "../storage/storage-nodes.ts";
+import { bytesOf, type Slot } from "./claims/slots.ts";
 import { crushLocations, hostOfLocation, nodeBucketOf } from "./crush/crush-location.ts";
 import { begunRemovals } from "./removal/wipe-job.ts";
 
@@ -15,14 +16,21 @@ export interface FreeIds {
   /** Those that were on a node's devices. */
   readonly onNode: (hostname: string) => readonly number[];
   /**
-   * Those for a claim of this set; Ceph keeps the class with the id. An OSD that is not portable is in its node's CRUSH host, where nothing
-   * tells its id from a disk's: so such a set also gets those of nodes, if there are no others.
+   * Those for the claims of a slot; Ceph keeps the class with the id. An OSD that is not portable is in its node's CRUSH host, next to the ids
+   * that wait for disks. If there are no others, it gets those: all for claims that have their volumes, as in a migration, and for new claims
+   * those whose weight is their size.
    */
-  readonly onClaim: (set: Pick<DeviceSet, "deviceClass" | "isPortable">) => readonly number[];
+  readonly onClaim: (slot: Pick<Slot, "set" | "claims">) => readonly number[];
 }
 
 /** An id stays free until its new OSD has a Deployment, so that the request to the Job that takes it does not change meanwhile. */
 const isFree = ({ state, up_from }: OsdMapEntry) => state.includes("destroyed") || (state.includes("new") && up_from > 0);
+
+/** Whether a CRUSH weight is within 10 % of the TiB that the claims of one OSD request. */
+function isWeightOf({ templates }: DeviceSet, weight: number): boolean {
+  const size = templates.reduce((sum, { spec }) => sum + bytesOf(spec), 0) / 2 ** 40;
+  return Math.abs(weight - size) <= 0.1 * size;
+}
 
 /** An OSD with a Deployment is still being wiped. Asks Ceph only if there is a free id. */
 export async function freeIds(
@@ -38,14 +46,16 @@ export async function freeIds(
   const free = ids.map((id) => {
     const bucket = tree.find(({ children }) => children?.includes(id))?.name ?? "";
     const hostname = hostnames.get(bucket) ?? hostnames.get(nodeBucketOf(bucket));
-    return { id, hostname, deviceClass: tree.find((node) => node.id === id)?.device_class };
+    const { device_class: deviceClass, crush_weight: weight = 0 } = tree.find((node) => node.id === id) ?? {};
+    return { id, hostname, deviceClass, weight };
   });
   return {
     onNode: (hostname) => free.filter((each) => each.hostname === hostname).map(({ id }) => id),
-    onClaim: ({ deviceClass, isPortable }) => {
-      const fitting = free.filter((each) => [each.deviceClass, ""].includes(deviceClass));
+    onClaim: ({ set, claims }) => {
+      const fitting = free.filter((each) => [each.deviceClass, ""].includes(set.deviceClass));
       const ofNoNode = fitting.filter(({ hostname }) => hostname === undefined);
-      return (isPortable || ofNoNode.length > 0 ? ofNoNode : fitting).map(({ id }) => id);
+      const mayBeOwn = ({ weight }: { weight: number }) => claims.data?.status?.phase === "Bound" || isWeightOf(set, weight);
+      return (set.isPortable || ofNoNode.length > 0 ? ofNoNode : fitting.filter(mayBeOwn)).map(({ id }) => id);
     },
   };
 }

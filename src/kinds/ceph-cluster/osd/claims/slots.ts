@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { type ClaimRole, type ClaimTemplate, claimIdOf, type DeviceSet } from "../../../../api/ceph-cluster/device-sets.ts";
-import type { PersistentVolumeClaim } from "../../../../kube/index.ts";
+import { type PersistentVolumeClaim, parseQuantity } from "../../../../kube/index.ts";
 import { claimLabels } from "../../storage/osd-claims.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 
@@ -48,3 +48,6 @@ function roleOf(set: DeviceSet, index: number, { metadata }: PersistentVolumeCla
   const known = [...set.templates, ...(["metadata", "wal"] as const).map((role) => ({ role, name: role }))];
   return known.find(({ name }) => claimIdOf(set.name, name, index) === id)?.role ?? "data";
 }
+
+/** The size that a claim requests. */
+export const bytesOf = (spec: PersistentVolumeClaim["spec"]) => parseQuantity(String(spec?.resources?.requests?.["storage"] ?? 0)) ?? 0;

@@ -29,7 +29,7 @@ import { followJob, isPrepareJob, type Preparation, type PrepareSettings, remove
 import type { FreeIds } from "../reuse.ts";
 import { claimJob, claimJobName, osdClaim } from "./build.ts";
 import { passphraseSecret } from "./passphrase.ts";
-import { type Slot, slotsOf } from "./slots.ts";
+import { bytesOf, type Slot, slotsOf } from "./slots.ts";
 
 /** The progress of the claims of one OSD without a Deployment. */
 export interface ClaimLook {
@@ -53,7 +53,7 @@ export interface ClaimFindings {
 
 /** What the Jobs of claims depend on. */
 interface ClaimSettings extends Omit<PrepareSettings, "kept" | "reuse"> {
-  /** The ids that an OSD of a set may take; undefined while Ceph does not answer. */
+  /** The ids that the OSD of a slot may take; undefined while Ceph does not answer. */
   readonly reuse: FreeIds["onClaim"] | undefined;
 }
 
@@ -88,8 +88,6 @@ export async function ensureClaims(world: World, act: Act, settings: ClaimSettin
 type Write = (kind: Pick<Kind, "kind">, name: string, request: () => Promise<unknown>) => Promise<boolean>;
 
 const isClaimJob = (job: Job) => isPrepareJob(job) && job.metadata.labels?.[claimLabels.dataClaim] !== undefined;
-
-const bytesOf = (spec: PersistentVolumeClaim["spec"]) => parseQuantity(String(spec?.resources?.requests?.["storage"] ?? 0)) ?? 0;
 
 /** Enlarges claims. Those of Rook and their passphrase stop belonging to the CephCluster, with which they would be deleted. */
 async function maintainClaims({ context }: World, act: Act, { set, claims }: Slot, write: Write): Promise<void> {
@@ -139,7 +137,7 @@ async function prepareSlot(world: World, act: Act, settings: ClaimSettings, slot
     ...{ set, index, names, claimUid, image: image.image, mkfsDefaults: mkfsDefaultsOf(image.version) },
     keyType,
     // another claim's Job may take an id meanwhile, which is no reason to interrupt this one
-    reuse: found === undefined ? (settings.reuse?.(set) ?? []) : reuseOf(found),
+    reuse: found === undefined ? (settings.reuse?.(slot) ?? []) : reuseOf(found),
   });
   if (found !== undefined) return [{ name, ...(await follow(world, act, { slot, names, found, wanted })) }];
   if (settings.reuse === undefined || !settings.isConfigured) return [{ name, preparation: { state: "preparing", hasStarted: false } }];

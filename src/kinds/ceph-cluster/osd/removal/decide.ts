@@ -35,7 +35,8 @@ export function decideRemoval({ requested, job, inCeph, isScaledDown, hasPod, is
   if (job === undefined) return "begin";
   if (inCeph !== undefined) {
     if (requested === undefined) return "cancel";
-    if (requested !== job.goal) return "changeGoal";
+    // a migration has another Job, and begins only while all OSDs serve
+    if (requested !== job.goal) return [requested, job.goal].includes("migrate") ? "cancel" : "changeGoal";
     if (inCeph.isIn) return "markOut";
     if (!isScaledDown) return "stopIfSafe";
     return inCeph.isUp || hasPod ? "awaitStop" : "destroyIfSafe";

@@ -11,6 +11,7 @@ import {
   withSet,
 } from "../../../../../test/support/osd-world.ts";
 import type { TestWorld } from "../../../../../test/support/test-world.ts";
+import { CephError } from "../../../../ceph/ceph-error.ts";
 import { Deployment, Job, Node, PersistentVolumeClaim, Pod, Secret } from "../../../../kube/kinds.ts";
 import { KubeError } from "../../../../kube/kube-error.ts";
 import { powerAnnotation } from "../../../../simkube/controllers/nodes.ts";
@@ -386,4 +387,43 @@ test("a set migrates with its ids on nodes that also have OSDs on their disks", 
 
   expect(await readiness(world)).toMatch(isReady);
   expect(await ids()).toEqual(before);
+}, 60_000);
+
+test("a new claim leaves a node the id that waits for its disk", async () => {
+  const world = await osdWorld(four, all);
+  const [id = -1] = await idsOn(world, "node4");
+  await request(world, "replace", id);
+  await patchSpec(world, { storage: withSet({ count: 1, volumeClaimTemplates: [claimTemplate("data", "100Gi")] }) });
+  await setDisks(world, "node4", "sdb#new");
+
+  const osds = await placedOsds(world);
+  expect([osds.length, osds.find((osd) => osd.id === id)?.device]).toEqual([5, "/dev/sdb"]);
+}, 60_000);
+
+test("a replaced claim gets its id on a node that also has OSDs on its disks", async () => {
+  const world = await osdWorld(four, { ...all, ...withSet({ count: 1, volumeClaimTemplates: [claimTemplate("data", "8Gi")] }) });
+  const onClaims = async () => (await placedOsds(world)).filter(({ claims }) => claims);
+  const [old] = await onClaims();
+  await request(world, "replace", old?.id ?? -1);
+
+  expect(await onClaims()).toMatchObject([{ id: old?.id, uuid: expect.not.stringMatching(old?.uuid ?? "") }]);
+}, 60_000);
+
+test("a stopped OSD starts again if its request is withdrawn while the spec asks for a migration", async () => {
+  const world = await osdWorld(four, all);
+  const [id = -1] = await idsOn(world, "node4");
+  let isBusy = true;
+  world.ceph.intercept(({ prefix }) => {
+    if (isBusy && prefix.startsWith("osd destroy")) throw new CephError("EBUSY", prefix, "not now");
+  });
+  await request(world, "replace", id);
+  await patchSpec(world, { storage: { config: { encryptedDevice: "true" }, migration: { confirmation: "yes-really-migrate-osds" } } });
+  expect(inCeph(world, id)).toMatchObject({ up: false, in: false });
+  expect(inCeph(world, id)?.isDestroyed).toBeUndefined();
+
+  isBusy = false;
+  await annotate(world, [id], "replace", null);
+  await rest(world, 12);
+
+  expect((await placedOsds(world)).map(({ isEncrypted }) => isEncrypted)).toEqual([true, true, true, true]);
 }, 60_000);

@@ -158,13 +158,9 @@ async function perform(world: World, act: Act, action: Exclude<RemovalAction, "b
       if (deployment.spec?.replicas === 0) await scale(act, deployment, 1);
       await forget(world, act, begun, subject.dump);
       return { type: "cancelling" };
-    case "changeGoal": {
-      // a migration's Job has another Pod; the next Job must not take the operator's mark for a user's
-      const { requested: goal = begun.goal } = subject;
-      if (goal === "migrate" || begun.goal === "migrate") await forget(world, act, begun, subject.dump);
-      else await act.kube.mergePatch(Job, place, relabelled(begun, { ...begun, goal }));
+    case "changeGoal":
+      await act.kube.mergePatch(Job, place, relabelled(begun, { ...begun, goal: subject.requested ?? begun.goal }));
       return { type: "beginning" };
-    }
     case "markOut":
       if (begun.wasOut) await act.kube.mergePatch(Job, place, relabelled(begun, { ...begun, wasOut: false }));
       if (await isAsSeen(act, subject)) await markOsdsOut(act.ceph, [osd.id]);

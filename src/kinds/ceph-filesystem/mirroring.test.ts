@@ -3,6 +3,7 @@ import { peerKeyAt, peerSecret } from "../../../test/kinds/ceph-rbd-mirror/peers
 import { createScene } from "../../../test/support/kind-scene.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { mirroringProblems, wantedSnapshots } from "../../api/ceph-filesystem/snapshot-schedules.ts";
+import { CephError } from "../../ceph/ceph-error.ts";
 import { authGetOrCreate } from "../../ceph/commands/auth.ts";
 import { changeRetention } from "../../ceph/commands/fs-mirror.ts";
 import { permitted } from "../../ceph/permit.ts";
@@ -126,6 +127,27 @@ describe("the mirroring of a file system", () => {
     expect(sent.filter((prefix) => /peer_remove|disable/.test(prefix))).toEqual(["fs snapshot mirror peer_remove", "fs mirror disable"]);
     expect(JSON.stringify(world.events()).includes("ceph.mirror.info")).toBe(isNamed);
     expect([...(world.ceph.state()?.configKeys.keys() ?? [])].filter((key) => key.includes("mirror"))).toEqual([]);
+  });
+
+  test.each([
+    ["the mgr does not answer", "timedOut", "fs snapshot mirror"],
+    ["the connection breaks", "unreachable", "fs snapshot mirror peer_remove"],
+  ] as const)("keeps a peer's key while %s, and releases the target later", async (_what, code, failing) => {
+    const { world, put } = await createScene();
+    await world.kube.create(Secret, peerSecret());
+    await put(CephFilesystem, "myfs", { ...plain, mirroring });
+    const keys = () => [...(world.ceph.state()?.configKeys.keys() ?? [])].filter((key) => key.includes("mirror"));
+    const end = () => put(CephFilesystem, "myfs", { ...plain, mirroring: { enabled: false } });
+    let isSilent = true;
+    world.ceph.intercept(({ prefix }) => {
+      if (isSilent && prefix.startsWith(failing)) throw new CephError(code, prefix, "no answer");
+    });
+    await end();
+    expect(keys()).toHaveLength(1);
+
+    isSilent = false;
+    expect([await end(), keys()]).toMatchObject([{ status: "True" }, []]);
+    expect(JSON.stringify(world.events())).not.toContain("ceph.mirror.info");
   });
 
   test("keeps a period of retention that the spec does not name, and says how to remove it", async () => {

@@ -40,6 +40,7 @@ import {
 } from "../../pools/mirroring/tokens.ts";
 import { ensureMgrModule } from "../../reconcile/daemons/ensure-mgr-module.ts";
 import { gate, nothing } from "../../reconcile/deletion/gate.ts";
+import { isForced } from "../../reconcile/deletion/is-forced.ts";
 import { blocked, done, doneFor, notYet, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
@@ -202,6 +203,27 @@ async function daemonsStatus({ name }: World, { ceph }: Act): Promise<object> {
   return { daemonsStatus: daemons.map((daemon) => ({ ...daemon, filesystems: daemon.filesystems.filter((each) => each.name === name) })) };
 }
 
+/**
+ * Lets the mgr release and remove a peer. Returns the error if it cannot: a lost peer is a reason to end mirroring, so it must not hold that up.
+ *
+ * @throws CephError if the mgr or the mons are silent, unless the deletion is forced: that says nothing about the peer, and without its key no
+ * later pass could release it
+ */
+async function releasePeer(permit: Permit, object: CephFilesystem, uuid: string): Promise<string | undefined> {
+  let hasMgrAnswered = false;
+  try {
+    await fsPeers(permit, nameOf(object));
+    hasMgrAnswered = true;
+    await removeFsPeer(permit, nameOf(object), uuid);
+    return undefined;
+  } catch (error) {
+    if (!isCephError(error) || error.code === "aborted") throw error;
+    const isOwnSilence = error.code === "unreachable" || (error.code === "timedOut" && !hasMgrAnswered);
+    if (isOwnSilence && !isForced(object)) throw error;
+    return error.message;
+  }
+}
+
 /** Stops mirroring that the operator has enabled, in both directions. Snapshots and their schedules stay. */
 export async function disableMirroring(
   { object, name }: World,
@@ -212,14 +234,10 @@ export async function disableMirroring(
   for (const uuid of Object.keys(filesystem.mirror_info?.peers ?? {})) {
     // without the key, the mgr cannot reach the peer
     if ((await fsPeerAccess(permit, name, uuid)) === undefined) continue;
-    try {
-      await removeFsPeer(permit, name, uuid);
-    } catch (error) {
-      // a lost peer is a reason to end mirroring, so it must not hold that up
-      if (!isCephError(error) || error.code === "aborted") throw error;
-      act.record({ type: "Normal", reason: "Preserved", message: explainMirroring({ type: "targetMarked", uuid, words: error.message }) });
-      await removeFsPeerAccess(permit, name, uuid);
-    }
+    const words = await releasePeer(permit, object, uuid);
+    if (words === undefined) continue;
+    act.record({ type: "Normal", reason: "Preserved", message: explainMirroring({ type: "targetMarked", uuid, words }) });
+    await removeFsPeerAccess(permit, name, uuid);
   }
   if (filesystem.mirror_info !== undefined) await disableFsMirror(permit, name);
   if ((await authGet(permit, peerUserOf(object))) !== undefined) await authRemove(permit, peerUserOf(object));

@@ -53,4 +53,13 @@ export const mutants = [
     test: "src/kinds/ceph-cluster/deletion/deletion.test.ts",
     named: "keeps a deleted file system served",
   },
+  {
+    name: "peer-key-despite-silent-mgr",
+    what: "a silent mgr costs the key with which it could release the target of a file system",
+    file: "src/kinds/ceph-filesystem/mirroring.ts",
+    find: "isOwnSilence && !isForced(object)",
+    put: "false",
+    test: "src/kinds/ceph-filesystem/mirroring.test.ts",
+    named: "releases the target later",
+  },
 ];

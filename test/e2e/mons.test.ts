@@ -53,22 +53,21 @@ describe("the mons of a CephCluster on four nodes", () => {
       await expectMons("a", "c", "d");
     });
     await waitForReady();
-    expect(await eventMessages("MonFailover")).toContainEqual(
-      expect.stringMatching(new RegExp(`^mon b on ${node} is not ready \\(since .*\\); mon d on`)),
-    );
+    await expectFailoverEvent(new RegExp(`^mon b on ${node} is not ready \\(since .*\\); mon d on`));
   });
 
   test("one whose node is deleted is replaced at once", async () => {
     const node = await nodeOf("c");
-    const [pod] = await podsOf("c");
+    await moveTestToolsOff(node);
     await timed("failover of a mon whose node is deleted", async () => {
       await kubectl(["delete", "node", node]);
-      // the garbage collector of Pods would do the same a minute later
-      await kubectl(["delete", "pod", "-n", namespace, pod?.metadata.name ?? "", "--grace-period=0", "--force"]);
+      // the garbage collector of Pods would do the same a minute later, in the middle of the next test
+      const ofNode = `--field-selector=spec.nodeName=${node}`;
+      await kubectl(["delete", "pod", "-n", namespace, ofNode, "--grace-period=0", "--force", "--ignore-not-found"]);
       await expectMons("a", "d", "e");
     });
     await waitForReady();
-    expect(await eventMessages("MonFailover")).toContainEqual(expect.stringMatching(/^mon c .*; mon e on/));
+    await expectFailoverEvent(/^mon c .*; mon e on/);
     expect((await listObjects<Node>(namespace, "nodes")).map(({ metadata }) => metadata.name)).not.toContain(node);
   });
 
@@ -80,8 +79,7 @@ describe("the mons of a CephCluster on four nodes", () => {
     await waitForReady();
     await timed("five mons to three", async () => {
       await patchSpec({ mon: { count: 3, allowMultiplePerNode: false } });
-      await eventually("three mons are left", async () => expect((await monmap()).mons).toHaveLength(3), { seconds: 120, everyMs: 300 });
-      await expectMons(...(await monmap()).mons.map(({ name }) => name).sort());
+      await expectMons(...(await monsOnceThereAre(3)));
     });
     await waitForReady();
     const nodes = await Promise.all((await monmap()).mons.map(({ name }) => nodeOf(name)));
@@ -102,8 +100,7 @@ describe("the mons of a CephCluster on four nodes", () => {
     await restoreQuorum(good, lost);
 
     await timed("three mons again, from the operator's start", async () => {
-      await eventually("three mons are there", async () => expect((await monmap()).mons).toHaveLength(3), { seconds: 120, everyMs: 300 });
-      const ids = (await monmap()).mons.map(({ name }) => name).sort();
+      const ids = await monsOnceThereAre(3);
       expect(ids.filter((id) => lost.includes(id))).toEqual([]);
       await expectMons(...ids);
     });
@@ -114,11 +111,10 @@ describe("the mons of a CephCluster on four nodes", () => {
   test("become one of three again", async () => {
     await timed("three mons to one", async () => {
       await patchSpec({ mon: { count: 1 } });
-      await eventually("one mon is left", async () => expect((await monmap()).mons).toHaveLength(1), { seconds: 120, everyMs: 300 });
-      await expectMons(...(await monmap()).mons.map(({ name }) => name));
+      await expectMons(...(await monsOnceThereAre(1)));
     });
     await waitForReady();
-    expect(await eventMessages("MonRemoved")).toHaveLength(6);
+    await eventually("each removal has its event", async () => expect(await eventMessages("MonRemoved")).toHaveLength(6));
   });
 });
 
@@ -141,6 +137,32 @@ async function timed(what: string, act: () => Promise<void>): Promise<void> {
   const began = Date.now();
   await act();
   process.stdout.write(`    ${what}: ${((Date.now() - began) / 1000).toFixed(1)} s\n`);
+}
+
+/** The toolbox and the operator run on any node. With their node, the test would lose its answers, and the operator its unwritten events. */
+async function moveTestToolsOff(node: string): Promise<void> {
+  const tools = ["-l", "app in (rook-ceph-operator,rook-ceph-tools)", `--field-selector=spec.nodeName=${node}`];
+  await kubectl(["cordon", node]);
+  await kubectl(["delete", "pod", "-n", namespace, ...tools, "--grace-period=5"]);
+  await operator.available();
+  await eventually("the toolbox answers", monmap);
+}
+
+/** The mons in the first monmap that has so many. Asking again could fail in the election that follows the change. */
+function monsOnceThereAre(count: number): Promise<string[]> {
+  const attempt = async () => {
+    const { mons } = await monmap();
+    expect(mons).toHaveLength(count);
+    return mons.map(({ name }) => name).sort();
+  };
+  return eventually(`the monmap has ${count} mons`, attempt, { seconds: 120, everyMs: 300 });
+}
+
+/** The operator writes its events in the background. */
+function expectFailoverEvent(message: RegExp): Promise<void> {
+  return eventually("the failover has its event", async () =>
+    expect(await eventMessages("MonFailover")).toContainEqual(expect.stringMatching(message)),
+  );
 }
 
 /** Expects monmap and quorum, endpoints, the daemons' Secret, Deployments and Services to come to name just these. */

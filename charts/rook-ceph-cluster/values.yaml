@@ -1,4 +1,4 @@
-# Values of Rook's chart rook-ceph-cluster, with the same defaults, and `csi`.
+# Values of Rook's chart rook-ceph-cluster, with the same defaults, and `csi` and `deletionProtection`.
 
 # Namespace of the operator. The names of the CSI drivers begin with it.
 operatorNamespace: rook-ceph
@@ -6,6 +6,8 @@ operatorNamespace: rook-ceph
 clusterName:
 # Text that is added to ceph.conf. Prefer cephClusterSpec.cephConfig.
 configOverride:
+# Kubernetes refuses to delete the namespace and the CRDs while the CephCluster exists. See docs/disasters.md.
+deletionProtection: false
 
 # A Pod with Ceph's command-line tools.
 toolbox:

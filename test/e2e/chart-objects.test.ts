@@ -186,6 +186,7 @@ test("the values of the examples for Flux and Argo CD protect the CephCluster, a
 
   expect(flux?.["CephCluster rook-ceph"]?.metadata.annotations).toEqual({ "helm.sh/resource-policy": "keep" });
   expect(argo?.["CephCluster rook-ceph"]?.metadata.annotations).toEqual({ "argocd.argoproj.io/sync-options": "Prune=false,Delete=false" });
+  for (const objects of [flux, argo]) expect(objects).toHaveProperty(["ValidatingAdmissionPolicy keep-ceph.rook-ceph.rook-ceph-cluster"]);
   expect(argo).toHaveProperty(["Driver rook-ceph.rbd.csi.ceph.com"]);
 });
 

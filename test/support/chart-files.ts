@@ -29,6 +29,7 @@ export async function chartFiles(): Promise<Readonly<Record<string, string>>> {
     "charts/rook-ceph-cluster/files/rules.yaml": stringify(rules.spec, { lineWidth: 0 }),
     // the templates replace the two names
     "charts/rook-ceph-cluster/files/namespace.yaml": renderRights("CLUSTER-NAMESPACE", "OPERATOR-NAMESPACE"),
+    "charts/rook-ceph-cluster/files/protection.yaml": await textOf("manifests/protection.yaml"),
     "charts/rook-ceph/files/openshift.yaml": constraints,
     "charts/rook-ceph-cluster/files/openshift.yaml": constraints,
     ...Object.fromEntries(await Promise.all(copies)),

@@ -28,6 +28,9 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Replace or remove an OSD": "test/e2e/kernel/logical-volumes.test.ts",
     "Remove an OSD by hand": "test/e2e/long/documented-commands.test.ts",
   },
+  "docs/disasters.md": {
+    "Prevent a deletion": "test/e2e/long/protection.test.ts",
+  },
   "docs/install.md": {
     "Install the operator": "test/e2e/manifests.test.ts",
     "The package": "test/e2e/package.test.ts",

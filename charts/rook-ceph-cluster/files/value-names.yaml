@@ -1,6 +1,7 @@
 operatorNamespace: {}
 clusterName: {}
 configOverride: {}
+deletionProtection: {}
 toolbox:
   enabled: {}
   repository: {}

@@ -13,6 +13,7 @@ const objectsIn = (text: string) => parseAllDocuments(text, { version: "1.1" }).
 // the real CRDs take seconds to parse; src/main.test.ts prints them
 const files = {
   ...{ bucketClaims: textOf("bucket-claims"), common: textOf("common"), csi: textOf("csi"), operator: textOf("operator") },
+  protection: textOf("protection"),
   ...{ crds: "kind: CephCrds\n", csiCrds: "kind: CsiCrds\n" },
 };
 const printed = (...args: string[]) => objectsIn(renderManifests(files, readManifestOptions(args)));
@@ -20,14 +21,14 @@ const image = ["--image", "jackdaw/operator:dev"];
 
 describe("jackdaw manifests", () => {
   test.each([
-    [image, ["csiCrds", "crds", "common", "operator", "csi"]],
+    [image, ["csiCrds", "crds", "common", "operator", "csi", "protection"]],
     [
-      [...image, "--no-csi"],
+      [...image, "--no-csi", "--no-protection"],
       ["crds", "common", "operator"],
     ],
     [
       [...image, "--no-csi=false", "--bucket-claims"],
-      ["csiCrds", "crds", "common", "bucketClaims", "operator", "csi"],
+      ["csiCrds", "crds", "common", "bucketClaims", "operator", "csi", "protection"],
     ],
     [["--crds"], ["csiCrds", "crds"]],
     [["--crds", "--no-csi", ...image], ["crds"]],
@@ -55,6 +56,10 @@ describe("jackdaw manifests", () => {
 
       expect(JSON.stringify(objects)).not.toMatch(/rook-ceph[".:]/);
       expect(objects).toEqual(expect.arrayContaining(namespaceObjects(namespace, namespace)));
+      expect(objects.slice(-2)).toMatchObject([
+        { metadata: { name: `keep-ceph.${namespace}` } },
+        { spec: { policyName: `keep-ceph.${namespace}`, paramRef: { namespace } } },
+      ]);
       expect(namesOf("Namespace")).toEqual([namespace]);
       expect(namesOf("Driver")).toEqual([`${namespace}.rbd.csi.ceph.com`, `${namespace}.cephfs.csi.ceph.com`]);
     },

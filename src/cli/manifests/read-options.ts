@@ -8,9 +8,11 @@ export interface ManifestOptions {
   readonly namespace: string;
   readonly hasCsi: boolean;
   readonly hasBucketClaims: boolean;
+  /** Whether a policy refuses the deletion of the namespace and the CRDs while a CephCluster exists. */
+  readonly hasProtection: boolean;
 }
 
-const switches = ["crds", "no-csi", "bucket-claims"] as const;
+const switches = ["crds", "no-csi", "bucket-claims", "no-protection"] as const;
 
 /** `[HOST[:PORT]/]NAME[:TAG][@DIGEST]`. Of the parts of the name, only a host may have upper-case letters. */
 const imageReference =
@@ -40,5 +42,11 @@ export function readManifestOptions(args: readonly string[]): ManifestOptions {
     throw new SettingsError(
       `--namespace is "${namespace}"; the names of the CSI drivers begin with it, so it must have at most ${longestCsiNamespace} characters`,
     );
-  return { image: isOn("crds") ? undefined : image, namespace, hasCsi, hasBucketClaims: isOn("bucket-claims") };
+  return {
+    image: isOn("crds") ? undefined : image,
+    namespace,
+    hasCsi,
+    hasBucketClaims: isOn("bucket-claims"),
+    hasProtection: !isOn("no-protection"),
+  };
 }

@@ -3,20 +3,24 @@ import type { KubeObject } from "../../kube/index.ts";
 import type { ManifestOptions } from "./read-options.ts";
 
 /** The texts of the files in manifests/ that make up an installation. */
-export type ManifestFiles = Readonly<Record<"bucketClaims" | "common" | "crds" | "csi" | "csiCrds" | "operator", string>>;
+export type ManifestFiles = Readonly<Record<"bucketClaims" | "common" | "crds" | "csi" | "csiCrds" | "operator" | "protection", string>>;
 
-/** The namespace and the image that these files name. */
-const inFiles = { namespace: "rook-ceph", image: "jackdaw/operator:dev" } as const;
+/** The namespace, the image and the policy that these files name. */
+const inFiles = { namespace: "rook-ceph", image: "jackdaw/operator:dev", policy: "keep-ceph.rook-ceph" } as const;
 
 /** The objects of an installation as YAML, each after those that it needs. Without an image, only the CRDs. */
-export function renderManifests(files: ManifestFiles, { image, namespace, hasCsi, hasBucketClaims }: ManifestOptions): string {
+export function renderManifests(files: ManifestFiles, options: ManifestOptions): string {
+  const { image, namespace, hasCsi, hasBucketClaims, hasProtection } = options;
   // the drivers' kinds come first, which gives the API server time to serve them before the next command creates a Driver
   const crds = hasCsi ? [files.csiCrds, files.crds] : [files.crds];
   if (image === undefined) return crds.join("---\n");
   const texts = [files.common, ...(hasBucketClaims ? [files.bucketClaims] : []), files.operator, ...(hasCsi ? [files.csi] : [])];
+  // the policy comes last, so that `kubectl delete` of this text meets its refusal before it removes the policy
+  if (hasProtection) texts.push(files.protection);
   const objects = texts.flatMap((text) => parseAllDocuments(text)).map((document) => document.toJS() as KubeObject);
   const replace = (key: unknown, value: unknown) => {
     if (key === "namespace" && value === inFiles.namespace) return namespace;
+    if (value === inFiles.policy) return `keep-ceph.${namespace}`;
     return key === "image" && value === inFiles.image ? image : value;
   };
   // kubectl reads YAML 1.1, in which a namespace such as `on` needs quotes

@@ -18,6 +18,7 @@ const alone = [
     "late-answer",
     "manifests",
     "mirroring-alone",
+    "protection",
     "radosgw-admin",
     "rgw-alone",
     "zones-and-topics-alone",

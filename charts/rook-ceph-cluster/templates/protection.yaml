@@ -1,0 +1,15 @@
+{{- include "common.readValues" . }}
+{{- /* The policy stays after `helm uninstall`, because the CephCluster may stay too. Without a CephCluster, it refuses nothing. */}}
+{{- if .Values.deletionProtection }}
+{{- $name := printf "keep-ceph.%s.%s" .Release.Namespace .Release.Name }}
+{{- range splitList "\n---\n" (.Files.Get "files/protection.yaml") }}
+{{- $object := fromYaml . }}
+{{- $_ := set $object "metadata" (dict "name" $name "labels" (include "common.labels" $ | fromYaml) "annotations" (include "common.keep" $ | fromYaml)) }}
+{{- if $object.spec.paramRef }}
+{{- $_ := set $object.spec "policyName" $name }}
+{{- $_ := set $object.spec.paramRef "namespace" $.Release.Namespace }}
+{{- end }}
+---
+{{ toYaml $object }}
+{{- end }}
+{{- end }}

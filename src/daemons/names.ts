@@ -12,6 +12,8 @@ export const names = {
   config: "rook-ceph-config",
   /** ConfigMap whose key `config` is the daemons' ceph.conf; the user owns its content. */
   override: "rook-config-override",
+  /** ConfigMap of `jackdaw recover`: while it exists, all kinds leave the cluster alone. */
+  recovery: "jackdaw-recovery",
 } as const;
 
 /** Values of the label `app` that several kinds use. */

@@ -1,6 +1,6 @@
-import { doNotReconcileLabel } from "../daemons/labels.ts";
 import { type Kind, missingRight, type Stored } from "../kube/index.ts";
 import { addFinalizer, isOutOfTime, type Reconciler, type Request, type Result, removeFinalizer } from "../runtime/index.ts";
+import { recoveryIn } from "./cluster/recovery.ts";
 import { finalizerOf, hasFinalizer, heldByOthers } from "./deletion/finalizer.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 import type { Holding, KindDefinition, ManagedObject, Worked } from "./kind-definition.ts";
@@ -9,7 +9,7 @@ import { recheck, waiting } from "./pass/outcome.ts";
 import type { PassResult } from "./pass/pass-result.ts";
 import { withoutRight } from "./pass/without-right.ts";
 import { report } from "./status/report.ts";
-import { tellNotReconciled } from "./status/tell-not-reconciled.ts";
+import { labelledNotToReconcile, tellNotReconciled } from "./status/tell-not-reconciled.ts";
 
 /**
  * The reconciler of a kind, with the parts that all kinds share. It skips unmanaged objects, calls the kind, and reports the result in
@@ -26,8 +26,9 @@ export function createReconciler<T extends ManagedObject, Own extends string = n
         await kind.gone?.(deps, request);
         return {};
       }
-      if (object.metadata.labels?.[doNotReconcileLabel] !== undefined) {
-        await tellNotReconciled(deps, kind.kind, object, kind.traits.messageFields);
+      const whyNot = (await recoveryIn(deps.kube, request.namespace)) ?? labelledNotToReconcile(object);
+      if (whyNot !== undefined) {
+        await tellNotReconciled(deps, kind.kind, object, whyNot, kind.traits.messageFields);
         return {};
       }
       try {

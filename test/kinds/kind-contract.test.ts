@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { operatorKinds } from "../../src/kinds/index.ts";
+import { ConfigMap } from "../../src/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import { createReconciler } from "../../src/reconcile/create-reconciler.ts";
 import type { KindDefinition } from "../../src/reconcile/kind-definition.ts";
@@ -110,6 +111,23 @@ describe.each(operatorKinds.map((operatorKind) => [operatorKind.kind.kind, opera
         message: `These fields of the spec are not yet supported and have no effect: ${withoutEffect.fields}`,
       },
     ]);
+  });
+
+  test("is left alone during a recovery, and says so", async () => {
+    const { world, change, condition, pass, forget, done } = await readyScene();
+    const metadata = { namespace: "rook-ceph", name: "jackdaw-recovery" };
+    await world.kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata });
+    await change(fixtureOf(operatorKind.kind).change);
+    forget();
+
+    await pass();
+
+    expect((await condition("Ready"))?.message).toMatch(/^A recovery began at \S+Z, .*: jackdaw recover --namespace rook-ceph$/);
+    expect(done()).toMatchObject({ writes: ["patch status"], commands: [] });
+
+    await world.kube.delete(ConfigMap, metadata);
+    await world.settle();
+    expect(await condition("Ready")).toMatchObject({ status: "True" });
   });
 
   test("is left alone while it has the label do-not-reconcile, and says so once", async () => {

@@ -19,6 +19,7 @@ import type { KindDefinition } from "../../reconcile/kind-definition.ts";
 import { triggerMapped, triggerOwner, triggerViewed } from "../../runtime/index.ts";
 import { ServiceMonitor } from "./metrics/service-monitor.ts";
 import { nodeView } from "./node-view.ts";
+import { names } from "./pass/names.ts";
 import { clusterEvents, clusterReasons, deletionReasons, type EventReason } from "./pass/reasons.ts";
 import { updatedTypes } from "./pods/daemon-types.ts";
 import { clusterTraits } from "./traits.ts";
@@ -55,6 +56,10 @@ export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
     triggerMapped(Pod, (pod) => {
       const namespace = pod.metadata.labels?.["rook_cluster"];
       return namespace === undefined ? [] : triggerNamespace(namespace);
+    }),
+    triggerMapped(ConfigMap, ({ metadata: { namespace, name } }) => {
+      if (name === names.recovery) triggerNamespace(namespace);
+      return [];
     }),
     triggerMapped(StorageClass, ({ parameters }) => {
       const namespace = parameters?.["clusterID"];

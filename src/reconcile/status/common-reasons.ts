@@ -58,8 +58,9 @@ export const commonReasons = {
   },
   ObjectHasNoDependents: { meaning: "`DeletionIsBlocked=False`: nothing uses it any more", helps: "–" },
   NotReconciled: {
-    meaning: "the label `ceph.rook.io/do-not-reconcile` is set; `Ready` is Unknown, because the operator does not reconcile the object",
-    helps: "remove the label",
+    meaning:
+      "the label `ceph.rook.io/do-not-reconcile` is set, or `jackdaw recover` works on the cluster; `Ready` is Unknown, because the operator does not reconcile the object",
+    helps: "remove the label, or let the command finish",
   },
 } as const satisfies Meanings;
 
@@ -69,8 +70,12 @@ export type CommonReason = keyof typeof commonReasons;
 export const commonEvents = {
   ReconcileSucceeded: { type: "Normal", meaning: "`Ready` became true", helps: "–" },
   ReconcileFailed: { type: "Warning", meaning: "the operator cannot continue until a user fixes a problem", helps: "see the message" },
-  NotReconciled: { type: "Normal", meaning: "the label `ceph.rook.io/do-not-reconcile` is set", helps: "remove the label" },
-  ReconcileSkipped: { type: "Normal", meaning: "accompanies `NotReconciled`, under the name that Rook uses", helps: "remove the label" },
+  NotReconciled: {
+    type: "Normal",
+    meaning: "the label `ceph.rook.io/do-not-reconcile` is set, or `jackdaw recover` works on the cluster",
+    helps: "see the message",
+  },
+  ReconcileSkipped: { type: "Normal", meaning: "accompanies `NotReconciled`, under the name that Rook uses", helps: "see the message" },
   Destroying: { type: "Normal", meaning: "the operator does something that cannot be undone; the message says why", helps: "–" },
   Preserved: { type: "Normal", meaning: "something in Ceph outlives its deleted object; the message says why", helps: "see the message" },
   AtRisk: {

@@ -13,19 +13,25 @@ const eventReasons: readonly CommonEvent[] = [reason, "ReconcileSkipped"];
 /** An object whose status has conditions. */
 type Conditioned = KubeObject & { status?: { conditions?: Condition[] | undefined } | undefined };
 
+/** The message for an object with the label do-not-reconcile; undefined without the label. */
+export function labelledNotToReconcile({ metadata: { labels, deletionTimestamp } }: KubeObject): string | undefined {
+  if (labels?.[doNotReconcileLabel] === undefined) return undefined;
+  const waits = deletionTimestamp === undefined ? "" : "; its deletion then continues";
+  return `The label ${doNotReconcileLabel} is set: the operator does not reconcile this object until the label is removed${waits}`;
+}
+
 /**
- * Reports once that an object is unmanaged because of its label. The operator does not check it, so `Ready` is Unknown. The rest of its
+ * Reports once that an object is unmanaged, and `message` says why. The operator does not check it, so `Ready` is Unknown. The rest of its
  * status stays. `inStatus`: status fields that repeat the message.
  */
 export async function tellNotReconciled<T extends Conditioned>(
   deps: Pick<OperatorDependencies, "kube" | "live" | "clock" | "events">,
   kind: Kind<T>,
   object: T,
+  message: string,
   inStatus: readonly string[] = [],
 ): Promise<void> {
-  const { generation = 0, deletionTimestamp } = object.metadata;
-  const waits = deletionTimestamp === undefined ? "" : "; its deletion then continues";
-  const message = `The label ${doNotReconcileLabel} is set: the operator does not reconcile this object until the label is removed${waits}`;
+  const { generation = 0 } = object.metadata;
   const old = object.status?.conditions ?? [];
   const said = { reason, message, observedGeneration: generation };
   const now = deps.clock.now();

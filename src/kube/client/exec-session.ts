@@ -108,12 +108,15 @@ async function run(
 }
 
 function sinkOf(receive: (chunk: Buffer) => void): Writable {
-  return new Writable({
+  const sink = new Writable({
     write: (chunk: Buffer, _encoding, done) => {
       receive(chunk);
       done();
     },
   });
+  // client-node ends it with the status; output that follows would then raise an error that ends the process
+  sink.end = () => sink;
+  return sink;
 }
 
 async function refusal(what: string, response: IncomingMessage, headers: OutgoingHttpHeaders): Promise<KubeError> {

@@ -86,6 +86,16 @@ describe("the error names the cause", () => {
   });
 });
 
+test("output that arrives together with the status, but after it, is delivered", async () => {
+  const credentials = await kubelet([v5], (socket, request) => {
+    request.socket.cork();
+    sendExecStatus(socket, { status: "Success" });
+    socket.send(Buffer.from("\x01late"));
+    request.socket.uncork();
+  });
+  expect(await createPodExec(credentials)({ ...where, command: ["date"] }, {})).toEqual({ stdout: "late", stderr: "", exitCode: 0 });
+});
+
 test("the signal cancels a command that the server has not accepted yet", async () => {
   const stop = new AbortController();
   const exec = createPodExec(await credentialsOf(createServer(() => stop.abort())));

@@ -33,6 +33,7 @@ export function credentialsFrom(config: KubeConfig, { clock, env = {}, where = o
   const proxyUrl = cluster.proxyUrl
     ? checkedProxy(cluster.proxyUrl, `proxy-url of the ${where.cluster}`)
     : proxyFromEnvironment(server, env);
+  const context = config.getCurrentContext();
   const impersonated = config.getCurrentUser()?.impersonateUser;
 
   let identity: Identity = { headers: {}, tls: {} };
@@ -41,6 +42,9 @@ export function credentialsFrom(config: KubeConfig, { clock, env = {}, where = o
   const readNow = async (): Promise<void> => {
     try {
       const renewed = await renew?.();
+      // the server stays the same, so it would get the credentials for another cluster
+      if (renewed === undefined && config.getCurrentContext() !== context)
+        throw new ConfigurationError(`The program's KubeConfig has left the context "${context}": create one KubeConfig for each cluster.`);
       const read = await identityOf(renewed?.config ?? config);
       identity = isDeepStrictEqual(read.tls, identity.tls) ? { ...read, tls: identity.tls } : read;
       validUntil = monotonicMs(clock) + (renewed?.validMs ?? rereadMs);
@@ -61,7 +65,7 @@ export function credentialsFrom(config: KubeConfig, { clock, env = {}, where = o
 
   return {
     server,
-    namespace: config.getContextObject(config.getCurrentContext())?.namespace?.trim() || undefined,
+    namespace: config.getContextObject(context)?.namespace?.trim() || undefined,
     ...(proxyUrl === undefined ? {} : { proxyUrl }),
     headers: async () => ({ ...(await current()).headers, ...(impersonated ? { "impersonate-user": headerValue(impersonated) } : {}) }),
     tls: async () => (await current()).tls,

@@ -1,4 +1,4 @@
-import type { Deployment, Pod } from "../kube/index.ts";
+import type { Deployment, Pod, Stored } from "../kube/index.ts";
 import type { DaemonType } from "./daemon-type.ts";
 import { deploymentTrouble } from "./diagnosis/daemon-trouble.ts";
 import { sayTrouble } from "./diagnosis/trouble.ts";
@@ -15,11 +15,11 @@ export interface InCeph {
 export interface DaemonView {
   /** Its id: `myfs-a`. */
   readonly name: string;
-  readonly found: Deployment | undefined;
+  readonly found: Stored<Deployment> | undefined;
   /** Its current Pod; see `currentPod`. */
-  readonly pod: Pod | undefined;
+  readonly pod: Stored<Pod> | undefined;
   /** For a daemon with several Pods: one that is not ready, if there is one. */
-  readonly lagging?: Pod | undefined;
+  readonly lagging?: Stored<Pod> | undefined;
   /** Undefined for a type that Ceph does not list. */
   readonly inCeph: InCeph | undefined;
   /** Whether its Pod has the newest template and is ready, and Ceph lists it without a transition. */
@@ -27,7 +27,7 @@ export interface DaemonView {
 }
 
 /** The one that counts among the Pods of a daemon. A finished one, such as an evicted Pod, counts only if there is no other. */
-export function currentPod(pods: readonly Pod[]): Pod | undefined {
+export function currentPod(pods: readonly Stored<Pod>[]): Stored<Pod> | undefined {
   const staying = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   const running = staying.filter((each) => !hasEnded(each));
   return running.find(isReady) ?? running[0] ?? staying[0];

@@ -3,7 +3,7 @@ import type { CephIdentity } from "../ceph/ceph.ts";
 import { cephxKeyType } from "../ceph/cephx-key.ts";
 import type { MonMap } from "../ceph/commands/mon.ts";
 import { formatMonHost, hostPort, monAddressAt, msgr1Port, msgr2Port, parseMonHost } from "../ceph/mon-host.ts";
-import { ConfigMap, isDnsSubdomain, type KubeReader, Secret, secretText } from "../kube/index.ts";
+import { ConfigMap, isDnsSubdomain, Secret, type Stored, type StoredReader, secretText } from "../kube/index.ts";
 import { names } from "./names.ts";
 
 /** A mon of an external cluster. Unlike the operator's own, it may have any name and port. */
@@ -35,7 +35,7 @@ export const absentAdminKey = "admin-secret";
 const credentialsSecret = "rook-ceph-operator-creds";
 
 /** Reads the Secrets and the ConfigMap that Rook's import script, or `jackdaw export-external`, has made. */
-export async function readImport(kube: KubeReader, namespace: string): Promise<ExternalImport | ImportProblem> {
+export async function readImport(kube: StoredReader, namespace: string): Promise<ExternalImport | ImportProblem> {
   const secret = await kube.get(Secret, { namespace, name: names.identity });
   if (secret === undefined) return { type: "missing", object: `Secret ${names.identity}` };
   const endpoints = await kube.get(ConfigMap, { namespace, name: names.endpoints });
@@ -97,9 +97,9 @@ function monHostOf(mons: readonly ExternalMon[]): string {
 }
 
 async function readCredentials(
-  kube: KubeReader,
+  kube: StoredReader,
   namespace: string,
-  imported: Secret,
+  imported: Stored<Secret>,
 ): Promise<{ user: string; key: string } | ImportProblem> {
   const [userEntry, keyEntry] = textIn(imported, "ceph-username") === "" ? [undefined, "admin-secret"] : ["ceph-username", "ceph-secret"];
   // Rook copies admin-secret to ceph-secret, even if it is only the placeholder
@@ -109,8 +109,12 @@ async function readCredentials(
 }
 
 /** The user is the admin without `userEntry`. */
-function credentialsIn(secret: Secret, userEntry: string | undefined, keyEntry: string): { user: string; key: string } | ImportProblem {
-  const object = `Secret ${secret.metadata.name ?? ""}`;
+function credentialsIn(
+  secret: Stored<Secret>,
+  userEntry: string | undefined,
+  keyEntry: string,
+): { user: string; key: string } | ImportProblem {
+  const object = `Secret ${secret.metadata.name}`;
   const name = userEntry === undefined ? "admin" : textIn(secret, userEntry);
   if (userEntry !== undefined && !/^[\w.@-]+$/.test(name))
     return { type: "invalid", object, entry: userEntry, value: name, expected: "a Ceph user, such as client.healthchecker" };

@@ -1,4 +1,4 @@
-import { type Deployment, type KubeReader, type ObjectMeta, Secret } from "../kube/index.ts";
+import { type Deployment, type ObjectMeta, Secret, type StoredReader } from "../kube/index.ts";
 import type { BuildContext } from "./pod/context.ts";
 
 /** The generation of a key, in the form of Rook's `status.cephx`. Ceph keeps none, so the operator writes it together with the key. */
@@ -76,14 +76,14 @@ export function withRecords(
 
 /** The generations in a cluster's Secrets. Those in its Deployments count too, because a Secret may be lost. */
 export async function readKeyGenerations(
-  kube: KubeReader,
+  kube: StoredReader,
   { namespace, spec }: Pick<BuildContext, "namespace" | "spec">,
   deployments: readonly Deployment[],
 ): Promise<KeyGenerations> {
   const secrets = spec.security.cephx.daemon.generation === 0 ? [] : await kube.list(Secret, { namespace });
   return withRecords(undefined, [
     ...deployments.flatMap((each) => keyIdOf(each) ?? []).map(({ secret, generation }) => [secret, { keyGeneration: generation }] as const),
-    ...secrets.map((secret) => [secret.metadata.name ?? "", recordIn(secret)] as const),
+    ...secrets.map((secret) => [secret.metadata.name, recordIn(secret)] as const),
   ]);
 }
 

@@ -1,6 +1,6 @@
 import { daemonIndex } from "../ceph/daemon-letters.ts";
 import { type MonPort, msgr1Port, msgr2Port, parseMonEndpoints } from "../ceph/mon-host.ts";
-import type { ConfigMap, Deployment, Service } from "../kube/index.ts";
+import type { ConfigMap, Deployment, Service, Stored } from "../kube/index.ts";
 import { apps } from "./names.ts";
 import { daemonContainer } from "./pod/daemon-container.ts";
 
@@ -16,7 +16,11 @@ export interface KnownMon {
  * The cluster's mons, from the endpoints ConfigMap, which users and tools such as `mons restore-quorum` may edit. If the ConfigMap is lost,
  * from the mons' Deployments. Empty for a new cluster.
  */
-export function knownMons(endpoints: ConfigMap | undefined, deployments: readonly Deployment[], services: readonly Service[]): KnownMon[] {
+export function knownMons(
+  endpoints: ConfigMap | undefined,
+  deployments: readonly Stored<Deployment>[],
+  services: readonly Service[],
+): KnownMon[] {
   const mapping = nodeMapping(endpoints?.data?.["mapping"]);
   const written = new Map(parseMonEndpoints(endpoints?.data?.["data"] ?? "").map((endpoint) => [endpoint.id, endpoint]));
   const monDeployments = deployments.filter(isMonDeployment);
@@ -40,8 +44,8 @@ export function knownMons(endpoints: ConfigMap | undefined, deployments: readonl
 }
 
 /** Whether it is a mon's own Deployment, not a maintenance twin or a canary. */
-export function isMonDeployment(deployment: Deployment): boolean {
-  const { name = "", labels } = deployment.metadata;
+export function isMonDeployment(deployment: Stored<Deployment>): boolean {
+  const { name, labels } = deployment.metadata;
   return labels?.["app"] === apps.mon && !isCanary(deployment) && !name.endsWith("-maintenance");
 }
 

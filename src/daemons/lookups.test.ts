@@ -1,8 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
+import { stored } from "../../test/support/stored.ts";
 import type { KubeObject, ObjectMeta } from "../kube/index.ts";
 import { belongingTo, labelled, lookupBy } from "./lookups.ts";
 
-const pod = (metadata: ObjectMeta): KubeObject => ({ apiVersion: "v1", kind: "Pod", metadata });
+const pod = (metadata: ObjectMeta) => stored<KubeObject>({ apiVersion: "v1", kind: "Pod", metadata });
 
 describe("lookups", () => {
   test("read each item of a list once, however often they are asked, and read another list again", () => {

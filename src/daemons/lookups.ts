@@ -2,7 +2,7 @@
 // So the list must not change afterwards, as none of a `World` does. Results are in the order of the list.
 
 import type { OsdMapEntry } from "../ceph/commands/osd.ts";
-import type { KubeObject, Node } from "../kube/index.ts";
+import type { KubeObject, Node, Stored } from "../kube/index.ts";
 import { hostnameOf } from "./pod/schedulable-nodes.ts";
 
 /** Returns a function that calls `derive` only once for each of its arguments, which must be immutable. */
@@ -22,7 +22,7 @@ export function lookupBy<T, Key>(keyOf: (item: T) => Key): <Item extends T>(item
 
 export const named = lookupBy(({ metadata }: KubeObject) => metadata.name);
 
-export const withHostname = lookupBy((node: Node) => hostnameOf(node));
+export const withHostname = lookupBy((node: Stored<Node>) => hostnameOf(node));
 
 /** The entries of the OSD map with an id. */
 export const withOsdId = lookupBy(({ osd }: Pick<OsdMapEntry, "osd">) => osd);
@@ -45,6 +45,6 @@ const byOwner = onceFor((objects: readonly KubeObject[]) =>
 );
 
 /** The objects that have this owner. */
-export function belongingTo<T extends KubeObject>(objects: readonly T[], { metadata: { uid = "" } }: KubeObject): readonly T[] {
+export function belongingTo<T extends KubeObject>(objects: readonly T[], { metadata: { uid } }: Stored<KubeObject>): readonly T[] {
   return (byOwner(objects).get(uid) ?? []).map(({ object }) => object as T);
 }

@@ -1,6 +1,6 @@
 import type { NormalizedClusterSpec } from "../api/ceph-cluster/defaults.ts";
 import { type MonPort, msgr1Port, msgr2Port } from "../ceph/mon-host.ts";
-import type { Deployment } from "../kube/index.ts";
+import type { Deployment, Stored } from "../kube/index.ts";
 import { isMonDeployment, monPortOf } from "./known-mons.ts";
 
 /** The port that the spec requests for mons. */
@@ -12,6 +12,6 @@ export function requestedMonPort({ network }: Pick<NormalizedClusterSpec, "netwo
  * Whether the daemons use only msgr2: the spec requests it, and no mon still listens for clients of the older protocol. Such clients would
  * lose the other daemons, too.
  */
-export function isMsgr2Only(spec: NormalizedClusterSpec, deployments: readonly Deployment[]): boolean {
+export function isMsgr2Only(spec: NormalizedClusterSpec, deployments: readonly Stored<Deployment>[]): boolean {
   return spec.network.requiresMsgr2 && deployments.filter(isMonDeployment).every((mon) => monPortOf(mon) === msgr2Port);
 }

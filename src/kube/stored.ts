@@ -33,8 +33,10 @@ export interface StoredKube extends StoredReader, Omit<Kube, keyof KubeReader> {
  *
  * @example const names: string[] = (await asStored(kube).list(Pod)).map((pod) => pod.metadata.name);
  */
-export function asStored<K extends Kube>(kube: K): StoredKube & K {
-  return kube as StoredKube & K;
+export function asStored<K extends Kube>(kube: K): StoredKube & K;
+export function asStored(reader: KubeReader): StoredReader;
+export function asStored(kube: KubeReader): StoredReader {
+  return kube as StoredReader;
 }
 
 /**

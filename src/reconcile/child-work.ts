@@ -3,7 +3,7 @@ import type { SpecProblem } from "../api/shared/spec-problem.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import { volumesOf } from "../csi/observe/volumes.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
-import { Deployment, isKubeError, type KubeReader, missingRight, type Stored, type StoredReader } from "../kube/index.ts";
+import { Deployment, isKubeError, missingRight, type Stored, type StoredReader } from "../kube/index.ts";
 import { reachCeph } from "./cluster/reach-ceph.ts";
 import { recoveryIn } from "./cluster/recovery.ts";
 import { takeOverRefusal } from "./cluster/take-over-refusal.ts";
@@ -204,7 +204,7 @@ interface ServingCluster {
  */
 async function findCluster(
   kube: StoredReader,
-  { live, operatorNamespace }: { readonly live: KubeReader; readonly operatorNamespace: string },
+  { live, operatorNamespace }: { readonly live: StoredReader; readonly operatorNamespace: string },
   namespace: string,
 ): Promise<ServingCluster | "none" | "doomed"> {
   const cluster = await tenantOf(kube, namespace);

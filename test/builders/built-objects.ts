@@ -125,7 +125,7 @@ export const builtObjects: BuiltObjects = {
   "mon-config-secret": built(configSecret, plain, [mon], { joining: [], exists: false }),
   "mon-config-secret-rich": built(configSecret, rich, mons, { joining: ["c"], exists: true }),
   "mon-endpoints": built(endpointsConfigMap, plain, [mon], { maxMonId: 0, outOfQuorum: [], nodes: [] }),
-  "mon-endpoints-rich": built(endpointsConfigMap, rich, mons, { maxMonId: 2, outOfQuorum: ["c"], nodes: [nodeOfMon] }),
+  "mon-endpoints-rich": built(endpointsConfigMap, rich, mons, { maxMonId: 2, outOfQuorum: ["c"], nodes: [stored(nodeOfMon)] }),
   "mgr-deployment-alone": built(mgrDeployment, plain, "a", image),
   "mgr-deployment-of-two": built(mgrDeployment, twoMgrs, "b", image),
   "mgr-deployment-on-host-network": built(mgrDeployment, hostNetwork, "a", image),

@@ -5,6 +5,7 @@ import { type Fault, pathOf } from "../../src/crashtest/index.ts";
 import { Deployment, Event, Pod, Secret } from "../../src/kube/kinds.ts";
 import { KubeError } from "../../src/kube/kube-error.ts";
 import { cephIdentity } from "../../src/reconcile/cluster/ceph-identity.ts";
+import { stored } from "../support/stored.ts";
 import { allowances } from "./allowances.ts";
 import { differences } from "./compare.ts";
 import { type CrashWorld, clusterKey } from "./crash-world.ts";
@@ -111,7 +112,7 @@ const tooOften: readonly (readonly [row: string, what: string, act: (world: Cras
 /** As the operator's user. */
 async function commandAs(world: CrashWorld, command: { prefix: string; [name: string]: string | boolean }): Promise<unknown> {
   const { kube, connect } = world.operatorsWaist();
-  const identity = await cephIdentity(kube, namespace, world.user.list(Deployment, namespace));
+  const identity = await cephIdentity(kube, namespace, world.user.list(Deployment, namespace).map(stored));
   if (identity === undefined) throw new Error("there is no way to Ceph");
   return connect().connect(identity).command(command);
 }

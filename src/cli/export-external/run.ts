@@ -5,7 +5,7 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import { createSessionConnector } from "../../ceph/exec/session-connector.ts";
 import { parseKeyring } from "../../ceph/keyring.ts";
 import { createRadosConnector } from "../../ceph/librados/rados-connector.ts";
-import { createHttpKube, createPodSessions, Deployment, loadCredentials, silentLogger, systemClock } from "../../kube/index.ts";
+import { asStored, createHttpKube, createPodSessions, Deployment, loadCredentials, silentLogger, systemClock } from "../../kube/index.ts";
 import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
 import { version } from "../../version.ts";
 import { readFlags, SettingsError } from "../read-flags.ts";
@@ -57,7 +57,11 @@ async function fromCephCluster(given: Given, env: Env, wanted: Export): Promise<
   const credentials = await loadCredentials({ kubeconfig: given.kubeconfig, context: given.context, env, clock });
   const kube = createHttpKube({ credentials, clock, log, userAgent: `jackdaw/${version}` });
   try {
-    const identity = await cephIdentity(kube, namespace, await kube.list(Deployment, { namespace, labels: { rook_cluster: namespace } }));
+    const identity = await cephIdentity(
+      kube,
+      namespace,
+      await asStored(kube).list(Deployment, { namespace, labels: { rook_cluster: namespace } }),
+    );
     if (identity === undefined)
       throw new SettingsError(`namespace ${namespace} has no Ceph cluster; name another with --from-namespace, or a ceph.conf with --conf`);
     return await exportThrough(createSessionConnector({ open: createPodSessions(credentials), kube, clock }), identity, wanted);

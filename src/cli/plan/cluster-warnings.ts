@@ -3,7 +3,7 @@ import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { inputRemarks } from "../../kinds/ceph-cluster/input-remarks.ts";
-import { Deployment, type KubeReader } from "../../kube/index.ts";
+import { Deployment, type StoredReader } from "../../kube/index.ts";
 import { olderRookOf } from "../../reconcile/cluster/take-over-refusal.ts";
 import { newReleaseWarning } from "./new-release.ts";
 
@@ -11,7 +11,7 @@ import { newReleaseWarning } from "./new-release.ts";
  * What a user should know about each cluster before the operator takes it over. A status has such remarks only once the cluster is Ready,
  * and a plan may end before that.
  */
-export async function clusterWarnings(kube: KubeReader): Promise<string[]> {
+export async function clusterWarnings(kube: StoredReader): Promise<string[]> {
   const warnings: string[] = [];
   for (const { metadata, spec } of await kube.list(CephCluster)) {
     const { namespace, name } = metadata;

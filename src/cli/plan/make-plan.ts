@@ -19,6 +19,7 @@ import {
   type Kind,
   type KubeObject,
   type KubeReader,
+  type NamespacedObject,
   silentLogger,
 } from "../../kube/index.ts";
 import { reachCeph } from "../../reconcile/cluster/reach-ceph.ts";
@@ -123,7 +124,8 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
   const copied = new Set(before.objects.keys());
   const irreversible = new Set<string>();
   const events: EventRecorder = {
-    record: (about, { reason, message }) => void (reason === "Destroying" && irreversible.add(`${whoIs(about)}: ${message}`)),
+    record: (about, { reason, message }) =>
+      void (reason === "Destroying" && irreversible.add(`${whoIs(about as NamespacedObject)}: ${message}`)),
   };
   const dependencies = dependenciesFor(options, store, { copied, clock, events, connector: ceph.connector });
   const running = await reachClusters(dependencies, onProgress);

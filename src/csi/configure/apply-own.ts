@@ -8,8 +8,8 @@ import {
   type Kind,
   type Kube,
   type KubeObject,
-  type KubeReader,
   type Logger,
+  type StoredReader,
 } from "../../kube/index.ts";
 import type { CsiPlace } from "./build.ts";
 import { isAsDesired, type Possession, possessionOf } from "./profile-owner.ts";
@@ -18,7 +18,7 @@ import { isAsDesired, type Possession, possessionOf } from "./profile-owner.ts";
 export interface CsiClients {
   /** Refuses changes after the owner was deleted; see `guarded`. */
   readonly kube: Kube;
-  readonly live: KubeReader;
+  readonly live: StoredReader;
   readonly log: Logger;
   /** Whether the kinds of ceph-csi-operator are installed. */
   readonly hasCsi: () => Promise<boolean>;

@@ -1,5 +1,5 @@
 import type { ProfileSecrets } from "../../api/shared/client-profile.ts";
-import { type KubeReader, Secret } from "../../kube/index.ts";
+import { Secret, type StoredReader } from "../../kube/index.ts";
 
 /**
  * Secrets with the users of the CSI drivers in Ceph, in the cluster's namespace. Names and annotations are Rook's: StorageClasses name
@@ -14,11 +14,11 @@ export const csiSecrets = {
  * The Secret for the ClientProfile of a subvolume group or RADOS namespace: the first by name that a user annotated for this purpose, or
  * the usual one. Reads all Secrets of the namespace, which the operator caches.
  */
-export async function chosenSecret(kube: KubeReader, namespace: string, which: keyof typeof csiSecrets): Promise<ProfileSecrets> {
+export async function chosenSecret(kube: StoredReader, namespace: string, which: keyof typeof csiSecrets): Promise<ProfileSecrets> {
   const { name, annotation } = csiSecrets[which];
   const annotated = (await kube.list(Secret, { namespace }))
     .filter(({ metadata }) => metadata.annotations?.[annotation] === "true")
-    .map((secret) => secret.metadata.name ?? "");
+    .map((secret) => secret.metadata.name);
   const [chosen = name] = annotated.sort();
   return { controllerPublishSecret: { name: chosen, namespace } };
 }

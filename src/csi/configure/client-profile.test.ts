@@ -3,6 +3,7 @@ import { csiDefinitions } from "../../../test/support/csi-definitions.ts";
 import { defineCrd } from "../../../test/support/define-crd.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
 import { fieldManager } from "../../daemons/names.ts";
+import { asStored, type StoredKube } from "../../kube/index.ts";
 import { CustomResourceDefinition, Namespace, Secret } from "../../kube/kinds.ts";
 import { silentLogger } from "../../kube/logger.ts";
 import { defineKind, type KubeObject } from "../../kube/object.ts";
@@ -27,7 +28,7 @@ const written: ClientProfile = {
 
 /** An API server with a Ceph cluster's namespace, and two objects in it. */
 async function createKube(): Promise<FakeKube> {
-  const kube = createFakeKube({ strict: true });
+  const kube = asStored(createFakeKube({ strict: true }));
   for (const name of ["operators", "rook-ceph"]) await kube.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name } });
   await kube.create(CustomResourceDefinition, defineCrd(Widget, { type: "object" }));
   for (const name of ["team", "other"])
@@ -36,12 +37,12 @@ async function createKube(): Promise<FakeKube> {
 }
 
 describe("the ClientProfile of an object", () => {
-  let kube: FakeKube;
+  let kube: StoredKube & FakeKube;
   let clients: CsiClients;
   const find = () => kube.get(ClientProfile, key);
 
   beforeEach(async () => {
-    kube = await createKube();
+    kube = asStored(await createKube());
     clients = {
       kube: { ...kube, ...kube.writesAs(fieldManager) },
       live: kube,
@@ -84,7 +85,7 @@ describe("the ClientProfile of an object", () => {
   });
 
   test("is neither created nor removed without its CustomResourceDefinition", async () => {
-    const bare = await createKube();
+    const bare = asStored(await createKube());
     bare.clearWrites();
     const without = { kube: bare, live: bare, log: silentLogger, hasCsi: () => Promise.resolve(true) };
     expect(await ensureClientProfile(without, wanted)).toEqual({ outcome: { state: "done" }, remarks: [] });

@@ -57,9 +57,7 @@ export async function driverMountOptions(
   namespace: string,
 ): Promise<MountOptions> {
   if (!network.requiresMsgr2 || csi.cephfs.kernelMountOptions !== "" || !(await hasCsi())) return {};
-  const drivers = ((await driversIn(live, namespace)) ?? []).filter(({ metadata }) =>
-    /(^|\.)cephfs\.csi\.ceph\.com$/.test(metadata.name ?? ""),
-  );
+  const drivers = ((await driversIn(live, namespace)) ?? []).filter(({ metadata }) => /(^|\.)cephfs\.csi\.ceph\.com$/.test(metadata.name));
   const driver = drivers.find(({ metadata }) => metadata.name === `${namespace}.cephfs.csi.ceph.com`) ?? drivers[0];
   if (driver === undefined) return {};
   if (driver.spec?.kernelMountOptions !== undefined) return driver.spec.kernelMountOptions;

@@ -1,7 +1,7 @@
 import { listIfInstalled } from "../../api/if-installed.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
 import type { BuildContext } from "../../daemons/pod/context.ts";
-import { type KubeReader, PersistentVolume } from "../../kube/index.ts";
+import { PersistentVolume, type StoredReader } from "../../kube/index.ts";
 
 /** How the names of Ceph's CSI drivers end, such as `rook-ceph.rbd.csi.ceph.com`. Each user chooses the prefix. */
 export const driverSuffix = ".csi.ceph.com";
@@ -12,7 +12,7 @@ export const driverSuffix = ".csi.ceph.com";
  * only those in that file system.
  */
 export async function volumesOf(
-  live: KubeReader,
+  live: StoredReader,
   { namespace, operatorNamespace }: Pick<BuildContext, "namespace" | "operatorNamespace">,
   fsName?: string,
 ): Promise<string[]> {
@@ -20,12 +20,12 @@ export async function volumesOf(
   return (await live.list(PersistentVolume))
     .filter(({ spec }) => spec?.csi?.driver.endsWith(driverSuffix) && ids.includes(spec.csi.volumeAttributes?.["clusterID"] ?? ""))
     .filter(({ spec }) => fsName === undefined || spec?.csi?.volumeAttributes?.["fsName"] === fsName)
-    .map(({ metadata }) => metadata.name ?? "")
+    .map(({ metadata }) => metadata.name)
     .sort();
 }
 
 /** Names of the ClientProfiles for the cluster; none if their kind is not installed. Without permission, volumes could be missed: it throws. */
-async function profilesFor(live: KubeReader, connection: string, namespace: string): Promise<string[]> {
+async function profilesFor(live: StoredReader, connection: string, namespace: string): Promise<string[]> {
   const profiles = await listIfInstalled(live, ClientProfile, namespace);
   return profiles.filter(({ spec }) => spec.cephConnectionRef.name === connection).map(({ metadata }) => metadata.name ?? "");
 }

@@ -1,4 +1,4 @@
-import type { Deployment, Node, Pod } from "../../kube/index.ts";
+import type { Deployment, Node, Pod, Stored } from "../../kube/index.ts";
 import { labelled, named } from "../lookups.ts";
 import { hasEnded } from "../pod/pods.ts";
 import { type ScaledDown, scaledDown } from "../pod/scale.ts";
@@ -12,9 +12,9 @@ import type { Warnings } from "./warnings.ts";
 export interface Seen {
   /** Milliseconds since 1970. */
   readonly now: number;
-  readonly nodes: readonly Node[];
-  readonly pods: readonly Pod[];
-  readonly deployments: readonly Deployment[];
+  readonly nodes: readonly Stored<Node>[];
+  readonly pods: readonly Stored<Pod>[];
+  readonly deployments: readonly Stored<Deployment>[];
   readonly warnings: Warnings;
 }
 
@@ -26,8 +26,8 @@ export function daemonTrouble(seen: Seen, deploymentName: string, fields: Settin
 
 /** The same for a Deployment and its Pods. Without `nodes` no node is diagnosed; without `warnings` only the status of Pods counts. */
 export function deploymentTrouble(
-  deployment: Deployment,
-  pods: readonly Pod[],
+  deployment: Stored<Deployment>,
+  pods: readonly Stored<Pod>[],
   around: Omit<Surroundings, "warning"> & { readonly warnings?: Warnings },
 ): Trouble | undefined {
   const refused = deployment.status?.conditions?.find((c) => c.type === "ReplicaFailure" && c.status === "True");
@@ -41,12 +41,12 @@ export function deploymentTrouble(
   const staying = begun.length > 0 ? begun : here;
   // new Pods wait until the old ones are gone
   const [trouble] = (staying.length > 0 ? staying : pods).flatMap(
-    (pod) => podTroubleOf(pod, { ...around, warning: around.warnings?.get(pod.metadata.uid ?? "") }) ?? [],
+    (pod) => podTroubleOf(pod, { ...around, warning: around.warnings?.get(pod.metadata.uid) }) ?? [],
   );
   return trouble;
 }
 
-function scaleTrouble({ metadata: { namespace = "", name = "" } }: Deployment, scaled: ScaledDown): Trouble {
+function scaleTrouble({ metadata: { namespace = "", name } }: Stored<Deployment>, scaled: ScaledDown): Trouble {
   if (scaled.by === "operator")
     return { what: "is stopped to make room for its successor", since: undefined, help: "it is removed once that one is in quorum" };
   const by = scaled.manager === undefined ? "" : ` by ${scaled.manager}`;
@@ -57,7 +57,7 @@ function scaleTrouble({ metadata: { namespace = "", name = "" } }: Deployment, s
   };
 }
 
-function podsOf({ pods }: Seen, deployment: Deployment): Pod[] {
+function podsOf({ pods }: Seen, deployment: Deployment): Stored<Pod>[] {
   const wanted = Object.entries(deployment.spec?.selector.matchLabels ?? {});
   const [fewest = []] = wanted.map(([name, value]) => labelled(pods, name, value)).sort((a, b) => a.length - b.length);
   return fewest.filter(({ metadata }) => wanted.every(([name, value]) => metadata.labels?.[name] === value));

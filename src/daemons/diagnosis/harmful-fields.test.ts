@@ -1,21 +1,24 @@
 import { expect, test } from "@jest/globals";
+import { stored } from "../../../test/support/stored.ts";
+import type { Stored } from "../../kube/index.ts";
 import type { Deployment } from "../../kube/kinds.ts";
 import type { ManagedFields } from "../../kube/object.ts";
 import { harmfulFields, sayHarmfulField } from "./harmful-fields.ts";
 
-const deployment = (spec: object, managedFields: readonly ManagedFields[] = []): Deployment => ({
-  apiVersion: "apps/v1",
-  kind: "Deployment",
-  metadata: { name: "rook-ceph-mon-a", managedFields },
-  spec: { selector: {}, template: {}, ...spec },
-});
+const deployment = (spec: object, managedFields: readonly ManagedFields[] = []) =>
+  stored<Deployment>({
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "rook-ceph-mon-a", managedFields },
+    spec: { selector: {}, template: {}, ...spec },
+  });
 const onHost = { template: { spec: { containers: [], hostNetwork: true } } };
 const hostNetworkOf = (manager: string): ManagedFields => ({
   manager,
   fieldsV1: { "f:spec": { "f:template": { "f:spec": { "f:hostNetwork": {} } } } },
 });
 
-test.each<[string, Deployment, readonly string[]]>([
+test.each<[string, Stored<Deployment>, readonly string[]]>([
   ["nothing is harmful if other clients add fields without effect", deployment({ minReadySeconds: 5 }), []],
   [
     "a pause names the client that paused it",

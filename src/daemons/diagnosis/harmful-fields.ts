@@ -1,4 +1,4 @@
-import { type Deployment, ownerOfField } from "../../kube/index.ts";
+import { type Deployment, ownerOfField, type Stored } from "../../kube/index.ts";
 import { fieldManager } from "../names.ts";
 
 /** A field that another client added to a daemon's Deployment and that breaks a guarantee of the operator. */
@@ -20,7 +20,7 @@ const harmful: readonly Omit<HarmfulField, "deployment" | "manager">[] = [
 ];
 
 /** Finds the harmful fields that other clients added to daemons' Deployments. */
-export function harmfulFields(deployments: readonly Deployment[]): HarmfulField[] {
+export function harmfulFields(deployments: readonly Stored<Deployment>[]): HarmfulField[] {
   return deployments.flatMap((deployment) =>
     harmful.flatMap(({ field, harm }): HarmfulField[] => {
       const path = field.split(".");
@@ -30,7 +30,7 @@ export function harmfulFields(deployments: readonly Deployment[]): HarmfulField[
         deployment,
         path.map((name) => `f:${name}`),
       )?.manager;
-      return manager === fieldManager ? [] : [{ deployment: deployment.metadata.name ?? "", field, manager, harm }];
+      return manager === fieldManager ? [] : [{ deployment: deployment.metadata.name, field, manager, harm }];
     }),
   );
 }

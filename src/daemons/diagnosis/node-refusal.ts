@@ -1,11 +1,11 @@
-import type { Affinity, Node, Toleration } from "../../kube/index.ts";
+import type { Affinity, Node, Stored, Toleration } from "../../kube/index.ts";
 import { matchesAffinity, untoleratedTaint } from "../pod/schedulable-nodes.ts";
 import { nodeTrouble } from "./node-trouble.ts";
 import type { Trouble } from "./trouble.ts";
 
 /** Why a node accepts no new Pods with this placement; undefined if it does. `field` is the placement's path in the spec. */
 export function nodeRefusal(
-  node: Node,
+  node: Stored<Node>,
   placement: { affinity?: Affinity; tolerations?: readonly Toleration[] },
   field: string,
 ): Trouble | undefined {
@@ -15,7 +15,7 @@ export function nodeRefusal(
     return { what: "is not ready", since: undefined, detail: "no kubelet reports its status", help: "bring the node up" };
   if (node.spec?.unschedulable === true) {
     const taint = node.spec.taints?.find(({ key }) => key === "node.kubernetes.io/unschedulable");
-    return { what: "is cordoned", since: timeOf(taint?.timeAdded), help: `kubectl uncordon ${node.metadata.name ?? ""}` };
+    return { what: "is cordoned", since: timeOf(taint?.timeAdded), help: `kubectl uncordon ${node.metadata.name}` };
   }
   const taint = untoleratedTaint(node, placement.tolerations ?? []);
   if (taint !== undefined)

@@ -1,4 +1,5 @@
 import { expect, test } from "@jest/globals";
+import { stored } from "../../../test/support/stored.ts";
 import type { Pod } from "../../kube/kinds.ts";
 import { podTroubleOf } from "./pod-trouble.ts";
 
@@ -11,7 +12,7 @@ test.each([
   [30, "has a Pod that is stuck terminating"],
 ])("a Pod that exists %i s after its deletion time is reported as %s", (seconds, what) => {
   const deletionTimestamp = new Date(now - seconds * 1000).toISOString();
-  const pod: Pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "a", deletionTimestamp } };
+  const pod = stored<Pod>({ apiVersion: "v1", kind: "Pod", metadata: { name: "a", deletionTimestamp } });
 
   expect(podTroubleOf(pod, { now, fields: { resources: "resources", placement: "placement" } })?.what).toBe(what);
 });
@@ -25,13 +26,13 @@ test.each([
   ["1 node(s) were unschedulable", "kubectl uncordon node2"],
   ["2 node(s) didn't match Pod's node affinity/selector", "it can run only on node2: bring that node back"],
 ])("the remedy for a Pod that belongs on node2, if %s", (reasons, help) => {
-  const pod: Pod = {
+  const pod = stored<Pod>({
     apiVersion: "v1",
     kind: "Pod",
     metadata: { name: "a" },
     spec: { containers: [], nodeSelector: { "kubernetes.io/hostname": "node2" } },
     status: { conditions: [{ type: "PodScheduled", status: "False", message: `0/3 nodes are available: ${reasons}.` }] },
-  };
+  });
 
   expect(podTroubleOf(pod, { now, fields: { resources: "resources", placement: "placement" } })?.help).toBe(help);
 });

@@ -1,4 +1,4 @@
-import type { Node, Pod } from "../../kube/index.ts";
+import type { Node, Pod, Stored } from "../../kube/index.ts";
 import { isReady, readySince } from "../pod/pods.ts";
 import { hostnameOf } from "../pod/schedulable-nodes.ts";
 import { explainExit } from "./explain-exit.ts";
@@ -15,7 +15,7 @@ type ContainerStatus = NonNullable<NonNullable<Pod["status"]>["containerStatuses
 export interface Surroundings {
   /** Milliseconds since 1970. */
   readonly now: number;
-  readonly nodes?: readonly Node[];
+  readonly nodes?: readonly Stored<Node>[];
   /** The fields of the spec that configure the Pod. */
   readonly fields: SettingFields;
   /** The last warning event about the Pod. */
@@ -41,7 +41,7 @@ const imageReasons: ReadonlySet<string | undefined> = new Set([
 export const addressCodes = { noAddress: ["family", "addresses"] } as const satisfies AnswerCodes;
 
 /** What keeps a Pod from running; undefined if nothing is wrong (yet). */
-export function podTroubleOf(pod: Pod, { now, nodes = [], warning, fields }: Surroundings): Trouble | undefined {
+export function podTroubleOf(pod: Stored<Pod>, { now, nodes = [], warning, fields }: Surroundings): Trouble | undefined {
   const pinned = pod.spec?.nodeSelector?.["kubernetes.io/hostname"];
   const node = nodes.find((n) => (pod.spec?.nodeName === undefined ? hostnameOf(n) === pinned : n.metadata.name === pod.spec.nodeName));
   const lost = node && !isReady(pod) ? nodeTrouble(node) : undefined;
@@ -78,7 +78,7 @@ export function podTroubleOf(pod: Pod, { now, nodes = [], warning, fields }: Sur
 }
 
 /** A Pod that is past its deletion time and still exists: no other Pod may use its data until it is gone. */
-function endingTrouble(pod: Pod, now: number, lost: Trouble | undefined): Trouble | undefined {
+function endingTrouble(pod: Stored<Pod>, now: number, lost: Trouble | undefined): Trouble | undefined {
   const due = timeOf(pod.metadata.deletionTimestamp);
   if (due === undefined || now < due) return undefined;
   if (lost !== undefined) return { ...lost, what: `has a Pod that cannot terminate on ${pod.spec?.nodeName ?? ""}, which ${lost.what}` };
@@ -86,13 +86,13 @@ function endingTrouble(pod: Pod, now: number, lost: Trouble | undefined): Troubl
   return {
     what: "has a Pod that is stuck terminating",
     since: due,
-    detail: `Pod ${pod.metadata.name ?? ""} on ${pod.spec?.nodeName ?? ""}`,
+    detail: `Pod ${pod.metadata.name} on ${pod.spec?.nodeName ?? ""}`,
     help: "check why its kubelet cannot terminate it, for example because a disk hangs",
   };
 }
 
 function containerTrouble(
-  pod: Pod,
+  pod: Stored<Pod>,
   container: ContainerStatus,
   { now, fields }: Pick<Surroundings, "now" | "fields">,
 ): Trouble | undefined {
@@ -124,8 +124,7 @@ function containerTrouble(
       since,
       detail: `${how}${words === undefined ? "" : `: ${words}`}`,
       help:
-        remedyFor(words) ??
-        `see kubectl logs -n ${pod.metadata.namespace ?? ""} ${pod.metadata.name ?? ""}${hasRestarted ? " --previous" : ""}`,
+        remedyFor(words) ?? `see kubectl logs -n ${pod.metadata.namespace ?? ""} ${pod.metadata.name}${hasRestarted ? " --previous" : ""}`,
       exit: { how, message: ended.message ?? "" },
     };
     return explainExit(trouble, addressCodes, ({ family, addresses }) => ({
@@ -150,14 +149,14 @@ function endsAgain({ state, lastState, restartCount }: ContainerStatus, now: num
 }
 
 /** The trouble in Kubernetes' own warning event about a Pod whose status names none. */
-function warningTrouble(pod: Pod, { reason, message }: Warning): Trouble {
+function warningTrouble(pod: Stored<Pod>, { reason, message }: Warning): Trouble {
   const since = readySince(pod);
   if (reason === "Unhealthy")
     return {
       what: "fails its probe",
       since,
       detail: message,
-      help: `see kubectl logs -n ${pod.metadata.namespace ?? ""} ${pod.metadata.name ?? ""}; if the node is only slow, lengthen healthCheck.startupProbe`,
+      help: `see kubectl logs -n ${pod.metadata.namespace ?? ""} ${pod.metadata.name}; if the node is only slow, lengthen healthCheck.startupProbe`,
     };
   return {
     what: "cannot start",

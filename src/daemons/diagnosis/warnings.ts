@@ -1,4 +1,4 @@
-import { Event, isKubeError, type Job, type KubeObject, type KubeReader, type Pod } from "../../kube/index.ts";
+import { Event, isKubeError, type Job, type KubeObject, type KubeReader, type Pod, type Stored } from "../../kube/index.ts";
 import { belongingTo } from "../lookups.ts";
 import { isReady } from "../pod/pods.ts";
 
@@ -22,9 +22,9 @@ const mostAsked = 3;
  */
 export async function warningsAbout(
   live: KubeReader,
-  { pods, jobs, now }: { readonly pods: readonly Pod[]; readonly jobs: readonly Job[]; readonly now: number },
+  { pods, jobs, now }: { readonly pods: readonly Stored<Pod>[]; readonly jobs: readonly Stored<Job>[]; readonly now: number },
 ): Promise<Warnings> {
-  const silent: KubeObject[] = [
+  const silent: Stored<KubeObject>[] = [
     ...pods.filter((pod) => isSilent(pod, now)),
     ...jobs.filter((job) => hasNoPod(job, pods) && now - timeOf(job.metadata.creationTimestamp) > patience.jobMs),
   ];
@@ -32,8 +32,8 @@ export async function warningsAbout(
   return new Map(found.filter((each) => each !== undefined));
 }
 
-async function lastWarning(live: KubeReader, { metadata }: KubeObject): Promise<[uid: string, warning: Warning] | undefined> {
-  const { namespace = "", uid = "" } = metadata;
+async function lastWarning(live: KubeReader, { metadata }: Stored<KubeObject>): Promise<[uid: string, warning: Warning] | undefined> {
+  const { namespace = "", uid } = metadata;
   try {
     const events = await live.list(Event, { namespace, about: uid });
     const newest = events.filter(({ type }) => type === "Warning").sort((a, b) => told(b) - told(a))[0];
@@ -46,7 +46,7 @@ async function lastWarning(live: KubeReader, { metadata }: KubeObject): Promise<
 }
 
 /** A Pod that has a node and neither runs nor has a container that says why. */
-function isSilent(pod: Pod, now: number): boolean {
+function isSilent(pod: Stored<Pod>, now: number): boolean {
   if (pod.metadata.deletionTimestamp !== undefined || isReady(pod) || !["Pending", "Running"].includes(pod.status?.phase ?? ""))
     return false;
   const statuses = pod.status?.containerStatuses ?? [];
@@ -64,7 +64,7 @@ function isSilent(pod: Pod, now: number): boolean {
   return now - since > (runs ? patience.unreadyMs : patience.podMs);
 }
 
-function hasNoPod(job: Job, pods: readonly Pod[]): boolean {
+function hasNoPod(job: Stored<Job>, pods: readonly Stored<Pod>[]): boolean {
   if (job.status?.conditions?.some((c) => c.status === "True") === true || job.metadata.deletionTimestamp !== undefined) return false;
   return belongingTo(pods, job).length === 0;
 }

@@ -1,4 +1,4 @@
-import type { PodDisruptionBudget } from "../../kube/index.ts";
+import type { Named, PodDisruptionBudget } from "../../kube/index.ts";
 import type { BuildContext } from "./context.ts";
 import { ownedBy } from "./metadata.ts";
 
@@ -12,7 +12,7 @@ export interface BudgetTerms {
 }
 
 /** Builds every budget of the operator. A Pod that is not ready may always be evicted, so that a broken daemon does not block a drain. */
-export function budgetOf(context: BuildContext, { name, selected, labels = selected, allowed }: BudgetTerms): PodDisruptionBudget {
+export function budgetOf(context: BuildContext, { name, selected, labels = selected, allowed }: BudgetTerms): Named<PodDisruptionBudget> {
   return {
     apiVersion: "policy/v1",
     kind: "PodDisruptionBudget",

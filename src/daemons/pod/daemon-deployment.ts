@@ -1,4 +1,4 @@
-import type { Container, Deployment, PodSpec, Volume } from "../../kube/index.ts";
+import type { Container, Deployment, Named, PodSpec, Volume } from "../../kube/index.ts";
 import type { DaemonType } from "../daemon-type.ts";
 import type { BuiltImage } from "../image/daemon-images.ts";
 import { keyAnnotations } from "../key-record.ts";
@@ -75,7 +75,7 @@ const startFirst = { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUna
  *
  * @example daemonDeployment(context, { type: mdsType, id: "myfs-a", name: "rook-ceph-mds-myfs-a", image, labels, settings, … })
  */
-export function daemonDeployment(context: DaemonContext, parts: DaemonParts): Deployment {
+export function daemonDeployment(context: DaemonContext, parts: DaemonParts): Named<Deployment> {
   const { type, id, image, labels, settings, container } = parts;
   const { hostNetwork, attachments } = context.spec.network;
   // a mon stays behind its Service, which leads to the Pod network

@@ -1,5 +1,5 @@
 import type { PodSettings } from "../../api/shared/pod-settings-schema.ts";
-import type { Deployment, KubeObject } from "../../kube/index.ts";
+import type { Deployment, KubeObject, Named } from "../../kube/index.ts";
 import type { CappedDaemonType } from "../daemon-type.ts";
 import type { BuiltImage } from "../image/daemon-images.ts";
 import { appLabels, daemonLabels } from "../labels.ts";
@@ -26,7 +26,7 @@ export function mirrorDeployment(
   { kind, type, program, nameOf }: MirrorProgram,
   context: DaemonContext,
   { object, id, image }: { readonly object: Mirror; readonly id: string; readonly image: BuiltImage },
-): Deployment {
+): Named<Deployment> {
   const { mount, volume } = keyringVolume(`${nameOf(id)}-keyring`);
   // the socket of a client has its process id in its name, where no probe would find it
   const flags = [`--admin-socket=/run/ceph/ceph-${type.type}.${id}.asok`, "--foreground"];

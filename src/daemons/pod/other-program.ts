@@ -1,4 +1,4 @@
-import type { Container, Deployment, PodSpec, Probe, Service } from "../../kube/index.ts";
+import type { Container, Deployment, Named, PodSpec, Probe, Service } from "../../kube/index.ts";
 import type { DaemonContext } from "./context.ts";
 import { ownedBy } from "./metadata.ts";
 import { changedProbe, type ProbeChanges } from "./pod-parts.ts";
@@ -7,12 +7,12 @@ import { changedProbe, type ProbeChanges } from "./pod-parts.ts";
 
 /** Replaces the container of a `daemonDeployment`. `containersOf` gets it without its probes. */
 export function withContainers(
-  deployment: Deployment,
+  deployment: Named<Deployment>,
   containersOf: (usual: Container) => Pick<PodSpec, "containers" | "initContainers">,
-): Deployment {
+): Named<Deployment> {
   const { spec } = deployment;
   const [first] = spec?.template.spec?.containers ?? [];
-  if (spec === undefined || first === undefined) throw new Error(`Deployment ${deployment.metadata.name ?? ""} has no container`);
+  if (spec === undefined || first === undefined) throw new Error(`Deployment ${deployment.metadata.name} has no container`);
   const { livenessProbe: _liveness, startupProbe: _startup, ...usual } = first;
   return { ...deployment, spec: { ...spec, template: { ...spec.template, spec: { ...spec.template.spec, ...containersOf(usual) } } } };
 }
@@ -40,7 +40,7 @@ export function containerPorts(ports: Readonly<Record<string, number>>): NonNull
 export function serverService(
   context: DaemonContext,
   parts: { name: string; labels: Record<string, string>; selector: Record<string, string>; ports: Readonly<Record<string, number>> },
-): Service {
+): Named<Service> {
   return {
     apiVersion: "v1",
     kind: "Service",

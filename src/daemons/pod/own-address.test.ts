@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "@jest/globals";
+import { stored } from "../../../test/support/stored.ts";
 import type { Pod } from "../../kube/kinds.ts";
 import { podTroubleOf } from "../diagnosis/pod-trouble.ts";
 import script from "./own-address.sh";
@@ -21,7 +22,7 @@ test.each([
 test("a daemon whose Pod has no address of its family exits, and its trouble names the field to change", () => {
   const { status, stderr: message } = run("10.244.1.2", "IPv6");
   const container = { name: "mon", image: "", imageID: "", ready: false, restartCount: 0, state: { terminated: { exitCode: 1, message } } };
-  const pod: Pod = { apiVersion: "v1", kind: "Pod", metadata: {}, status: { containerStatuses: [container] } };
+  const pod = stored<Pod>({ apiVersion: "v1", kind: "Pod", metadata: {}, status: { containerStatuses: [container] } });
 
   expect(status).toBe(1);
   expect(podTroubleOf(pod, { now: 0, fields: { resources: "", placement: "" } })).toMatchObject({

@@ -1,9 +1,11 @@
 import { expect, test } from "@jest/globals";
+import { stored } from "../../../test/support/stored.ts";
+import type { Stored } from "../../kube/index.ts";
 import type { Node, Pod, PodSpec } from "../../kube/kinds.ts";
 import { podFit } from "./pod-fit.ts";
 
-const nodes = ["x", "x", "y"].map(
-  (room, index): Node => ({
+const nodes = ["x", "x", "y"].map((room, index) =>
+  stored<Node>({
     apiVersion: "v1",
     kind: "Node",
     metadata: { name: `node${index + 1}`, labels: { room, host: `node${index + 1}` } },
@@ -11,12 +13,13 @@ const nodes = ["x", "x", "y"].map(
   }),
 );
 const container = (more: object) => ({ containers: [{ name: "main", ...more }] });
-const pod = (id: string, spec: Partial<PodSpec>): Pod => ({
-  apiVersion: "v1",
-  kind: "Pod",
-  metadata: { name: id, labels: { app: "mgr", id } },
-  spec: { containers: [], nodeName: "node1", ...spec },
-});
+const pod = (id: string, spec: Partial<PodSpec>) =>
+  stored<Pod>({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: id, labels: { app: "mgr", id } },
+    spec: { containers: [], nodeName: "node1", ...spec },
+  });
 const inRoom = { labelSelector: { matchLabels: { app: "mgr" } }, topologyKey: "room" };
 const rule = (name: string, term: object = inRoom) => ({
   affinity: { [name]: { requiredDuringSchedulingIgnoredDuringExecution: [term] } },
@@ -28,7 +31,7 @@ const port = { hostNetwork: true, ...container({ ports: [{ containerPort: 9283 }
 const cpu = (amount: string) => container({ resources: { requests: { cpu: amount } } });
 const onNode2 = { nodeSelector: { host: "node2" } };
 
-test.each<[string, Partial<PodSpec>, Pod[], string]>([
+test.each<[string, Partial<PodSpec>, Stored<Pod>[], string]>([
   ["an anti-affinity covers the other Pod's whole domain", rule("podAntiAffinity"), [pod("b", {})], "3"],
   ["the Pod that it replaces is not in its way", rule("podAntiAffinity"), [pod("a", {})], "123"],
   ["an anti-affinity to another namespace", rule("podAntiAffinity", { ...inRoom, namespaces: ["other"] }), [pod("b", {})], "123"],

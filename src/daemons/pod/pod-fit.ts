@@ -5,6 +5,7 @@ import {
   type PodSpec,
   type PodTemplateSpec,
   parseQuantity,
+  type Stored,
   type Toleration,
 } from "../../kube/index.ts";
 import { type LabelSelector, selects } from "./label-selector.ts";
@@ -33,27 +34,27 @@ export interface NewPod {
 }
 
 /** Why the Pod would not be scheduled on the node; undefined if nothing that is known prevents it. */
-export type PodFit = (pod: NewPod, node: Node) => Misfit | undefined;
+export type PodFit = (pod: NewPod, node: Stored<Node>) => Misfit | undefined;
 
 /** A Pod that has a node and stays there. */
 interface Neighbour {
-  readonly pod: Pod;
-  readonly node: Node;
+  readonly pod: Stored<Pod>;
+  readonly node: Stored<Node>;
 }
 
 /**
  * Predicts the required rules of Kubernetes' scheduler for new Pods in `namespace`, next to these Pods of that namespace. The Pods of other
  * namespaces are unknown: they may use up a node's resources, and an affinity to them counts as satisfied.
  */
-export function podFit(namespace: string, nodes: readonly Node[], pods: readonly Pod[]): PodFit {
-  const byName = new Map(nodes.map((node) => [node.metadata.name, node]));
+export function podFit(namespace: string, nodes: readonly Stored<Node>[], pods: readonly Stored<Pod>[]): PodFit {
+  const byName = new Map<string | undefined, Stored<Node>>(nodes.map((node) => [node.metadata.name, node]));
   const all = pods.flatMap((pod): Neighbour[] => {
     const node = byName.get(pod.spec?.nodeName);
     return node === undefined || hasEnded(pod) || pod.metadata.deletionTimestamp !== undefined ? [] : [{ pod, node }];
   });
   // thousands of OSDs have the same rules
   const domains = new Map<string, ReadonlyMap<string | undefined, readonly Neighbour[]>>();
-  const near = (node: Node, key: string): readonly Neighbour[] => {
+  const near = (node: Stored<Node>, key: string): readonly Neighbour[] => {
     const byDomain = domains.get(key) ?? Map.groupBy(all, (each) => domainOf(each.node, key));
     domains.set(key, byDomain);
     const domain = domainOf(node, key);
@@ -82,7 +83,7 @@ export function podFit(namespace: string, nodes: readonly Node[], pods: readonly
  * The node as it is after a maintenance: ready, and not cordoned. Of its taints it keeps those that a Pod there tolerates with `tolerations`:
  * others came after the Pod, as for a drain.
  */
-export function asIfInService(node: Node, tolerations: readonly Toleration[]): Node {
+export function asIfInService(node: Stored<Node>, tolerations: readonly Toleration[]): Stored<Node> {
   const taints = (node.spec?.taints ?? []).filter((taint) => !untoleratedTaint({ ...node, spec: { taints: [taint] } }, tolerations));
   return { ...node, spec: { taints }, status: { ...node.status, conditions: [{ type: "Ready", status: "True" }] } };
 }
@@ -90,25 +91,25 @@ export function asIfInService(node: Node, tolerations: readonly Toleration[]): N
 /** The other Pods, as seen from one node. */
 interface OtherPods {
   readonly namespace: string;
-  readonly nodes: readonly Node[];
+  readonly nodes: readonly Stored<Node>[];
   /** The topology keys of their anti-affinities. */
   readonly keysOfOthers: readonly string[];
-  readonly everywhere: () => readonly Pod[];
+  readonly everywhere: () => readonly Stored<Pod>[];
   /** Those on nodes with the same value of this label. */
-  readonly near: (topologyKey: string) => readonly Pod[];
-  readonly on: (node: Node) => readonly Pod[];
+  readonly near: (topologyKey: string) => readonly Stored<Pod>[];
+  readonly on: (node: Stored<Node>) => readonly Stored<Pod>[];
 }
 
-const domainOf = (node: Node, key: string): string | undefined => node.metadata.labels?.[key];
+const domainOf = (node: Stored<Node>, key: string): string | undefined => node.metadata.labels?.[key];
 
 /** The required terms of a Pod's anti-affinity. */
 export const antiAffinityOf = (spec: Pick<PodSpec, "affinity"> | undefined): readonly AffinityTerm[] =>
   spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
 
-const hasSelector = (node: Node, spec: PodSpec | undefined): boolean =>
+const hasSelector = (node: Stored<Node>, spec: PodSpec | undefined): boolean =>
   selects({ matchLabels: spec?.nodeSelector ?? {} }, node.metadata.labels);
 
-function nodeMisfit(spec: PodSpec | undefined, node: Node): Misfit | undefined {
+function nodeMisfit(spec: PodSpec | undefined, node: Stored<Node>): Misfit | undefined {
   if (!hasSelector(node, spec)) return { type: "nodeSelector" };
   if (!isNodeReady(node)) return { type: "notReady" };
   if (node.spec?.unschedulable === true) return { type: "cordoned" };
@@ -136,19 +137,19 @@ export function concerns(rule: Omit<AffinityTerm, "topologyKey">, namespace: str
   );
 }
 
-function affinityMisfit({ metadata, spec }: PodTemplateSpec, node: Node, around: OtherPods): Misfit | undefined {
+function affinityMisfit({ metadata, spec }: PodTemplateSpec, node: Stored<Node>, around: OtherPods): Misfit | undefined {
   const { namespace } = around;
   const labels = metadata?.labels;
-  const isMeant = (term: AffinityTerm) => (pod: Pod) => concerns(term, namespace, labels, pod.metadata.labels);
+  const isMeant = (term: AffinityTerm) => (pod: Stored<Pod>) => concerns(term, namespace, labels, pod.metadata.labels);
   for (const term of antiAffinityOf(spec)) {
     const other = around.near(term.topologyKey).find(isMeant(term));
-    if (other !== undefined) return { type: "podAntiAffinity", pod: other.metadata.name ?? "" };
+    if (other !== undefined) return { type: "podAntiAffinity", pod: other.metadata.name };
   }
   for (const key of around.keysOfOthers) {
-    const excludes = (pod: Pod) =>
+    const excludes = (pod: Stored<Pod>) =>
       antiAffinityOf(pod.spec).some((term) => term.topologyKey === key && concerns(term, namespace, pod.metadata.labels, labels));
     const other = around.near(key).find(excludes);
-    if (other !== undefined) return { type: "keptAway", pod: other.metadata.name ?? "" };
+    if (other !== undefined) return { type: "keptAway", pod: other.metadata.name };
   }
   const isSatisfied = (term: AffinityTerm): boolean => {
     if (domainOf(node, term.topologyKey) === undefined) return false;
@@ -165,7 +166,7 @@ function affinityMisfit({ metadata, spec }: PodTemplateSpec, node: Node, around:
 export const requiredSpreadOf = (spec: Pick<PodSpec, "topologySpreadConstraints"> | undefined): readonly Spread[] =>
   (spec?.topologySpreadConstraints ?? []).filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule");
 
-function spreadMisfit({ metadata, spec }: PodTemplateSpec, node: Node, around: OtherPods): Misfit | undefined {
+function spreadMisfit({ metadata, spec }: PodTemplateSpec, node: Stored<Node>, around: OtherPods): Misfit | undefined {
   const spreads = requiredSpreadOf(spec);
   const unmet = spreads.find((spread) => {
     const { topologyKey, maxSkew, minDomains = 1, nodeAffinityPolicy, nodeTaintsPolicy } = spread;
@@ -189,10 +190,10 @@ function spreadMisfit({ metadata, spec }: PodTemplateSpec, node: Node, around: O
   return unmet && { type: "topologySpreadConstraints", topologyKey: unmet.topologyKey };
 }
 
-function roomMisfit(spec: PodSpec | undefined, node: Node, others: readonly Pod[]): Misfit | undefined {
+function roomMisfit(spec: PodSpec | undefined, node: Stored<Node>, others: readonly Stored<Pod>[]): Misfit | undefined {
   for (const port of hostPortsOf(spec)) {
     const other = others.find((pod) => hostPortsOf(pod.spec).includes(port));
-    if (other !== undefined) return { type: "hostPort", port, pod: other.metadata.name ?? "" };
+    if (other !== undefined) return { type: "hostPort", port, pod: other.metadata.name };
   }
   const { allocatable } = node.status ?? {};
   if (allocatable === undefined) return undefined;

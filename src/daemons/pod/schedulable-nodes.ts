@@ -1,4 +1,4 @@
-import type { Affinity, Node, Toleration } from "../../kube/index.ts";
+import type { Affinity, Node, Stored, Toleration } from "../../kube/index.ts";
 
 type NodeSelectorTerm = NonNullable<
   NonNullable<NonNullable<Affinity["nodeAffinity"]>["requiredDuringSchedulingIgnoredDuringExecution"]>["nodeSelectorTerms"]
@@ -7,8 +7,8 @@ type Taint = NonNullable<NonNullable<Node["spec"]>["taints"]>[number];
 type Requirement = NonNullable<NodeSelectorTerm["matchExpressions"]>[number];
 
 /** The node's hostname label, which the scheduler and Ceph use; its object name without that label. */
-export function hostnameOf(node: Node): string {
-  return node.metadata.labels?.["kubernetes.io/hostname"] ?? node.metadata.name ?? "";
+export function hostnameOf(node: Stored<Node>): string {
+  return node.metadata.labels?.["kubernetes.io/hostname"] ?? node.metadata.name;
 }
 
 /** Whether the node is Ready; a node without a status from its kubelet is not. */

@@ -1,4 +1,4 @@
-import type { Deployment } from "../../kube/index.ts";
+import type { Deployment, Named, Stored } from "../../kube/index.ts";
 import { unfitTrouble } from "../diagnosis/say-misfit.ts";
 import type { SettingFields } from "../diagnosis/setting-fields.ts";
 import type { Trouble } from "../diagnosis/trouble.ts";
@@ -14,7 +14,7 @@ import type { RolloutAct, RolloutWorld } from "./roll-out.ts";
 export async function blockedRestarts(
   { context: { namespace }, pods }: Pick<RolloutWorld, "context" | "pods">,
   act: Pick<RolloutAct, "kube" | "live">,
-  changes: ReadonlyMap<string, { readonly wanted: Deployment; readonly found: Deployment | undefined }>,
+  changes: ReadonlyMap<string, { readonly wanted: Named<Deployment>; readonly found: Stored<Deployment> | undefined }>,
   fields: SettingFields,
 ): Promise<ReadonlyMap<string, Trouble>> {
   const daemons = [...changes].map(([daemon, change]) => ({ daemon, ...change }));

@@ -1,5 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
+import { stored } from "../../../test/support/stored.ts";
 import { monType } from "../../kinds/ceph-cluster/pods/daemon-types.ts";
+import type { Stored } from "../../kube/index.ts";
 import type { Deployment, Pod } from "../../kube/kinds.ts";
 import { statesOf } from "./observe.ts";
 
@@ -7,35 +9,31 @@ const now = Date.parse("2026-12-01T12:00:00Z");
 const ago = (seconds: number) => new Date(now - seconds * 1000).toISOString();
 type ContainerStatus = NonNullable<NonNullable<Pod["status"]>["containerStatuses"]>[number];
 
-const deployment: Deployment = {
+const deployment = stored<Deployment>({
   apiVersion: "apps/v1",
   kind: "Deployment",
   metadata: { name: "rook-ceph-mon-a", generation: 2 },
   spec: { replicas: 1, selector: {}, template: { spec: { containers: [{ name: "mon", image: "ceph:v20" }] } } },
   status: { observedGeneration: 2, replicas: 1, updatedReplicas: 1, availableReplicas: 1 },
-};
-const refused: Deployment = {
+});
+const refused = stored<Deployment>({
   ...deployment,
   status: { observedGeneration: 2, conditions: [{ type: "ReplicaFailure", status: "True", message: "exceeded quota" }] },
-};
-/** A Pod of mon a; `isReady` as its condition and its container say. */
-const pod = (
-  isReady: boolean,
-  container: Partial<ContainerStatus>,
-  more: Partial<Pod["metadata"]> = {},
-  status: Pod["status"] = {},
-): Pod => ({
-  apiVersion: "v1",
-  kind: "Pod",
-  metadata: { name: "a-1", creationTimestamp: ago(600), labels: { app: monType.app, ceph_daemon_id: "a" }, ...more },
-  spec: { containers: [{ name: "mon", image: "ceph:v20" }] },
-  status: {
-    phase: "Running",
-    conditions: [{ type: "Ready", status: isReady ? "True" : "False", lastTransitionTime: ago(60) }],
-    containerStatuses: [{ name: "mon", image: "ceph:v20", imageID: "", ready: isReady, restartCount: 1, ...container }],
-    ...status,
-  },
 });
+/** A Pod of mon a; `isReady` as its condition and its container say. */
+const pod = (isReady: boolean, container: Partial<ContainerStatus>, more: Partial<Pod["metadata"]> = {}, status: Pod["status"] = {}) =>
+  stored<Pod>({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: "a-1", creationTimestamp: ago(600), labels: { app: monType.app, ceph_daemon_id: "a" }, ...more },
+    spec: { containers: [{ name: "mon", image: "ceph:v20" }] },
+    status: {
+      phase: "Running",
+      conditions: [{ type: "Ready", status: isReady ? "True" : "False", lastTransitionTime: ago(60) }],
+      containerStatuses: [{ name: "mon", image: "ceph:v20", imageID: "", ready: isReady, restartCount: 1, ...container }],
+      ...status,
+    },
+  });
 const running = { state: { running: { startedAt: ago(60) } } };
 const killed = (secondsAgo: number) => ({
   lastState: { terminated: { exitCode: 137, reason: "OOMKilled", startedAt: ago(secondsAgo + 9), finishedAt: ago(secondsAgo) } },
@@ -46,7 +44,7 @@ const failed = (secondsAgo: number) => ({
 const evicted = pod(false, {}, { name: "a-0" }, { phase: "Failed", reason: "Evicted", message: "low on disk", containerStatuses: [] });
 
 describe("what keeps a daemon from running that Ceph does not report up", () => {
-  test.each<[string, Deployment, Pod[], string | undefined]>([
+  test.each<[string, Stored<Deployment>, Stored<Pod>[], string | undefined]>([
     ["nothing if its Pod is ready", deployment, [pod(true, running)], undefined],
     ["nothing if its Pod is ready, whatever killed it before", deployment, [pod(true, { ...running, ...killed(86_400) })], undefined],
     [

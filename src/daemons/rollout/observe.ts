@@ -1,4 +1,4 @@
-import type { Deployment, Pod } from "../../kube/index.ts";
+import type { Deployment, Named, Pod, Stored } from "../../kube/index.ts";
 import type { DaemonType } from "../daemon-type.ts";
 import { deploymentTrouble } from "../diagnosis/daemon-trouble.ts";
 import { appOf } from "../labels.ts";
@@ -12,13 +12,13 @@ export interface BuiltDaemon {
   /** `mon.a`, `osd.3` */
   readonly daemon: string;
   /** The same as `found` if that lacks nothing: a pass then holds no second Deployment for each of thousands of OSDs. */
-  readonly wanted: Deployment;
-  readonly found: Deployment | undefined;
+  readonly wanted: Named<Deployment>;
+  readonly found: Stored<Deployment> | undefined;
   readonly lacks: Lack;
 }
 
 /** Compares a daemon's wanted Deployment with the one of its name. */
-export function compared(daemon: string, wanted: Deployment, deployments: readonly Deployment[]): BuiltDaemon {
+export function compared(daemon: string, wanted: Named<Deployment>, deployments: readonly Stored<Deployment>[]): BuiltDaemon {
   const [found] = named(deployments, wanted.metadata.name);
   const lacks = lackOf(wanted, found);
   return { daemon, wanted: lacks === "nothing" && found !== undefined ? found : wanted, found, lacks };
@@ -53,7 +53,7 @@ export interface DaemonFacts {
 
 /** The state of each daemon. `now` is in milliseconds since 1970. */
 export function statesOf(
-  { pods, now }: { readonly pods: readonly Pod[]; readonly now: number },
+  { pods, now }: { readonly pods: readonly Stored<Pod>[]; readonly now: number },
   daemons: readonly BuiltDaemon[],
   facts: DaemonFacts,
 ): DaemonState[] {

@@ -1,12 +1,13 @@
 import { expect, test } from "@jest/globals";
+import { stored } from "../../../test/support/stored.ts";
 import type { Deployment, Pod } from "../../kube/kinds.ts";
 import type { Kube } from "../../kube/kube.ts";
 import { KubeError } from "../../kube/kube-error.ts";
 import { podRefusal } from "./pod-refusal.ts";
 
 const spec = { containers: [{ name: "mon", resources: { requests: { memory: "1Gi" } } }] };
-const present: Pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "old" }, spec };
-const wanted: Deployment = { apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec: { selector: {}, template: { spec } } };
+const present = stored<Pod>({ apiVersion: "v1", kind: "Pod", metadata: { name: "old" }, spec });
+const wanted = stored<Deployment>({ apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec: { selector: {}, template: { spec } } });
 const quota = (requested: string) =>
   `exceeded quota: q, requested: pods=1,requests.memory=${requested}, used: pods=4,requests.memory=5Gi, limited: pods=4,requests.memory=6Gi`;
 
@@ -31,7 +32,7 @@ test.each([
 
 test("a policy counts if it accepts the present Pod", async () => {
   const message = 'admission webhook "x" denied the request: no such team';
-  const labelled: Deployment = { ...wanted, spec: { selector: {}, template: { metadata: { labels: { team: "x" } }, spec } } };
+  const labelled = stored<Deployment>({ ...wanted, spec: { selector: {}, template: { metadata: { labels: { team: "x" } }, spec } } });
   const kube: Pick<Kube, "apply"> = {
     apply: (_kind, object) =>
       object.metadata.labels?.["team"] === undefined ? Promise.resolve(object) : Promise.reject(new KubeError("forbidden", message)),

@@ -1,4 +1,4 @@
-import { Deployment, type Kube, missingRight, Pod, parseQuantity, rejectionOf } from "../../kube/index.ts";
+import { Deployment, type Kube, missingRight, type Named, Pod, parseQuantity, rejectionOf } from "../../kube/index.ts";
 import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
 import type { SettingFields } from "../diagnosis/setting-fields.ts";
 import type { Trouble } from "../diagnosis/trouble.ts";
@@ -11,7 +11,7 @@ import { applier } from "../names.ts";
  */
 export async function podRefusal(
   kube: Pick<Kube, "apply">,
-  { wanted, found }: { readonly wanted: Deployment; readonly found: Deployment | undefined },
+  { wanted, found }: { readonly wanted: Named<Deployment>; readonly found: Named<Deployment> | undefined },
   present: Pod | undefined,
 ): Promise<string | undefined> {
   const why = await tryPod(kube, wanted, present);
@@ -29,8 +29,8 @@ const forAnyone =
   /PriorityClass|violates PodSecurity|(exceeded|failed) quota|usage per|request ratio|looking up service account|failed calling webhook/;
 
 /** The API server's refusal of a Pod with the Deployment's template. */
-async function tryPod(kube: Pick<Kube, "apply">, deployment: Deployment, present: Pod | undefined): Promise<string | undefined> {
-  const { namespace = "", name = "" } = deployment.metadata;
+async function tryPod(kube: Pick<Kube, "apply">, deployment: Named<Deployment>, present: Pod | undefined): Promise<string | undefined> {
+  const { namespace = "", name } = deployment.metadata;
   const { metadata, spec } = deployment.spec?.template ?? {};
   if (spec === undefined) return undefined;
   const { labels = {}, annotations = {} } = metadata ?? {};

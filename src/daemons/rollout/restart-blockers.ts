@@ -1,4 +1,4 @@
-import { type Deployment, type KubeReader, Node, Pod } from "../../kube/index.ts";
+import { type Deployment, Node, Pod, type Stored, type StoredReader } from "../../kube/index.ts";
 import type { UnfitNode } from "../diagnosis/say-misfit.ts";
 import { asIfInService, type PodFit, podFit } from "../pod/pod-fit.ts";
 import { hostnameOf } from "../pod/schedulable-nodes.ts";
@@ -15,7 +15,7 @@ export type RestartBlocker =
 interface Asked {
   readonly namespace: string;
   /** Those of the Ceph cluster. */
-  readonly pods: readonly Pod[];
+  readonly pods: readonly Stored<Pod>[];
   readonly daemons: readonly Omit<BuiltDaemon, "lacks">[];
   readonly states: readonly DaemonState[];
 }
@@ -25,7 +25,7 @@ interface Asked {
  * could start: then the change would keep it from coming back.
  */
 export async function restartBlockers(
-  { kube, live }: { readonly kube: KubeReader; readonly live: KubeReader },
+  { kube, live }: { readonly kube: StoredReader; readonly live: StoredReader },
   asked: Asked,
 ): Promise<ReadonlyMap<string, RestartBlocker>> {
   if (!asked.states.some(({ lacks }) => lacks === "template")) return new Map();
@@ -37,7 +37,7 @@ export async function restartBlockers(
   return blockersAmong(nodes, { ...asked, pods: await live.list(Pod, { namespace: asked.namespace }) });
 }
 
-function blockersAmong(nodes: readonly Node[], { namespace, pods, daemons, states }: Asked): Map<string, RestartBlocker> {
+function blockersAmong(nodes: readonly Stored<Node>[], { namespace, pods, daemons, states }: Asked): Map<string, RestartBlocker> {
   const fit = podFit(namespace, nodes, pods);
   const byHostname = Map.groupBy(nodes, hostnameOf);
   const nodesFor = (deployment: Deployment) => {
@@ -65,7 +65,7 @@ function blockersAmong(nodes: readonly Node[], { namespace, pods, daemons, state
 const boundTo = ({ spec }: Deployment): string | undefined => spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"];
 
 /** The reason for each node that the node selector allows; undefined if one of them would take the Deployment's Pod. */
-function unfitNodes(fit: PodFit, { spec }: Deployment, nodes: readonly Node[]): UnfitNode[] | undefined {
+function unfitNodes(fit: PodFit, { spec }: Deployment, nodes: readonly Stored<Node>[]): UnfitNode[] | undefined {
   const unfit: UnfitNode[] = [];
   for (const node of nodes) {
     const misfit = fit({ template: spec?.template ?? {}, replaces: spec?.selector }, node);

@@ -1,11 +1,13 @@
 import {
   Deployment,
   type Kind,
-  type Kube,
   type KubeObject,
-  type KubeReader,
+  type Named,
   type Pod,
   rejectionOf,
+  type Stored,
+  type StoredKube,
+  type StoredReader,
   specVersionOf,
 } from "../../kube/index.ts";
 import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
@@ -29,16 +31,16 @@ export interface RolloutWorld {
   /** Milliseconds since 1970. */
   readonly now: number;
   readonly context: { readonly namespace: string };
-  readonly deployments: readonly Deployment[];
-  readonly pods: readonly Pod[];
+  readonly deployments: readonly Stored<Deployment>[];
+  readonly pods: readonly Stored<Pod>[];
   /** Daemons that the user excluded from reconciliation. */
   readonly unmanaged: ReadonlySet<string>;
 }
 
 /** The clients through which a roll-out makes its changes. */
 export interface RolloutAct {
-  readonly kube: Pick<Kube, "get" | "list" | "apply" | "mergePatch">;
-  readonly live: KubeReader;
+  readonly kube: Pick<StoredKube, "get" | "list" | "apply" | "mergePatch">;
+  readonly live: StoredReader;
   /** Applies an object if it differs, and returns the result. */
   readonly apply: <T extends KubeObject>(kind: Kind<T>, object: T) => Promise<KubeObject>;
 }
@@ -47,7 +49,7 @@ export interface RolloutAct {
 export interface WantedDaemon {
   /** `mon.a`, `osd.3` */
   readonly daemon: string;
-  readonly build: (image: BuiltImage) => Deployment;
+  readonly build: (image: BuiltImage) => Named<Deployment>;
 }
 
 /** A Deployment before and after the API server has accepted its change; `found` is undefined for a new one. */
@@ -227,7 +229,7 @@ function unfitOf(
   return managed.flatMap(({ daemon, wanted }) => {
     const blocker = blockers.get(daemon);
     if (blocker?.type !== "spec") return [];
-    return [{ object: `Deployment ${wanted.metadata.name ?? ""}`, trouble: unfitTrouble(blocker.nodes, fitFieldsOf(daemon, options)) }];
+    return [{ object: `Deployment ${wanted.metadata.name}`, trouble: unfitTrouble(blocker.nodes, fitFieldsOf(daemon, options)) }];
   });
 }
 
@@ -250,7 +252,7 @@ async function refusesPod(
     const why = await podRefusal(kube, { wanted, found }, present);
     if (why === undefined) continue;
     const trouble = refusedPodTrouble(why, fitFieldsOf(daemon, options));
-    rejected.set(daemon, { object: `Deployment ${wanted.metadata.name ?? ""}`, trouble });
+    rejected.set(daemon, { object: `Deployment ${wanted.metadata.name}`, trouble });
     return true;
   }
   return false;
@@ -271,7 +273,7 @@ async function applyOne(
   });
   if (why === undefined) return;
   const trouble = rejectionTrouble(why, fieldsOf?.(daemon) ?? type.fields);
-  rejected.set(daemon, { object: `Deployment ${wanted.metadata.name ?? ""}`, trouble });
+  rejected.set(daemon, { object: `Deployment ${wanted.metadata.name}`, trouble });
 }
 
 /** Whether the API server has rejected a daemon's Deployment, or the same change of several others. */
@@ -308,7 +310,7 @@ function pendingOf(managed: readonly BuiltDaemon[], states: readonly DaemonState
  */
 async function goneIndeed(act: RolloutAct, managed: readonly BuiltDaemon[], missing: readonly string[]): Promise<string[]> {
   const gone = await mapSomeAtOnce(among(managed, missing), async ({ daemon, wanted }) => {
-    const { namespace = "", name = "" } = wanted.metadata;
+    const { namespace = "", name } = wanted.metadata;
     const found = await act.live.get(Deployment, { namespace, name });
     if (found !== undefined) await makeFindable(act, found, wanted);
     return found === undefined ? [daemon] : [];
@@ -317,11 +319,11 @@ async function goneIndeed(act: RolloutAct, managed: readonly BuiltDaemon[], miss
 }
 
 /** Restores a Deployment's labels, except the version, which says what it runs. */
-async function makeFindable(act: RolloutAct, { metadata }: Deployment, wanted: Deployment): Promise<void> {
+async function makeFindable(act: RolloutAct, { metadata }: Stored<Deployment>, wanted: Deployment): Promise<void> {
   const { [cephVersionLabel]: _version, ...labels } = wanted.metadata.labels ?? {};
   const isFound = ["app", "rook_cluster"].every((label) => metadata.labels?.[label] === labels[label]);
   if (isFound || metadata.labels?.[doNotReconcileLabel] !== undefined) return;
-  const { namespace = "", name = "", uid, resourceVersion } = metadata;
+  const { namespace = "", name, uid, resourceVersion } = metadata;
   await act.kube.mergePatch(Deployment, { namespace, name }, { metadata: { uid, resourceVersion, labels } });
 }
 

@@ -1,7 +1,7 @@
 import type { CephCOSIDriver } from "../../api/ceph-cosi-driver/ceph-cosi-driver.ts";
 import { leaveLostNode } from "../../daemons/pod/leave-lost-node.ts";
 import { schedulingOf } from "../../daemons/pod/placement.ts";
-import type { Deployment, KubeObject } from "../../kube/index.ts";
+import type { Deployment, KubeObject, Named } from "../../kube/index.ts";
 import type { ChildWorld } from "../../reconcile/pass/pass.ts";
 
 const component = "ceph-cosi-driver";
@@ -23,7 +23,7 @@ export function driverDeployment({
   name,
   owner,
   object: { spec },
-}: Pick<ChildWorld<CephCOSIDriver>, "namespace" | "name" | "owner" | "object">): Deployment {
+}: Pick<ChildWorld<CephCOSIDriver>, "namespace" | "name" | "owner" | "object">): Named<Deployment> {
   const labels = driverLabels(namespace, name);
   const scheduling = schedulingOf(undefined, spec.placement);
   const common = {

@@ -16,7 +16,7 @@ import { daemonDeployment } from "../../daemons/pod/daemon-deployment.ts";
 import { leaveLostNode } from "../../daemons/pod/leave-lost-node.ts";
 import { preferEmptierNodes, schedulingOf, spreadOverNodes } from "../../daemons/pod/placement.ts";
 import { daemonFlags, keyringVolume, rangeFlags } from "../../daemons/pod/pod-parts.ts";
-import type { Deployment, PodDisruptionBudget } from "../../kube/index.ts";
+import type { Deployment, Named, PodDisruptionBudget } from "../../kube/index.ts";
 import type { ChildDaemons } from "../../reconcile/daemons/child-daemons.ts";
 import { mdsType } from "./daemon-type.ts";
 import mdsScript from "./mds.sh";
@@ -35,7 +35,7 @@ export const mdsDaemons: Readonly<ChildDaemons<CephFilesystem, FilesystemReason>
 };
 
 /** The Deployment of an MDS. `mds` is its name: `myfs-a`. The context's owner is the CephFilesystem. */
-export function mdsDeployment(context: DaemonContext, filesystem: CephFilesystem, mds: string, image: BuiltImage): Deployment {
+export function mdsDeployment(context: DaemonContext, filesystem: CephFilesystem, mds: string, image: BuiltImage): Named<Deployment> {
   const { namespace, operatorNamespace } = context;
   const { metadataServer } = filesystem.spec;
   const { resources, priorityClassName } = metadataServer;

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
+import { stored } from "../../../test/support/stored.ts";
 import type { FsMap } from "../../ceph/commands/fs.ts";
 import type { Pod } from "../../kube/kinds.ts";
 import { viewMds } from "./mds-view.ts";
@@ -11,9 +12,9 @@ const map: FsMap = {
 };
 
 /** `ready 10.0.0.7` is a ready Pod with that address; with `host` at the end it is on the host network. */
-function podOf(text: string): Pod {
+function podOf(text: string) {
   const [state = "", podIP = "", network] = text.split(" ");
-  return {
+  return stored<Pod>({
     apiVersion: "v1",
     kind: "Pod",
     metadata: {
@@ -27,7 +28,7 @@ function podOf(text: string): Pod {
       podIP,
       conditions: [{ type: "Ready", status: state === "ready" ? "True" : "False" }],
     },
-  };
+  });
 }
 
 describe("viewMds", () => {

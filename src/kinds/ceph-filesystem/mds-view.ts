@@ -1,7 +1,7 @@
 import type { FsMap, MdsInfo } from "../../ceph/commands/fs.ts";
 import { currentPod } from "../../daemons/daemon-view.ts";
 import { hasEnded, isSettled } from "../../daemons/pod/pods.ts";
-import type { Deployment, Pod } from "../../kube/index.ts";
+import type { Deployment, Pod, Stored } from "../../kube/index.ts";
 
 /** The role of an MDS in Ceph: active, standby (or standby-replay), changing between them, or none. */
 export type MdsRole = "active" | "standby" | "moving" | "none";
@@ -21,7 +21,7 @@ export interface MdsView {
 }
 
 /** Combines an MDS's Deployment, its Pod, and Ceph's state of exactly that Pod. */
-export function viewMds(name: string, deployments: readonly Deployment[], pods: readonly Pod[], map: FsMap): MdsView {
+export function viewMds(name: string, deployments: readonly Deployment[], pods: readonly Stored<Pod>[], map: FsMap): MdsView {
   const found = deployments.find(({ metadata }) => metadata.labels?.["mds"] === name);
   const pod = currentPod(pods.filter(({ metadata }) => metadata.labels?.["mds"] === name));
   const current = pod && !hasEnded(pod) ? pod : undefined;

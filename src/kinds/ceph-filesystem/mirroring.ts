@@ -23,7 +23,7 @@ import {
 import type { KeyringEntry } from "../../ceph/keyring.ts";
 import type { Permit } from "../../ceph/permit.ts";
 import { applier } from "../../daemons/names.ts";
-import { hasPredecessor, type Secret } from "../../kube/index.ts";
+import { hasPredecessor, type Secret, type Stored } from "../../kube/index.ts";
 import { explainMirroring } from "../../pools/mirroring/explain.ts";
 import { mirroringRefused, mirroringWaits, withRefusals } from "../../pools/mirroring/place.ts";
 import {
@@ -229,7 +229,7 @@ export async function disableMirroring(
   { object, name }: World,
   act: Act,
   permit: Permit,
-  { filesystem, token }: { readonly filesystem: Filesystem; readonly token: Secret },
+  { filesystem, token }: { readonly filesystem: Filesystem; readonly token: Stored<Secret> },
 ): Promise<void> {
   for (const uuid of Object.keys(filesystem.mirror_info?.peers ?? {})) {
     // without the key, the mgr cannot reach the peer

@@ -6,7 +6,7 @@ import { daemonDeployment } from "../../daemons/pod/daemon-deployment.ts";
 import { movablePod, withHostNetwork } from "../../daemons/pod/movable-pod.ts";
 import { containerPorts, serverProbes, serverService, withContainers } from "../../daemons/pod/other-program.ts";
 import { keyringVolume } from "../../daemons/pod/pod-parts.ts";
-import { type Deployment, isDnsLabel, type Service } from "../../kube/index.ts";
+import { type Deployment, isDnsLabel, type Named, type Service } from "../../kube/index.ts";
 import type { ChildDaemons } from "../../reconcile/daemons/child-daemons.ts";
 import { nfsType, userIdOf } from "./daemon-type.ts";
 import ganeshaScript from "./ganesha.sh";
@@ -40,7 +40,7 @@ function labelsOf({ namespace, operatorNamespace }: DaemonContext, { metadata: {
 }
 
 /** The Deployment of a server, such as `my-nfs-a`. The context's owner is the CephNFS. */
-export function nfsDeployment(context: DaemonContext, nfs: CephNFS, id: string, image: BuiltImage): Deployment {
+export function nfsDeployment(context: DaemonContext, nfs: CephNFS, id: string, image: BuiltImage): Named<Deployment> {
   const { server } = nfs.spec;
   const { name } = nfs.metadata;
   const [port, key, security] = [portOf(nfs), keyringVolume(keyring(id)), securityParts(nfs)];
@@ -89,7 +89,7 @@ export function nfsDeployment(context: DaemonContext, nfs: CephNFS, id: string, 
 }
 
 /** The Service of a server. Clients keep their state on one server, so no Service selects several. */
-export function nfsService(context: DaemonContext, nfs: CephNFS, id: string): Service {
+export function nfsService(context: DaemonContext, nfs: CephNFS, id: string): Named<Service> {
   return serverService(withHostNetwork(context, nfs.spec.server.hostNetwork), {
     name: `${nfsApp}-${id}`,
     ...labelsOf(context, nfs, id),

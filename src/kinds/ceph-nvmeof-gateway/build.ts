@@ -6,7 +6,7 @@ import { daemonDeployment } from "../../daemons/pod/daemon-deployment.ts";
 import { movablePod, withHostNetwork } from "../../daemons/pod/movable-pod.ts";
 import { containerPorts, serverProbes, serverService, withContainers } from "../../daemons/pod/other-program.ts";
 import { configVolume, keyringVolume } from "../../daemons/pod/pod-parts.ts";
-import { type Deployment, escapeReferences, type Service } from "../../kube/index.ts";
+import { type Deployment, escapeReferences, type Named, type Service } from "../../kube/index.ts";
 import type { ChildDaemons } from "../../reconcile/daemons/child-daemons.ts";
 import configureScript from "./configure.sh";
 import { gatewayName, nvmeofType } from "./daemon-type.ts";
@@ -43,7 +43,7 @@ export function gatewayDeployment(
   object: CephNVMeOFGateway,
   id: string,
   { image, base }: { readonly image: BuiltImage; readonly base: Sections | undefined },
-): Deployment {
+): Named<Deployment> {
   const { spec } = object;
   const [ports, key, labels] = [portsOf(object), keyringVolume(gateways.keyring(id)), labelsOf(context, object, id)];
   const deployment = daemonDeployment(withHostNetwork(context, spec.hostNetwork), {
@@ -89,7 +89,7 @@ export function gatewayDeployment(
 }
 
 /** The Service of a gateway. */
-export function gatewayService(context: DaemonContext, object: CephNVMeOFGateway, id: string): Service {
+export function gatewayService(context: DaemonContext, object: CephNVMeOFGateway, id: string): Named<Service> {
   return serverService(withHostNetwork(context, object.spec.hostNetwork), {
     name: gatewayName(id),
     labels: labelsOf(context, object, id),

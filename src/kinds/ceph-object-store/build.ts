@@ -25,6 +25,7 @@ import {
   type Container,
   type Deployment,
   escapeReferences,
+  type Named,
   type PodDisruptionBudget,
   type Secret,
   type Service,
@@ -69,7 +70,7 @@ function labelsOf({ namespace, operatorNamespace }: DaemonContext, id: string): 
 }
 
 /** The Deployment of all RGWs of a store. The context's owner is the CephObjectStore. */
-export function rgwDeployment(given: DaemonContext, store: CephObjectStore, inputs: GatewayInputs, image: BuiltImage): Deployment {
+export function rgwDeployment(given: DaemonContext, store: CephObjectStore, inputs: GatewayInputs, image: BuiltImage): Named<Deployment> {
   const id = nameOf(store);
   const gateway = gatewayOf(store);
   const context = withHostNetwork(given, gateway.hostNetwork);

@@ -1,4 +1,5 @@
 import { expect, test } from "@jest/globals";
+import { stored } from "../../../test/support/stored.ts";
 import { asStored, Secret } from "../../kube/index.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { createFakeKube } from "../../simkube/index.ts";
@@ -9,5 +10,5 @@ test("a token Secret that only the cache still has proves nothing", async () => 
   const cached = { apiVersion: "v1", kind: Secret.kind, metadata: { name: "pool-peer-token-images", ownerReferences: [owner] } };
   const live: Act["live"] = asStored(createFakeKube());
 
-  expect(await ownsMirroring({ namespace: "default", owner } as ChildWorld, { live } as Act, cached)).toHaveProperty("no");
+  expect(await ownsMirroring({ namespace: "default", owner } as ChildWorld, { live } as Act, stored(cached))).toHaveProperty("no");
 });

@@ -1,6 +1,6 @@
 import { CephError, isCephError } from "../../ceph/ceph-error.ts";
 import { isNewerKey } from "../../ceph/cephx-key.ts";
-import { isOwnedBy, Secret, secretText } from "../../kube/index.ts";
+import { isOwnedBy, Secret, type Stored, secretText } from "../../kube/index.ts";
 import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
 import type { Proof } from "../../reconcile/deletion/gate.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
@@ -98,13 +98,17 @@ export async function ownAddress({ namespace, deployments }: ChildWorld, { kube 
  * The object's token Secret, if it exists. The operator creates it before it enables mirroring, and deletes it after it has disabled
  * mirroring. Without it the operator asks Ceph nothing, and leaves alone what a user has set up by hand.
  */
-export async function ownTokenSecret({ namespace, owner }: ChildWorld, { kube }: Act, name: string): Promise<Secret | undefined> {
+export async function ownTokenSecret({ namespace, owner }: ChildWorld, { kube }: Act, name: string): Promise<Stored<Secret> | undefined> {
   const secret = await kube.get(Secret, { namespace, name });
   return isOwnedBy(secret, owner.uid) ? secret : undefined;
 }
 
 /** The proof that the operator has enabled the mirroring whose token `ownTokenSecret` has found in the cache. */
-export async function ownsMirroring({ namespace, owner }: ChildWorld, { live }: Act, { metadata: { name = "" } }: Secret): Promise<Proof> {
+export async function ownsMirroring(
+  { namespace, owner }: ChildWorld,
+  { live }: Act,
+  { metadata: { name } }: Stored<Secret>,
+): Promise<Proof> {
   return isOwnedBy(await live.get(Secret, { namespace, name }), owner.uid)
     ? { yes: `Secret ${name} shows that the operator has enabled it` }
     : { no: `Secret ${name} no longer shows that the operator has enabled it`, wayOut: "it stays until a user ends it" };
@@ -134,6 +138,6 @@ export function handOutToken(
 }
 
 /** Deletes what `ownTokenSecret` has found. */
-export async function deleteTokenSecret({ kube }: Act, { metadata: { namespace = "", name = "", uid = "" } }: Secret): Promise<void> {
+export async function deleteTokenSecret({ kube }: Act, { metadata: { namespace = "", name, uid } }: Stored<Secret>): Promise<void> {
   await kube.delete(Secret, { namespace, name }, { uid });
 }

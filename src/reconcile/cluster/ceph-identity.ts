@@ -3,7 +3,7 @@ import { formatMonHost, monAddressAt, msgr1Port } from "../../ceph/mon-host.ts";
 import { identityOf } from "../../daemons/identity.ts";
 import { knownMons } from "../../daemons/known-mons.ts";
 import { apps, names } from "../../daemons/names.ts";
-import { ConfigMap, type Deployment, type KubeReader, Secret, Service } from "../../kube/index.ts";
+import { ConfigMap, type Deployment, type KubeReader, Secret, Service, type Stored } from "../../kube/index.ts";
 
 /**
  * The address and credentials for reaching the Ceph cluster of a namespace as client.admin; undefined while it has no identity or no mons
@@ -12,7 +12,7 @@ import { ConfigMap, type Deployment, type KubeReader, Secret, Service } from "..
 export async function cephIdentity(
   kube: KubeReader,
   namespace: string,
-  deployments: readonly Deployment[],
+  deployments: readonly Stored<Deployment>[],
 ): Promise<CephIdentity | undefined> {
   const secret = await kube.get(Secret, { namespace, name: names.identity });
   const identity = secret && identityOf(secret);

@@ -4,7 +4,7 @@ import { driversIn } from "../../csi/observe/drivers.ts";
 import { monsInCsiConfig } from "../../csi/observe/rooks-config.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { rookVersionOf, type UnsupportedDaemon, unsupportedDaemons } from "../../daemons/unsupported-daemons.ts";
-import type { Deployment } from "../../kube/index.ts";
+import type { Deployment, Stored } from "../../kube/index.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 
 /** Why the operator leaves a cluster as Rook left it. */
@@ -24,7 +24,7 @@ export type TakeOverRefusal =
 export async function takeOverRefusal(
   { live, operatorNamespace }: Pick<OperatorDependencies, "live" | "operatorNamespace">,
   cluster: CephCluster,
-  deployments: readonly Deployment[],
+  deployments: readonly Stored<Deployment>[],
 ): Promise<TakeOverRefusal | undefined> {
   const daemons = unsupportedDaemons(deployments);
   if (daemons.length > 0) return { type: "daemons", daemons };
@@ -43,7 +43,7 @@ export async function takeOverRefusal(
 }
 
 /** The version of Rook that wrote all mons of a cluster, if it is older than 1.20. */
-export function olderRookOf(deployments: readonly Deployment[]): string | undefined {
+export function olderRookOf(deployments: readonly Stored<Deployment>[]): string | undefined {
   const versions = deployments.filter(isMonDeployment).map(rookVersionOf);
   // builds that are no release have the version 0.0.0
   const isOlder = (version = "") => Number(/^v?1\.(\d+)\./.exec(version)?.[1] ?? Number.NaN) < 20;
@@ -51,7 +51,7 @@ export function olderRookOf(deployments: readonly Deployment[]): string | undefi
 }
 
 /** Whether the take-over has not begun: it begins with the mons. */
-function isAllRooks(deployments: readonly Deployment[]): boolean {
+function isAllRooks(deployments: readonly Stored<Deployment>[]): boolean {
   const mons = deployments.filter(isMonDeployment);
   return mons.length > 0 && mons.every((mon) => rookVersionOf(mon) !== undefined);
 }

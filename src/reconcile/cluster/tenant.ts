@@ -12,7 +12,7 @@ export async function tenantOf(kube: StoredReader, namespace: string): Promise<S
   if (clusters.length < 2) return clusters[0];
   const identity = await kube.get(Secret, { namespace, name: names.identity });
   const owners = (identity?.metadata.ownerReferences ?? []).map(({ uid }) => uid);
-  const ageOf = ({ metadata: { creationTimestamp = "", name } }: CephCluster) => `${creationTimestamp} ${name}`;
+  const ageOf = ({ metadata: { creationTimestamp, name } }: Stored<CephCluster>) => `${creationTimestamp} ${name}`;
   const sorted = [...clusters].sort((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1));
   return sorted.find(({ metadata }) => owners.includes(metadata.uid)) ?? sorted[0];
 }

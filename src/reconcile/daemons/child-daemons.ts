@@ -12,7 +12,17 @@ import { isMsgr2Only } from "../../daemons/msgr2-only.ts";
 import type { DaemonContext } from "../../daemons/pod/context.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { usableSpec } from "../../daemons/usable-spec.ts";
-import { Deployment, type Kind, type KubeObject, type KubeReader, Pod, type PodDisruptionBudget, specVersionOf } from "../../kube/index.ts";
+import {
+  Deployment,
+  type Kind,
+  type KubeObject,
+  type Named,
+  Pod,
+  type PodDisruptionBudget,
+  type Stored,
+  type StoredReader,
+  specVersionOf,
+} from "../../kube/index.ts";
 import { cephIdentity } from "../cluster/ceph-identity.ts";
 import type { WantedDaemons } from "../dependencies.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
@@ -32,7 +42,7 @@ export interface ChildDaemons<T extends KubeObject, R extends string = string> {
   /** The name of the Secret with a daemon's key. */
   readonly keyring: (id: string) => string;
   /** The owner in `context` is the object. */
-  readonly deployment: (context: DaemonContext, object: T, id: string, image: BuiltImage) => Deployment;
+  readonly deployment: (context: DaemonContext, object: T, id: string, image: BuiltImage) => Named<Deployment>;
 }
 
 /** The PodDisruptionBudget of an object's daemons; `wanted` is undefined if they need none now. */
@@ -47,10 +57,10 @@ export interface DaemonsSeen extends LaterImages {
   /** The keys that they should get; undefined if the CephCluster requests no rotation, or the versions allow none now. */
   readonly rotation: Rotation | undefined;
   /** All Deployments and Pods of the Ceph cluster. */
-  readonly deployments: readonly Deployment[];
-  readonly pods: readonly Pod[];
+  readonly deployments: readonly Stored<Deployment>[];
+  readonly pods: readonly Stored<Pod>[];
   /** The Deployments of the object's daemons, wanted or not. */
-  readonly own: readonly Deployment[];
+  readonly own: readonly Stored<Deployment>[];
   /** Ids of those with the do-not-reconcile label. */
   readonly unmanaged: ReadonlySet<string>;
   /**
@@ -146,7 +156,7 @@ export function keyStatusOf({ status }: KubeObject & { readonly status?: { reado
 }
 
 async function contextOf(
-  kube: KubeReader,
+  kube: StoredReader,
   world: Pick<ChildWorld, "cluster" | "namespace" | "object" | "deployments" | "operatorNamespace" | "hostAccess">,
   fsid: string,
 ): Promise<DaemonContext> {

@@ -1,6 +1,6 @@
 import { rejectionTrouble } from "../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../daemons/diagnosis/trouble.ts";
-import { isOwnedBy, rejectionOf, Service } from "../../kube/index.ts";
+import { isOwnedBy, type Named, rejectionOf, Service } from "../../kube/index.ts";
 import { done, type StepOutcome } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
 import { withRejections } from "../pass/with-rejections.ts";
@@ -11,11 +11,11 @@ const isHeadless = ({ spec }: Service) => spec?.clusterIP === "None";
 export async function ensureServices(
   { namespace, owner }: ChildWorld,
   { kube, apply }: Act,
-  services: readonly Service[],
+  services: readonly Named<Service>[],
 ): Promise<StepOutcome<"StepFailed">> {
   const rejected: Troubled[] = [];
   for (const wanted of services) {
-    const key = { namespace, name: wanted.metadata.name ?? "" };
+    const key = { namespace, name: wanted.metadata.name };
     const found = await kube.get(Service, key);
     if (found?.metadata.uid !== undefined && isOwnedBy(found, owner.uid) && isHeadless(found) !== isHeadless(wanted))
       await kube.delete(Service, key, { uid: found.metadata.uid });

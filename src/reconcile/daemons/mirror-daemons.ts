@@ -78,7 +78,7 @@ export async function ensureMirrors<T extends Mirror>(
     return !isSelected && isOwnedBy(found, owner.uid) && !seen.unmanaged.has(id);
   });
   if (outdated === undefined || seen.oldest === undefined) return ensureDaemons(world, act, daemons, { seen });
-  const { name = "", uid = "" } = outdated.metadata;
+  const { name, uid } = outdated.metadata;
   await act.kube.delete(Deployment, { namespace, name }, { uid });
   return waiting("UpdatingMirrors", `Replacing Deployment ${name}, because its selector cannot be changed`, recheck.change);
 }

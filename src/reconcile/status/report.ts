@@ -1,4 +1,4 @@
-import { isSameJson, type KubeObject } from "../../kube/index.ts";
+import { isSameJson, type NamespacedObject } from "../../kube/index.ts";
 import { type ConditionUpdate, patchStatus, setCondition } from "../../runtime/index.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 import type { KindDefinition, ManagedObject, ManagedStatus } from "../kind-definition.ts";
@@ -42,7 +42,7 @@ function sayUnsupported(unsupported: readonly string[]): string[] {
 }
 
 /** `CephBlockPool "rook-ceph/replicated"` */
-export function whoIs({ kind, metadata: { namespace = "", name = "" } }: KubeObject): string {
+export function whoIs({ kind, metadata: { namespace, name } }: NamespacedObject): string {
   return `${kind} "${namespace}/${name}"`;
 }
 

@@ -6,7 +6,7 @@ import { withHostAccess } from "../../../daemons/pod/host-access.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import { imageEnv, imageOf, lastMessage, onHostNetwork } from "../../../daemons/pod/pod-parts.ts";
-import type { Container, Deployment, Toleration, Volume } from "../../../kube/index.ts";
+import type { Container, Deployment, Named, Toleration, Volume } from "../../../kube/index.ts";
 import { serviceAccounts } from "../pass/names.ts";
 import { type Component, podTemplate, settingsOf } from "../pods/component-settings.ts";
 import { placementOf } from "../pods/placement.ts";
@@ -34,7 +34,7 @@ export interface AgentPlace {
 }
 
 /** The Deployment of an agent: a helper that runs once on each node with daemons. */
-export function agentDeployment(context: DaemonContext, place: AgentPlace, parts: AgentParts): Deployment {
+export function agentDeployment(context: DaemonContext, place: AgentPlace, parts: AgentParts): Named<Deployment> {
   const { hostname, nodeName, image, tolerations } = place;
   const { app, component, annotations, hostNetwork = false, container, volumes } = parts;
   const ofNode = { node_name: nodeName, "kubernetes.io/hostname": hostname };

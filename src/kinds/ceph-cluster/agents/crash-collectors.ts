@@ -1,6 +1,6 @@
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { configVolume, hostFolder, keyringVolume, monEnv } from "../../../daemons/pod/pod-parts.ts";
-import type { Deployment } from "../../../kube/index.ts";
+import type { Deployment, Named } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
@@ -26,7 +26,7 @@ export function ensureCrashCollectors(world: World, act: Act, inputs: AgentInput
 }
 
 /** The crash collector of one node: it sends the crash reports of the node's daemons to the mgr. */
-export function crashCollector(context: DaemonContext, place: AgentPlace): Deployment {
+export function crashCollector(context: DaemonContext, place: AgentPlace): Named<Deployment> {
   const keyring = keyringVolume(names.crashKeyring, "/etc/ceph/crash-collector-keyring-store/");
   return agentDeployment(context, place, {
     app: apps.crashCollector,

@@ -12,7 +12,16 @@ import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import { isReady, isSettled, readySince } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { blockedRestarts } from "../../../daemons/rollout/blocked-restarts.ts";
-import { Deployment, isApplied, isLabelValue, isPartApplied, rejectionOf, type Toleration } from "../../../kube/index.ts";
+import {
+  Deployment,
+  isApplied,
+  isLabelValue,
+  isPartApplied,
+  type Named,
+  rejectionOf,
+  type Stored,
+  type Toleration,
+} from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
@@ -35,7 +44,7 @@ export interface Agent {
   /** What a user sets if it must not run. */
   readonly disabledBy: string;
   readonly fields: SettingFields;
-  readonly build: (context: DaemonContext, place: AgentPlace) => Deployment;
+  readonly build: (context: DaemonContext, place: AgentPlace) => Named<Deployment>;
 }
 
 /** What all agents need. */
@@ -97,8 +106,8 @@ export async function ensureAgents(
 /** A node that gets an agent, with the agent's current and wanted Deployment. */
 interface Place {
   readonly hostname: string;
-  readonly found: Deployment | undefined;
-  readonly deployment: Deployment;
+  readonly found: Stored<Deployment> | undefined;
+  readonly deployment: Named<Deployment>;
 }
 
 /** The result of applying the Deployments of agents. */
@@ -114,7 +123,7 @@ interface Applied {
 }
 
 async function applyAgents(world: World, act: Act, places: readonly Place[], { fields }: Agent): Promise<Applied> {
-  const running = places.filter((place) => isRestart(place) && !world.unmanaged.has(place.deployment.metadata.name ?? ""));
+  const running = places.filter((place) => isRestart(place) && !world.unmanaged.has(place.deployment.metadata.name));
   const first = running.length === 0 ? undefined : await act.restarts();
   const due = first === undefined ? running : [];
   const kept = await blockedRestarts(
@@ -144,7 +153,7 @@ async function applyAgents(world: World, act: Act, places: readonly Place[], { f
   return { first, refusals, kept, restarted };
 }
 
-async function remove({ namespace }: World["context"], act: Act, { metadata: { name = "", uid = "" } }: Deployment): Promise<void> {
+async function remove({ namespace }: World["context"], act: Act, { metadata: { name, uid } }: Stored<Deployment>): Promise<void> {
   await act.kube.delete(Deployment, { namespace, name }, { uid });
 }
 
@@ -211,7 +220,7 @@ const reportedWithinMs = 5000;
  * Whether the cluster waits for an agent that does not run: only while it comes up for the first time, or while it is being updated, which the
  * agents end. An agent that restarts for any other reason does not change Ready. `found` is the agent's Deployment.
  */
-export function isAwaited({ pods, now }: Pick<World, "pods" | "now">, found: Deployment | undefined): boolean {
+export function isAwaited({ pods, now }: Pick<World, "pods" | "now">, found: Stored<Deployment> | undefined): boolean {
   return isSettling({ pods, now }) && (found === undefined || !hasRun(found) || (found.metadata.generation ?? 1) > 1);
 }
 
@@ -228,7 +237,7 @@ const lastStartIn = onceFor((pods: World["pods"]) =>
 );
 
 /** Whether a Deployment has been available: then its condition has changed since its creation. */
-function hasRun({ metadata, status }: Deployment): boolean {
+function hasRun({ metadata, status }: Stored<Deployment>): boolean {
   const since = status?.conditions?.find(({ type }) => type === "Available")?.lastTransitionTime;
-  return Date.parse(since ?? "") - Date.parse(metadata.creationTimestamp ?? "") > reportedWithinMs;
+  return Date.parse(since ?? "") - Date.parse(metadata.creationTimestamp) > reportedWithinMs;
 }

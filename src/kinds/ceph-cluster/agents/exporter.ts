@@ -1,6 +1,6 @@
 import type { BuildContext, DaemonContext } from "../../../daemons/pod/context.ts";
 import { daemonMounts, daemonVolumes, keyringVolume, loggingFlags, monEnv } from "../../../daemons/pod/pod-parts.ts";
-import type { Deployment } from "../../../kube/index.ts";
+import type { Deployment, Named } from "../../../kube/index.ts";
 import type { MetricsSource } from "../metrics/metrics-service.ts";
 import { scrapeAnnotations } from "../metrics/metrics-service.ts";
 import { apps, names } from "../pass/names.ts";
@@ -8,7 +8,7 @@ import { settingsOf } from "../pods/component-settings.ts";
 import { type AgentPlace, agentDeployment } from "./agent-deployment.ts";
 
 /** The exporter of one node: it reads the performance counters of the node's daemons from their admin sockets. */
-export function exporter(context: DaemonContext, place: AgentPlace): Deployment {
+export function exporter(context: DaemonContext, place: AgentPlace): Named<Deployment> {
   const { monitoring, network } = context.spec;
   const { hostNetwork, port, prioLimit, statsPeriodSeconds } = monitoring.exporter;
   const keyring = keyringVolume(names.exporterKeyring, "/etc/ceph/exporter-keyring-store/");

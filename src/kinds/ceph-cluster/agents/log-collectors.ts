@@ -3,7 +3,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import adminSocketScript from "../../../daemons/pod/admin-socket.py";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { hostFolder } from "../../../daemons/pod/pod-parts.ts";
-import type { Deployment } from "../../../kube/index.ts";
+import type { Deployment, Named } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
@@ -36,7 +36,7 @@ export async function ensureLogCollectors(world: World, act: Act, inputs: AgentI
 }
 
 /** The log collector of one node: it rotates the log files of the node's daemons. */
-export function logCollector(context: DaemonContext, place: AgentPlace): Deployment {
+export function logCollector(context: DaemonContext, place: AgentPlace): Named<Deployment> {
   const { dataDirHostPath, logCollector: settings } = context.spec;
   return agentDeployment(context, place, {
     app: apps.logCollector,

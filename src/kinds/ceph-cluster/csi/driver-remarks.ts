@@ -4,7 +4,7 @@ import { csiSecrets } from "../../../csi/configure/chosen-secret.ts";
 import { type Driver, driversIn } from "../../../csi/observe/drivers.ts";
 import { monsInCsiConfig } from "../../../csi/observe/rooks-config.ts";
 import { driverSuffix } from "../../../csi/observe/volumes.ts";
-import { isKubeError, type Node, Secret } from "../../../kube/index.ts";
+import { isKubeError, type Node, Secret, type Stored } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
 import type { ListedMon } from "./build.ts";
@@ -39,13 +39,17 @@ export async function driverRemarks(
  * A remark if StorageClasses of the cluster name a provisioner that is neither one of the `drivers` nor registered on a node. `drivers` is
  * undefined without the kinds of ceph-csi-operator. Reads only the cache.
  */
-export async function classRemarks({ context, nodes }: World, { kube }: Act, drivers: readonly Driver[] | undefined): Promise<string[]> {
+export async function classRemarks(
+  { context, nodes }: World,
+  { kube }: Act,
+  drivers: readonly Stored<Driver>[] | undefined,
+): Promise<string[]> {
   const all = await kube.list(StorageClass).catch((error: unknown) => {
     // the ClusterRole of an earlier release lacks this kind
     if (isKubeError(error, "forbidden")) return [];
     throw error;
   });
-  const names = drivers?.map(({ metadata }) => metadata.name ?? "").sort();
+  const names = drivers?.map(({ metadata }) => metadata.name).sort();
   const hasDriver = (provisioner: string) =>
     names?.includes(provisioner) === true || nodes.some((node) => hasRegistered(node, provisioner));
   const lacking = all

@@ -3,7 +3,7 @@ import { knownMons } from "../../../daemons/known-mons.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { hasEnded } from "../../../daemons/pod/pods.ts";
 import { hostnameOf, isNodeReady, matchesAffinity, untoleratedTaint } from "../../../daemons/pod/schedulable-nodes.ts";
-import { ConfigMap, Deployment, hasJobEnded, Job, type KubeObject, Node, Pod } from "../../../kube/index.ts";
+import { ConfigMap, Deployment, hasJobEnded, Job, type KubeObject, Node, Pod, type Stored } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
@@ -18,18 +18,18 @@ export interface CleanupWorld {
   readonly wasMade: boolean;
   /** Values of the label kubernetes.io/hostname of the nodes with data of the cluster, sorted. */
   readonly hosts: readonly string[];
-  readonly nodes: readonly Node[];
-  readonly deployments: readonly Deployment[];
+  readonly nodes: readonly Stored<Node>[];
+  readonly deployments: readonly Stored<Deployment>[];
   /** Jobs that may still create OSDs. */
-  readonly busyJobs: readonly Job[];
+  readonly busyJobs: readonly Stored<Job>[];
   /** Pods that may still use the node's devices or folders. */
-  readonly pods: readonly Pod[];
+  readonly pods: readonly Stored<Pod>[];
   /** The clean-up Jobs. */
-  readonly jobs: readonly Job[];
+  readonly jobs: readonly Stored<Job>[];
   /** The Pods of the clean-up Jobs. */
-  readonly jobPods: readonly Pod[];
+  readonly jobPods: readonly Stored<Pod>[];
   /** Jobs with these names that belong to an earlier CephCluster. */
-  readonly oldJobs: readonly Job[];
+  readonly oldJobs: readonly Stored<Job>[];
 }
 
 /** Reads the world from the API server, because the decision to delete data depends on it. */
@@ -96,7 +96,7 @@ export function boundTo({ spec }: Deployment | Job): string | undefined {
 }
 
 /** The node where a Pod runs or must run; undefined if that is not decided, or if the node no longer exists. */
-export function hostOf(pod: Pod, nodes: readonly Node[]): string | undefined {
+export function hostOf(pod: Pod, nodes: readonly Stored<Node>[]): string | undefined {
   const node = nodes.find(({ metadata }) => metadata.name === pod.spec?.nodeName);
   return node === undefined ? pod.spec?.nodeSelector?.["kubernetes.io/hostname"] : hostnameOf(node);
 }

@@ -7,8 +7,10 @@ import {
   Job,
   type Kind,
   type KubeObject,
+  type Named,
   PersistentVolumeClaim,
   Secret,
+  type Stored,
 } from "../../../kube/index.ts";
 import { deletionOf, gate, leaveOrWait, nothing, type Permission } from "../../../reconcile/deletion/gate.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
@@ -138,19 +140,19 @@ async function stop<T extends KubeObject>(world: World, act: Act, kind: Kind<T>,
   act.log.info("deleted", { kind: kind.kind, name });
 }
 
-async function start(world: World, act: Act, job: Job): Promise<void> {
+async function start(world: World, act: Act, job: Named<Job>): Promise<void> {
   const { context } = world;
-  const { name = "", uid } = job.metadata;
+  const { name, uid } = job.metadata;
   await act.kube.mergePatch(Job, { namespace: context.namespace, name }, { metadata: { uid }, spec: { suspend: false } });
   act.log.info("started", { kind: "Job", name });
 }
 
-async function removeOld(world: World, act: Act, jobs: readonly Job[]): Promise<void> {
+async function removeOld(world: World, act: Act, jobs: readonly Stored<Job>[]): Promise<void> {
   // an active Job is still wiping the data of the earlier CephCluster
   for (const job of jobs) if ((job.status?.active ?? 0) === 0) await remove(world, act, job);
 }
 
-async function remove(world: World, act: Act, { metadata: { name = "", uid } }: Job): Promise<void> {
+async function remove(world: World, act: Act, { metadata: { name, uid } }: Stored<Job>): Promise<void> {
   const { context } = world;
   const options = { propagationPolicy: "Background" as const, ...(uid === undefined ? {} : { uid }) };
   await act.kube.delete(Job, { namespace: context.namespace, name }, options);

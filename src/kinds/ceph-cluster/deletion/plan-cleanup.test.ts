@@ -1,4 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
+import { stored } from "../../../../test/support/stored.ts";
 import type { Deployment, Job, Node, Pod } from "../../../kube/kinds.ts";
 import type { CleanupWorld } from "./cleanup-world.ts";
 import { sayCleaned, sayWait } from "./explain.ts";
@@ -8,49 +9,54 @@ const image = "quay.io/ceph/ceph:v20.2.4";
 const time = "2026-11-23T12:04:31Z";
 const toNode = (host: string | undefined) => (host === undefined ? {} : { nodeSelector: { "kubernetes.io/hostname": host } });
 
-const node = (name: string, ready = true): Node => ({
-  apiVersion: "v1",
-  kind: "Node",
-  metadata: { name: `${name}.example`, labels: { "kubernetes.io/hostname": name } },
-  status: { conditions: [{ type: "Ready", status: ready ? "True" : "Unknown", lastTransitionTime: time }] },
-});
-const pod = (name: string, host: string): Pod => ({
-  apiVersion: "v1",
-  kind: "Pod",
-  metadata: { name },
-  spec: { nodeName: `${host}.example`, containers: [] },
-});
-const deployment = (name: string, host?: string, isEnding = false): Deployment => ({
-  apiVersion: "apps/v1",
-  kind: "Deployment",
-  metadata: { name, ...(isEnding ? { deletionTimestamp: time } : {}) },
-  spec: { selector: {}, template: { spec: { containers: [], ...toNode(host) } } },
-});
+const node = (name: string, ready = true) =>
+  stored<Node>({
+    apiVersion: "v1",
+    kind: "Node",
+    metadata: { name: `${name}.example`, labels: { "kubernetes.io/hostname": name } },
+    status: { conditions: [{ type: "Ready", status: ready ? "True" : "Unknown", lastTransitionTime: time }] },
+  });
+const pod = (name: string, host: string) =>
+  stored<Pod>({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name },
+    spec: { nodeName: `${host}.example`, containers: [] },
+  });
+const deployment = (name: string, host?: string, isEnding = false) =>
+  stored<Deployment>({
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name, ...(isEnding ? { deletionTimestamp: time } : {}) },
+    spec: { selector: {}, template: { spec: { containers: [], ...toNode(host) } } },
+  });
 type JobState = "suspended" | "running" | "Complete" | "Failed";
-const job = (host: string, state: JobState, runs = image): Job => ({
-  apiVersion: "batch/v1",
-  kind: "Job",
-  metadata: { name: `cluster-cleanup-job-${host}`, uid: `uid of ${host}` },
-  spec: {
-    suspend: state === "suspended",
-    template: { spec: { containers: [{ name: "host-cleanup", image: runs }], ...toNode(host) } },
-  },
-  status: {
-    ...(state === "suspended" ? {} : { startTime: time }),
-    ...(state === "Complete" || state === "Failed" ? { conditions: [{ type: state, status: "True" }] } : {}),
-  },
-});
-const podOfJob = (host: string, containerState: object): Pod => ({
-  apiVersion: "v1",
-  kind: "Pod",
-  metadata: {
-    namespace: "rook-ceph",
-    name: "cleaner",
-    creationTimestamp: time,
-    ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: "", uid: `uid of ${host}` }],
-  },
-  status: { containerStatuses: [{ name: "host-cleanup", image, imageID: "", ready: false, restartCount: 3, ...containerState }] },
-});
+const job = (host: string, state: JobState, runs = image) =>
+  stored<Job>({
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { name: `cluster-cleanup-job-${host}`, uid: `uid of ${host}` },
+    spec: {
+      suspend: state === "suspended",
+      template: { spec: { containers: [{ name: "host-cleanup", image: runs }], ...toNode(host) } },
+    },
+    status: {
+      ...(state === "suspended" ? {} : { startTime: time }),
+      ...(state === "Complete" || state === "Failed" ? { conditions: [{ type: state, status: "True" }] } : {}),
+    },
+  });
+const podOfJob = (host: string, containerState: object) =>
+  stored<Pod>({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: {
+      namespace: "rook-ceph",
+      name: "cleaner",
+      creationTimestamp: time,
+      ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: "", uid: `uid of ${host}` }],
+    },
+    status: { containerStatuses: [{ name: "host-cleanup", image, imageID: "", ready: false, restartCount: 3, ...containerState }] },
+  });
 
 const world = (given: Partial<CleanupWorld>): CleanupWorld => ({
   now: Date.parse(time) + 60_000,

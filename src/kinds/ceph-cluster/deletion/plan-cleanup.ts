@@ -1,7 +1,7 @@
 import { podTroubleOf } from "../../../daemons/diagnosis/pod-trouble.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
-import { type Deployment, isOwnedBy, type Job, jobEnd, type KubeObject, type Pod } from "../../../kube/index.ts";
+import { type Deployment, isOwnedBy, type Job, jobEnd, type KubeObject, type Named, type Pod, type Stored } from "../../../kube/index.ts";
 import { cleanupFields } from "../pods/daemon-types.ts";
 import { boundTo, type CleanupWorld, hostOf } from "./cleanup-world.ts";
 import type { CleanupFindings, NodeWait } from "./explain.ts";
@@ -11,11 +11,11 @@ export interface CleanupPlan {
   /** Nodes that need a Job. */
   readonly create: readonly string[];
   /** Clean-up Jobs that cannot succeed: the operator deletes them, and their nodes get new ones. */
-  readonly replace: readonly Job[];
+  readonly replace: readonly Stored<Job>[];
   /** To delete once every node has its Job. */
   readonly stop: { readonly deployments: readonly Deployment[]; readonly jobs: readonly Job[] };
   /** Suspended Jobs whose nodes no longer run Pods of the cluster. */
-  readonly start: readonly Job[];
+  readonly start: readonly Named<Job>[];
   /** Nodes that no longer exist in Kubernetes, so they cannot be cleaned. */
   readonly skipped: readonly string[];
   /** Clean nodes, with the results. */
@@ -67,16 +67,16 @@ function occupants({ deployments, busyJobs, pods, nodes }: CleanupWorld, host: s
     return bound === undefined ? object.metadata.deletionTimestamp === undefined : bound === host;
   };
   return [
-    ...deployments.filter(mayCome).map(({ metadata }) => metadata.name ?? ""),
-    ...busyJobs.filter(mayCome).map(({ metadata }) => metadata.name ?? ""),
-    ...pods.filter((pod) => hostOf(pod, nodes) === host).map(({ metadata }) => `Pod ${metadata.name ?? ""}`),
+    ...deployments.filter(mayCome).map(({ metadata }) => metadata.name),
+    ...busyJobs.filter(mayCome).map(({ metadata }) => metadata.name),
+    ...pods.filter((pod) => hostOf(pod, nodes) === host).map(({ metadata }) => `Pod ${metadata.name}`),
   ];
 }
 
 const isStaying = ({ metadata }: KubeObject) => metadata.deletionTimestamp === undefined;
 
 /** Whether the Job failed permanently, or waits for an image that is no longer wanted. */
-function isInVain(job: Job, pods: readonly Pod[], image: string): boolean {
+function isInVain(job: Job, pods: readonly Stored<Pod>[], image: string): boolean {
   if (jobEnd(job, "Failed") !== undefined) return true;
   const states = podsOf(job, pods).flatMap(({ status }) => status?.containerStatuses?.[0]?.state?.waiting?.reason ?? []);
   return (
@@ -85,7 +85,7 @@ function isInVain(job: Job, pods: readonly Pod[], image: string): boolean {
   );
 }
 
-const podsOf = (job: Job | undefined, pods: readonly Pod[]) => pods.filter((pod) => isOwnedBy(pod, job?.metadata.uid));
+const podsOf = (job: Job | undefined, pods: readonly Stored<Pod>[]) => pods.filter((pod) => isOwnedBy(pod, job?.metadata.uid));
 
 function progress(hostname: string, job: Job | undefined, { now, nodes, jobPods }: CleanupWorld): NodeWait {
   const [pod] = podsOf(job, jobPods);
@@ -101,7 +101,7 @@ function readyChangedAt({ status }: CleanupWorld["nodes"][number]): number {
 }
 
 /** The answer from a finished Job's Pod; undefined if it is lost. */
-function answerOf(job: Job, pods: readonly Pod[]): CleanupFindings | undefined {
+function answerOf(job: Job, pods: readonly Stored<Pod>[]): CleanupFindings | undefined {
   const ended = podsOf(job, pods)
     .flatMap(({ status }) => status?.containerStatuses?.[0]?.state?.terminated ?? [])
     .find(({ exitCode }) => exitCode === 0);

@@ -3,7 +3,7 @@ import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
-import { type Deployment, isOwnedBy, type Pod, PodDisruptionBudget, rejectionOf } from "../../../kube/index.ts";
+import { type Deployment, isOwnedBy, type Named, type Pod, PodDisruptionBudget, rejectionOf } from "../../../kube/index.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
@@ -19,9 +19,9 @@ export async function ensureBudgets(world: World, act: Act, { mons }: { mons: re
   const managePodBudgets = hasBudgets(context.spec.disruptionManagement.managePodBudgets, world.nodes);
   const ofApp = (app: string) => world.deployments.filter((d) => appOf(d) === app);
   const rejected: Troubled[] = [];
-  const apply = async (budget: PodDisruptionBudget) => {
+  const apply = async (budget: Named<PodDisruptionBudget>) => {
     const why = await rejectionOf(() => act.apply(PodDisruptionBudget, budget));
-    if (why !== undefined) rejected.push({ object: `PodDisruptionBudget ${budget.metadata.name ?? ""}`, trouble: rejectionTrouble(why) });
+    if (why !== undefined) rejected.push({ object: `PodDisruptionBudget ${budget.metadata.name}`, trouble: rejectionTrouble(why) });
   };
   if (managePodBudgets && Math.max(mons.length, context.spec.mon.count) > 2)
     await apply(

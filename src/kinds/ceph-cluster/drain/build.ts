@@ -2,17 +2,17 @@ import { appLabels } from "../../../daemons/labels.ts";
 import { budgetOf } from "../../../daemons/pod/budget.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
-import type { PodDisruptionBudget } from "../../../kube/index.ts";
+import type { Named, PodDisruptionBudget } from "../../../kube/index.ts";
 import { apps, names } from "../pass/names.ts";
 import { topologyLabel } from "../storage/topology.ts";
 
 /** Allows this many mons to be down. */
-export function monBudget(context: BuildContext, maxUnavailable: number): PodDisruptionBudget {
+export function monBudget(context: BuildContext, maxUnavailable: number): Named<PodDisruptionBudget> {
   return budget(context, names.monBudget, appLabels(apps.mon, context.namespace), maxUnavailable);
 }
 
 /** Allows one mgr to be down; for clusters with a standby. */
-export function mgrBudget(context: BuildContext): PodDisruptionBudget {
+export function mgrBudget(context: BuildContext): Named<PodDisruptionBudget> {
   return budget(context, names.mgrBudget, appLabels(apps.mgr, context.namespace), 1);
 }
 
@@ -27,6 +27,6 @@ export function blockingOsdBudget(context: BuildContext, domainType: string, dom
   return budget(context, name, { ...appLabels(apps.osd, context.namespace), [topologyLabel(domainType)]: domain }, 0);
 }
 
-function budget(context: BuildContext, name: string, selected: Record<string, string>, maxUnavailable: number): PodDisruptionBudget {
+function budget(context: BuildContext, name: string, selected: Record<string, string>, maxUnavailable: number): Named<PodDisruptionBudget> {
   return budgetOf(context, { name, selected, allowed: { maxUnavailable } });
 }

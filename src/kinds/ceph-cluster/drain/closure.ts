@@ -1,6 +1,6 @@
 import { appOf } from "../../../daemons/labels.ts";
 import { hostnameOf, untoleratedTaint } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { Deployment, Node, Toleration } from "../../../kube/index.ts";
+import type { Deployment, Node, Stored, Toleration } from "../../../kube/index.ts";
 import { apps } from "../pass/names.ts";
 
 /** How a tool keeps evicted Pods from coming back to a node that it drains: by a cordon, or by a taint, as autoscalers do. */
@@ -27,7 +27,7 @@ export function closureOf(node: Node, tolerations: readonly Toleration[] = []): 
 }
 
 /** The nodes that may be being drained, by hostname: all cordoned ones, and those with a taint that one of their mons or OSDs does not tolerate. */
-export function closedNodes(nodes: readonly Node[], deployments: readonly Deployment[]): ReadonlyMap<string, Closure> {
+export function closedNodes(nodes: readonly Stored<Node>[], deployments: readonly Deployment[]): ReadonlyMap<string, Closure> {
   const daemons = deployments.filter((each) => appOf(each) === apps.mon || appOf(each) === apps.osd);
   const byNode = Map.groupBy(daemons, pinnedTo);
   return new Map(

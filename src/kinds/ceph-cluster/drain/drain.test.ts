@@ -1,7 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
+import { stored } from "../../../../test/support/stored.ts";
 import type { CrushRule } from "../../../ceph/commands/crush.ts";
 import type { OsdMapEntry } from "../../../ceph/commands/osd.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
+import type { Stored } from "../../../kube/index.ts";
 import type { Deployment, Node, Pod } from "../../../kube/kinds.ts";
 import { monAllowance } from "./budgets.ts";
 import { closureOf } from "./closure.ts";
@@ -45,7 +47,9 @@ describe("the failure domain", () => {
   });
   const pool = (crush_rule: number) => ({ pool_name: `pool${crush_rule}`, crush_rule }) as PoolDetail;
   const labelled = (...types: string[]) =>
-    ({ metadata: { labels: Object.fromEntries(types.map((type) => [`topology-location-${type}`, "x"])) } }) as unknown as Deployment;
+    ({
+      metadata: { labels: Object.fromEntries(types.map((type) => [`topology-location-${type}`, "x"])) },
+    }) as unknown as Stored<Deployment>;
   const rules = [rule(0, "host"), rule(1, "zone"), rule(2, "osd"), rule(3, "zone", "host"), rule(4, "rack", "osd")];
   const everywhere = [labelled("host", "zone", "rack")];
 
@@ -71,12 +75,12 @@ describe("the failure domain", () => {
 });
 
 describe("how many mons may be unavailable", () => {
-  const mon = (id: string, replicas = 1) => ({ metadata: { labels: { mon: id } }, spec: { replicas } }) as unknown as Deployment;
+  const mon = (id: string, replicas = 1) => ({ metadata: { labels: { mon: id } }, spec: { replicas } }) as unknown as Stored<Deployment>;
   const pod = (id: string, status = "True") =>
-    ({ metadata: { labels: { mon: id } }, status: { conditions: [{ type: "Ready", status }] } }) as unknown as Pod;
+    ({ metadata: { labels: { mon: id } }, status: { conditions: [{ type: "Ready", status }] } }) as unknown as Stored<Pod>;
   const five = ["a", "b", "c", "d", "e"];
 
-  test.each<[string, number, string, string, Deployment[], Pod[]]>([
+  test.each<[string, number, string, string, Stored<Deployment>[], Stored<Pod>[]]>([
     ["one of three", 1, "abc", "abc", [mon("a"), mon("b"), mon("c")], [pod("a"), pod("b"), pod("c")]],
     [
       "one while a Pod is missing: Kubernetes subtracts it",
@@ -105,7 +109,8 @@ describe("how many mons may be unavailable", () => {
 });
 
 describe("a cordon", () => {
-  const node = (spec: Node["spec"]): Node => ({ apiVersion: "v1", kind: "Node", metadata: { name: "node1" }, ...(spec ? { spec } : {}) });
+  const node = (spec: Node["spec"]) =>
+    stored<Node>({ apiVersion: "v1", kind: "Node", metadata: { name: "node1" }, ...(spec ? { spec } : {}) });
 
   test("has the time of its taint, if recorded", () => {
     const taint = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
@@ -164,28 +169,29 @@ describe("the time since when OSDs are down", () => {
   });
 
   test("is the creation time of its Deployment for an OSD that never held data", () => {
-    const deployment = (id: number): Deployment => ({
-      apiVersion: "apps/v1",
-      kind: "Deployment",
-      metadata: { labels: { "ceph-osd-id": String(id), "topology-location-host": "node1" }, creationTimestamp: "2026-01-01T12:00:00Z" },
-      spec: {
-        selector: {},
-        template: {
-          spec: {
-            containers: [
-              {
-                name: "osd",
-                args: ["--crush-location=root=default host=node1"],
-                env: [
-                  { name: "ROOK_NODE_NAME", value: "node1" },
-                  { name: "ROOK_OSD_UUID", value: `uuid-${id}` },
-                ],
-              },
-            ],
+    const deployment = (id: number) =>
+      stored<Deployment>({
+        apiVersion: "apps/v1",
+        kind: "Deployment",
+        metadata: { labels: { "ceph-osd-id": String(id), "topology-location-host": "node1" }, creationTimestamp: "2026-01-01T12:00:00Z" },
+        spec: {
+          selector: {},
+          template: {
+            spec: {
+              containers: [
+                {
+                  name: "osd",
+                  args: ["--crush-location=root=default host=node1"],
+                  env: [
+                    { name: "ROOK_NODE_NAME", value: "node1" },
+                    { name: "ROOK_OSD_UUID", value: `uuid-${id}` },
+                  ],
+                },
+              ],
+            },
           },
         },
-      },
-    });
+      });
     const known = (osd: number, more: object) => ({ osd, up: 0, in: 0, up_from: 0, down_at: 0, ...more }) as OsdMapEntry;
     const osds = [known(0, {}), known(1, { in: 1, up_from: 5, down_at: 9 }), known(2, { up_from: 5, down_at: 9 })];
     const seen = osdOutages({ deployments: [0, 1, 2, 3].map(deployment), pods: [], nodes: [] }, { osds }, "host");

@@ -1,7 +1,7 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { withOsdId } from "../../../daemons/lookups.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
-import type { Deployment, Node, Pod } from "../../../kube/index.ts";
+import type { Deployment, Node, Pod, Stored } from "../../../kube/index.ts";
 import { osdOfDeployment, osdsOn } from "../storage/placed-osd.ts";
 import { topologyLabel } from "../storage/topology.ts";
 import { closedNodes } from "./closure.ts";
@@ -32,7 +32,7 @@ export interface OsdOutage {
 
 /** Lists every OSD with a Deployment, up or down. `withDownTimes` adds when each went down. */
 export function osdOutages(
-  world: { readonly deployments: readonly Deployment[]; readonly pods: readonly Pod[]; readonly nodes: readonly Node[] },
+  world: { readonly deployments: readonly Stored<Deployment>[]; readonly pods: readonly Pod[]; readonly nodes: readonly Stored<Node>[] },
   map: Pick<OsdMap, "osds">,
   domainType: string,
 ): OsdOutage[] {
@@ -53,7 +53,7 @@ export function osdOutages(
         lacksPod: deployment.spec?.replicas !== 0 && !serving.has(String(id)),
         data,
         downAt: known === undefined || known.up === 1 || known.down_at === 0 ? undefined : known.down_at,
-        downSince: data === "none" ? Date.parse(deployment.metadata.creationTimestamp ?? "") || 0 : undefined,
+        downSince: data === "none" ? Date.parse(deployment.metadata.creationTimestamp) || 0 : undefined,
         cordonedSince: cordons.get(hostname)?.since,
       },
     ];

@@ -1,4 +1,4 @@
-import type { PodDisruptionBudget } from "../../../kube/index.ts";
+import type { PodDisruptionBudget, Stored } from "../../../kube/index.ts";
 import { topologyLabelPrefix } from "../storage/topology.ts";
 import type { DrainRegime } from "./decide.ts";
 
@@ -28,8 +28,8 @@ export interface BudgetWorld {
 }
 
 /** Reads an OSD budget from a PodDisruptionBudget of this cluster; undefined if it concerns other daemons. */
-export function readOsdBudget(budget: PodDisruptionBudget, app: string): OsdBudget | undefined {
-  const { name = "", uid = "" } = budget.metadata;
+export function readOsdBudget(budget: Stored<PodDisruptionBudget>, app: string): OsdBudget | undefined {
+  const { name, uid } = budget.metadata;
   const labels = budget.spec?.selector?.matchLabels ?? {};
   const topology = Object.entries(labels).find(([key]) => key.startsWith(topologyLabelPrefix));
   const { maxUnavailable } = budget.spec ?? {};

@@ -5,7 +5,15 @@ import { type OsdMap, osdDump, osdMapTime, osdTree } from "../../../ceph/command
 import { appOf } from "../../../daemons/labels.ts";
 import { applier } from "../../../daemons/names.ts";
 import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
-import { applyWhenDifferent, type Deployment, type KubeReader, Node, type Pod, PodDisruptionBudget } from "../../../kube/index.ts";
+import {
+  applyWhenDifferent,
+  type Deployment,
+  Node,
+  type Pod,
+  PodDisruptionBudget,
+  type Stored,
+  type StoredReader,
+} from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
@@ -86,7 +94,7 @@ async function followDrains(world: World, act: Act): Promise<StepResult<never>> 
 }
 
 /** Manages the budgets while OSDs are or were down. It reads them from the API server, because it may delete some. */
-async function manage(world: World, act: Act, deployments: readonly Deployment[], pgs: PgHealth): Promise<StepResult<never>> {
+async function manage(world: World, act: Act, deployments: readonly Stored<Deployment>[], pgs: PgHealth): Promise<StepResult<never>> {
   const { ceph, now } = world;
   if (ceph === undefined) return { outcome: done };
   const map = await osdDump(act.ceph, { signal: act.signal });
@@ -121,13 +129,13 @@ async function manage(world: World, act: Act, deployments: readonly Deployment[]
 async function asCordoned(world: World, act: Act, actions: readonly BudgetAction[]): Promise<readonly BudgetAction[]> {
   const { nodes } = world;
   if (!actions.some(({ type }) => type === "setNoout")) return actions;
-  const cordons = (those: readonly Node[]) => [...closedNodes(those, world.deployments).keys()].sort();
+  const cordons = (those: readonly Stored<Node>[]) => [...closedNodes(those, world.deployments).keys()].sort();
   const isSo = isDeepStrictEqual(cordons(await act.live.list(Node)), cordons(nodes));
   return isSo ? actions : actions.filter(({ type }) => type !== "setNoout");
 }
 
 /** Removes the operator's budgets and its flag if budgets are not managed. */
-async function leave(world: World, act: Act, deployments: readonly Deployment[]): Promise<Outcome> {
+async function leave(world: World, act: Act, deployments: readonly Stored<Deployment>[]): Promise<Outcome> {
   const { ceph } = world;
   if (ceph === undefined) return done;
   const map = await osdDump(act.ceph, { signal: act.signal });
@@ -150,7 +158,7 @@ async function leaveUnasked(world: World, act: Act): Promise<Outcome> {
 async function look(
   world: World,
   act: Act,
-  deployments: readonly Deployment[],
+  deployments: readonly Stored<Deployment>[],
   map: OsdMap,
   budgets: readonly OsdBudget[],
 ): Promise<{ seen: BudgetWorld; osds: OsdOutage[]; poolsOverOsds: readonly string[] }> {
@@ -235,7 +243,7 @@ async function carryOutOne(world: World, act: Act, action: BudgetAction, domainT
 }
 
 /** The cluster's own OSD budgets, from the cache or the API server. */
-async function budgetsOf(world: World, reader: KubeReader): Promise<OsdBudget[]> {
+async function budgetsOf(world: World, reader: StoredReader): Promise<OsdBudget[]> {
   const { namespace, owner } = world.context;
   const found = await reader.list(PodDisruptionBudget, { namespace, ownerUid: owner.uid });
   return found.flatMap((budget) => readOsdBudget(budget, apps.osd) ?? []);

@@ -10,7 +10,7 @@ import { withHostNetwork } from "../../../daemons/pod/movable-pod.ts";
 import { preferEmptierNodes, spreadOverNodes } from "../../../daemons/pod/placement.ts";
 import { daemonFlags, keyringVolume, rangeFlags } from "../../../daemons/pod/pod-parts.ts";
 import type { WantedDaemon } from "../../../daemons/rollout/roll-out.ts";
-import type { Deployment, Secret, Service } from "../../../kube/index.ts";
+import type { Deployment, Named, Secret, Service } from "../../../kube/index.ts";
 import type { MetricsSource } from "../metrics/metrics-service.ts";
 import { anyFamily, scrapeAnnotations } from "../metrics/metrics-service.ts";
 import { apps, names, serviceAccounts } from "../pass/names.ts";
@@ -33,7 +33,7 @@ export function wantedMgrs(context: DaemonContext): WantedDaemon[] {
 }
 
 /** The Deployment of an mgr. If there is only one, it is always active, so its Pods have the label from the start. */
-export function mgrDeployment(given: DaemonContext, id: string, image: BuiltImage): Deployment {
+export function mgrDeployment(given: DaemonContext, id: string, image: BuiltImage): Named<Deployment> {
   const context = withHostNetwork(given, given.spec.mgr.hostNetwork);
   const { spec, namespace } = context;
   const keyring = keyringVolume(names.mgrKeyring(id));

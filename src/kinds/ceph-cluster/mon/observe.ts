@@ -5,7 +5,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import { hasEnded, isReady, readySince, runningSince } from "../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { ConfigMap, Deployment, Node, Pod, Service } from "../../../kube/index.ts";
+import type { ConfigMap, Deployment, Node, Pod, Service, Stored } from "../../../kube/index.ts";
 import { apps } from "../pass/names.ts";
 import { type MonNetwork, networkOfMon, type Outdated, outdatedBy, outdatedByData } from "./network/network.ts";
 import { nodeAddress, nodeAddresses } from "./network/node-address.ts";
@@ -16,10 +16,10 @@ import type { Misplaced } from "./placement/misplaced.ts";
 export interface MonObjects {
   /** The ConfigMap with the endpoints; undefined if it is missing. */
   readonly endpoints: ConfigMap | undefined;
-  readonly services: readonly Service[];
-  readonly deployments: readonly Deployment[];
-  readonly pods: readonly Pod[];
-  readonly nodes: readonly Node[];
+  readonly services: readonly Stored<Service>[];
+  readonly deployments: readonly Stored<Deployment>[];
+  readonly pods: readonly Stored<Pod>[];
+  readonly nodes: readonly Stored<Node>[];
 }
 
 /** The mons as Ceph reports them, in one answer. */
@@ -257,14 +257,14 @@ const usualSchedulingMs = 5_000;
  * Since when a mon can start on its node, in milliseconds since 1970: since the node became Ready, or since it took a Pod that had waited
  * for it, as after a drain. Undefined if no maintenance shows.
  */
-export function mayStartSince(pods: readonly Pod[], node: Node | undefined): number | undefined {
+export function mayStartSince(pods: readonly Stored<Pod>[], node: Node | undefined): number | undefined {
   const ready = node?.status?.conditions?.find(({ type }) => type === "Ready");
   const times = [
     ...(ready?.status === "True" ? [Date.parse(ready.lastTransitionTime ?? "")] : []),
     ...pods.map(({ metadata, status }) => {
       const scheduled = status?.conditions?.find(({ type }) => type === "PodScheduled");
       const at = scheduled?.status === "True" ? Date.parse(scheduled.lastTransitionTime ?? "") : Number.NaN;
-      return at - Date.parse(metadata.creationTimestamp ?? "") > usualSchedulingMs ? at : Number.NaN;
+      return at - Date.parse(metadata.creationTimestamp) > usualSchedulingMs ? at : Number.NaN;
     }),
   ].filter((at) => !Number.isNaN(at));
   return times.length === 0 ? undefined : Math.max(...times);

@@ -5,7 +5,7 @@ import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { daemonDeployment } from "../../../daemons/pod/daemon-deployment.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { bindFlags, connectionFlags, daemonSecurity, hostFolder, loggingFlags, rangeFlags } from "../../../daemons/pod/pod-parts.ts";
-import { type ConfigMap, type Deployment, type EnvVar, escapeReferences } from "../../../kube/index.ts";
+import { type ConfigMap, type Deployment, type EnvVar, escapeReferences, type Named } from "../../../kube/index.ts";
 import { apps, names, serviceAccounts } from "../pass/names.ts";
 import { settingsOf } from "../pods/component-settings.ts";
 import { osdType } from "../pods/daemon-types.ts";
@@ -24,7 +24,7 @@ import restScript from "./rest-after-flapping.sh";
  * An OSD's Deployment. It is also the record of the OSD: both Rook and this operator read id, uuid, device and CRUSH location back from
  * these labels, variables and arguments.
  */
-export function osdDeployment(context: DaemonContext, osd: PlacedOsd, image: BuiltImage): Deployment {
+export function osdDeployment(context: DaemonContext, osd: PlacedOsd, image: BuiltImage): Named<Deployment> {
   const { spec } = context;
   const id = String(osd.id);
   const restHours = spec.storage.restHoursAfterFlapping;

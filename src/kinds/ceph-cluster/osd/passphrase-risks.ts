@@ -4,7 +4,7 @@ import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { labelled } from "../../../daemons/lookups.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
-import { hasJobEnded, type Job, jobEnd, type KubeObject, Secret } from "../../../kube/index.ts";
+import { hasJobEnded, type Job, jobEnd, type KubeObject, Secret, type Stored } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
@@ -81,21 +81,21 @@ async function missingSecret({ context }: World, { kube, live }: Act, dataClaim:
   return undefined;
 }
 
-const createdAt = ({ metadata }: KubeObject) => Date.parse(metadata.creationTimestamp ?? "");
+const createdAt = ({ metadata }: Stored<KubeObject>) => Date.parse(metadata.creationTimestamp);
 
 /** The newest rotation that has ended, by the name of the data's claim. Kubernetes gives a CronJob's Jobs the labels of their Pods. */
-function lastRotations(jobs: readonly Job[]): ReadonlyMap<string | undefined, Job> {
+function lastRotations(jobs: readonly Stored<Job>[]): ReadonlyMap<string | undefined, Stored<Job>> {
   const ended = jobs.filter((job) => appOf(job) === apps.osdKeyRotation && hasJobEnded(job));
   const claimOf = (job: Job) => /"data":"([^"]+)"/.exec(askedOf(job) ?? "")?.[1];
   return new Map(ended.sort((a, b) => createdAt(a) - createdAt(b)).map((job) => [claimOf(job), job]));
 }
 
-function failureOf(world: World, id: number, job: Job): PassphraseRisk[] {
+function failureOf(world: World, id: number, job: Stored<Job>): PassphraseRisk[] {
   const failure = jobEnd(job, "Failed");
   const trouble = failure && jobTrouble(world, job, prepareFields);
   if (trouble === undefined) return [];
   const failedAt = Date.parse(failure?.lastTransitionTime ?? "");
   const pods = labelled(world.pods, "ceph-osd-id", String(id)).filter((pod) => appOf(pod) === apps.osd);
   const hasStartedSince = pods.some((pod) => isReady(pod) && createdAt(pod) > failedAt);
-  return [{ id, type: "rotationFailed", job: job.metadata.name ?? "", trouble, hasStartedSince }];
+  return [{ id, type: "rotationFailed", job: job.metadata.name, trouble, hasStartedSince }];
 }

@@ -1,7 +1,7 @@
 import type { DeviceSet } from "../../../api/ceph-cluster/device-sets.ts";
 import { type OsdMap, type OsdMapEntry, osdTree } from "../../../ceph/commands/osd.ts";
 import { withOsdId } from "../../../daemons/lookups.ts";
-import { Deployment, Job } from "../../../kube/index.ts";
+import { Deployment, Job, type Stored } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
@@ -73,7 +73,7 @@ export async function nodesBeingWiped(
   for (const { id, uuid, hostname, claims } of deployed) {
     const isDestroyed = withOsdId(dump.osds, id).some((each) => isFree(each) && (each.state.includes("destroyed") || each.uuid !== uuid));
     if (claims !== undefined || !isDestroyed) continue;
-    const isBegunIn = (all: readonly Job[]) => begunRemovals(all).some((each) => each.uuid === uuid);
+    const isBegunIn = (all: readonly Stored<Job>[]) => begunRemovals(all).some((each) => each.uuid === uuid);
     // the cache may lack the Job, or still have the Deployment, which goes before the Job
     const isWiped =
       isBegunIn(jobs) ||

@@ -39,6 +39,6 @@ export function osdTrouble(seen: Seen, osd: PlacedOsd, { osds, flags_set: flags 
     since: readySince(pod),
     help: flags.includes("noup")
       ? "the flag noup keeps it down: ceph osd unset noup"
-      : `check that it can reach the mons: kubectl logs -n ${pod.metadata.namespace ?? ""} ${pod.metadata.name ?? ""}`,
+      : `check that it can reach the mons: kubectl logs -n ${pod.metadata.namespace ?? ""} ${pod.metadata.name}`,
   };
 }

@@ -1,12 +1,12 @@
 import type { CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
-import type { Node } from "../../../kube/index.ts";
+import type { Node, Stored } from "../../../kube/index.ts";
 
 /**
  * The spec with the label kubernetes.io/hostname of each node in `storage.nodes`. The spec may also contain the name of the Node, which is
  * often longer. A name stays as it is if no node has it, or if the spec lists the same node by its label, too.
  */
-export function namedByLabel(spec: CephClusterSpec, nodes: readonly Node[]): CephClusterSpec {
+export function namedByLabel(spec: CephClusterSpec, nodes: readonly Stored<Node>[]): CephClusterSpec {
   const listed = spec.storage?.nodes;
   if (!listed) return spec;
   const labels = new Set(nodes.map(hostnameOf));

@@ -1,4 +1,4 @@
-import type { Node } from "../../../kube/index.ts";
+import type { Node, Stored } from "../../../kube/index.ts";
 
 /** A node and its version of Linux, such as `6.1.0-18-amd64`. */
 export interface NodeKernel {
@@ -7,9 +7,9 @@ export interface NodeKernel {
 }
 
 /** The nodes whose kernels refuse keys of the type aes256k, as far as their versions show. */
-export function nodesWithOldKernels(nodes: readonly Node[]): NodeKernel[] {
+export function nodesWithOldKernels(nodes: readonly Stored<Node>[]): NodeKernel[] {
   return nodes
-    .map(({ metadata: { name = "" }, status }) => ({ name, kernel: status?.nodeInfo?.kernelVersion ?? "" }))
+    .map(({ metadata: { name }, status }) => ({ name, kernel: status?.nodeInfo?.kernelVersion ?? "" }))
     .filter(({ kernel }) => Number.parseInt(kernel, 10) < 7)
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }

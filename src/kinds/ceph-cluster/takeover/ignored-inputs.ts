@@ -2,7 +2,7 @@ import type { NormalizedClusterSpec } from "../../../api/ceph-cluster/defaults.t
 import { appOf } from "../../../daemons/labels.ts";
 import { names } from "../../../daemons/names.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
-import { ConfigMap, type Deployment, type KubeReader, Node } from "../../../kube/index.ts";
+import { ConfigMap, type Deployment, Node, type Stored, type StoredReader } from "../../../kube/index.ts";
 import { apps } from "../pass/names.ts";
 import { osdOfDeployment } from "../storage/placed-osd.ts";
 
@@ -24,7 +24,7 @@ const cacheAnnotation = "TCMALLOC_MAX_TOTAL_THREAD_CACHE_BYTES";
 
 /** The inputs of Rook that a cluster has and that have no effect. `deployments` are those of the cluster. Reads only kinds that are cached. */
 export async function ignoredInputs(
-  kube: KubeReader,
+  kube: StoredReader,
   { namespace, spec }: { readonly namespace: string; readonly spec: NormalizedClusterSpec },
   deployments: readonly Deployment[],
 ): Promise<IgnoredInput[]> {
@@ -32,7 +32,7 @@ export async function ignoredInputs(
   const found: IgnoredInput[] = [];
   if (maps.some(({ metadata, data = {} }) => metadata.name === variablesMap && Object.keys(data).length > 0))
     found.push({ type: "osdVariables", configMap: variablesMap });
-  const configMaps = maps.flatMap(({ metadata: { name = "", labels = {} } }) =>
+  const configMaps = maps.flatMap(({ metadata: { name, labels = {} } }) =>
     nodeConfigLabel in labels && name.startsWith(`${names.override}-`) ? [name] : [],
   );
   if (configMaps.length > 0) found.push({ type: "nodeConfigs", configMaps: configMaps.sort() });
@@ -44,7 +44,11 @@ export async function ignoredInputs(
 }
 
 /** The nodes with the label that have or may get OSDs of the cluster, and for which the spec names no class. */
-function labelledNodes(nodes: readonly Node[], storage: NormalizedClusterSpec["storage"], deployments: readonly Deployment[]): string[] {
+function labelledNodes(
+  nodes: readonly Stored<Node>[],
+  storage: NormalizedClusterSpec["storage"],
+  deployments: readonly Deployment[],
+): string[] {
   const labelled = nodes.filter(({ metadata }) => metadata.labels?.[classLabel]);
   if (labelled.length === 0 || storage.config["deviceClass"]) return [];
   const used = new Set(deployments.filter((each) => appOf(each) === apps.osd).map((each) => osdOfDeployment(each)?.hostname));

@@ -9,6 +9,8 @@ import {
   PodDisruptionBudget,
   Secret,
   Service,
+  type Stored,
+  type StoredReader,
 } from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { hasFinalizer } from "../../../runtime/index.ts";
@@ -32,7 +34,7 @@ const owned: readonly { readonly kind: Kind; readonly isLabelled: boolean }[] = 
  * operator's finalizer protects stays and is used; this is the case for the identity after a user removed the CephCluster's finalizer.
  * Undefined if there is nothing to wait for.
  */
-export async function formerOf(kube: KubeReader, live: KubeReader, cluster: CephCluster): Promise<Outcome | undefined> {
+export async function formerOf(kube: StoredReader, live: KubeReader, cluster: CephCluster): Promise<Outcome | undefined> {
   const { namespace, uid } = cluster.metadata;
   const isFormers = ({ metadata }: KubeObject) =>
     metadata.ownerReferences?.some((owner) => owner.kind === CephCluster.kind && owner.uid !== uid) === true;
@@ -53,9 +55,9 @@ function isKept(object: KubeObject): boolean {
   return object.metadata.deletionTimestamp !== undefined && hasFinalizer(object, disasterProtection);
 }
 
-function wait({ kind }: Kind, { metadata }: KubeObject): Outcome {
+function wait({ kind }: Kind, { metadata }: Stored<KubeObject>): Outcome {
   // only events of existing CephClusters trigger a pass
-  return waiting("FormerClusterGoing", explainTenancy({ type: "former", kind, name: metadata.name ?? "" }), recheck.change);
+  return waiting("FormerClusterGoing", explainTenancy({ type: "former", kind, name: metadata.name }), recheck.change);
 }
 
 async function hasMons(kube: KubeReader, namespace: string): Promise<boolean> {

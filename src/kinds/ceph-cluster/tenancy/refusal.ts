@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { CephCluster, isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
-import { missingRight, Secret, type StoredReader } from "../../../kube/index.ts";
+import { missingRight, Secret, type Stored, type StoredReader } from "../../../kube/index.ts";
 import { tenantOf } from "../../../reconcile/cluster/tenant.ts";
 import { hasFinalizer } from "../../../reconcile/deletion/finalizer.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
@@ -13,7 +13,7 @@ import { explainTenancy } from "./explain.ts";
  * Why the operator must create nothing for a CephCluster because of a conflict with another one. Undefined without a conflict. A cluster
  * that already has its identity is never refused for its folder: the two may have coexisted for years on different nodes.
  */
-export async function refusalOf(kube: StoredReader, cluster: CephCluster): Promise<Outcome | undefined> {
+export async function refusalOf(kube: StoredReader, cluster: Stored<CephCluster>): Promise<Outcome | undefined> {
   const { namespace, uid } = cluster.metadata;
   const tenant = await tenantOf(kube, namespace);
   if (tenant !== undefined && tenant.metadata.uid !== uid)
@@ -48,8 +48,8 @@ function overlap(one: string, other: string): boolean {
 }
 
 /** An older or already created CephCluster in another namespace whose folder on the nodes overlaps with this one's. */
-async function rivalFor(kube: StoredReader, cluster: CephCluster): Promise<CephCluster | undefined> {
-  const ageOf = ({ metadata: { creationTimestamp = "", namespace, name } }: CephCluster) => `${creationTimestamp} ${namespace}/${name}`;
+async function rivalFor(kube: StoredReader, cluster: Stored<CephCluster>): Promise<CephCluster | undefined> {
+  const ageOf = ({ metadata: { creationTimestamp, namespace, name } }: Stored<CephCluster>) => `${creationTimestamp} ${namespace}/${name}`;
   const others = (await kube.list(CephCluster))
     .filter(({ metadata }) => metadata.namespace !== cluster.metadata.namespace)
     .filter((other) => overlap(folderOf(other), folderOf(cluster)))

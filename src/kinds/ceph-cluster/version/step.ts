@@ -11,7 +11,7 @@ import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { rotationOf } from "../../../daemons/key-rotation.ts";
 import { appOf, cephVersionLabel } from "../../../daemons/labels.ts";
 import { applier, fieldManager } from "../../../daemons/names.ts";
-import { isOutdated, Job, jobRetryMs, type Pod, podsOfJob, rejectionOf, retryAfter, Secret } from "../../../kube/index.ts";
+import { isOutdated, Job, jobRetryMs, type Pod, podsOfJob, rejectionOf, retryAfter, Secret, type Stored } from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { hasExporters } from "../metrics/wants-exporters.ts";
 import type { Act } from "../pass/act.ts";
@@ -78,7 +78,7 @@ async function detect(world: World, act: Act): Promise<{ found?: FoundVersion; o
 /**
  * Starts the detection Job. The operator deletes a Job that failed, lost its result or has another image; the next pass starts a new one.
  */
-async function ask(world: World, act: Act, job: Job | undefined, isAnswered: boolean): Promise<Outcome> {
+async function ask(world: World, act: Act, job: Stored<Job> | undefined, isAnswered: boolean): Promise<Outcome> {
   const { image } = world.context.spec;
   const asking = waiting("DetectingVersion", sayDetecting(image), jobRetryMs);
   if (job === undefined) {

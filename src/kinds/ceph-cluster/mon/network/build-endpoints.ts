@@ -3,7 +3,7 @@ import { clusterSecret } from "../../../../daemons/pod/cluster-secret.ts";
 import type { BuildContext } from "../../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
-import type { ConfigMap, Node, Secret } from "../../../../kube/index.ts";
+import type { ConfigMap, Node, Secret, Stored } from "../../../../kube/index.ts";
 import { disasterProtection, names } from "../../pass/names.ts";
 import type { PlacedMon } from "../../pass/placed-mon.ts";
 import { withClusterMetadata } from "../../pods/cluster-metadata.ts";
@@ -35,7 +35,7 @@ export interface EndpointsFacts {
   readonly maxMonId: number;
   readonly outOfQuorum: readonly string[];
   /** The nodes of the Kubernetes cluster. */
-  readonly nodes: readonly Node[];
+  readonly nodes: readonly Stored<Node>[];
 }
 
 /**

@@ -13,7 +13,7 @@ export async function removeWrongServices(act: Act, { views, objects }: MonPlan)
   for (const { id, address, otherService, isUnmanaged } of views) {
     const service = objects.services.find(({ metadata }) => metadata.name === names.mon(id));
     if (otherService?.disprovedBy === undefined || service === undefined) continue;
-    const { namespace = "", name = "", uid = "" } = service.metadata;
+    const { namespace = "", name, uid } = service.metadata;
     const permit = await gate(act, {
       what: `replace Service ${name}`,
       request: { yes: `it has the address ${otherService.address}, but the ${otherService.disprovedBy} has ${address} for mon ${id}` },

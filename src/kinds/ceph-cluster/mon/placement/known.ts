@@ -1,6 +1,6 @@
 import { daemonIndex, daemonLetters } from "../../../../ceph/daemon-letters.ts";
 import { hostnameOf, type isSchedulable } from "../../../../daemons/pod/schedulable-nodes.ts";
-import type { Node } from "../../../../kube/index.ts";
+import type { Node, Stored } from "../../../../kube/index.ts";
 import { type MonZones, nextZones, takesMon, zoneOf } from "./zones.ts";
 
 type Placement = Parameters<typeof isSchedulable>[1];
@@ -28,9 +28,9 @@ export type MonPlacement =
 export function findPlaces(input: {
   ids: readonly string[];
   taken: readonly string[];
-  nodes: readonly Node[];
+  nodes: readonly Stored<Node>[];
   /** The nodes to choose from; all if absent. */
-  candidates?: readonly Node[];
+  candidates?: readonly Stored<Node>[];
   placement: Placement;
   allowMultiplePerNode: boolean;
   takeTurns?: boolean;
@@ -43,7 +43,7 @@ export function findPlaces(input: {
   const onNode = new Map<string, number>();
   const inZone = new Map<string, number>();
   const zoneIn = (node: Node) => zoneOf(input.zones, node) ?? "";
-  const take = (node: Node) => {
+  const take = (node: Stored<Node>) => {
     onNode.set(hostnameOf(node), (onNode.get(hostnameOf(node)) ?? 0) + 1);
     inZone.set(zoneIn(node), (inZone.get(zoneIn(node)) ?? 0) + 1);
   };
@@ -58,7 +58,7 @@ export function findPlaces(input: {
     const candidates = usable.filter(
       (node) => next.include(node) && (input.allowMultiplePerNode || (onNode.get(hostnameOf(node)) ?? 0) === 0),
     );
-    const compare = (a: Node, b: Node) =>
+    const compare = (a: Stored<Node>, b: Stored<Node>) =>
       (onNode.get(hostnameOf(a)) ?? 0) - (onNode.get(hostnameOf(b)) ?? 0) || (inZone.get(zoneIn(a)) ?? 0) - (inZone.get(zoneIn(b)) ?? 0);
     const [first] = candidates.sort(compare);
     const equals = candidates.filter((node) => first !== undefined && compare(first, node) === 0);

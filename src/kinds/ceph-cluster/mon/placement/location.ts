@@ -1,5 +1,5 @@
 import { hostnameOf, isNodeReady } from "../../../../daemons/pod/schedulable-nodes.ts";
-import type { Deployment, Node, Pod } from "../../../../kube/index.ts";
+import type { Deployment, Node, Pod, Stored } from "../../../../kube/index.ts";
 import { isOnClaim } from "../pod/claim.ts";
 
 /** What is known about the node of a mon. */
@@ -23,7 +23,7 @@ export function locationOf(input: {
   readonly recorded: string | undefined;
   /** Those of the mon. */
   readonly pods: readonly Pod[];
-  readonly nodes: readonly Node[];
+  readonly nodes: readonly Stored<Node>[];
   readonly zoneLabel: string;
 }): MonLocation {
   const { deployment, recorded, pods, nodes, zoneLabel } = input;
@@ -31,7 +31,7 @@ export function locationOf(input: {
   const data = deployment === undefined ? {} : { isOnClaim: isOnClaim(deployment) };
   if (data.isOnClaim === true && spec?.hostNetwork !== true && spec?.nodeSelector?.["kubernetes.io/hostname"] === undefined) {
     const names = pods.flatMap((pod) => pod.spec?.nodeName ?? []);
-    const node = nodes.find(({ metadata }) => names.includes(metadata.name ?? ""));
+    const node = nodes.find(({ metadata }) => names.includes(metadata.name));
     const zone = spec?.nodeSelector?.[zoneLabel] ?? node?.metadata.labels?.[zoneLabel];
     return { ...data, isMovable: true, ...(node === undefined ? {} : { hostname: hostnameOf(node) }), ...zoned(zone) };
   }

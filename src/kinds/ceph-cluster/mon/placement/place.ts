@@ -1,5 +1,5 @@
 import { hostnameOf, isNodeReady, type isSchedulable } from "../../../../daemons/pod/schedulable-nodes.ts";
-import type { IpFamily, Node } from "../../../../kube/index.ts";
+import type { IpFamily, Node, Stored } from "../../../../kube/index.ts";
 import type { MonNetwork } from "../network/network.ts";
 import { nodeAddress } from "../network/node-address.ts";
 import type { MonView } from "../observe.ts";
@@ -59,7 +59,7 @@ export function placeForMon(input: PlaceInput): MonPlace {
   const shunned = new Set(hostsOf(present.filter((mon) => mon.out !== undefined)));
   const open = openNodes(input, present);
   const inTurn = zonesInTurn(input);
-  const allowed = (some: readonly Node[]) => some.filter((node) => input.refuses(node) === undefined);
+  const allowed = (some: readonly Stored<Node>[]) => some.filter((node) => input.refuses(node) === undefined);
   const apart = open.filter((node) => !shunned.has(hostnameOf(node)));
   for (const candidates of isOnlyMoving(input) ? [allowed(open)] : [allowed(apart), apart, open]) {
     const placed = findPlaces({
@@ -96,7 +96,7 @@ export function placeForMon(input: PlaceInput): MonPlace {
 interface PlaceInput {
   readonly id: string;
   readonly mons: readonly MonView[];
-  readonly nodes: readonly Node[];
+  readonly nodes: readonly Stored<Node>[];
   readonly placement: Placement;
   readonly allowMultiplePerNode: boolean;
   /** The network for the mon. */
@@ -105,7 +105,7 @@ interface PlaceInput {
   /** `mon.count` */
   readonly wanted: number;
   /** See `JudgedMons`. */
-  readonly refuses: (node: Node) => Misplaced | undefined;
+  readonly refuses: (node: Stored<Node>) => Misplaced | undefined;
 }
 
 /** Whether the only use of a new mon is to replace a misplaced one. */
@@ -137,7 +137,7 @@ function zonesInTurn({ zones, mons }: PlaceInput): NextZones {
 }
 
 /** Nodes where no existing mon excludes another one, by its Pod's rules or its ports, and where the new mon would have an address. */
-function openNodes(input: PlaceInput, present: readonly MonView[]): Node[] {
+function openNodes(input: PlaceInput, present: readonly MonView[]): Stored<Node>[] {
   const { nodes, asked } = input;
   const inTurn = zonesInTurn(input);
   // the operator first updates a mon that was created when mons could not share nodes
@@ -161,7 +161,7 @@ function placeOnSameNode(input: PlaceInput, present: readonly MonView[]): { onSa
   const going = present.filter((mon) => mon.outdated === "sameNode" && (mon.out === undefined || !mon.isInMap));
   const taken = hostsOf(present.filter((mon) => !going.includes(mon)));
   const isGoing = new Set(hostsOf(going));
-  const find = (candidates: readonly Node[]) => {
+  const find = (candidates: readonly Stored<Node>[]) => {
     const placed = findPlaces({
       ...{ ids: [id], taken, nodes, candidates, placement, allowMultiplePerNode: false, takeTurns: true },
       zones: anyOf(zones),
@@ -176,7 +176,7 @@ function placeOnSameNode(input: PlaceInput, present: readonly MonView[]): { onSa
     : { wouldBeOnSameNode: true };
 }
 
-function refusalOf(node: Node, mons: readonly MonView[], input: PlaceInput): RefusingNode {
+function refusalOf(node: Stored<Node>, mons: readonly MonView[], input: PlaceInput): RefusingNode {
   const { allowMultiplePerNode, asked } = input;
   const hostname = hostnameOf(node);
   const here = mons.filter((mon) => mon.hostname === hostname);

@@ -2,7 +2,7 @@ import { appOf } from "../../../../daemons/labels.ts";
 import type { BuildContext } from "../../../../daemons/pod/context.ts";
 import { antiAffinityOf, asIfInService, concerns, type Misfit, podFit, requiredSpreadOf } from "../../../../daemons/pod/pod-fit.ts";
 import { hostnameOf, isSchedulable } from "../../../../daemons/pod/schedulable-nodes.ts";
-import type { Node, Pod, PodTemplateSpec, Toleration } from "../../../../kube/index.ts";
+import type { Node, Pod, PodTemplateSpec, Stored, Toleration } from "../../../../kube/index.ts";
 import { apps, names } from "../../pass/names.ts";
 import { settingsOf } from "../../pods/component-settings.ts";
 import { monPlacementIn, placementOf } from "../../pods/placement.ts";
@@ -24,26 +24,31 @@ export interface JudgedMons {
   /** With `misplaced`, where it applies. */
   readonly views: readonly MonView[];
   /** Why one more mon could not start on a schedulable node, or would have to move again; undefined if it may run there. */
-  readonly refuses: (node: Node) => Misplaced | undefined;
+  readonly refuses: (node: Stored<Node>) => Misplaced | undefined;
 }
 
 /**
  * Finds the mons that have to move: the spec's rules exclude their nodes, or allow fewer mons there: then the oldest stay. A node's
  * maintenance moves no mon. `pods` are those of the Ceph cluster.
  */
-export function judgePlaces(context: BuildContext, objects: MonObjects, pods: readonly Pod[], mons: readonly MonView[]): JudgedMons {
+export function judgePlaces(
+  context: BuildContext,
+  objects: MonObjects,
+  pods: readonly Stored<Pod>[],
+  mons: readonly MonView[],
+): JudgedMons {
   const { namespace, spec } = context;
   const { nodes, deployments } = objects;
   const nodeOf = ({ hostname }: MonView) => nodes.find((node) => hostnameOf(node) === hostname);
   const limits = limitsOf(context, nodes, mons);
-  const staying: { readonly id: string; readonly node: Node }[] = [];
-  const crowded = (node: Node, some: readonly Limit[]): Misplaced | undefined =>
+  const staying: { readonly id: string; readonly node: Stored<Node> }[] = [];
+  const crowded = (node: Stored<Node>, some: readonly Limit[]): Misplaced | undefined =>
     some.flatMap(({ rule, label, most, only }): Misplaced[] => {
       const value = node.metadata.labels?.[label];
       const ids = staying.flatMap((mon) => (mon.node.metadata.labels?.[label] === value ? mon.id : []));
       return value === undefined || value !== (only ?? value) || ids.length < most ? [] : [{ type: "crowded", rule, label, value, ids }];
     })[0];
-  const excluded = (node: Node, misfit: Misfit | undefined): Misplaced | undefined => {
+  const excluded = (node: Stored<Node>, misfit: Misfit | undefined): Misplaced | undefined => {
     const labels = node.metadata.labels ?? {};
     if (misfit !== undefined) return { type: "misfit", misfit };
     if (spec.mon.zones?.names.includes(labels[spec.mon.zoneLabel] ?? "") === false) return { type: "otherZone" };
@@ -79,7 +84,7 @@ export function judgePlaces(context: BuildContext, objects: MonObjects, pods: re
 }
 
 /** `placeForMon` knows the rule by which mons keep each other off their nodes. */
-function withoutOwnRule(pod: Pod): Pod {
+function withoutOwnRule(pod: Stored<Pod>): Stored<Pod> {
   const terms = antiAffinityOf(pod.spec).filter(({ topologyKey }) => topologyKey !== hostnameLabel);
   const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } };
   return { ...pod, spec: { containers: [], ...pod.spec, affinity } };
@@ -88,17 +93,18 @@ function withoutOwnRule(pod: Pod): Pod {
 const hostnameLabel = "kubernetes.io/hostname";
 
 /** The parts of a mon's Pod that rule out nodes. Its affinity to Pods is left out: these may be unknown to the operator. */
-function templateOf(context: BuildContext, id: string, node: Node, container: object = {}): PodTemplateSpec {
+function templateOf(context: BuildContext, id: string, node: Stored<Node>, container: object = {}): PodTemplateSpec {
   const { affinity: { podAffinity: _unknown, ...affinity } = {}, tolerations = [] } = placementOn(context, node);
   return { metadata: { labels: labelsOf(context, id) }, spec: { affinity, tolerations, containers: [{ name: "mon", ...container }] } };
 }
 
-const placementOn = (context: BuildContext, node: Node) => monPlacementIn(context, node.metadata.labels?.[context.spec.mon.zoneLabel]);
+const placementOn = (context: BuildContext, node: Stored<Node>) =>
+  monPlacementIn(context, node.metadata.labels?.[context.spec.mon.zoneLabel]);
 
 const labelsOf = (context: BuildContext, id: string) => ({ ...settingsOf(context, "mon").labels, ...monLabels(context, id) });
 
 /** The limits follow from `mon.count`, not from the present mons: they stay the same while a mon and its successor both exist. */
-function limitsOf(context: BuildContext, nodes: readonly Node[], mons: readonly MonView[]): Limit[] {
+function limitsOf(context: BuildContext, nodes: readonly Stored<Node>[], mons: readonly MonView[]): Limit[] {
   const { count, allowMultiplePerNode, zones, zoneLabel, stretch } = context.spec.mon;
   const placement = placementOf(context, "mon");
   const isAmongMons = (rule: Parameters<typeof concerns>[0]) =>

@@ -9,7 +9,7 @@ import { leaveLostNode } from "../../../../daemons/pod/leave-lost-node.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import { spreadOverNodes } from "../../../../daemons/pod/placement.ts";
 import { daemonFlags, hostFolder, keyringVolume } from "../../../../daemons/pod/pod-parts.ts";
-import type { Deployment, EnvVar, PersistentVolumeClaim, PodSpec, Service, Volume } from "../../../../kube/index.ts";
+import type { Deployment, EnvVar, Named, PersistentVolumeClaim, PodSpec, Service, Volume } from "../../../../kube/index.ts";
 import { apps, names, serviceAccounts } from "../../pass/names.ts";
 import type { PlacedMon } from "../../pass/placed-mon.ts";
 import { settingsOf } from "../../pods/component-settings.ts";
@@ -59,7 +59,7 @@ export function monService(context: BuildContext, { id, port }: Pick<PlacedMon, 
  * The claim for a mon's data. It has no owner: Kubernetes would delete it with the CephCluster, and without the mons' data all other data of
  * the cluster is lost. The operator deletes it with the mon, or when it destroys the cluster's data.
  */
-export function monClaim(context: BuildContext, id: string, { size, storageClassName }: ClaimSettings): PersistentVolumeClaim {
+export function monClaim(context: BuildContext, id: string, { size, storageClassName }: ClaimSettings): Named<PersistentVolumeClaim> {
   return {
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
@@ -79,7 +79,7 @@ export function monDeployment(
   mon: PlacedMon,
   image: BuiltImage,
   { isStopped = false }: { isStopped?: boolean } = {},
-): Deployment {
+): Named<Deployment> {
   const { spec } = context;
   const keyring = keyringVolume(names.monsKeyring);
   const placement = monPlacementIn(context, mon.zone);

@@ -1,7 +1,7 @@
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 import type { BuildContext } from "../../../../daemons/pod/context.ts";
-import { createOnce, PersistentVolumeClaim, parseQuantity, rejectionOf } from "../../../../kube/index.ts";
+import { createOnce, type Named, PersistentVolumeClaim, parseQuantity, rejectionOf } from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import { names } from "../../pass/names.ts";
 import type { PlacedMon } from "../../pass/placed-mon.ts";
@@ -25,8 +25,8 @@ export async function ensureClaims(context: BuildContext, act: Act, placed: read
  * Creates a claim, or enlarges it. Kubernetes allows no other change, and fills in what a claim does not name, such as the storage class. A
  * claim of Rook's stops belonging to the CephCluster, with which it would be deleted; see `monClaim`.
  */
-async function ensure({ owner }: BuildContext, { live, kube }: Act, claim: PersistentVolumeClaim): Promise<void> {
-  const { namespace = "", name = "" } = claim.metadata;
+async function ensure({ owner }: BuildContext, { live, kube }: Act, claim: Named<PersistentVolumeClaim>): Promise<void> {
+  const { namespace = "", name } = claim.metadata;
   const found = await live.get(PersistentVolumeClaim, { namespace, name });
   if (found === undefined) {
     await createOnce(() => kube.create(PersistentVolumeClaim, claim));

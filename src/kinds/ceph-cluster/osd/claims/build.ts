@@ -6,7 +6,7 @@ import { leaveLostNode } from "../../../../daemons/pod/leave-lost-node.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../../daemons/pod/node-object-name.ts";
 import { schedulingOf } from "../../../../daemons/pod/placement.ts";
-import type { Job, PersistentVolumeClaim, PodSpec, ResourceRequirements } from "../../../../kube/index.ts";
+import type { Job, Named, PersistentVolumeClaim, PodSpec, ResourceRequirements } from "../../../../kube/index.ts";
 import { lazyProgram } from "../../../../scripts/python-program.ts";
 import { apps } from "../../pass/names.ts";
 import { type ClaimNames, claimLabels, inOrderOfRoles, type OsdClaims } from "../../storage/osd-claims.ts";
@@ -23,7 +23,7 @@ export function osdClaim(
   set: DeviceSet,
   template: ClaimTemplate,
   index: number,
-): PersistentVolumeClaim {
+): Named<PersistentVolumeClaim> {
   const { labels, annotations, spec } = template;
   return {
     apiVersion: "v1",
@@ -150,7 +150,7 @@ export function claimJobName(dataClaim: string): string {
 }
 
 /** The Job that finds or creates the OSD on claims. Where it runs decides where their volumes are created. */
-export function claimJob(context: DaemonContext, { set, index, names, image, reuse, mkfsDefaults, ...asked }: ClaimJobInput): Job {
+export function claimJob(context: DaemonContext, { set, index, names, image, reuse, mkfsDefaults, ...asked }: ClaimJobInput): Named<Job> {
   const labels = {
     ...appLabels(apps.prepare, context.namespace),
     [claimLabels.dataClaim]: names.data,

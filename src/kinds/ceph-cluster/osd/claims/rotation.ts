@@ -3,7 +3,7 @@ import type { Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 import { appLabels } from "../../../../daemons/labels.ts";
 import { applier } from "../../../../daemons/names.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
-import { CronJob, type Deployment, isApplied, rejectionOf } from "../../../../kube/index.ts";
+import { CronJob, type Deployment, isApplied, type Named, rejectionOf } from "../../../../kube/index.ts";
 import { lazyProgram } from "../../../../scripts/python-program.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps, names } from "../../pass/names.ts";
@@ -28,7 +28,7 @@ export function rotationCronJob(
   context: DaemonContext,
   osd: PlacedOsd,
   { schedule, image, deployment }: RotationInput,
-): CronJob | undefined {
+): Named<CronJob> | undefined {
   if (osd.claims === undefined) return undefined;
   const { namespace } = context;
   const { name = "", uid = "" } = deployment.metadata;
@@ -86,7 +86,7 @@ export async function ensureRotations(
       await act.kube.delete(CronJob, { namespace, name }, { uid, propagationPolicy: "Background" });
     if (!wanted || (current !== undefined && isApplied(wanted, current, applier))) continue;
     const why = await rejectionOf(() => act.apply(CronJob, wanted));
-    if (why !== undefined) rejected.push({ object: `CronJob ${wanted.metadata.name ?? ""}`, trouble: rejectionTrouble(why) });
+    if (why !== undefined) rejected.push({ object: `CronJob ${wanted.metadata.name}`, trouble: rejectionTrouble(why) });
   }
   return rejected;
 }

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { type ClaimRole, type ClaimTemplate, claimIdOf, type DeviceSet } from "../../../../api/ceph-cluster/device-sets.ts";
-import { type PersistentVolumeClaim, parseQuantity } from "../../../../kube/index.ts";
+import { type PersistentVolumeClaim, parseQuantity, type Stored } from "../../../../kube/index.ts";
 import { claimLabels } from "../../storage/osd-claims.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 
@@ -9,7 +9,7 @@ export interface Slot {
   readonly set: DeviceSet;
   readonly index: number;
   /** The claims that exist. */
-  readonly claims: Partial<Readonly<Record<ClaimRole, PersistentVolumeClaim>>>;
+  readonly claims: Partial<Readonly<Record<ClaimRole, Stored<PersistentVolumeClaim>>>>;
   /** Undefined while it has no Deployment. */
   readonly osd: PlacedOsd | undefined;
 }

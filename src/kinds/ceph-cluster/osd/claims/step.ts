@@ -17,6 +17,7 @@ import {
   podsOfJob,
   rejectionOf,
   Secret,
+  type Stored,
 } from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import type { World } from "../../pass/world.ts";
@@ -102,10 +103,7 @@ async function maintainClaims({ context }: World, act: Act, { set, claims }: Slo
     await write(kind, name, () => act.kube.mergePatch(kind, key, { metadata: { uid, resourceVersion, ...released }, ...change }));
   };
   if (claims.data !== undefined)
-    await patch(
-      Secret,
-      await act.kube.get(Secret, { namespace: context.namespace, name: passphraseName(claims.data.metadata.name ?? "") }),
-    );
+    await patch(Secret, await act.kube.get(Secret, { namespace: context.namespace, name: passphraseName(claims.data.metadata.name) }));
   for (const role of claimRoles) {
     const [claim, wanted] = [claims[role], set.templates.find((template) => template.role === role)?.spec];
     // a larger volume than was asked for needs no request, which a class without expansion would refuse
@@ -123,7 +121,7 @@ async function prepareSlot(world: World, act: Act, settings: ClaimSettings, slot
   if (Object.values(claims).some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return [];
   for (const template of set.templates.filter(({ role }) => claims[role] === undefined)) {
     const claim = osdClaim(context, set, template, index);
-    const key = { namespace: context.namespace, name: claim.metadata.name ?? "" };
+    const key = { namespace: context.namespace, name: claim.metadata.name };
     if (!(await write(PersistentVolumeClaim, key.name, () => createOnce(() => act.kube.create(PersistentVolumeClaim, claim))))) return [];
     const made = await act.live.get(PersistentVolumeClaim, key);
     if (made !== undefined) claims[template.role] = made;
@@ -155,7 +153,7 @@ async function prepareSlot(world: World, act: Act, settings: ClaimSettings, slot
 interface Started {
   readonly slot: Slot;
   readonly names: ClaimNames;
-  readonly found: Job;
+  readonly found: Stored<Job>;
   readonly wanted: Job;
 }
 

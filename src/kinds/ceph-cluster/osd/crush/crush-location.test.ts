@@ -1,21 +1,24 @@
 import { expect, test } from "@jest/globals";
+import { stored } from "../../../../../test/support/stored.ts";
+import type { Stored } from "../../../../kube/index.ts";
 import type { Node } from "../../../../kube/kinds.ts";
 import { type CrushView, crushLocations } from "./crush-location.ts";
 
 type Labels = Readonly<Record<string, string>>;
 
-const node = (name: string, labels: Labels = {}): Node => ({
-  apiVersion: "v1",
-  kind: "Node",
-  metadata: { name, labels: { "kubernetes.io/hostname": name, ...labels } },
-});
+const node = (name: string, labels: Labels = {}) =>
+  stored<Node>({
+    apiVersion: "v1",
+    kind: "Node",
+    metadata: { name, labels: { "kubernetes.io/hostname": name, ...labels } },
+  });
 const zone = (name: string) => ({ "topology.kubernetes.io/zone": name });
 const rack = (name: string) => ({ "topology.rook.io/rack": name });
 
-const places = (nodes: readonly Node[], root = "default", existing: CrushView["existing"] = []) =>
+const places = (nodes: readonly Stored<Node>[], root = "default", existing: CrushView["existing"] = []) =>
   nodes.map(crushLocations({ nodes, root, existing }));
 
-test.each<[name: string, nodes: readonly Node[], root: string, places: readonly string[]]>([
+test.each<[name: string, nodes: readonly Stored<Node>[], root: string, places: readonly string[]]>([
   ["a host alone", [node("node.1")], "default", ["root=default host=node-1"]],
   ["a zone and a rack", [node("a", { ...zone("eu.1"), ...rack("r1") })], "default", ["root=default host=a zone=eu-1 rack=r1"]],
   ["a zone with the root's name", [node("a", zone("default"))], "default", ["root=default host=a zone=default-zone"]],
@@ -65,7 +68,7 @@ test.each<[name: string, nodes: readonly Node[], root: string, places: readonly 
   expect(places(nodes, root)).toEqual(expected);
 });
 
-test.each<[name: string, nodes: readonly Node[], existing: CrushView["existing"], places: readonly string[]]>([
+test.each<[name: string, nodes: readonly Stored<Node>[], existing: CrushView["existing"], places: readonly string[]]>([
   [
     "a zone gets its name later",
     [node("a", zone("a")), node("b", zone("a"))],

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
-import type { Node } from "../../../../kube/index.ts";
+import type { Node, Stored } from "../../../../kube/index.ts";
 import { crushName } from "../../storage/crush-name.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { topologyTypes } from "../../storage/topology.ts";
@@ -10,11 +10,11 @@ import { type Bucket, bucketName, nestedNames } from "./nested-names.ts";
 const firstRoot = "default";
 
 /** The CRUSH location of a node's OSDs, from the node's labels: `root=default host=node1 zone=a`. */
-export type CrushLocationOf = (node: Node) => string;
+export type CrushLocationOf = (node: Stored<Node>) => string;
 
 /** The facts that determine the names of CRUSH buckets. */
 export interface CrushView {
-  readonly nodes: readonly Node[];
+  readonly nodes: readonly Stored<Node>[];
   /** The CRUSH root for the OSDs. */
   readonly root: string;
   /** OSDs that have a Deployment, with their locations. */
@@ -40,7 +40,7 @@ export function crushLocations({ nodes, root, existing: all, buckets = [] }: Cru
     for (const { metadata } of nodes) if (metadata.labels?.[label]) take(type, crushName(metadata.labels[label]));
   for (const node of nodes) take("host", hosts(hostnameOf(node)));
   const bucket = (type: string, name: string): Bucket => [type, (owners.get(name) ?? type) === type ? name : bucketName(`${name}-${type}`)];
-  const levelsOf = ({ metadata: { labels = {} } }: Node): Bucket[] => [
+  const levelsOf = ({ metadata: { labels = {} } }: Stored<Node>): Bucket[] => [
     ["root", root],
     ...topologyTypes.flatMap(([type, label]) => (labels[label] ? [bucket(type, crushName(labels[label]))] : [])),
   ];
@@ -88,7 +88,7 @@ export const hostOfLocation = (crushLocation: string): string | undefined =>
   bucketsOf(crushLocation).find(([type]) => type === "host")?.[1];
 
 /** The name of each host's bucket, before the comparison with buckets of other types. */
-function hostBuckets(nodes: readonly Node[], existing: CrushView["existing"]): (hostname: string) => string {
+function hostBuckets(nodes: readonly Stored<Node>[], existing: CrushView["existing"]): (hostname: string) => string {
   const known = new Map(
     existing.flatMap(({ hostname, crushLocation }) => {
       const host = bucketsOf(crushLocation).find(([type]) => type === "host");

@@ -1,6 +1,6 @@
 import { readAnswer } from "../../../../daemons/diagnosis/script-answer.ts";
 import { belongingTo } from "../../../../daemons/lookups.ts";
-import { type Job, type Pod } from "../../../../kube/index.ts";
+import { type Job, type Pod, type Stored } from "../../../../kube/index.ts";
 import { type DeviceRefusal, refusalCodes } from "./device-refusal.ts";
 
 /** What a prepare Job found on its node. */
@@ -33,7 +33,7 @@ export function reuseOf(job: Job): number[] {
 }
 
 /** The answer from the Job's Pod; undefined if the Job has not answered yet or the answer is lost. */
-export function findingsOf(job: Job, pods: readonly Pod[]): Findings | undefined {
+export function findingsOf(job: Stored<Job>, pods: readonly Pod[]): Findings | undefined {
   for (const pod of belongingTo(pods, job)) {
     const ended = pod.status?.containerStatuses?.[0]?.state?.terminated;
     if (ended?.exitCode !== 0) continue;

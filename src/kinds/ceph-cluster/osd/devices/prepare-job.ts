@@ -4,7 +4,7 @@ import { appLabels, nodeLabel } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../../daemons/pod/node-object-name.ts";
-import { expandReferences, type Job } from "../../../../kube/index.ts";
+import { expandReferences, type Job, type Named } from "../../../../kube/index.ts";
 import { lazyProgram } from "../../../../scripts/python-program.ts";
 import { apps } from "../../pass/names.ts";
 import { placementOf } from "../../pods/placement.ts";
@@ -37,7 +37,7 @@ export interface PrepareInput {
 }
 
 /** The Job that inspects a node's devices and creates OSDs on the empty ones that the spec selects. */
-export function prepareJob(context: DaemonContext, input: PrepareInput): Job {
+export function prepareJob(context: DaemonContext, input: PrepareInput): Named<Job> {
   const labels = { ...appLabels(apps.prepare, context.namespace), [nodeLabel]: input.hostname.slice(0, 63) };
   const osdPriority = context.spec.priorityClassNames["osd"] ?? context.spec.priorityClassNames["all"];
   const placement = placementOf(context, "prepareosd");

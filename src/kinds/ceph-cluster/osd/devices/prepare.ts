@@ -14,9 +14,11 @@ import {
   Job,
   jobEnd,
   jobRetryMs,
+  type Named,
   podsOfJob,
   rejectionOf,
   retryAfter,
+  type Stored,
 } from "../../../../kube/index.ts";
 import { recheck } from "../../../../reconcile/pass/outcome.ts";
 import type { Act } from "../../pass/act.ts";
@@ -38,7 +40,7 @@ import { mostRequestBytes, prepareJob, prepareJobNames, requestBytes } from "./p
 /** The progress of inspecting one node's devices. */
 export type Preparation =
   /** `again`: the next Job that is due while the findings are still valid; `remarks`: what to report about such a Job. */
-  | { state: "prepared"; findings: Findings | undefined; again?: Job; remarks?: readonly string[] }
+  | { state: "prepared"; findings: Findings | undefined; again?: Named<Job>; remarks?: readonly string[] }
   /** `hasStarted`: false while other steps come first. */
   | { state: "preparing"; hasStarted: boolean; troubled?: Troubled | undefined }
   | { state: "failed"; troubled: Troubled; recheckAfterMs: number }
@@ -63,7 +65,7 @@ export interface PrepareSettings {
 
 /** A Job with the current request, and its answer. */
 interface Look {
-  readonly job: Job;
+  readonly job: Stored<Job>;
   readonly findings: Findings | undefined;
 }
 
@@ -126,7 +128,7 @@ export async function prepareNode(
 }
 
 /** Creates a Job that prepares OSDs. */
-export async function startJob(act: Act, job: Job): Promise<Preparation> {
+export async function startJob(act: Act, job: Named<Job>): Promise<Preparation> {
   const why = await rejectionOf(() => act.kube.apply(Job, job, { fieldManager }));
   return why === undefined
     ? { state: "preparing", hasStarted: true }
@@ -134,7 +136,7 @@ export async function startJob(act: Act, job: Job): Promise<Preparation> {
 }
 
 /** A Job that the API server rejects, for example because of a policy or a quota. */
-function rejectedJob({ metadata: { name = "" } }: Job, why: string): Troubled {
+function rejectedJob({ metadata: { name } }: Named<Job>, why: string): Troubled {
   return { object: `Job ${name}`, trouble: rejectionTrouble(why, prepareFields) };
 }
 
@@ -165,7 +167,7 @@ export async function lookAgain(world: World, act: Act, preparations: readonly P
 }
 
 /** A Job's answer, if it has one. The operator checks the API server before it considers the answer lost. */
-async function lookOf(world: World, act: Act, job: Job): Promise<Look> {
+async function lookOf(world: World, act: Act, job: Stored<Job>): Promise<Look> {
   const findings = findingsOf(job, world.pods) ?? (isComplete(job) ? findingsOf(job, await podsOfJob(act.live, job)) : undefined);
   return { job, findings };
 }
@@ -178,15 +180,15 @@ async function followAgain(world: World, act: Act, hostname: string, looks: read
     const isStuck = failedAt !== undefined || isLate(job, world.now);
     const trouble = isStuck ? (troubleOf(world, job) ?? lateTrouble(job, world.now)) : undefined;
     if (isComplete(job) || (failedAt !== undefined && world.now - failedAt >= refusedAgainMs)) await removeJob(world, act, job);
-    else if (trouble !== undefined) remarks.push(sayLookFailed(hostname, { object: `Job ${job.metadata.name ?? ""}`, trouble }, world.now));
+    else if (trouble !== undefined) remarks.push(sayLookFailed(hostname, { object: `Job ${job.metadata.name}`, trouble }, world.now));
   }
   return remarks;
 }
 
 /** The progress of a Job that has no answer. One that failed a while ago, or whose answer is lost, is deleted. */
-export async function followJob(world: World, act: Act, job: Job): Promise<Preparation> {
+export async function followJob(world: World, act: Act, job: Stored<Job>): Promise<Preparation> {
   const trouble = troubleOf(world, job) ?? (isComplete(job) ? undefined : lateTrouble(job, world.now));
-  const troubled = trouble && { object: `Job ${job.metadata.name ?? ""}`, trouble };
+  const troubled = trouble && { object: `Job ${job.metadata.name}`, trouble };
   const againAfterMs = retryAfter(job, world.now);
   if (againAfterMs !== undefined && troubled !== undefined) {
     if (againAfterMs === 0) await removeJob(world, act, job);
@@ -199,20 +201,20 @@ export async function followJob(world: World, act: Act, job: Job): Promise<Prepa
   return { state: "preparing", hasStarted: true, troubled };
 }
 
-function troubleOf(world: World, job: Job): Trouble | undefined {
+function troubleOf(world: World, job: Stored<Job>): Trouble | undefined {
   const trouble = jobTrouble(world, job, job.metadata.labels?.[claimLabels.set] === undefined ? prepareFields : claimJobFields);
   return trouble && explainOsdExit(trouble);
 }
 
 /** Whether a Job takes longer than it would if all devices responded. */
-function isLate({ metadata }: Job, now: number): boolean {
-  return now - Date.parse(metadata.creationTimestamp ?? "") > lateMs;
+function isLate({ metadata }: Stored<Job>, now: number): boolean {
+  return now - Date.parse(metadata.creationTimestamp) > lateMs;
 }
 
 /** The trouble of a Job that takes too long, if nothing else is known to be wrong with it. */
-function lateTrouble(job: Job, now: number): Trouble | undefined {
+function lateTrouble(job: Stored<Job>, now: number): Trouble | undefined {
   if (!isLate(job, now)) return undefined;
-  const since = Date.parse(job.metadata.creationTimestamp ?? "");
+  const since = Date.parse(job.metadata.creationTimestamp);
   return { what: "is still running", since, help: "check the kernel log of its node: a disk may be hanging" };
 }
 
@@ -243,10 +245,10 @@ function byAge(a: Job, b: Job): number {
 }
 
 /** Deletes a Job with its Pods. */
-export async function removeJob(world: World, act: Act, job: Job): Promise<void> {
+export async function removeJob(world: World, act: Act, job: Stored<Job>): Promise<void> {
   await act.kube.delete(
     Job,
-    { namespace: world.context.namespace, name: job.metadata.name ?? "" },
+    { namespace: world.context.namespace, name: job.metadata.name },
     { propagationPolicy: "Background", ...(job.metadata.uid ? { uid: job.metadata.uid } : {}) },
   );
 }

@@ -4,7 +4,7 @@ import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-troubl
 import type { Trouble } from "../../../../daemons/diagnosis/trouble.ts";
 import { labelled } from "../../../../daemons/lookups.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
-import { createOnce, Job, type Pod, podsOfJob, rejectionOf, retryAfter } from "../../../../kube/index.ts";
+import { createOnce, Job, type Pod, podsOfJob, rejectionOf, retryAfter, type Stored } from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
@@ -55,7 +55,7 @@ export async function ensureOsdKeys(
 }
 
 /** The result of a Job, while it can explain why the OSD is down. */
-async function follow(world: World, act: Act, job: Job, endedAt: number | undefined): Promise<KeyFinding | undefined> {
+async function follow(world: World, act: Act, job: Stored<Job>, endedAt: number | undefined): Promise<KeyFinding | undefined> {
   const againAfterMs = retryAfter(job, world.now);
   if (againAfterMs !== undefined) {
     const trouble = jobTrouble(world, job, prepareFields);
@@ -95,7 +95,7 @@ function isKeyJob({ metadata }: Job): boolean {
   return metadata.labels?.["app"] === apps.osdKey;
 }
 
-async function remove(world: World, act: Act, { metadata: { name = "", uid } }: Job): Promise<void> {
+async function remove(world: World, act: Act, { metadata: { name, uid } }: Stored<Job>): Promise<void> {
   const key = { namespace: world.context.namespace, name };
   await act.kube.delete(Job, key, { propagationPolicy: "Background", ...(uid ? { uid } : {}) });
 }

@@ -7,7 +7,7 @@ import { appOf, nodeLabel } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { hasEnded } from "../../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
-import { createOnce, Deployment, Job, jobEnd, type Pod, podsOfJob, rejectionOf } from "../../../../kube/index.ts";
+import { createOnce, Deployment, Job, jobEnd, type Pod, podsOfJob, rejectionOf, type Stored } from "../../../../kube/index.ts";
 import { objectDependents } from "../../../../reconcile/deletion/dependents.ts";
 import type { Permission, Proof, Refusal } from "../../../../reconcile/deletion/gate.ts";
 import { gateOsd, isSafeToDestroy, isWaitingForData } from "../../../../reconcile/deletion/gate-osd.ts";
@@ -39,7 +39,7 @@ interface RemovalInput extends Pick<Inspection, "looks" | "dump" | "isWhole" | "
 /** One OSD with all that its removal needs. */
 interface Subject extends Pick<RemovalInput, "context" | "image" | "dump" | "deployed"> {
   readonly osd: PlacedOsd;
-  readonly deployment: Deployment;
+  readonly deployment: Stored<Deployment>;
   readonly requested: RemovalGoal | undefined;
   readonly begun: BegunRemoval | undefined;
   readonly goal: RemovalGoal;
@@ -84,7 +84,7 @@ async function forget(world: World, act: Act, { job, id, uuid, wasOut }: BegunRe
 }
 
 /** An evicted Pod stays until someone deletes it, but holds no device. */
-const podsOf = ({ pods }: World, id: number): Pod[] =>
+const podsOf = ({ pods }: World, id: number): Stored<Pod>[] =>
   pods.filter((pod) => appOf(pod) === apps.osd && !hasEnded(pod) && pod.metadata.labels?.["ceph-osd-id"] === String(id));
 
 async function advance(world: World, act: Act, subject: Subject): Promise<RemovalStage> {
@@ -150,7 +150,7 @@ type Begun = Subject & { readonly begun: BegunRemoval };
 
 async function perform(world: World, act: Act, action: Exclude<RemovalAction, "begin">, subject: Begun): Promise<RemovalStage> {
   const { osd, deployment, begun, context } = subject;
-  const place = { namespace: context.namespace, name: begun.job.metadata.name ?? "" };
+  const place = { namespace: context.namespace, name: begun.job.metadata.name };
   const patchJob = (spec: object) => act.kube.mergePatch(Job, place, { metadata: { uid: begun.job.metadata.uid }, spec });
   switch (action) {
     case "cancel":
@@ -231,7 +231,7 @@ async function isAsSeen({ live }: Act, { deployment, osd, context }: Subject): P
 
 async function scale(
   { kube }: Act,
-  { metadata: { namespace = "", name = "", uid, resourceVersion } }: Deployment,
+  { metadata: { namespace = "", name, uid, resourceVersion } }: Stored<Deployment>,
   replicas: number,
 ): Promise<void> {
   await kube.mergePatch(Deployment, { namespace, name }, { metadata: { uid, resourceVersion }, spec: { replicas } });

@@ -1,7 +1,7 @@
 import { appLabels, appOf } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
-import type { Job, MergePatch, Pod } from "../../../../kube/index.ts";
+import type { Job, MergePatch, Pod, Stored } from "../../../../kube/index.ts";
 import { lazyProgram } from "../../../../scripts/python-program.ts";
 import { apps } from "../../pass/names.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
@@ -74,7 +74,7 @@ export function wipeJob(
 
 /** A Job with what it was created for. */
 export interface BegunRemoval {
-  readonly job: Job;
+  readonly job: Stored<Job>;
   readonly id: number;
   readonly uuid: string;
   readonly goal: RemovalGoal;
@@ -87,7 +87,7 @@ export function relabelled({ job }: BegunRemoval, { goal, wasOut }: Pick<BegunRe
   return { metadata: { uid: job.metadata.uid, labels: { [goalLabel]: goal, [wasOutLabel]: wasOut ? "true" : null } } };
 }
 
-export function begunRemovals(jobs: readonly Job[]): BegunRemoval[] {
+export function begunRemovals(jobs: readonly Stored<Job>[]): BegunRemoval[] {
   return jobs.flatMap((job) => {
     const { [goalLabel]: given, [uuidLabel]: uuid = "", "ceph-osd-id": id, [wasOutLabel]: out } = job.metadata.labels ?? {};
     const goal = (["replace", "remove", "migrate"] as const).find((each) => each === given);

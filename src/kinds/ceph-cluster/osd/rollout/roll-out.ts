@@ -12,7 +12,7 @@ import { type DaemonState, isChanged, isProven } from "../../../../daemons/rollo
 import { followPlan } from "../../../../daemons/rollout/follow-plan.ts";
 import { lackOf } from "../../../../daemons/rollout/lack.ts";
 import { type Rollout, rollOut, type StopChoice } from "../../../../daemons/rollout/roll-out.ts";
-import { ConfigMap, type Deployment, type Pod, rejectionOf } from "../../../../kube/index.ts";
+import { ConfigMap, type Deployment, type Pod, rejectionOf, type Stored } from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps, names } from "../../pass/names.ts";
 import type { DaemonInputs } from "../../pass/versions.ts";
@@ -202,7 +202,7 @@ async function downWithChange(world: World, act: Act, dump: OsdMap, away: readon
 }
 
 /** The OSD's Pods that are not terminating. */
-function podsOf({ pods }: World, daemon: string): Pod[] {
+function podsOf({ pods }: World, daemon: string): Stored<Pod>[] {
   return labelled(pods, "ceph_daemon_id", daemon.slice("osd.".length)).filter(
     ({ metadata: { labels, deletionTimestamp } }) => labels?.["app"] === apps.osd && deletionTimestamp === undefined,
   );
@@ -211,7 +211,7 @@ function podsOf({ pods }: World, daemon: string): Pod[] {
 /** When the OSD's current Pod was created: the previous one terminated first. */
 function madeAt(world: World, daemon: string): number | undefined {
   const times = podsOf(world, daemon)
-    .map(({ metadata }) => Date.parse(metadata.creationTimestamp ?? ""))
+    .map(({ metadata }) => Date.parse(metadata.creationTimestamp))
     .filter((time) => !Number.isNaN(time));
   return times.length === 0 ? undefined : Math.max(...times);
 }

@@ -1,9 +1,13 @@
-import { isKubeError, type Kind, type KubeObject, type KubeReader } from "../kube/index.ts";
+import { asStored, isKubeError, type Kind, type KubeObject, type KubeReader, type Stored } from "../kube/index.ts";
 
 /** The objects of a kind, in one namespace or in all; none if the kind's CRD is not installed. */
-export async function listIfInstalled<T extends KubeObject>(kube: KubeReader, kind: Kind<T>, namespace?: string): Promise<readonly T[]> {
+export async function listIfInstalled<T extends KubeObject>(
+  kube: KubeReader,
+  kind: Kind<T>,
+  namespace?: string,
+): Promise<readonly Stored<T>[]> {
   try {
-    return await kube.list(kind, namespace === undefined ? {} : { namespace });
+    return await asStored(kube).list(kind, namespace === undefined ? {} : { namespace });
   } catch (error) {
     if (isKubeError(error, "notFound")) return [];
     throw error;
@@ -16,6 +20,6 @@ export async function getIfInstalled<T extends KubeObject>(
   kind: Kind<T>,
   namespace: string,
   name: string,
-): Promise<T | undefined> {
+): Promise<Stored<T> | undefined> {
   return (await listIfInstalled(kube, kind, namespace)).find(({ metadata }) => metadata.name === name);
 }

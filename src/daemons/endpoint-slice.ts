@@ -1,11 +1,11 @@
-import { EndpointSlice, familyOf, type ObjectMeta } from "../kube/index.ts";
+import { EndpointSlice, familyOf, type Named } from "../kube/index.ts";
 
 /**
  * The addresses of a Service without Pods, for daemons outside Kubernetes; `metadata` has the Service's name. A slice has one IP family: that
  * of the first address.
  */
 export function endpointSlice(
-  metadata: ObjectMeta,
+  metadata: Named<EndpointSlice>["metadata"],
   addresses: readonly string[],
   ports: readonly { readonly name: string; readonly port: number }[],
 ): EndpointSlice {
@@ -14,7 +14,7 @@ export function endpointSlice(
   return {
     apiVersion: EndpointSlice.apiVersion,
     kind: EndpointSlice.kind,
-    metadata: { ...metadata, labels: { ...metadata.labels, "kubernetes.io/service-name": metadata.name ?? "" } },
+    metadata: { ...metadata, labels: { ...metadata.labels, "kubernetes.io/service-name": metadata.name } },
     addressType,
     endpoints: usable.map((address) => ({ addresses: [address], conditions: { ready: true } })),
     ports: ports.map((port) => ({ ...port, protocol: "TCP" })),

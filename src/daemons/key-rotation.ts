@@ -7,7 +7,7 @@ import { readCiphers, setCipher } from "../ceph/commands/ciphers.ts";
 import type { CephVersions } from "../ceph/commands/cluster.ts";
 import { versionsOf } from "../ceph/daemons-at-version.ts";
 import { parseKeyring } from "../ceph/keyring.ts";
-import { type Deployment, type KubeReader, Secret } from "../kube/index.ts";
+import { type Deployment, type KubeReader, namespaceOf, Secret } from "../kube/index.ts";
 import type { VersionPlan } from "./image/plan-versions.ts";
 import { generationOf, type KeyRecord, keyIdOf, mounting, recordIn, recordOrRooks } from "./key-record.ts";
 import { hasOnlyNewPods } from "./pod/pods.ts";
@@ -160,7 +160,7 @@ export async function commitBeforeStart(
   const startsWithNewKey = id !== undefined && id.generation !== (found && keyIdOf(found))?.generation && applied.spec?.paused !== true;
   // clients need no keys for tickets, and old gateways still need theirs during a rolling update
   if (!startsWithNewKey || entity.startsWith("client.")) return;
-  const place = { namespace: applied.metadata.namespace ?? "", name: id.secret };
+  const place = { namespace: namespaceOf(applied), name: id.secret };
   const [known, secret] = await Promise.all([authGet(ceph, entity), live.get(Secret, place)]);
   if (known?.pending_key !== undefined && known.pending_key === keyIn(secret, entity)) await authCommitPending(ceph, entity);
 }

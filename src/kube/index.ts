@@ -135,6 +135,7 @@ export { specVersionOf } from "./objects/spec-version.ts";
 export { escapeReferences, expandReferences } from "./objects/variable-references.ts";
 export {
   asStored,
+  deleteStored,
   keyOf,
   type Named,
   type NamespacedObject,

@@ -1,4 +1,4 @@
-import type { ApplyOptions, Kube, KubeReader, ListSelection, MergePatch, WriteOptions } from "./kube.ts";
+import type { ApplyOptions, DeleteOptions, Kube, KubeReader, ListSelection, MergePatch, WriteOptions } from "./kube.ts";
 import type { Kind, KubeObject, ObjectKey, ObjectMeta } from "./object.ts";
 
 /** An object that the API server has returned, so its name and UID are certain. */
@@ -57,4 +57,13 @@ export function keyOf({ metadata: { namespace, name = "" } }: KubeObject): Objec
 export function namespaceOf({ kind, metadata: { namespace, name } }: KubeObject): string {
   if (namespace === undefined) throw new Error(`${kind} ${name} has no namespace`);
   return namespace;
+}
+
+/**
+ * Deletes the object that was read; `conflict` if another one has taken its name since.
+ *
+ * @example await deleteStored(kube, ConfigMap, object, { propagationPolicy: "Background" });
+ */
+export function deleteStored(kube: Pick<Kube, "delete">, kind: Kind, object: Stored<KubeObject>, options?: DeleteOptions) {
+  return kube.delete(kind, keyOf(object), { ...options, uid: object.metadata.uid });
 }

@@ -7,7 +7,7 @@ import { validateCluster } from "../api/ceph-cluster/validate-cluster.ts";
 import { CephObjectStore } from "../api/ceph-object-store/ceph-object-store.ts";
 import { regexSize } from "../api/shared/go-regex.ts";
 import { sizeProblems } from "../api/shared/size-problems.ts";
-import { Deployment, type KubeObject, type KubeReader } from "../kube/index.ts";
+import { Deployment, type KubeReader, type NamespacedObject } from "../kube/index.ts";
 import { refusalByCount } from "./limits.ts";
 import { sayProblems } from "./status/say-problems.ts";
 
@@ -118,9 +118,9 @@ test.each([
 });
 
 describe("a namespace with many objects of a kind", () => {
-  const client = (finalizers: string[]): KubeObject => ({ apiVersion, kind: "CephClient", metadata: { namespace, finalizers } });
+  const client = (finalizers: string[]) => ({ apiVersion, kind: "CephClient", metadata: { namespace, name: "a", finalizers } });
   const [held, fresh] = [client(["cephclient.ceph.rook.io"]), client([])];
-  const refusal = (count: number, object: KubeObject) => {
+  const refusal = (count: number, object: NamespacedObject) => {
     const list = () => Promise.resolve([...many(count, () => held), fresh, fresh]);
     return refusalByCount({ list } as unknown as KubeReader, CephClient, object);
   };

@@ -1,6 +1,6 @@
 import { sizeProblems } from "../api/shared/size-problems.ts";
 import type { SpecProblem } from "../api/shared/spec-problem.ts";
-import type { Kind, KubeObject, KubeReader } from "../kube/index.ts";
+import type { Kind, KubeObject, KubeReader, NamespacedObject } from "../kube/index.ts";
 import { hasFinalizer } from "./deletion/finalizer.ts";
 import { blocked, recheck, type StepOutcome } from "./pass/outcome.ts";
 
@@ -14,9 +14,13 @@ export function problemsOf<T extends KubeObject>(kind: { problems(object: T): re
 }
 
 /** Refuses a new object in a namespace that has reached the limit. An object that the operator manages already is never refused. */
-export async function refusalByCount(kube: KubeReader, kind: Kind, object: KubeObject): Promise<StepOutcome<"TooManyObjects"> | undefined> {
+export async function refusalByCount(
+  kube: KubeReader,
+  kind: Kind,
+  object: NamespacedObject,
+): Promise<StepOutcome<"TooManyObjects"> | undefined> {
   if (hasFinalizer(kind, object)) return undefined;
-  const { namespace = "" } = object.metadata;
+  const { namespace } = object.metadata;
   const all = await kube.list(kind, { namespace });
   const count = all.length <= mostObjects ? 0 : all.filter((each) => hasFinalizer(kind, each)).length;
   if (count < mostObjects) return undefined;

@@ -1,4 +1,4 @@
-import type { Kind, KubeObject } from "../kube/index.ts";
+import { type Kind, type KubeObject, namespaceOf } from "../kube/index.ts";
 import { type Condition, triggerViewed } from "../runtime/index.ts";
 import type { KindDefinition } from "./kind-definition.ts";
 
@@ -12,8 +12,8 @@ export function triggeredByChildren(parent: KindDefinition, children: readonly K
     triggers: (context) => [
       ...parent.triggers(context),
       ...children.map((kind) =>
-        triggerViewed(kind, readyOf, ({ metadata }) => {
-          context.triggerNamespace(metadata.namespace ?? "");
+        triggerViewed(kind, readyOf, (child) => {
+          context.triggerNamespace(namespaceOf(child));
           return [];
         }),
       ),

@@ -5,12 +5,12 @@ import { getIfInstalled } from "../api/if-installed.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { type Gateway, refusalCode } from "../ceph/gateway/gateway.ts";
 import { getTopic, type RgwTopic } from "../ceph/gateway/topics.ts";
-import type { KubeReader } from "../kube/index.ts";
+import type { KubeReader, Stored, StoredReader } from "../kube/index.ts";
 import { olderOf } from "../reconcile/older-of.ts";
 import { findSite } from "./joined-site.ts";
 
 /** The older object of any namespace that manages the same topic: all stores of a realm have one set of names. */
-export async function olderTopic(kube: KubeReader, object: CephBucketTopic): Promise<CephBucketTopic | undefined> {
+export async function olderTopic(kube: StoredReader, object: Stored<CephBucketTopic>): Promise<Stored<CephBucketTopic> | undefined> {
   const all = await kube.list(CephBucketTopic, {});
   const rivals = all.filter(({ metadata }) => metadata.name === object.metadata.name && metadata.uid !== object.metadata.uid);
   if (rivals.length === 0) return undefined;

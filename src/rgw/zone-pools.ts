@@ -10,7 +10,7 @@ import { type PoolDetail, poolDetails } from "../ceph/commands/pool.ts";
 import { listRealms, type RgwZone, radosgwAdmin, rootPool } from "../ceph/commands/rgw.ts";
 import { zonesExcept } from "../ceph/commands/rgw-multisite.ts";
 import type { Permit } from "../ceph/permit.ts";
-import type { KubeReader, NamespacedObject } from "../kube/index.ts";
+import type { KubeReader, NamespacedObject, Stored } from "../kube/index.ts";
 import { ensurePool, isServing, type PoolPass, specOfCopies } from "../pools/ensure-pool.ts";
 import { lookAtMaps } from "../pools/look-at-pool.ts";
 import { otherService } from "../pools/plan-settings.ts";
@@ -108,7 +108,7 @@ async function rootSpec(
 ): Promise<PoolSpec | undefined> {
   if (await hasRootObject(act.kube, namespace)) return undefined;
   const stores = (await listIfInstalled(act.kube, CephObjectStore, namespace)).filter((each) => !isExternal(each) && !joinedZoneOf(each));
-  const owners: ZoneOwner[] = [...stores, ...(await listIfInstalled(act.kube, CephObjectZone, namespace))];
+  const owners: Stored<ZoneOwner>[] = [...stores, ...(await listIfInstalled(act.kube, CephObjectZone, namespace))];
   const candidates = owners.filter(({ spec }) => givenPool(spec.metadataPool) !== undefined);
   const own = givenPool(object.spec.metadataPool);
   const root = there.find(({ pool_name }) => pool_name === rootPool);

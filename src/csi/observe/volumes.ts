@@ -27,5 +27,5 @@ export async function volumesOf(
 /** Names of the ClientProfiles for the cluster; none if their kind is not installed. Without permission, volumes could be missed: it throws. */
 async function profilesFor(live: StoredReader, connection: string, namespace: string): Promise<string[]> {
   const profiles = await listIfInstalled(live, ClientProfile, namespace);
-  return profiles.filter(({ spec }) => spec.cephConnectionRef.name === connection).map(({ metadata }) => metadata.name ?? "");
+  return profiles.filter(({ spec }) => spec.cephConnectionRef.name === connection).map(({ metadata }) => metadata.name);
 }

@@ -1,4 +1,4 @@
-import type { Deployment, Node, Pod, Stored } from "../../kube/index.ts";
+import { type Deployment, type Node, namespaceOf, type Pod, type Stored } from "../../kube/index.ts";
 import { labelled, named } from "../lookups.ts";
 import { hasEnded } from "../pod/pods.ts";
 import { type ScaledDown, scaledDown } from "../pod/scale.ts";
@@ -46,14 +46,14 @@ export function deploymentTrouble(
   return trouble;
 }
 
-function scaleTrouble({ metadata: { namespace = "", name } }: Stored<Deployment>, scaled: ScaledDown): Trouble {
+function scaleTrouble(deployment: Stored<Deployment>, scaled: ScaledDown): Trouble {
   if (scaled.by === "operator")
     return { what: "is stopped to make room for its successor", since: undefined, help: "it is removed once that one is in quorum" };
   const by = scaled.manager === undefined ? "" : ` by ${scaled.manager}`;
   return {
     what: `is scaled to 0${by}`,
     since: scaled.since,
-    help: `to start it: kubectl -n ${namespace} scale deployment ${name} --replicas=1`,
+    help: `to start it: kubectl -n ${namespaceOf(deployment)} scale deployment ${deployment.metadata.name} --replicas=1`,
   };
 }
 

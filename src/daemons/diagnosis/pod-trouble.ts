@@ -1,4 +1,4 @@
-import type { Node, Pod, Stored } from "../../kube/index.ts";
+import { type Node, namespaceOf, type Pod, type Stored } from "../../kube/index.ts";
 import { isReady, readySince } from "../pod/pods.ts";
 import { hostnameOf } from "../pod/schedulable-nodes.ts";
 import { explainExit } from "./explain-exit.ts";
@@ -123,8 +123,7 @@ function containerTrouble(
       what: hasRestarted ? "is crash-looping" : "terminated",
       since,
       detail: `${how}${words === undefined ? "" : `: ${words}`}`,
-      help:
-        remedyFor(words) ?? `see kubectl logs -n ${pod.metadata.namespace ?? ""} ${pod.metadata.name}${hasRestarted ? " --previous" : ""}`,
+      help: remedyFor(words) ?? `see kubectl logs -n ${namespaceOf(pod)} ${pod.metadata.name}${hasRestarted ? " --previous" : ""}`,
       exit: { how, message: ended.message ?? "" },
     };
     return explainExit(trouble, addressCodes, ({ family, addresses }) => ({
@@ -156,7 +155,7 @@ function warningTrouble(pod: Stored<Pod>, { reason, message }: Warning): Trouble
       what: "fails its probe",
       since,
       detail: message,
-      help: `see kubectl logs -n ${pod.metadata.namespace ?? ""} ${pod.metadata.name}; if the node is only slow, lengthen healthCheck.startupProbe`,
+      help: `see kubectl logs -n ${namespaceOf(pod)} ${pod.metadata.name}; if the node is only slow, lengthen healthCheck.startupProbe`,
     };
   return {
     what: "cannot start",

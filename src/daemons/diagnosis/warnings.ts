@@ -1,4 +1,4 @@
-import { Event, isKubeError, type Job, type KubeObject, type KubeReader, type Pod, type Stored } from "../../kube/index.ts";
+import { Event, isKubeError, type Job, type KubeObject, type KubeReader, namespaceOf, type Pod, type Stored } from "../../kube/index.ts";
 import { belongingTo } from "../lookups.ts";
 import { isReady } from "../pod/pods.ts";
 
@@ -32,10 +32,10 @@ export async function warningsAbout(
   return new Map(found.filter((each) => each !== undefined));
 }
 
-async function lastWarning(live: KubeReader, { metadata }: Stored<KubeObject>): Promise<[uid: string, warning: Warning] | undefined> {
-  const { namespace = "", uid } = metadata;
+async function lastWarning(live: KubeReader, object: Stored<KubeObject>): Promise<[uid: string, warning: Warning] | undefined> {
+  const { uid } = object.metadata;
   try {
-    const events = await live.list(Event, { namespace, about: uid });
+    const events = await live.list(Event, { namespace: namespaceOf(object), about: uid });
     const newest = events.filter(({ type }) => type === "Warning").sort((a, b) => told(b) - told(a))[0];
     return newest === undefined ? undefined : [uid, { reason: newest.reason ?? "", message: newest.message ?? "" }];
   } catch (error) {

@@ -38,7 +38,7 @@ export function imageFinder(types: readonly DaemonType[]): (deployment: Deployme
   const find = daemonFinder(types);
   return (deployment) => {
     const [daemon, found] = [find(deployment), imageOfDeployment(deployment)];
-    if (daemon === undefined || found === undefined || isMaintenanceTwin(deployment.metadata.name ?? "")) return undefined;
+    if (daemon === undefined || found === undefined || isMaintenanceTwin(deployment.metadata.name)) return undefined;
     return isCanary(deployment) ? undefined : { ...daemon, ...found };
   };
 }
@@ -70,8 +70,8 @@ function readImage(deployment: Deployment): CephImage | undefined {
 }
 
 /** Whether the Deployment replaces a daemon's own while a user works on the daemon's data. */
-export function isMaintenanceTwin(name: string): boolean {
-  return name.endsWith("-maintenance");
+export function isMaintenanceTwin(name: string | undefined): boolean {
+  return name?.endsWith("-maintenance") === true;
 }
 
 /** `20.2.4` from `20.2.4-0`: only custom builds have commits after a release. */

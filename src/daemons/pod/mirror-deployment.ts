@@ -1,5 +1,5 @@
 import type { PodSettings } from "../../api/shared/pod-settings-schema.ts";
-import type { Deployment, KubeObject, Named } from "../../kube/index.ts";
+import type { Deployment, Named, NamespacedObject } from "../../kube/index.ts";
 import type { CappedDaemonType } from "../daemon-type.ts";
 import type { BuiltImage } from "../image/daemon-images.ts";
 import { appLabels, daemonLabels } from "../labels.ts";
@@ -10,7 +10,7 @@ import { movablePod } from "./movable-pod.ts";
 import { daemonFlags, keyringVolume } from "./pod-parts.ts";
 
 /** A CephRBDMirror or a CephFilesystemMirror. */
-export type Mirror = KubeObject & { readonly spec: PodSettings };
+export type Mirror = NamespacedObject & { readonly spec: PodSettings };
 
 /** What differs between rbd-mirror and cephfs-mirror. */
 export interface MirrorProgram {
@@ -35,7 +35,7 @@ export function mirrorDeployment(
     id,
     name: nameOf(id),
     image,
-    labels: daemonLabels({ ...context, clusterName: object.metadata.name ?? "", plural: kind.plural, type, id }),
+    labels: daemonLabels({ ...context, clusterName: object.metadata.name, plural: kind.plural, type, id }),
     ...movablePod(object.spec, appLabels(type.app, context.namespace)),
     probes: {},
     script: mirrorScript,

@@ -22,7 +22,12 @@ test.each([
 test("a daemon whose Pod has no address of its family exits, and its trouble names the field to change", () => {
   const { status, stderr: message } = run("10.244.1.2", "IPv6");
   const container = { name: "mon", image: "", imageID: "", ready: false, restartCount: 0, state: { terminated: { exitCode: 1, message } } };
-  const pod = stored<Pod>({ apiVersion: "v1", kind: "Pod", metadata: {}, status: { containerStatuses: [container] } });
+  const pod = stored<Pod>({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { namespace: "rook-ceph" },
+    status: { containerStatuses: [container] },
+  });
 
   expect(status).toBe(1);
   expect(podTroubleOf(pod, { now: 0, fields: { resources: "", placement: "" } })).toMatchObject({

@@ -12,7 +12,7 @@ type ContainerStatus = NonNullable<NonNullable<Pod["status"]>["containerStatuses
 const deployment = stored<Deployment>({
   apiVersion: "apps/v1",
   kind: "Deployment",
-  metadata: { name: "rook-ceph-mon-a", generation: 2 },
+  metadata: { namespace: "rook-ceph", name: "rook-ceph-mon-a", generation: 2 },
   spec: { replicas: 1, selector: {}, template: { spec: { containers: [{ name: "mon", image: "ceph:v20" }] } } },
   status: { observedGeneration: 2, replicas: 1, updatedReplicas: 1, availableReplicas: 1 },
 });
@@ -25,7 +25,13 @@ const pod = (isReady: boolean, container: Partial<ContainerStatus>, more: Partia
   stored<Pod>({
     apiVersion: "v1",
     kind: "Pod",
-    metadata: { name: "a-1", creationTimestamp: ago(600), labels: { app: monType.app, ceph_daemon_id: "a" }, ...more },
+    metadata: {
+      namespace: "rook-ceph",
+      name: "a-1",
+      creationTimestamp: ago(600),
+      labels: { app: monType.app, ceph_daemon_id: "a" },
+      ...more,
+    },
     spec: { containers: [{ name: "mon", image: "ceph:v20" }] },
     status: {
       phase: "Running",

@@ -7,7 +7,12 @@ import { podRefusal } from "./pod-refusal.ts";
 
 const spec = { containers: [{ name: "mon", resources: { requests: { memory: "1Gi" } } }] };
 const present = stored<Pod>({ apiVersion: "v1", kind: "Pod", metadata: { name: "old" }, spec });
-const wanted = stored<Deployment>({ apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec: { selector: {}, template: { spec } } });
+const wanted = stored<Deployment>({
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { namespace: "rook-ceph" },
+  spec: { selector: {}, template: { spec } },
+});
 const quota = (requested: string) =>
   `exceeded quota: q, requested: pods=1,requests.memory=${requested}, used: pods=4,requests.memory=5Gi, limited: pods=4,requests.memory=6Gi`;
 

@@ -1,4 +1,4 @@
-import { Deployment, type Kube, missingRight, type Named, Pod, parseQuantity, rejectionOf } from "../../kube/index.ts";
+import { Deployment, type Kube, missingRight, type Named, namespaceOf, Pod, parseQuantity, rejectionOf } from "../../kube/index.ts";
 import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
 import type { SettingFields } from "../diagnosis/setting-fields.ts";
 import type { Trouble } from "../diagnosis/trouble.ts";
@@ -30,7 +30,7 @@ const forAnyone =
 
 /** The API server's refusal of a Pod with the Deployment's template. */
 async function tryPod(kube: Pick<Kube, "apply">, deployment: Named<Deployment>, present: Pod | undefined): Promise<string | undefined> {
-  const { namespace = "", name } = deployment.metadata;
+  const [namespace, name] = [namespaceOf(deployment), deployment.metadata.name];
   const { metadata, spec } = deployment.spec?.template ?? {};
   if (spec === undefined) return undefined;
   const { labels = {}, annotations = {} } = metadata ?? {};

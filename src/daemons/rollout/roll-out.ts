@@ -2,6 +2,7 @@ import {
   Deployment,
   type Kind,
   type KubeObject,
+  keyOf,
   type Named,
   type Pod,
   rejectionOf,
@@ -284,9 +285,9 @@ function isRejectedBy(
 ): (daemon: string) => boolean {
   // a quota may forbid only new Deployments
   const isThere = new Set(managed.flatMap(({ daemon, found }) => (found === undefined ? [] : [daemon])));
-  const keyOf = (daemon: string) => `${isThere.has(daemon)} ${changeKey?.(daemon) ?? ""}`;
-  const keys = Map.groupBy(rejected.keys(), keyOf);
-  return (daemon) => rejected.has(daemon) || (keys.get(keyOf(daemon))?.length ?? 0) >= mostRejections;
+  const changeOf = (daemon: string) => `${isThere.has(daemon)} ${changeKey?.(daemon) ?? ""}`;
+  const keys = Map.groupBy(rejected.keys(), changeOf);
+  return (daemon) => rejected.has(daemon) || (keys.get(changeOf(daemon))?.length ?? 0) >= mostRejections;
 }
 
 const justChanged = (daemon: string): Held<never> => ({ daemon, why: { type: "justChanged" }, recheckAfterMs: 1000 });
@@ -310,8 +311,7 @@ function pendingOf(managed: readonly BuiltDaemon[], states: readonly DaemonState
  */
 async function goneIndeed(act: RolloutAct, managed: readonly BuiltDaemon[], missing: readonly string[]): Promise<string[]> {
   const gone = await mapSomeAtOnce(among(managed, missing), async ({ daemon, wanted }) => {
-    const { namespace = "", name } = wanted.metadata;
-    const found = await act.live.get(Deployment, { namespace, name });
+    const found = await act.live.get(Deployment, keyOf(wanted));
     if (found !== undefined) await makeFindable(act, found, wanted);
     return found === undefined ? [daemon] : [];
   });
@@ -323,8 +323,8 @@ async function makeFindable(act: RolloutAct, { metadata }: Stored<Deployment>, w
   const { [cephVersionLabel]: _version, ...labels } = wanted.metadata.labels ?? {};
   const isFound = ["app", "rook_cluster"].every((label) => metadata.labels?.[label] === labels[label]);
   if (isFound || metadata.labels?.[doNotReconcileLabel] !== undefined) return;
-  const { namespace = "", name, uid, resourceVersion } = metadata;
-  await act.kube.mergePatch(Deployment, { namespace, name }, { metadata: { uid, resourceVersion, labels } });
+  const { uid, resourceVersion } = metadata;
+  await act.kube.mergePatch(Deployment, keyOf(wanted), { metadata: { uid, resourceVersion, labels } });
 }
 
 /** Whether the Deployments of this type are unchanged in the API server: a daemon whose Deployment changed meanwhile is stopping. */

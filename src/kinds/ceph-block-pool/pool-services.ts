@@ -2,12 +2,12 @@ import { CephNFS, nfsPool } from "../../api/ceph-nfs/ceph-nfs.ts";
 import { CephNVMeOFGateway, poolOf } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
-import type { KubeReader } from "../../kube/index.ts";
+import type { StoredReader } from "../../kube/index.ts";
 import { type Dependents, dependentObjects } from "../../reconcile/deletion/dependents.ts";
 import { namedPools } from "../../rgw/placements.ts";
 
 /** The object stores, zones, NFS clusters and NVMe-oF gateways that keep their data in a pool. They need it also while it is empty. */
-export async function servicesOn(live: KubeReader, namespace: string, pool: string): Promise<Dependents[]> {
+export async function servicesOn(live: StoredReader, namespace: string, pool: string): Promise<Dependents[]> {
   const usesPool = ({ metadata: { name }, spec }: CephObjectStore | CephObjectZone) =>
     namedPools(spec.sharedPools ?? {}).all.includes(pool) || pool.startsWith(`${name}.rgw.`);
   const found = await Promise.all([

@@ -1,6 +1,6 @@
 import { CephCOSIDriver, cosiDriverProblems } from "../../api/ceph-cosi-driver/ceph-cosi-driver.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
-import { Deployment, Pod } from "../../kube/index.ts";
+import { Deployment, namespaceOf, Pod } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { triggerMapped, triggerViewed } from "../../runtime/index.ts";
 import { isOfDriver } from "./build.ts";
@@ -24,9 +24,7 @@ export const cosiDriverKind = defineChildKind<CephCOSIDriver>({
         () => triggerNamespace(),
       ),
     ),
-    triggerMapped(Pod, (pod) =>
-      isOfDriver(pod) ? [{ namespace: pod.metadata.namespace ?? "", name: pod.metadata.labels?.["app"] ?? "" }] : [],
-    ),
+    triggerMapped(Pod, (pod) => (isOfDriver(pod) ? [{ namespace: namespaceOf(pod), name: pod.metadata.labels?.["app"] ?? "" }] : [])),
   ],
   problems: cosiDriverProblems,
   reconcile: reconcileDriver,

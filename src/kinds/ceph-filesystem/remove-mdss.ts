@@ -1,7 +1,7 @@
 import { isMdsOf, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { removeDaemonUser } from "../../ceph/commands/auth.ts";
 import { type ConfigSetting, configRemove } from "../../ceph/commands/config.ts";
-import { Deployment, isOwnedBy, Pod, Secret } from "../../kube/index.ts";
+import { Deployment, deleteStored, isOwnedBy, Pod, Secret } from "../../kube/index.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { mdsType } from "./daemon-type.ts";
 import { mdsSettingNames } from "./mds-settings.ts";
@@ -29,10 +29,9 @@ export async function mdssLeft({ object, namespace, owner }: World, { kube }: Ac
 export async function removeMds(world: World, act: Act, mds: string, config: readonly ConfigSetting[]): Promise<boolean> {
   const { namespace, owner } = world;
   const { ceph, live, kube } = act;
-  const key = { namespace, name: names.mds(mds) };
-  const deployment = await live.get(Deployment, key);
+  const deployment = await live.get(Deployment, { namespace, name: names.mds(mds) });
   if (deployment !== undefined) {
-    await kube.delete(Deployment, key, deployment.metadata.uid === undefined ? {} : { uid: deployment.metadata.uid });
+    await deleteStored(kube, Deployment, deployment);
     return false;
   }
   const pods = await live.list(Pod, { namespace, labels: { rook_cluster: namespace, app: mdsType.app, mds } });
@@ -43,9 +42,7 @@ export async function removeMds(world: World, act: Act, mds: string, config: rea
   const said = world.cluster.spec.cephConfig?.[section] ?? {};
   const ours = config.filter((each) => each.section === section && mdsSettingNames.includes(each.name) && said[each.name] === undefined);
   for (const { name } of ours) await configRemove(ceph, section, name);
-  const secretKey = { namespace, name: names.keyring(mds) };
-  const secret = await live.get(Secret, secretKey);
-  if (secret?.metadata.uid !== undefined && isOwnedBy(secret, owner.uid))
-    await kube.delete(Secret, secretKey, { uid: secret.metadata.uid });
+  const secret = await live.get(Secret, { namespace, name: names.keyring(mds) });
+  if (secret !== undefined && isOwnedBy(secret, owner.uid)) await deleteStored(kube, Secret, secret);
   return true;
 }

@@ -2,7 +2,7 @@ import { allowsUsersIn, type CephObjectStore } from "../../api/ceph-object-store
 import { CephObjectStoreUser, storeOfUser, userSecretOf } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { isReservedUid } from "../../api/shared/reserved-uid.ts";
 import { getUser, keysOf, type RgwUser } from "../../ceph/gateway/users.ts";
-import { isOwnedBy, type KubeReader, Secret, secretText } from "../../kube/index.ts";
+import { isOwnedBy, type KubeReader, Secret, type Stored, type StoredReader, secretText } from "../../kube/index.ts";
 import { hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
 import { explainMissingRole, findHandout } from "../../reconcile/hand-out.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
@@ -28,7 +28,7 @@ export type SeenUser =
 /** Finds the user, and whose it is. It changes nothing. */
 export async function observeUser(
   world: ChildWorld<CephObjectStoreUser>,
-  act: Pick<Act, "ceph" | "live"> & { readonly kube: KubeReader },
+  act: Pick<Act, "ceph" | "live"> & { readonly kube: StoredReader },
   { store, gateway }: ReachedStore,
 ): Promise<SeenUser> {
   const { object, name, namespace } = world;
@@ -60,7 +60,7 @@ export async function observeUser(
 }
 
 /** The other objects that may have the same user. */
-async function rivalsOf(kube: KubeReader, object: CephObjectStoreUser, store: CephObjectStore): Promise<CephObjectStoreUser[]> {
+async function rivalsOf(kube: StoredReader, object: CephObjectStoreUser, store: CephObjectStore): Promise<Stored<CephObjectStoreUser>[]> {
   const where = (store.spec.allowUsersInNamespaces ?? []).length > 0 ? {} : { namespace: store.metadata.namespace };
   const userOf = (each: CephObjectStoreUser) => `${storeOfUser(each).namespace}/${storeOfUser(each).name}/${each.metadata.name}`;
   return (await kube.list(CephObjectStoreUser, where)).filter(
@@ -69,9 +69,12 @@ async function rivalsOf(kube: KubeReader, object: CephObjectStoreUser, store: Ce
 }
 
 /** The rival that creates the user instead: one that has begun to, or else an older one. Objects that waited for a store start together. */
-function firstToCreate(object: CephObjectStoreUser, rivals: readonly CephObjectStoreUser[]): CephObjectStoreUser | undefined {
+function firstToCreate(
+  object: Stored<CephObjectStoreUser>,
+  rivals: readonly Stored<CephObjectStoreUser>[],
+): Stored<CephObjectStoreUser> | undefined {
   const hasBegun = (each: CephObjectStoreUser) => hasFinalizer(CephObjectStoreUser, each);
-  const older = (all: readonly CephObjectStoreUser[]) => olderOf(object, all, () => "");
+  const older = (all: readonly Stored<CephObjectStoreUser>[]) => olderOf(object, all, () => "");
   return hasBegun(object) ? older(rivals.filter(hasBegun)) : (rivals.find(hasBegun) ?? older(rivals));
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import { keyOf, objectOf, storeSpec } from "../../../test/support/store-objects.ts";
+import { stored } from "../../../test/support/stored.ts";
 import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
@@ -51,7 +52,7 @@ async function scene(gateway: NonNullable<CephObjectStore["spec"]["gateway"]>) {
   };
 }
 
-const beside = (...pods: Pod[]) => ({ now: 0, nodes: [], pods });
+const beside = (...pods: Pod[]) => ({ now: 0, nodes: [], pods: pods.map(stored) });
 const isChanged = ({ metadata }: Pod) => metadata.annotations?.["changed"] === "true";
 
 describe("the RGWs of a store", () => {
@@ -149,14 +150,20 @@ describe("the RGWs of a store", () => {
     const pods = [
       { type: "Ready", status: "True" },
       { type: "PodScheduled", status: "False", reason: "Unschedulable" },
-    ].map((each) => ({ apiVersion: "v1", kind: "Pod", metadata: {}, spec: { nodeName: "a", containers }, status: { conditions: [each] } }));
+    ].map((each) => ({
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { namespace: "rook-ceph" },
+      spec: { nodeName: "a", containers },
+      status: { conditions: [each] },
+    }));
     const nodes = [
       { apiVersion: "v1", kind: "Node", metadata: { name: "a" }, status: { conditions: [{ type: "Ready", status: "True" }] } },
     ];
     const startsFirst = (hostNetwork: boolean) => {
       const spec = { selector: {}, template: { spec: { hostNetwork, containers } } };
       const deployment = { apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec, status: { replicas: 2, updatedReplicas: 1 } };
-      return replacementOf(deployment, { now: 0, nodes, pods }).startsFirst;
+      return replacementOf(deployment, { now: 0, nodes: nodes.map(stored), pods: pods.map(stored) }).startsFirst;
     };
     expect([startsFirst(true), startsFirst(false)]).toEqual([true, false]);
   });

@@ -1,7 +1,7 @@
 import { storeLabel } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { needsNoMore, podFit } from "../../daemons/pod/pod-fit.ts";
 import { hasEnded, hasOnlyNewPods, isReady, readySince } from "../../daemons/pod/pods.ts";
-import type { Deployment, Node, Pod, PodSpec, Service } from "../../kube/index.ts";
+import { type Deployment, type Node, namespaceOf, type Pod, type PodSpec, type Service, type Stored } from "../../kube/index.ts";
 
 /** How the RGWs of a store give way to their successors. */
 export interface Replacement {
@@ -16,8 +16,8 @@ export interface Replacement {
 /** What surrounds the RGWs of a store. `pods` are all Pods of the Ceph cluster. */
 interface Surroundings {
   readonly now: number;
-  readonly nodes: readonly Node[];
-  readonly pods: readonly Pod[];
+  readonly nodes: readonly Stored<Node>[];
+  readonly pods: readonly Stored<Pod>[];
 }
 
 /** As long as drain.sh waits for the clients of an RGW. */
@@ -68,10 +68,10 @@ function startsFirst(deployment: Deployment, pods: readonly Pod[], around: Surro
 }
 
 /** Whether a new Pod could take the place of `old`. If it asks for more or for other nodes, it may not run at all. */
-function makesRoom(old: Pod, { metadata, spec }: Deployment, { nodes, pods }: Surroundings): boolean {
+function makesRoom(old: Pod, { spec }: Deployment, { nodes, pods }: Surroundings): boolean {
   const node = nodes.find((each) => each.metadata.name === old.spec?.nodeName);
   if (node === undefined || spec === undefined || !needsNoMore(spec.template.spec, old.spec)) return false;
-  return podFit(metadata.namespace ?? "", nodes, pods)({ template: spec.template, replaces: spec.selector }, node) === undefined;
+  return podFit(namespaceOf(old), nodes, pods)({ template: spec.template, replaces: spec.selector }, node) === undefined;
 }
 
 /** Only Kubernetes knows: Pods of other namespaces use the nodes, too. A Pod that fails for another reason must not cost the old one. */

@@ -1,6 +1,6 @@
 import { CephError, isCephError } from "../../ceph/ceph-error.ts";
 import { isNewerKey } from "../../ceph/cephx-key.ts";
-import { isOwnedBy, Secret, type Stored, secretText } from "../../kube/index.ts";
+import { deleteStored, isOwnedBy, Secret, type Stored, secretText } from "../../kube/index.ts";
 import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
 import type { Proof } from "../../reconcile/deletion/gate.ts";
 import { handOut } from "../../reconcile/hand-out.ts";
@@ -138,6 +138,6 @@ export function handOutToken(
 }
 
 /** Deletes what `ownTokenSecret` has found. */
-export async function deleteTokenSecret({ kube }: Act, { metadata: { namespace = "", name, uid } }: Stored<Secret>): Promise<void> {
-  await kube.delete(Secret, { namespace, name }, { uid });
+export async function deleteTokenSecret({ kube }: Act, secret: Stored<Secret>): Promise<void> {
+  await deleteStored(kube, Secret, secret);
 }

@@ -11,7 +11,7 @@ import { ownedBy } from "../../daemons/pod/metadata.ts";
 import { hasEnded, isReady, isRolling, isSettled, youngest } from "../../daemons/pod/pods.ts";
 import { sayHold } from "../../daemons/rollout/explain.ts";
 import { type Rollout, rollOut } from "../../daemons/rollout/roll-out.ts";
-import { type Deployment, isOwnedBy, type KubeObject, Node, PodDisruptionBudget, rejectionOf } from "../../kube/index.ts";
+import { type Deployment, deleteStored, isOwnedBy, type KubeObject, Node, PodDisruptionBudget, rejectionOf } from "../../kube/index.ts";
 import { done, recheck, recheckDelay, type StepOutcome, waiting } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
 import { withRejections } from "../pass/with-rejections.ts";
@@ -197,8 +197,7 @@ async function ensureBudget(
   const isManaged = hasBudgets(cluster.spec.disruptionManagement?.managePodBudgets === true, await kube.list(Node));
   if (isManaged && wanted !== undefined) return attempt(`PodDisruptionBudget ${name}`, () => apply(PodDisruptionBudget, wanted));
   const found = await kube.get(PodDisruptionBudget, { namespace, name });
-  if (isOwnedBy(found, owner.uid) && found?.metadata.uid !== undefined)
-    await kube.delete(PodDisruptionBudget, { namespace, name }, { uid: found.metadata.uid });
+  if (found !== undefined && isOwnedBy(found, owner.uid)) await deleteStored(kube, PodDisruptionBudget, found);
   return [];
 }
 

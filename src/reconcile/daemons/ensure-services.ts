@@ -1,6 +1,6 @@
 import { rejectionTrouble } from "../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../daemons/diagnosis/trouble.ts";
-import { isOwnedBy, type Named, rejectionOf, Service } from "../../kube/index.ts";
+import { deleteStored, isOwnedBy, type Named, rejectionOf, Service } from "../../kube/index.ts";
 import { done, type StepOutcome } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
 import { withRejections } from "../pass/with-rejections.ts";
@@ -17,8 +17,8 @@ export async function ensureServices(
   for (const wanted of services) {
     const key = { namespace, name: wanted.metadata.name };
     const found = await kube.get(Service, key);
-    if (found?.metadata.uid !== undefined && isOwnedBy(found, owner.uid) && isHeadless(found) !== isHeadless(wanted))
-      await kube.delete(Service, key, { uid: found.metadata.uid });
+    if (found !== undefined && isOwnedBy(found, owner.uid) && isHeadless(found) !== isHeadless(wanted))
+      await deleteStored(kube, Service, found);
     const why = await rejectionOf(() => apply(Service, wanted));
     if (why !== undefined) rejected.push({ object: `Service ${key.name}`, trouble: rejectionTrouble(why) });
   }

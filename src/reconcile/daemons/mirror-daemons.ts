@@ -1,6 +1,6 @@
 import { daemonSelector } from "../../daemons/labels.ts";
 import { type Mirror, type MirrorProgram, mirrorDeployment } from "../../daemons/pod/mirror-deployment.ts";
-import { Deployment, isOwnedBy, isSameJson, type Kind } from "../../kube/index.ts";
+import { Deployment, deleteStored, isOwnedBy, isSameJson, type Kind } from "../../kube/index.ts";
 import { olderOf } from "../older-of.ts";
 import { blocked, done, recheck, type StepOutcome, waiting } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
@@ -78,8 +78,8 @@ export async function ensureMirrors<T extends Mirror>(
     return !isSelected && isOwnedBy(found, owner.uid) && !seen.unmanaged.has(id);
   });
   if (outdated === undefined || seen.oldest === undefined) return ensureDaemons(world, act, daemons, { seen });
-  const { name, uid } = outdated.metadata;
-  await act.kube.delete(Deployment, { namespace, name }, { uid });
+  const { name } = outdated.metadata;
+  await deleteStored(act.kube, Deployment, outdated);
   return waiting("UpdatingMirrors", `Replacing Deployment ${name}, because its selector cannot be changed`, recheck.change);
 }
 

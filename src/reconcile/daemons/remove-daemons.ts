@@ -1,6 +1,6 @@
 import { removeDaemonUser } from "../../ceph/commands/auth.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
-import { Deployment, isOwnedBy, type Kind, type KubeObject, Pod, Secret, Service, type Stored } from "../../kube/index.ts";
+import { Deployment, deleteStored, isOwnedBy, type Kind, type KubeObject, Pod, Secret, Service, type Stored } from "../../kube/index.ts";
 import { done, recheck, type StepOutcome, waiting } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
 import type { Meanings } from "../status/meanings.ts";
@@ -74,8 +74,7 @@ async function remove<T extends KubeObject>(
   { ids, forget }: { readonly ids: readonly string[]; readonly forget: Forget | undefined },
 ): Promise<StepOutcome<"RemovingDaemons">> {
   const deleteOwn = async (kind: Kind, found: Stored<KubeObject> | undefined) => {
-    if (found?.metadata.uid !== undefined && isOwnedBy(found, owner.uid))
-      await kube.delete(kind, { namespace, name: found.metadata.name }, { uid: found.metadata.uid });
+    if (found !== undefined && isOwnedBy(found, owner.uid)) await deleteStored(kube, kind, found);
   };
   // a Pod on a lost node outlasts its grace period; without a key it can do nothing
   const mayRun = ({ metadata: { deletionTimestamp: end } }: Pod) => end === undefined || Date.parse(end) > now;

@@ -1,6 +1,6 @@
 import { listIfInstalled } from "../../api/if-installed.ts";
 import { shellWord } from "../../ceph/quote.ts";
-import { type Kind, type KubeObject, type KubeReader } from "../../kube/index.ts";
+import { type Kind, type KubeObject, type Named, type StoredReader } from "../../kube/index.ts";
 
 /** What keeps an object from being removed. */
 export interface Dependents {
@@ -26,17 +26,17 @@ export function sayAllDependents(all: readonly Dependents[]): string {
 }
 
 /** Objects of Kubernetes as dependents, one entry for each kind. */
-export function objectDependents(objects: readonly KubeObject[]): Dependents[] {
+export function objectDependents(objects: readonly Named<KubeObject>[]): Dependents[] {
   return [...Map.groupBy(objects, ({ kind }) => kind)].map(([what, all]) => ({
     what,
     count: all.length,
-    names: all.map(({ metadata }) => metadata.name ?? "").sort(),
+    names: all.map(({ metadata }) => metadata.name).sort(),
   }));
 }
 
 /** The objects of a kind in a namespace that `needsIt` holds for, as dependents. A kind that is not installed has none. */
 export async function dependentObjects<T extends KubeObject>(
-  live: KubeReader,
+  live: StoredReader,
   kind: Kind<T>,
   namespace: string,
   needsIt: (object: T) => boolean = () => true,

@@ -14,6 +14,7 @@ import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { blockedRestarts } from "../../../daemons/rollout/blocked-restarts.ts";
 import {
   Deployment,
+  deleteStored,
   isApplied,
   isLabelValue,
   isPartApplied,
@@ -87,7 +88,7 @@ export async function ensureAgents(
     applyAgents(world, act, places, agent),
     ...current
       .filter(({ metadata: { name } }) => !keep.has(name) && !world.unmanaged.has(name))
-      .map((surplus) => remove(context, act, surplus)),
+      .map((surplus) => deleteStored(act.kube, Deployment, surplus)),
   ]);
   const late = places.filter(({ hostname, found }) => restarted.has(hostname) || !isUp(found));
   const troubles = new Map(late.map(({ hostname }) => [hostname, daemonTrouble(world, nameOn(hostname), agent.fields)]));
@@ -140,7 +141,8 @@ async function applyAgents(world: World, act: Act, places: readonly Place[], { f
     let version: string | undefined;
     const why = await rejectionOf(async () => {
       // a Deployment's selector is immutable, and that of Rook differs if the user chose another node label for hostnames
-      if (found !== undefined && !isPartApplied(deployment, found, ["spec", "selector"], applier)) await remove(world.context, act, found);
+      if (found !== undefined && !isPartApplied(deployment, found, ["spec", "selector"], applier))
+        await deleteStored(act.kube, Deployment, found);
       else version = (await act.apply(Deployment, deployment)).metadata.resourceVersion;
     });
     if (why !== undefined) refusals.set(hostname, why);
@@ -151,10 +153,6 @@ async function applyAgents(world: World, act: Act, places: readonly Place[], { f
     apply,
   );
   return { first, refusals, kept, restarted };
-}
-
-async function remove({ namespace }: World["context"], act: Act, { metadata: { name, uid } }: Stored<Deployment>): Promise<void> {
-  await act.kube.delete(Deployment, { namespace, name }, { uid });
 }
 
 /** The result while agents wait for the restart of daemons of another type. Like the restart of the agents, it is a part of an update. */

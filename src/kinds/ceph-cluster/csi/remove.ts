@@ -1,7 +1,7 @@
 import { ClientProfile } from "../../../api/shared/client-profile.ts";
 import { CephConnection } from "../../../csi/configure/ceph-connection.ts";
 import { isOfCluster } from "../../../csi/configure/profile-owner.ts";
-import { isKubeError, type Kind, type KubeObject, missingRight } from "../../../kube/index.ts";
+import { deleteStored, isKubeError, type Kind, type KubeObject, keyOf, missingRight, type Stored } from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { done, type Outcome, waiting } from "../pass/outcome.ts";
@@ -46,9 +46,8 @@ const refersTo =
   ({ spec }: ClientProfile) =>
     spec.cephConnectionRef.name === connection;
 
-async function deleteOnce<T extends KubeObject>(act: Act, kind: Kind<T>, { metadata }: T): Promise<void> {
-  const { uid, name = "", namespace, deletionTimestamp } = metadata;
-  if (uid === undefined || namespace === undefined || deletionTimestamp !== undefined) return;
-  await act.kube.delete(kind, { namespace, name }, { uid });
-  act.log.info("removed", { kind: kind.kind, namespace, name });
+async function deleteOnce(act: Act, kind: Kind, object: Stored<KubeObject>): Promise<void> {
+  if (object.metadata.deletionTimestamp !== undefined) return;
+  await deleteStored(act.kube, kind, object);
+  act.log.info("removed", { kind: kind.kind, ...keyOf(object) });
 }

@@ -3,6 +3,7 @@ import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import {
   createOnce,
   Deployment,
+  deleteStored,
   isKubeError,
   Job,
   type Kind,
@@ -50,14 +51,13 @@ export async function cleanup(world: World, act: Act, permit: Permission): Promi
     return {
       outcome: blocked("Deleting", explainObstacle({ type: "unmanaged", daemons: [...world.unmanaged].sort() }), recheck.repair),
     };
-  if (seen.oldJobs.length > 0) {
-    await removeOld(world, act, seen.oldJobs);
-    return {
-      outcome: waiting("Deleting", explainObstacle({ type: "oldJob", job: seen.oldJobs[0]?.metadata.name ?? "" }), recheck.change),
-    };
+  const [oldJob] = seen.oldJobs;
+  if (oldJob !== undefined) {
+    await removeOld(act, seen.oldJobs);
+    return { outcome: waiting("Deleting", explainObstacle({ type: "oldJob", job: oldJob.metadata.name }), recheck.change) };
   }
   try {
-    for (const job of plan.replace) await remove(world, act, job);
+    for (const job of plan.replace) await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
     if (identity !== undefined)
       for (const hostname of [...plan.create, ...plan.replace.flatMap((job) => boundTo(job) ?? [])])
         await permit.run(() => create(world, act, hostname, identity.fsid, seen));
@@ -69,8 +69,8 @@ export async function cleanup(world: World, act: Act, permit: Permission): Promi
   }
   // Kubernetes keeps a claim until its Pod is gone; later nothing would show that there was one
   if (plan.stop.deployments.length > 0) await removeAllClaims(world, act, permit, plan.stop.deployments);
-  await Promise.all(plan.stop.deployments.map((deployment) => stop(world, act, Deployment, deployment)));
-  await Promise.all(plan.stop.jobs.map((job) => stop(world, act, Job, job)));
+  await Promise.all(plan.stop.deployments.map((deployment) => stop(act, Deployment, deployment)));
+  await Promise.all(plan.stop.jobs.map((job) => stop(act, Job, job)));
   // the others start after the last Pod of the cluster has left their node, which triggers a pass
   await Promise.all(plan.start.map((job) => permit.run(() => start(world, act, job))));
   return tellEnd(world, act, plan);
@@ -133,11 +133,9 @@ async function create(world: World, act: Act, hostname: string, fsid: string, { 
 }
 
 /** Deletes a daemon's Deployment or a Job. The object stays until its last Pod is gone, so that nothing re-creates it before. */
-async function stop<T extends KubeObject>(world: World, act: Act, kind: Kind<T>, { metadata: { name = "", uid } }: T): Promise<void> {
-  const { context } = world;
-  const options = { propagationPolicy: "Foreground" as const, ...(uid === undefined ? {} : { uid }) };
-  await act.kube.delete(kind, { namespace: context.namespace, name }, options);
-  act.log.info("deleted", { kind: kind.kind, name });
+async function stop(act: Act, kind: Kind, object: Stored<KubeObject>): Promise<void> {
+  await deleteStored(act.kube, kind, object, { propagationPolicy: "Foreground" });
+  act.log.info("deleted", { kind: kind.kind, name: object.metadata.name });
 }
 
 async function start(world: World, act: Act, job: Named<Job>): Promise<void> {
@@ -147,13 +145,7 @@ async function start(world: World, act: Act, job: Named<Job>): Promise<void> {
   act.log.info("started", { kind: "Job", name });
 }
 
-async function removeOld(world: World, act: Act, jobs: readonly Stored<Job>[]): Promise<void> {
+async function removeOld(act: Act, jobs: readonly Stored<Job>[]): Promise<void> {
   // an active Job is still wiping the data of the earlier CephCluster
-  for (const job of jobs) if ((job.status?.active ?? 0) === 0) await remove(world, act, job);
-}
-
-async function remove(world: World, act: Act, { metadata: { name, uid } }: Stored<Job>): Promise<void> {
-  const { context } = world;
-  const options = { propagationPolicy: "Background" as const, ...(uid === undefined ? {} : { uid }) };
-  await act.kube.delete(Job, { namespace: context.namespace, name }, options);
+  for (const job of jobs) if ((job.status?.active ?? 0) === 0) await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
 }

@@ -13,7 +13,7 @@ export interface CleanupPlan {
   /** Clean-up Jobs that cannot succeed: the operator deletes them, and their nodes get new ones. */
   readonly replace: readonly Stored<Job>[];
   /** To delete once every node has its Job. */
-  readonly stop: { readonly deployments: readonly Deployment[]; readonly jobs: readonly Job[] };
+  readonly stop: { readonly deployments: readonly Stored<Deployment>[]; readonly jobs: readonly Stored<Job>[] };
   /** Suspended Jobs whose nodes no longer run Pods of the cluster. */
   readonly start: readonly Named<Job>[];
   /** Nodes that no longer exist in Kubernetes, so they cannot be cleaned. */

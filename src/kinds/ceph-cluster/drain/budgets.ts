@@ -3,7 +3,7 @@ import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
-import { type Deployment, isOwnedBy, type Named, type Pod, PodDisruptionBudget, rejectionOf } from "../../../kube/index.ts";
+import { type Deployment, deleteStored, isOwnedBy, type Named, type Pod, PodDisruptionBudget, rejectionOf } from "../../../kube/index.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
@@ -57,7 +57,7 @@ async function remove(world: World, act: Act, name: string): Promise<void> {
   const key = { namespace: world.context.namespace, name };
   const found = await act.kube.get(PodDisruptionBudget, key);
   const ours = isOwnedBy(found, world.context.owner.uid);
-  if (ours && found?.metadata.uid !== undefined) await act.kube.delete(PodDisruptionBudget, key, { uid: found.metadata.uid });
+  if (ours && found !== undefined) await deleteStored(act.kube, PodDisruptionBudget, found);
 }
 
 /**

@@ -8,7 +8,7 @@ import { isReady, newestRunning } from "../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { followPlan } from "../../../daemons/rollout/follow-plan.ts";
 import { rollOut } from "../../../daemons/rollout/roll-out.ts";
-import { Deployment, Pod, Secret } from "../../../kube/index.ts";
+import { Deployment, deleteStored, keyOf, Pod, Secret } from "../../../kube/index.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
@@ -86,15 +86,14 @@ async function removeSurplus(world: World, act: Act, connection: Ceph, ids: read
   const { namespace, owner } = world.context;
   const isSurplus = (id: string) => !ids.includes(id) && !world.unmanaged.has(`mgr.${id}`);
   for (const deployment of world.deployments) {
-    const { labels, name, uid } = deployment.metadata;
-    if (labels?.["app"] === apps.mgr && isSurplus(labels["mgr"] ?? ids[0] ?? ""))
-      await act.kube.delete(Deployment, { namespace, name }, uid === undefined ? {} : { uid });
+    const { labels } = deployment.metadata;
+    if (labels?.["app"] === apps.mgr && isSurplus(labels["mgr"] ?? ids[0] ?? "")) await deleteStored(act.kube, Deployment, deployment);
   }
-  for (const { metadata } of await act.kube.list(Secret, { namespace, ownerUid: owner.uid })) {
-    const id = mgrOfKeyring(metadata.name);
+  for (const secret of await act.kube.list(Secret, { namespace, ownerUid: owner.uid })) {
+    const id = mgrOfKeyring(secret.metadata.name);
     if (id === undefined || !isSurplus(id) || podsOf(world).some((pod) => pod.metadata.labels?.["mgr"] === id)) continue;
     await removeDaemonUser(connection, `mgr.${id}`);
-    await act.kube.delete(Secret, { namespace, name: metadata.name }, metadata.uid === undefined ? {} : { uid: metadata.uid });
+    await deleteStored(act.kube, Secret, secret);
   }
 }
 
@@ -104,18 +103,14 @@ function mgrOfKeyring(name: string): string | undefined {
   return id !== undefined && name === names.mgrKeyring(id) ? id : undefined;
 }
 
-const podsOf = (world: World): Pod[] => world.pods.filter((pod) => appOf(pod) === apps.mgr);
+const podsOf = (world: World) => world.pods.filter((pod) => appOf(pod) === apps.mgr);
 
 /** Moves the label that the Services select to the active mgr's Pod. */
 async function markActive(world: World, act: Act, active: string): Promise<void> {
   for (const pod of podsOf(world).filter(isReady)) {
     const role = pod.metadata.labels?.["mgr"] === active ? "active" : "standby";
     if (pod.metadata.labels?.[mgrRoleLabel] !== role)
-      await act.kube.mergePatch(
-        Pod,
-        { namespace: world.context.namespace, name: pod.metadata.name ?? "" },
-        { metadata: { uid: pod.metadata.uid, labels: { [mgrRoleLabel]: role } } },
-      );
+      await act.kube.mergePatch(Pod, keyOf(pod), { metadata: { uid: pod.metadata.uid, labels: { [mgrRoleLabel]: role } } });
   }
 }
 

@@ -62,10 +62,10 @@ async function clearAway(world: World, act: Act, { objects }: MonPlan, id: strin
   const isOf = ({ metadata }: KubeObject) => metadata.name === names.mon(id);
   for (const deployment of objects.deployments.filter((d) => isMonDeployment(d) && isOf(d))) {
     if (isOnClaim(deployment)) await removeClaimOf(act, namespace, id);
-    await act.kube.delete(Deployment, { namespace, name: names.mon(id) }, uidOf(deployment.metadata.uid));
+    await act.kube.delete(Deployment, { namespace, name: names.mon(id) }, { uid: deployment.metadata.uid });
   }
   for (const { metadata } of objects.services.filter(isOf))
-    await act.kube.delete(Service, { namespace, name: names.mon(id) }, uidOf(metadata.uid));
+    await act.kube.delete(Service, { namespace, name: names.mon(id) }, { uid: metadata.uid });
 }
 
 /** Deletes the claim of a mon that has left, unless it may have the store of another cluster's mon. */
@@ -82,5 +82,3 @@ async function removeClaimOf(act: Act, namespace: string, id: string): Promise<v
   if (permit.state === "permitted") await removeClaim(act, permit, key);
   else leaveOrWait(act, permit);
 }
-
-const uidOf = (uid: string | undefined): { uid?: string } => (uid === undefined ? {} : { uid });

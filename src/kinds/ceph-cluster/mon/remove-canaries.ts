@@ -1,5 +1,5 @@
 import { isCanary } from "../../../daemons/known-mons.ts";
-import { Deployment } from "../../../kube/index.ts";
+import { Deployment, deleteStored } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
 
@@ -7,11 +7,6 @@ import type { World } from "../pass/world.ts";
  * Deletes canaries that Rook left behind because it was stopped before it had found the node. Their Pods have the labels of a mon's, so they
  * would keep mons off their nodes.
  */
-export async function removeCanaries({ deployments, context }: World, { kube }: Act): Promise<void> {
-  for (const { metadata } of deployments.filter(isCanary))
-    await kube.delete(
-      Deployment,
-      { namespace: context.namespace, name: metadata.name },
-      metadata.uid === undefined ? {} : { uid: metadata.uid },
-    );
+export async function removeCanaries({ deployments }: World, { kube }: Act): Promise<void> {
+  for (const canary of deployments.filter(isCanary)) await deleteStored(kube, Deployment, canary);
 }

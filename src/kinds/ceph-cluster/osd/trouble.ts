@@ -4,6 +4,7 @@ import type { SettingFields } from "../../../daemons/diagnosis/setting-fields.ts
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { labelled, withOsdId } from "../../../daemons/lookups.ts";
 import { isReady, readySince } from "../../../daemons/pod/pods.ts";
+import { namespaceOf } from "../../../kube/index.ts";
 import { apps, names } from "../pass/names.ts";
 import { osdType, setPlacementField } from "../pods/daemon-types.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
@@ -39,6 +40,6 @@ export function osdTrouble(seen: Seen, osd: PlacedOsd, { osds, flags_set: flags 
     since: readySince(pod),
     help: flags.includes("noup")
       ? "the flag noup keeps it down: ceph osd unset noup"
-      : `check that it can reach the mons: kubectl logs -n ${pod.metadata.namespace ?? ""} ${pod.metadata.name}`,
+      : `check that it can reach the mons: kubectl logs -n ${namespaceOf(pod)} ${pod.metadata.name}`,
   };
 }

@@ -1,4 +1,4 @@
-import { type KubeObject, Secret, type Stored } from "../../../kube/index.ts";
+import { type KubeObject, namespaceOf, Secret, type Stored } from "../../../kube/index.ts";
 import type { Proof } from "../../../reconcile/deletion/gate.ts";
 import { isCreatedSince } from "../../../reconcile/deletion/last-manager.ts";
 import type { Act } from "./act.ts";
@@ -8,9 +8,9 @@ import { names } from "./names.ts";
  * Whether a claim on which no daemon runs has data of this cluster. Claims outlive their cluster, and the next one in the namespace uses the
  * same names; so one that is older than the cluster's identity may have the only copy of an earlier cluster's data.
  */
-export async function ownsClaim({ live }: Act, { metadata: { namespace = "", creationTimestamp } }: Stored<KubeObject>): Promise<Proof> {
-  const identity = await live.get(Secret, { namespace, name: names.identity });
-  return identity !== undefined && isCreatedSince(identity, creationTimestamp)
+export async function ownsClaim({ live }: Act, claim: Stored<KubeObject>): Promise<Proof> {
+  const identity = await live.get(Secret, { namespace: namespaceOf(claim), name: names.identity });
+  return identity !== undefined && isCreatedSince(identity, claim.metadata.creationTimestamp)
     ? { yes: "it was created for this cluster" }
     : {
         no: `it is older than Secret ${names.identity}, so it may belong to an earlier cluster`,

@@ -1,4 +1,4 @@
-import { isOwnedBy, type Kind, type KubeObject, type ObjectKey, PersistentVolumeClaim } from "../../../kube/index.ts";
+import { deleteStored, isOwnedBy, type Kind, type KubeObject, type ObjectKey, PersistentVolumeClaim } from "../../../kube/index.ts";
 import type { Permission } from "../../../reconcile/deletion/gate.ts";
 import type { Act } from "./act.ts";
 import type { World } from "./world.ts";
@@ -6,8 +6,7 @@ import type { World } from "./world.ts";
 /** Deletes an object if it exists and belongs to the CephCluster. */
 export async function removeOwn<T extends KubeObject>({ context }: World, act: Act, kind: Kind<T>, key: ObjectKey): Promise<void> {
   const found = await act.kube.get(kind, key);
-  if (isOwnedBy(found, context.owner.uid) && found?.metadata.uid !== undefined)
-    await act.kube.delete(kind, key, { uid: found.metadata.uid });
+  if (found !== undefined && isOwnedBy(found, context.owner.uid)) await deleteStored(act.kube, kind, found);
 }
 
 /** Deletes a volume claim and its data. Kubernetes keeps it until the Pod that uses it is gone. */

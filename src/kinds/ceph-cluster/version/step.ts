@@ -11,7 +11,18 @@ import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { rotationOf } from "../../../daemons/key-rotation.ts";
 import { appOf, cephVersionLabel } from "../../../daemons/labels.ts";
 import { applier, fieldManager } from "../../../daemons/names.ts";
-import { isOutdated, Job, jobRetryMs, type Pod, podsOfJob, rejectionOf, retryAfter, Secret, type Stored } from "../../../kube/index.ts";
+import {
+  deleteStored,
+  isOutdated,
+  Job,
+  jobRetryMs,
+  type Pod,
+  podsOfJob,
+  rejectionOf,
+  retryAfter,
+  Secret,
+  type Stored,
+} from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { hasExporters } from "../metrics/wants-exporters.ts";
 import type { Act } from "../pass/act.ts";
@@ -89,11 +100,7 @@ async function ask(world: World, act: Act, job: Stored<Job> | undefined, isAnswe
   const isOther = requestedImageOf(job) !== image || isOutdated(job, versionJob(world.context), world, applier);
   const againAfterMs = retryAfter(job, world.now);
   if (isOther || againAfterMs === 0 || (job.status?.succeeded && !isAnswered))
-    await act.kube.delete(
-      Job,
-      { namespace: world.context.namespace, name: names.versionJob },
-      { propagationPolicy: "Background", ...(job.metadata.uid ? { uid: job.metadata.uid } : {}) },
-    );
+    await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
   const trouble = isOther ? undefined : jobTrouble(world, job, versionFields);
   if (trouble === undefined) return asking;
   const words = sayTrouble(trouble, world.now);

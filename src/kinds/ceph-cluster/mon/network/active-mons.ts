@@ -43,7 +43,7 @@ export async function updateActiveMons(
 function sliceOf(mons: readonly PlacedMon[]): EndpointSlice {
   const msgr1 = mons.every(({ port }) => port === msgr1Port) ? [{ name: "tcp-msgr1", port: msgr1Port }] : [];
   const addresses = mons.map(({ address }) => address);
-  return endpointSlice({}, addresses, [{ name: "tcp-msgr2", port: msgr2Port }, ...msgr1]);
+  return endpointSlice({ name: service }, addresses, [{ name: "tcp-msgr2", port: msgr2Port }, ...msgr1]);
 }
 
 /** Rook lists all addresses in one endpoint, in any order. */

@@ -1,5 +1,5 @@
 import { doNotReconcileLabel } from "../../../../daemons/labels.ts";
-import { Service } from "../../../../kube/index.ts";
+import { deleteStored, Service } from "../../../../kube/index.ts";
 import { gate, leaveOrWait, nothing } from "../../../../reconcile/deletion/gate.ts";
 import type { Act } from "../../pass/act.ts";
 import { names } from "../../pass/names.ts";
@@ -13,16 +13,15 @@ export async function removeWrongServices(act: Act, { views, objects }: MonPlan)
   for (const { id, address, otherService, isUnmanaged } of views) {
     const service = objects.services.find(({ metadata }) => metadata.name === names.mon(id));
     if (otherService?.disprovedBy === undefined || service === undefined) continue;
-    const { namespace = "", name, uid } = service.metadata;
     const permit = await gate(act, {
-      what: `replace Service ${name}`,
+      what: `replace Service ${service.metadata.name}`,
       request: { yes: `it has the address ${otherService.address}, but the ${otherService.disprovedBy} has ${address} for mon ${id}` },
       ownership: isUnmanaged
         ? { no: `mon ${id} has the label ${doNotReconcileLabel}`, wayOut: "remove that label" }
         : { yes: "it has this mon's name and labels" },
       contents: nothing,
     });
-    if (permit.state === "permitted") await permit.run(() => act.kube.delete(Service, { namespace, name }, { uid }));
+    if (permit.state === "permitted") await permit.run(() => deleteStored(act.kube, Service, service));
     else leaveOrWait(act, permit);
   }
 }

@@ -1,7 +1,7 @@
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 import type { BuildContext } from "../../../../daemons/pod/context.ts";
-import { createOnce, type Named, PersistentVolumeClaim, parseQuantity, rejectionOf } from "../../../../kube/index.ts";
+import { createOnce, keyOf, type Named, PersistentVolumeClaim, parseQuantity, rejectionOf } from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import { names } from "../../pass/names.ts";
 import type { PlacedMon } from "../../pass/placed-mon.ts";
@@ -26,8 +26,7 @@ export async function ensureClaims(context: BuildContext, act: Act, placed: read
  * claim of Rook's stops belonging to the CephCluster, with which it would be deleted; see `monClaim`.
  */
 async function ensure({ owner }: BuildContext, { live, kube }: Act, claim: Named<PersistentVolumeClaim>): Promise<void> {
-  const { namespace = "", name } = claim.metadata;
-  const found = await live.get(PersistentVolumeClaim, { namespace, name });
+  const found = await live.get(PersistentVolumeClaim, keyOf(claim));
   if (found === undefined) {
     await createOnce(() => kube.create(PersistentVolumeClaim, claim));
     return;
@@ -37,7 +36,7 @@ async function ensure({ owner }: BuildContext, { live, kube }: Act, claim: Named
   const released = others.length < ownerReferences.length ? { ownerReferences: others } : {};
   const larger = sizeOf(claim) > sizeOf(found) ? { spec: { resources: claim.spec?.resources } } : {};
   if (Object.keys({ ...released, ...larger }).length > 0)
-    await kube.mergePatch(PersistentVolumeClaim, { namespace, name }, { metadata: { uid, resourceVersion, ...released }, ...larger });
+    await kube.mergePatch(PersistentVolumeClaim, keyOf(claim), { metadata: { uid, resourceVersion, ...released }, ...larger });
 }
 
 const sizeOf = ({ spec }: PersistentVolumeClaim): number => parseQuantity(spec?.resources?.requests?.["storage"] ?? "0") ?? 0;

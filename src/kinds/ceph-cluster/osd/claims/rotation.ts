@@ -3,7 +3,7 @@ import type { Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 import { appLabels } from "../../../../daemons/labels.ts";
 import { applier } from "../../../../daemons/names.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
-import { CronJob, type Deployment, isApplied, type Named, rejectionOf } from "../../../../kube/index.ts";
+import { CronJob, deleteStored, isApplied, type Named, rejectionOf } from "../../../../kube/index.ts";
 import { lazyProgram } from "../../../../scripts/python-program.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps, names } from "../../pass/names.ts";
@@ -20,7 +20,7 @@ interface RotationInput {
   readonly schedule: string;
   readonly image: string;
   /** The OSD's, with which the CronJob is deleted. */
-  readonly deployment: Pick<Deployment, "metadata">;
+  readonly deployment: { readonly metadata: { readonly name: string; readonly uid: string } };
 }
 
 /** The CronJob that replaces the passphrase of an OSD on encrypted claims. It runs next to the OSD, whose node has the volumes. */
@@ -31,7 +31,7 @@ export function rotationCronJob(
 ): Named<CronJob> | undefined {
   if (osd.claims === undefined) return undefined;
   const { namespace } = context;
-  const { name = "", uid = "" } = deployment.metadata;
+  const { name, uid } = deployment.metadata;
   const labels = { ...appLabels(apps.osdKeyRotation, namespace), "ceph-osd-id": String(osd.id) };
   const { wanted, volume, mount } = passphraseAccess(context, osd.claims.names.data);
   const { tolerations } = osd.kept?.scheduling ?? claimPlacement(context, osd.claims, osd.hostname);
@@ -81,9 +81,8 @@ export async function ensureRotations(
     const deployment = deployments.find(({ metadata }) => metadata.name === names.osd(osd.id));
     const wanted = schedule !== undefined && deployment && rotationCronJob(context, osd, { schedule, image, deployment });
     const current = named(`${apps.osdKeyRotation}-${osd.id}`);
-    const { name = "", uid } = current?.metadata ?? {};
-    if (schedule === undefined && uid !== undefined)
-      await act.kube.delete(CronJob, { namespace, name }, { uid, propagationPolicy: "Background" });
+    if (schedule === undefined && current !== undefined)
+      await deleteStored(act.kube, CronJob, current, { propagationPolicy: "Background" });
     if (!wanted || (current !== undefined && isApplied(wanted, current, applier))) continue;
     const why = await rejectionOf(() => act.apply(CronJob, wanted));
     if (why !== undefined) rejected.push({ object: `CronJob ${wanted.metadata.name}`, trouble: rejectionTrouble(why) });

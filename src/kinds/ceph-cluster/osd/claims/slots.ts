@@ -24,13 +24,13 @@ export function claimNameOf(fsid: string, set: DeviceSet, { name }: ClaimTemplat
  * The slots of a set: those with a claim, and new ones with the lowest free indexes up to its count. An OSD that has lost its claims still
  * counts, and no empty claim takes their names. A claim without Rook's label for its id has been taken out of its set.
  */
-export function slotsOf(fsid: string, set: DeviceSet, all: readonly PersistentVolumeClaim[], osds: readonly PlacedOsd[]): Slot[] {
+export function slotsOf(fsid: string, set: DeviceSet, all: readonly Stored<PersistentVolumeClaim>[], osds: readonly PlacedOsd[]): Slot[] {
   const own = all.filter(({ metadata: { labels } }) => labels?.[claimLabels.set] === set.name && labels[claimLabels.id] !== undefined);
   const ofSet = osds.filter(({ claims }) => claims?.set === set.name);
   const users = new Map(ofSet.flatMap((osd) => Object.values(osd.claims?.names ?? {}).map((name) => [name, osd] as const)));
   const byIndex = Map.groupBy(own, ({ metadata }) => Number(metadata.labels?.[claimLabels.index]));
   const slots = [...byIndex].map(([index, claims]): Slot => {
-    const [osd] = claims.flatMap(({ metadata }) => users.get(metadata.name ?? "") ?? []);
+    const [osd] = claims.flatMap(({ metadata }) => users.get(metadata.name) ?? []);
     return { set, index, osd, claims: Object.fromEntries(claims.map((claim) => [roleOf(set, index, claim), claim])) };
   });
   const placed = new Set(slots.flatMap(({ osd }) => osd ?? []));

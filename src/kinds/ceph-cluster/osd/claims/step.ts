@@ -12,6 +12,7 @@ import {
   type Job,
   type Kind,
   type KubeObject,
+  type Named,
   PersistentVolumeClaim,
   parseQuantity,
   podsOfJob,
@@ -78,7 +79,7 @@ export async function ensureClaims(world: World, act: Act, settings: ClaimSettin
   const looks: ClaimLook[] = [];
   for (const slot of open) looks.push(...(await prepareSlot(world, act, settings, slot, write)));
   const needed = new Set(looks.map(({ name }) => claimJobName(name)));
-  for (const job of world.jobs.filter(isClaimJob)) if (!needed.has(job.metadata.name)) await removeJob(world, act, job);
+  for (const job of world.jobs.filter(isClaimJob)) if (!needed.has(job.metadata.name)) await removeJob(act, job);
   const sizes = all.flatMap(({ metadata, status }) =>
     status?.capacity?.["storage"] ? [[metadata.name, status.capacity["storage"]] as const] : [],
   );
@@ -92,9 +93,9 @@ const isClaimJob = (job: Job) => isPrepareJob(job) && job.metadata.labels?.[clai
 
 /** Enlarges claims. Those of Rook and their passphrase stop belonging to the CephCluster, with which they would be deleted. */
 async function maintainClaims({ context }: World, act: Act, { set, claims }: Slot, write: Write): Promise<void> {
-  const patch = async <T extends KubeObject>(kind: Kind<T>, object: T | undefined, change: object = {}) => {
+  const patch = async <T extends KubeObject>(kind: Kind<T>, object: Named<T> | undefined, change: object = {}) => {
     if (object === undefined || object.metadata.deletionTimestamp !== undefined) return;
-    const { name = "", uid, resourceVersion, ownerReferences = [] } = object.metadata;
+    const { name, uid, resourceVersion, ownerReferences = [] } = object.metadata;
     const released = isOwnedBy(object, context.owner.uid)
       ? { ownerReferences: ownerReferences.filter((each) => each.uid !== context.owner.uid) }
       : {};
@@ -166,7 +167,7 @@ async function follow(world: World, act: Act, { slot, names, found, wanted }: St
   const node = world.nodes.find(({ metadata }) => metadata.name === nodeName);
   const isOld = findings !== undefined && (node === undefined || world.now - findings.at > refusedAgainMs);
   if (isOld || askedOf(found) !== askedOf(wanted) || isOutdated(found, wanted, world, applier)) {
-    await removeJob(world, act, found);
+    await removeJob(act, found);
     return { preparation: { state: "preparing", hasStarted: true } };
   }
   if (findings === undefined || node === undefined) return { preparation: await followJob(world, act, found) };

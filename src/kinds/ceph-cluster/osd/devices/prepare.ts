@@ -9,6 +9,7 @@ import { named } from "../../../../daemons/lookups.ts";
 import { applier, fieldManager } from "../../../../daemons/names.ts";
 import {
   createOnce,
+  deleteStored,
   hasJobEnded,
   isOutdated,
   Job,
@@ -102,13 +103,13 @@ export async function prepareNode(
     const wanted = [first, second].find((each) => each?.metadata.name === job.metadata.name);
     return wanted === undefined || askedOf(job) !== askedOf(wanted) || isOutdated(job, wanted, world, applier);
   });
-  for (const job of others) await removeJob(world, act, job);
+  for (const job of others) await removeJob(act, job);
   const looks = await Promise.all(jobs.filter((job) => !others.includes(job)).map((job) => lookOf(world, act, job)));
 
   const latest = looks.findIndex(({ findings }) => findings !== undefined);
   const { job, findings } = looks[latest] ?? {};
   if (job !== undefined && findings !== undefined) {
-    for (const look of looks.slice(latest + 1)) await removeJob(world, act, look.job);
+    for (const look of looks.slice(latest + 1)) await removeJob(act, look.job);
     const remarks = latest > 0 ? await followAgain(world, act, hostname, looks.slice(0, latest)) : [];
     const next = job.metadata.name === jobNames[0] ? second : first;
     const { nodes, deviceIntervalMs: intervalMs } = world;
@@ -179,7 +180,7 @@ async function followAgain(world: World, act: Act, hostname: string, looks: read
     const failedAt = failureOf(job);
     const isStuck = failedAt !== undefined || isLate(job, world.now);
     const trouble = isStuck ? (troubleOf(world, job) ?? lateTrouble(job, world.now)) : undefined;
-    if (isComplete(job) || (failedAt !== undefined && world.now - failedAt >= refusedAgainMs)) await removeJob(world, act, job);
+    if (isComplete(job) || (failedAt !== undefined && world.now - failedAt >= refusedAgainMs)) await removeJob(act, job);
     else if (trouble !== undefined) remarks.push(sayLookFailed(hostname, { object: `Job ${job.metadata.name}`, trouble }, world.now));
   }
   return remarks;
@@ -191,11 +192,11 @@ export async function followJob(world: World, act: Act, job: Stored<Job>): Promi
   const troubled = trouble && { object: `Job ${job.metadata.name}`, trouble };
   const againAfterMs = retryAfter(job, world.now);
   if (againAfterMs !== undefined && troubled !== undefined) {
-    if (againAfterMs === 0) await removeJob(world, act, job);
+    if (againAfterMs === 0) await removeJob(act, job);
     return { state: "failed", troubled, recheckAfterMs: Math.max(recheck.change, againAfterMs) };
   }
   if (isComplete(job)) {
-    await removeJob(world, act, job);
+    await removeJob(act, job);
     return { state: "preparing", hasStarted: true };
   }
   return { state: "preparing", hasStarted: true, troubled };
@@ -245,12 +246,8 @@ function byAge(a: Job, b: Job): number {
 }
 
 /** Deletes a Job with its Pods. */
-export async function removeJob(world: World, act: Act, job: Stored<Job>): Promise<void> {
-  await act.kube.delete(
-    Job,
-    { namespace: world.context.namespace, name: job.metadata.name },
-    { propagationPolicy: "Background", ...(job.metadata.uid ? { uid: job.metadata.uid } : {}) },
-  );
+export async function removeJob(act: Act, job: Stored<Job>): Promise<void> {
+  await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
 }
 
 /** Whether this Job inspects devices for the operator. */

@@ -4,7 +4,7 @@ import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-troubl
 import type { Trouble } from "../../../../daemons/diagnosis/trouble.ts";
 import { labelled } from "../../../../daemons/lookups.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
-import { createOnce, Job, type Pod, podsOfJob, rejectionOf, retryAfter, type Stored } from "../../../../kube/index.ts";
+import { createOnce, deleteStored, Job, type Pod, podsOfJob, rejectionOf, retryAfter, type Stored } from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import { apps } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
@@ -37,7 +37,8 @@ export async function ensureOsdKeys(
   const down = wanted.filter(({ id, claims }) => !up.has(id) && claims === undefined);
   const jobs = new Map(world.jobs.filter(isKeyJob).map((job) => [job.metadata.name, job]));
   const findings = new Map<number, KeyFinding>();
-  for (const [name, job] of jobs) if (!down.some(({ id }) => keyJobName(id) === name)) await remove(world, act, job);
+  for (const [name, job] of jobs)
+    if (!down.some(({ id }) => keyJobName(id) === name)) await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
   let running = [...jobs.values()].filter((job) => !job.status?.succeeded && !job.status?.failed).length;
   for (const osd of down) {
     const endedAt = refusedAt(world.pods, osd.id);
@@ -59,13 +60,13 @@ async function follow(world: World, act: Act, job: Stored<Job>, endedAt: number 
   const againAfterMs = retryAfter(job, world.now);
   if (againAfterMs !== undefined) {
     const trouble = jobTrouble(world, job, prepareFields);
-    if (againAfterMs === 0) await remove(world, act, job);
+    if (againAfterMs === 0) await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
     return trouble === undefined ? undefined : { type: "failed", trouble };
   }
   if (!job.status?.succeeded) return { type: "comparing" };
   const found = readKeyAnswer(job, world.pods) ?? readKeyAnswer(job, await podsOfJob(act.live, job));
   if (found === undefined || world.now - found.at >= answerHoldsMs) {
-    await remove(world, act, job);
+    await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
     return undefined;
   }
   const { answer, at } = found;
@@ -93,11 +94,6 @@ function refusedAt(pods: readonly Pod[], osd: number): number | undefined {
 
 function isKeyJob({ metadata }: Job): boolean {
   return metadata.labels?.["app"] === apps.osdKey;
-}
-
-async function remove(world: World, act: Act, { metadata: { name, uid } }: Stored<Job>): Promise<void> {
-  const key = { namespace: world.context.namespace, name };
-  await act.kube.delete(Job, key, { propagationPolicy: "Background", ...(uid ? { uid } : {}) });
 }
 
 const answers = ["same", "missing", "other", "purged", "absent"] as const;

@@ -7,7 +7,18 @@ import { appOf, nodeLabel } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { hasEnded } from "../../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
-import { createOnce, Deployment, Job, jobEnd, type Pod, podsOfJob, rejectionOf, type Stored } from "../../../../kube/index.ts";
+import {
+  createOnce,
+  Deployment,
+  deleteStored,
+  Job,
+  jobEnd,
+  keyOf,
+  type Pod,
+  podsOfJob,
+  rejectionOf,
+  type Stored,
+} from "../../../../kube/index.ts";
 import { objectDependents } from "../../../../reconcile/deletion/dependents.ts";
 import type { Permission, Proof, Refusal } from "../../../../reconcile/deletion/gate.ts";
 import { gateOsd, isSafeToDestroy, isWaitingForData } from "../../../../reconcile/deletion/gate-osd.ts";
@@ -49,7 +60,7 @@ interface Subject extends Pick<RemovalInput, "context" | "image" | "dump" | "dep
 export async function removeOsds(world: World, act: Act, input: RemovalInput): Promise<Removals> {
   const { deployed, looks, dump, waiting } = input;
   const jobs = begunRemovals(world.jobs);
-  for (const begun of jobs) if (!deployed.some(({ uuid }) => uuid === begun.uuid)) await forget(world, act, begun, dump);
+  for (const begun of jobs) if (!deployed.some(({ uuid }) => uuid === begun.uuid)) await forget(act, begun, dump);
   const deployments = new Map(world.deployments.map((each) => [each.metadata.name, each]));
   const all = deployed.flatMap((osd) => {
     const deployment = world.unmanaged.has(`osd.${osd.id}`) ? undefined : deployments.get(names.osd(osd.id));
@@ -78,9 +89,9 @@ function isSound(world: World, { deployed, dump }: RemovalInput): boolean {
 const isOut = ({ osds }: OsdMap, uuid: string) => osds.some((osd) => osd.uuid === uuid && osd.in === 0);
 
 /** Deletes a Job whose Deployment is gone: at the end, or because a user has deleted it and the request with it. */
-async function forget(world: World, act: Act, { job, id, uuid, wasOut }: BegunRemoval, dump: OsdMap): Promise<void> {
+async function forget(act: Act, { job, id, uuid, wasOut }: BegunRemoval, dump: OsdMap): Promise<void> {
   if (!wasOut && isOut(dump, uuid)) await markOsdsIn(act.ceph, [id]);
-  await removeJob(world, act, job);
+  await removeJob(act, job);
 }
 
 /** An evicted Pod stays until someone deletes it, but holds no device. */
@@ -156,7 +167,7 @@ async function perform(world: World, act: Act, action: Exclude<RemovalAction, "b
     case "cancel":
       if (!(await isAsSeen(act, subject))) return { type: "cancelling" };
       if (deployment.spec?.replicas === 0) await scale(act, deployment, 1);
-      await forget(world, act, begun, subject.dump);
+      await forget(act, begun, subject.dump);
       return { type: "cancelling" };
     case "changeGoal":
       await act.kube.mergePatch(Job, place, relabelled(begun, { ...begun, goal: subject.requested ?? begun.goal }));
@@ -229,12 +240,9 @@ async function isAsSeen({ live }: Act, { deployment, osd, context }: Subject): P
   return now !== undefined && viewOf(now) === viewOf(deployment);
 }
 
-async function scale(
-  { kube }: Act,
-  { metadata: { namespace = "", name, uid, resourceVersion } }: Stored<Deployment>,
-  replicas: number,
-): Promise<void> {
-  await kube.mergePatch(Deployment, { namespace, name }, { metadata: { uid, resourceVersion }, spec: { replicas } });
+async function scale({ kube }: Act, deployment: Stored<Deployment>, replicas: number): Promise<void> {
+  const { uid, resourceVersion } = deployment.metadata;
+  await kube.mergePatch(Deployment, keyOf(deployment), { metadata: { uid, resourceVersion }, spec: { replicas } });
 }
 
 /** The Deployment goes last: while it exists, no new OSD takes the id or the names of the claims. */
@@ -254,11 +262,10 @@ async function finish(world: World, act: Act, subject: Begun): Promise<RemovalSt
   }
   // their findings are from before the wipe
   const outdated = world.jobs.filter((job) => isPrepareJob(job) && job.metadata.labels?.[nodeLabel] === osd.hostname.slice(0, 63));
-  for (const job of osd.claims === undefined ? outdated : []) await removeJob(world, act, job);
+  for (const job of osd.claims === undefined ? outdated : []) await removeJob(act, job);
   const isComplete = jobEnd(begun.job, "Complete") !== undefined;
   const report = isComplete ? wipeReportOf(await podsOfJob(act.live, begun.job)) : "nodeGone";
-  const { uid } = deployment.metadata;
-  await act.kube.delete(Deployment, { namespace, name: names.osd(osd.id) }, uid === undefined ? {} : { uid });
+  await deleteStored(act.kube, Deployment, deployment);
   act.tell({ type: "Normal", reason: "OSDDestroyed", message: sayEnded(osd, begun.goal, report) });
   return { type: "ending" };
 }

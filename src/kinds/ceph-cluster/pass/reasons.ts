@@ -45,7 +45,7 @@ export const clusterReasons = {
   },
   UpgradeRefused: {
     meaning:
-      "the update cannot start: Ceph's health is HEALTH_ERR, the update would skip more than one release, Ceph still allows OSDs of a release that is too old (`require_osd_release`), or this update is known to fail",
+      "the update cannot start: Ceph's health is HEALTH_ERR, the update would skip more than one release, Ceph still allows OSDs of a release that is too old (`require_osd_release`) or does not report that, or this update is known to fail",
     helps: "fix what the message names, or update in two steps",
   },
   NotEnoughNodes: {

@@ -29,6 +29,11 @@ export function sayUnsupported(support: "tooOld" | "oldPython" | "tooNew", found
   }
 }
 
+/** Why an update waits if Ceph answers the question for its OSD map with an error. */
+export function sayUnchecked({ label }: CephImage, error: string): string {
+  return `The update to Ceph ${sayLabel(label)} waits, because Ceph does not report require_osd_release (${error}); fix this error, or set skipUpgradeChecks`;
+}
+
 /** Appends the version at which the cluster stays meanwhile. */
 export function sayGoingOn(sentence: string, label: string): string {
   return `${sentence}; meanwhile the cluster stays at ${sayLabel(label)}`;

@@ -1,3 +1,4 @@
+import { type CephError, isCephError } from "../../../ceph/ceph-error.ts";
 import { type CephVersion, cephVersionSupport, formatCephVersion, parseCephVersion } from "../../../ceph/ceph-version.ts";
 import { osdDump } from "../../../ceph/commands/osd.ts";
 import { faultsOf } from "../../../ceph/known-faults.ts";
@@ -34,7 +35,7 @@ import type { World } from "../pass/world.ts";
 import { updatedTypes, versionFields } from "../pods/daemon-types.ts";
 import { versionJob } from "./build.ts";
 import { otherVersions, refusalOf } from "./decide.ts";
-import { explainVersionRefusal, sayDetecting, sayFaults, sayGoingOn, sayOtherVersions, sayUnsupported } from "./explain.ts";
+import { explainVersionRefusal, sayDetecting, sayFaults, sayGoingOn, sayOtherVersions, sayUnchecked, sayUnsupported } from "./explain.ts";
 
 /**
  * Detects the Ceph version in the wanted image and decides whether the daemons may update to it. The version comes from the Pod of the
@@ -115,19 +116,35 @@ async function refusalFor(world: World, act: Act, found: FoundVersion): Promise<
   if (support === "tooOld" || (support !== "ok" && !spec.allowUnsupported))
     return blocked("UnsupportedVersion", sayUnsupported(support, found));
   const daemons = daemonImages(world.deployments, updatedTypes);
+  const { release, error } = world.ceph && isUpdate({ target: found, daemons }) ? await requiredRelease(act) : {};
   const refusal = refusalOf({
     wanted: found,
     daemons,
     versions: world.ceph?.versions,
     health: world.ceph?.status.health,
-    requiredRelease: world.ceph && isUpdate({ target: found, daemons }) ? (await osdDump(act.ceph)).require_osd_release : undefined,
+    requiredRelease: release,
     exists: daemons.length > 0 || (await act.kube.get(Secret, { namespace, name: names.identity })) !== undefined,
     allowUnsupported: spec.allowUnsupported,
     skipUpgradeChecks: spec.upgrade.skipChecks,
   });
-  if (refusal === undefined) return undefined;
+  if (refusal === undefined)
+    return error && !spec.upgrade.skipChecks ? blocked("UpgradeRefused", sayUnchecked(found, error.message), recheck.repair) : undefined;
   const { reason, message } = explainVersionRefusal(refusal, found);
   return blocked(reason, message, recheck.repair);
+}
+
+/**
+ * The release that Ceph requires from its OSDs, or its error. A failed step would find no image, and so stop the care for all daemons.
+ *
+ * @throws CephError if Ceph does not answer, so that no later step waits for the same timeout
+ */
+async function requiredRelease({ ceph }: Act): Promise<{ readonly release?: string; readonly error?: CephError }> {
+  try {
+    return { release: (await osdDump(ceph)).require_osd_release };
+  } catch (error) {
+    if (isCephError(error) && !error.unanswered) return { error };
+    throw error;
+  }
 }
 
 /** Adds the version at which the cluster stays to the outcome. */

@@ -219,6 +219,24 @@ describe("an update of Ceph", () => {
     expect(await images(world, reef)).toEqual([]);
   });
 
+  test("waits while Ceph's OSD map is unreadable, but keeps the mons running, and starts if the user allows it", async () => {
+    const world = await reefCluster();
+    world.ceph.intercept(({ prefix }) => {
+      if (prefix === "osd dump") throw new CephError("EIO", prefix, "the answer is not JSON");
+    });
+    await want(world, tentacle);
+    await messagesUntil(world, (message) => message.includes("the answer is not JSON") && !message.includes("Detecting"));
+    await world.kube.delete(Deployment, { namespace: key.namespace, name: "rook-ceph-mon-a" });
+
+    await world.reconcile(key);
+
+    expect(imageOf(await daemon(world, "mon-a"))).toBe(reef);
+    await messagesUntil(world, (message) => message.includes("or set skipUpgradeChecks"));
+    expect(await images(world, tentacle)).toEqual([]);
+    await edit(world, { skipUpgradeChecks: true });
+    await messagesUntil(world, (message) => message.startsWith("Updating mons"));
+  });
+
   test("does not start while Ceph's health is HEALTH_ERR, unless the user allows it", async () => {
     const world = await reefCluster();
     world.ceph.setHealth("OSD_FULL", { severity: "HEALTH_ERR", message: "1 full osd(s)" });

@@ -1,4 +1,14 @@
-import { asStored, isKubeError, type Kind, type KubeObject, type KubeReader, type Stored } from "../kube/index.ts";
+import { asStored, isKubeError, type Kind, type KubeErrorCode, type KubeObject, type KubeReader, type Stored } from "../kube/index.ts";
+
+/** The answer; undefined if the request fails with one of `codes`, or, without codes, with any error of Kubernetes. */
+export async function unlessKubeError<T>(answer: Promise<T>, ...codes: KubeErrorCode[]): Promise<T | undefined> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (isKubeError(error, ...codes)) return undefined;
+    throw error;
+  }
+}
 
 /** The objects of a kind, in one namespace or in all; none if the kind's CRD is not installed. */
 export async function listIfInstalled<T extends KubeObject>(
@@ -6,12 +16,7 @@ export async function listIfInstalled<T extends KubeObject>(
   kind: Kind<T>,
   namespace?: string,
 ): Promise<readonly Stored<T>[]> {
-  try {
-    return await asStored(kube).list(kind, namespace === undefined ? {} : { namespace });
-  } catch (error) {
-    if (isKubeError(error, "notFound")) return [];
-    throw error;
-  }
+  return (await unlessKubeError(asStored(kube).list(kind, namespace === undefined ? {} : { namespace }), "notFound")) ?? [];
 }
 
 /** The object of a kind with this name; undefined also if the kind's CRD is not installed. */

@@ -2,6 +2,7 @@ import { isCephError } from "../ceph/ceph-error.ts";
 import { crushDump, removeRule } from "../ceph/commands/crush.ts";
 import { erasureCodeProfile, removeErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import { deletePool, poolDetails } from "../ceph/commands/pool.ts";
+import { orUndefined } from "../ceph/or-undefined.ts";
 import type { Permit } from "../ceph/permit.ts";
 import { blocked, done, recheck, type StepOutcome } from "../reconcile/pass/outcome.ts";
 import { leftRules } from "./crush-rules.ts";
@@ -22,18 +23,11 @@ export async function removePool(ceph: Permit, name: string): Promise<StepOutcom
     }
   }
   const pools = await poolDetails(ceph);
-  for (const rule of leftRules({ crush: await crushDump(ceph), pools }, name)) await tolerant(() => removeRule(ceph, rule));
+  // Ceph refuses with EBUSY if another pool has started to use the rule or the profile meanwhile
+  for (const rule of leftRules({ crush: await crushDump(ceph), pools }, name)) await orUndefined(removeRule(ceph, rule), "EBUSY");
   const profile = profileNameOf(name);
   const isUsed = pools.some(({ erasure_code_profile }) => erasure_code_profile === profile);
-  if (!isUsed && (await erasureCodeProfile(ceph, profile)) !== undefined) await tolerant(() => removeErasureCodeProfile(ceph, profile));
+  if (!isUsed && (await erasureCodeProfile(ceph, profile)) !== undefined)
+    await orUndefined(removeErasureCodeProfile(ceph, profile), "EBUSY");
   return done;
-}
-
-/** Ignores the refusal if another pool has started to use it meanwhile. */
-async function tolerant(remove: () => Promise<void>): Promise<void> {
-  try {
-    await remove();
-  } catch (error) {
-    if (!isCephError(error, "EBUSY")) throw error;
-  }
 }

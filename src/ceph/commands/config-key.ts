@@ -1,24 +1,14 @@
 import type { Ceph, CephCommandOptions } from "../ceph.ts";
-import { isCephError } from "../ceph-error.ts";
+import { unlessAbsent } from "../or-undefined.ts";
 
 export async function configKeyExists(ceph: Ceph, key: string, options?: CephCommandOptions): Promise<boolean> {
-  try {
-    await ceph.command({ prefix: "config-key exists", key, format: "plain" }, options);
-    return true;
-  } catch (error) {
-    if (isCephError(error, "ENOENT")) return false;
-    throw error;
-  }
+  const asked = ceph.command({ prefix: "config-key exists", key, format: "plain" }, options);
+  return (await unlessAbsent(asked.then(() => true))) ?? false;
 }
 
 /** The value, which is parsed if it is JSON; undefined if the key does not exist. */
-export async function configKeyGet(ceph: Ceph, key: string): Promise<unknown> {
-  try {
-    return await ceph.command({ prefix: "config-key get", key });
-  } catch (error) {
-    if (isCephError(error, "ENOENT")) return undefined;
-    throw error;
-  }
+export function configKeyGet(ceph: Ceph, key: string): Promise<unknown> {
+  return unlessAbsent(ceph.command({ prefix: "config-key get", key }));
 }
 
 export async function configKeySet(ceph: Ceph, key: string, value: string): Promise<void> {

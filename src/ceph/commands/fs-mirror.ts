@@ -1,5 +1,5 @@
 import type { Ceph, CephCommand } from "../ceph.ts";
-import { isCephError } from "../ceph-error.ts";
+import { unlessAbsent } from "../or-undefined.ts";
 import type { Permit } from "../permit.ts";
 import type { PeerAccess } from "./rbd-mirror.ts";
 
@@ -64,13 +64,8 @@ export async function removeFsPeer(permit: Permit, fs_name: string, peer_uuid: s
 const accessKey = (filesystem: string, uuid: string) => `cephfs/mirror/peer/${filesystem}/${uuid}`;
 
 /** Undefined if the mons store nothing for the peer. */
-export async function fsPeerAccess(ceph: Ceph, filesystem: string, uuid: string): Promise<Partial<PeerAccess> | undefined> {
-  try {
-    return await ceph.command({ prefix: "config-key get", key: accessKey(filesystem, uuid) });
-  } catch (error) {
-    if (isCephError(error, "ENOENT")) return undefined;
-    throw error;
-  }
+export function fsPeerAccess(ceph: Ceph, filesystem: string, uuid: string): Promise<Partial<PeerAccess> | undefined> {
+  return unlessAbsent(ceph.command({ prefix: "config-key get", key: accessKey(filesystem, uuid) }));
 }
 
 /** A daemon reads it when it starts. */

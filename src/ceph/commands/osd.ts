@@ -1,5 +1,6 @@
 import type { Ceph, CephCommandOptions } from "../ceph.ts";
-import { CephError, isCephError } from "../ceph-error.ts";
+import { CephError } from "../ceph-error.ts";
+import { unlessAbsent } from "../or-undefined.ts";
 import type { Permit } from "../permit.ts";
 import { parseStamp } from "../stamp.ts";
 import type { AddressVector } from "./mon.ts";
@@ -77,13 +78,10 @@ export const hasHadOsd = ({ max_osd }: OsdMap, id: number): boolean => id < max_
  * epochs, and all since the PGs were last clean. (The map's `down_stamp` does not say when an OSD went down: an OSD that shuts down cleanly
  * keeps its old stamp.)
  */
-export async function osdMapTime(ceph: Ceph, epoch: number, options?: CephCommandOptions): Promise<number | undefined> {
-  try {
-    return parseStamp((await ceph.command<Pick<OsdMap, "modified">>({ prefix: "osd dump", epoch }, options)).modified);
-  } catch (error) {
-    if (isCephError(error, "ENOENT")) return undefined;
-    throw error;
-  }
+export function osdMapTime(ceph: Ceph, epoch: number, options?: CephCommandOptions): Promise<number | undefined> {
+  return unlessAbsent(
+    ceph.command<Pick<OsdMap, "modified">>({ prefix: "osd dump", epoch }, options).then(({ modified }) => parseStamp(modified)),
+  );
 }
 
 export function osdTree(ceph: Ceph, options?: CephCommandOptions): Promise<OsdTree> {

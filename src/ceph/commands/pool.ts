@@ -1,5 +1,5 @@
 import type { Ceph, CephCommandOptions } from "../ceph.ts";
-import { isCephError } from "../ceph-error.ts";
+import { unlessAbsent } from "../or-undefined.ts";
 import type { Permit } from "../permit.ts";
 
 /** A pool, as in `osd dump` and `osd pool ls detail`; the id is `pool` in the former and `pool_id` in the latter. */
@@ -89,13 +89,8 @@ export async function deletePool(permit: Permit, name: string): Promise<void> {
 }
 
 /** `osd pool get … all`; undefined if the pool does not exist. */
-export async function poolSettings(ceph: Ceph, pool: string, options?: CephCommandOptions): Promise<PoolSettings | undefined> {
-  try {
-    return await ceph.command<PoolSettings>({ prefix: "osd pool get", pool, var: "all" }, options);
-  } catch (error) {
-    if (isCephError(error, "ENOENT")) return undefined;
-    throw error;
-  }
+export function poolSettings(ceph: Ceph, pool: string, options?: CephCommandOptions): Promise<PoolSettings | undefined> {
+  return unlessAbsent(ceph.command<PoolSettings>({ prefix: "osd pool get", pool, var: "all" }, options));
 }
 
 /** Sets an option of a pool. `EINVAL` if Ceph does not know the option or rejects the value. Confirms a size of 1 automatically. */

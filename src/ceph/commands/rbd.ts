@@ -1,5 +1,6 @@
 import type { Ceph, CephCommand } from "../ceph.ts";
 import { CephError, isCephError } from "../ceph-error.ts";
+import { orUndefined, unlessAbsent } from "../or-undefined.ts";
 import type { Permit } from "../permit.ts";
 import { omapKeys } from "./object.ts";
 
@@ -53,14 +54,14 @@ export async function createRbdNamespace(ceph: Ceph, place: RbdPlace): Promise<v
 
 /** Removes a namespace; succeeds if it does not exist. `EBUSY` while it contains images, also in the trash. */
 export async function removeRbdNamespace(permit: Permit, place: RbdPlace): Promise<void> {
-  await unlessMissing(inClient(permit, { prefix: "rbd namespace remove", ...place }));
+  await unlessAbsent(inClient(permit, { prefix: "rbd namespace remove", ...place }));
 }
 
 /** Removes the metadata objects that are left of a removed namespace: they would count as contents of the pool. */
 export async function removeRbdLeftovers(permit: Permit, place: RbdPlace): Promise<void> {
   for (const objname of leftovers)
     if ((await omapKeys(permit, place.pool, objname, place.namespace)) !== undefined)
-      await unlessMissing(inClient(permit, { prefix: "rados rm", ...place, objname }));
+      await unlessAbsent(inClient(permit, { prefix: "rados rm", ...place, objname }));
 }
 
 /** Lists the images and groups in a namespace. */
@@ -97,18 +98,5 @@ async function listed(ceph: Ceph, { pool, namespace }: RbdPlace, object: string,
 
 /** Succeeds also if something still uses what is to be removed: a later call removes it. */
 async function unlessBusy(removal: Promise<unknown>): Promise<void> {
-  try {
-    await unlessMissing(removal);
-  } catch (error) {
-    if (!isCephError(error, "EBUSY")) throw error;
-  }
-}
-
-/** Succeeds if what is to be removed does not exist. */
-async function unlessMissing(removal: Promise<unknown>): Promise<void> {
-  try {
-    await removal;
-  } catch (error) {
-    if (!isCephError(error, "ENOENT")) throw error;
-  }
+  await orUndefined(removal, "ENOENT", "EBUSY");
 }

@@ -1,6 +1,7 @@
 import type { Ceph } from "../ceph.ts";
+import { unlessAbsent } from "../or-undefined.ts";
 import type { Permit } from "../permit.ts";
-import { type RgwSite, type RgwZone, type RgwZoneGroup, radosgwAdmin, unlessAbsent } from "./rgw.ts";
+import { type RgwSite, type RgwZone, type RgwZoneGroup, radosgwAdmin } from "./rgw.ts";
 
 // The commands of radosgw-admin for realms with several zones. Names of zonegroups and zones are unique in a cluster, not in a realm.
 

@@ -2,6 +2,7 @@ import type { Ceph, CephCommand } from "../ceph.ts";
 import { isCephError } from "../ceph-error.ts";
 import { secretOptions } from "../exec/radosgw-admin.ts";
 import type { RgwUser } from "../gateway/users.ts";
+import { unlessAbsent } from "../or-undefined.ts";
 
 // The commands of radosgw-admin. Each of them fails with ENOENT without the pool .rgw.root, and waits without a limit for inactive PGs.
 // Commits and the commands about users and buckets create the missing pools of their zone.
@@ -90,16 +91,6 @@ export function radosgwAdmin<T = unknown>(
     { prefix: `radosgw-admin ${words}`, ...Object.fromEntries(all.filter(([, value]) => value !== undefined && value !== false)) },
     { target: "client", secretArguments: secretOptions, timeoutMs: 30_000, input: input === undefined ? "" : JSON.stringify(input) },
   );
-}
-
-/** The answer; undefined if what the command names does not exist. */
-export async function unlessAbsent<T>(answer: Promise<T>): Promise<T | undefined> {
-  try {
-    return await answer;
-  } catch (error) {
-    if (isCephError(error, "ENOENT")) return undefined;
-    throw error;
-  }
 }
 
 /** The realm; undefined if it does not exist. */

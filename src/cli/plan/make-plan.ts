@@ -1,5 +1,6 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { crdOf } from "../../api/crd/crd.ts";
+import { unlessKubeError } from "../../api/if-installed.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
 import type { CephCommand, CephConnector } from "../../ceph/ceph.ts";
 import { createLane } from "../../ceph/lane.ts";
@@ -206,12 +207,8 @@ async function copyOf({ kube, namespace, operatorNamespace }: PlanOptions): Prom
 
 /** The objects in these namespaces; nothing if Kubernetes does not have the kind, or if the operator's rights do not suffice to list it. */
 async function listIfServed(kube: KubeReader, kind: Kind, homes: readonly string[]): Promise<(readonly [Kind, readonly SimObject[]])[]> {
-  try {
-    return await Promise.all(homes.map(async (namespace) => [kind, (await kube.list(kind, { namespace })) as SimObject[]] as const));
-  } catch (error) {
-    if (isKubeError(error, "notFound", "forbidden")) return [];
-    throw error;
-  }
+  const lists = Promise.all(homes.map(async (namespace) => [kind, (await kube.list(kind, { namespace })) as SimObject[]] as const));
+  return (await unlessKubeError(lists, "notFound", "forbidden")) ?? [];
 }
 
 /** Clients that record instead of writing. */

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Clock, ConfigMap, ConfigurationError, Deployment, isKubeError, type KubeReader, silentLogger } from "../../kube/index.ts";
+import { unlessKubeError } from "../../api/if-installed.ts";
+import { type Clock, ConfigMap, ConfigurationError, Deployment, type KubeReader, silentLogger } from "../../kube/index.ts";
 import { actingKeys, problemsOf } from "../operator-config/keys.ts";
 import { configName, createOperatorConfig } from "../operator-config/operator-config.ts";
 import { SettingsError } from "../read-flags.ts";
@@ -76,13 +77,8 @@ function whyInvalid(read: (config: Values) => Settings, key: string, value: stri
 
 /** The variables in the operator's Deployment that are meant for Rook or for this operator, and have a value of their own. */
 async function variablesOf(kube: Pick<KubeReader, "get">, namespace: string): Promise<(readonly [string, string])[]> {
-  try {
-    const found = await kube.get(Deployment, { namespace, name: operatorName });
-    return (found?.spec?.template.spec?.containers[0]?.env ?? []).flatMap(({ name, value }) =>
-      value !== undefined && /^(ROOK|CSI|JACKDAW)_/.test(name) ? [[name, value] as const] : [],
-    );
-  } catch (error) {
-    if (isKubeError(error, "forbidden")) return [];
-    throw error;
-  }
+  const found = await unlessKubeError(kube.get(Deployment, { namespace, name: operatorName }), "forbidden");
+  return (found?.spec?.template.spec?.containers[0]?.env ?? []).flatMap(({ name, value }) =>
+    value !== undefined && /^(ROOK|CSI|JACKDAW)_/.test(name) ? [[name, value] as const] : [],
+  );
 }

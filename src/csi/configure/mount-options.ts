@@ -1,7 +1,8 @@
 import type { NormalizedClusterSpec } from "../../api/ceph-cluster/defaults.ts";
+import { unlessKubeError } from "../../api/if-installed.ts";
 import type { ClientProfile } from "../../api/shared/client-profile.ts";
 import { msgr1Port } from "../../ceph/mon-host.ts";
-import { defineKind, isKubeError, type KubeObject } from "../../kube/index.ts";
+import { defineKind, type KubeObject } from "../../kube/index.ts";
 import { type DriverSpec, driversIn } from "../observe/drivers.ts";
 import type { CsiClients } from "./apply-own.ts";
 
@@ -61,13 +62,9 @@ export async function driverMountOptions(
   const driver = drivers.find(({ metadata }) => metadata.name === `${namespace}.cephfs.csi.ceph.com`) ?? drivers[0];
   if (driver === undefined) return {};
   if (driver.spec?.kernelMountOptions !== undefined) return driver.spec.kernelMountOptions;
-  try {
-    const config = await live.get(OperatorConfig, { namespace, name: "ceph-csi-operator-config" });
-    return config?.spec?.driverSpecDefaults?.kernelMountOptions ?? {};
-  } catch (error) {
-    if (isKubeError(error, "notFound", "forbidden")) return {};
-    throw error;
-  }
+  const reading = live.get(OperatorConfig, { namespace, name: "ceph-csi-operator-config" });
+  const config = await unlessKubeError(reading, "notFound", "forbidden");
+  return config?.spec?.driverSpecDefaults?.kernelMountOptions ?? {};
 }
 
 /** `a=1,b=2` as a map. */

@@ -1,4 +1,5 @@
-import { defineKind, isKubeError, type KubeObject, type Stored, type StoredReader } from "../../kube/index.ts";
+import { unlessKubeError } from "../../api/if-installed.ts";
+import { defineKind, type KubeObject, type Stored, type StoredReader } from "../../kube/index.ts";
 
 /** The settings of a CSI driver that the operator reads. */
 export interface DriverSpec {
@@ -14,11 +15,6 @@ export interface Driver extends KubeObject {
 export const Driver = defineKind<Driver>({ apiVersion: "csi.ceph.io/v1", kind: "Driver", plural: "drivers", namespaced: true });
 
 /** The Drivers in a namespace; undefined if Kubernetes does not have that kind, or if the operator has the Role of an earlier release. */
-export async function driversIn(live: Pick<StoredReader, "list">, namespace: string): Promise<readonly Stored<Driver>[] | undefined> {
-  try {
-    return await live.list(Driver, { namespace });
-  } catch (error) {
-    if (isKubeError(error, "notFound", "forbidden")) return undefined;
-    throw error;
-  }
+export function driversIn(live: Pick<StoredReader, "list">, namespace: string): Promise<readonly Stored<Driver>[] | undefined> {
+  return unlessKubeError(live.list(Driver, { namespace }), "notFound", "forbidden");
 }

@@ -1,4 +1,5 @@
-import { Event, isKubeError, type Job, type KubeObject, type KubeReader, namespaceOf, type Pod, type Stored } from "../../kube/index.ts";
+import { unlessKubeError } from "../../api/if-installed.ts";
+import { Event, type Job, type KubeObject, type KubeReader, namespaceOf, type Pod, type Stored } from "../../kube/index.ts";
 import { belongingTo } from "../lookups.ts";
 import { isReady } from "../pod/pods.ts";
 
@@ -34,15 +35,10 @@ export async function warningsAbout(
 
 async function lastWarning(live: KubeReader, object: Stored<KubeObject>): Promise<[uid: string, warning: Warning] | undefined> {
   const { uid } = object.metadata;
-  try {
-    const events = await live.list(Event, { namespace: namespaceOf(object), about: uid });
-    const newest = events.filter(({ type }) => type === "Warning").sort((a, b) => told(b) - told(a))[0];
-    return newest === undefined ? undefined : [uid, { reason: newest.reason ?? "", message: newest.message ?? "" }];
-  } catch (error) {
-    // without permission to read events the diagnosis has fewer details
-    if (isKubeError(error)) return undefined;
-    throw error;
-  }
+  // without permission to read events the diagnosis has fewer details
+  const events = await unlessKubeError(live.list(Event, { namespace: namespaceOf(object), about: uid }));
+  const newest = events?.filter(({ type }) => type === "Warning").sort((a, b) => told(b) - told(a))[0];
+  return newest === undefined ? undefined : [uid, { reason: newest.reason ?? "", message: newest.message ?? "" }];
 }
 
 /** A Pod that has a node and neither runs nor has a container that says why. */

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { CephClient, userOf } from "../../api/ceph-client/ceph-client.ts";
 import { isReservedUser } from "../../api/ceph-client/is-reserved-user.ts";
-import { isCephError } from "../../ceph/ceph-error.ts";
 import { type AuthEntry, authCaps, authGet, authRemove } from "../../ceph/commands/auth.ts";
+import { orUndefined } from "../../ceph/or-undefined.ts";
 import { removeKeyRecord } from "../../daemons/rotate-user-key.ts";
 import { Secret } from "../../kube/index.ts";
 import { hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
@@ -35,12 +35,8 @@ export async function removeClient(world: World, act: Act): Promise<StepOutcome<
 
 /** Gives the user the capabilities of the next CephClient at once, so that the key ends with that one even if it is deleted before its next pass. */
 async function handOver({ ceph }: Act, user: AuthEntry, { spec: { caps } }: CephClient): Promise<void> {
-  try {
-    if (!isDeepStrictEqual({ ...user.caps }, { ...caps })) await authCaps(ceph, user.entity, caps);
-  } catch (error) {
-    // the next CephClient reports its invalid capabilities itself
-    if (!isCephError(error, "EINVAL")) throw error;
-  }
+  // the next CephClient reports its invalid capabilities itself
+  if (!isDeepStrictEqual({ ...user.caps }, { ...caps })) await orUndefined(authCaps(ceph, user.entity, caps), "EINVAL");
 }
 
 /** Undefined if the CephClient has managed the user: the user has its capabilities, or it has handed out the user's key. */

@@ -1,7 +1,7 @@
 import { type CephNVMeOFGateway, gatewaysOf, poolOf } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
-import { isCephError } from "../../ceph/ceph-error.ts";
 import { createNvmeGateway, defaultGatewayImage, deleteNvmeGateway, nvmeGateways } from "../../ceph/commands/nvme-gateways.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
+import { orUndefined, unlessAbsent } from "../../ceph/or-undefined.ts";
 import { ConfigMap } from "../../kube/index.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { type ChildDaemons, observeDaemons } from "../../reconcile/daemons/child-daemons.ts";
@@ -44,13 +44,8 @@ export async function reconcileNvmeof(world: World, act: Act, { run }: Steps): P
 }
 
 /** The gateways of the group that the mons know; undefined if they cannot know any. */
-async function knownGateways(world: World, { ceph }: Act): Promise<readonly string[] | undefined> {
-  try {
-    return await nvmeGateways(ceph, groupOf(world));
-  } catch (error) {
-    if (isCephError(error, "EINVAL")) return undefined;
-    throw error;
-  }
+function knownGateways(world: World, { ceph }: Act): Promise<readonly string[] | undefined> {
+  return orUndefined(nvmeGateways(ceph, groupOf(world)), "EINVAL");
 }
 
 async function observeGroup(world: World, act: Act): Promise<StepOutcome<NvmeofReason> | StepResult<readonly string[]>> {
@@ -67,12 +62,7 @@ async function readInputs(
 ): Promise<StepOutcome<NvmeofReason> | StepResult<GatewayInputs>> {
   const lacks = (fact: NvmeofFact) => blocked("GatewayNotConfigured", explainNvmeof(fact), recheck.repair);
   const { configMapRef: configMap } = object.spec;
-  const image =
-    object.spec.image ??
-    (await defaultGatewayImage(ceph).catch((error: unknown) => {
-      if (isCephError(error, "ENOENT")) return "";
-      throw error;
-    }));
+  const image = object.spec.image ?? (await unlessAbsent(defaultGatewayImage(ceph))) ?? "";
   if (image === "") return lacks({ type: "noImage" });
   if (configMap === undefined) return { outcome: done, found: { image, base: undefined } };
   const text = (await kube.get(ConfigMap, { namespace, name: configMap }))?.data?.["config"];

@@ -1,10 +1,11 @@
+import { unlessKubeError } from "../../../api/if-installed.ts";
 import { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
 import { hostPort, msgr1Port, msgr2Port } from "../../../ceph/mon-host.ts";
 import { csiSecrets } from "../../../csi/configure/chosen-secret.ts";
 import { type Driver, driversIn } from "../../../csi/observe/drivers.ts";
 import { monsInCsiConfig } from "../../../csi/observe/rooks-config.ts";
 import { driverSuffix } from "../../../csi/observe/volumes.ts";
-import { isKubeError, type Node, Secret, type Stored } from "../../../kube/index.ts";
+import { type Node, Secret, type Stored } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
 import type { ListedMon } from "./build.ts";
@@ -44,11 +45,8 @@ export async function classRemarks(
   { kube }: Act,
   drivers: readonly Stored<Driver>[] | undefined,
 ): Promise<string[]> {
-  const all = await kube.list(StorageClass).catch((error: unknown) => {
-    // the ClusterRole of an earlier release lacks this kind
-    if (isKubeError(error, "forbidden")) return [];
-    throw error;
-  });
+  // the ClusterRole of an earlier release lacks this kind
+  const all = (await unlessKubeError(kube.list(StorageClass), "forbidden")) ?? [];
   const names = drivers?.map(({ metadata }) => metadata.name).sort();
   const hasDriver = (provisioner: string) =>
     names?.includes(provisioner) === true || nodes.some((node) => hasRegistered(node, provisioner));

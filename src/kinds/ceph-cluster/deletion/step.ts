@@ -1,16 +1,7 @@
 import { CephCluster, isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { unlessKubeError } from "../../../api/if-installed.ts";
 import { volumesOf } from "../../../csi/observe/volumes.ts";
-import {
-  ConfigMap,
-  isKubeError,
-  Job,
-  type Kind,
-  type KubeObject,
-  missingRight,
-  type ObjectKey,
-  PersistentVolume,
-  Secret,
-} from "../../../kube/index.ts";
+import { ConfigMap, Job, type Kind, type KubeObject, missingRight, type ObjectKey, PersistentVolume, Secret } from "../../../kube/index.ts";
 import { tenantOf } from "../../../reconcile/cluster/tenant.ts";
 import { type Dependents, dependentObjects } from "../../../reconcile/deletion/dependents.ts";
 import { finalizerOf } from "../../../reconcile/deletion/finalizer.ts";
@@ -105,13 +96,6 @@ async function unprotect<T extends KubeObject>(world: World, act: Act, permit: P
   const key: ObjectKey = { namespace: world.context.namespace, name };
   const found = await act.live.get(kind, key);
   if (found === undefined || !hasFinalizer(found, disasterProtection)) return;
-  await orGone(() => permit.run(() => act.kube.mergePatch(kind, key, withoutFinalizer(found, disasterProtection))));
-}
-
-async function orGone(act: () => Promise<unknown>): Promise<void> {
-  try {
-    await act();
-  } catch (error) {
-    if (!isKubeError(error, "notFound")) throw error;
-  }
+  const releasing = permit.run(() => act.kube.mergePatch(kind, key, withoutFinalizer(found, disasterProtection)));
+  await unlessKubeError(releasing, "notFound");
 }

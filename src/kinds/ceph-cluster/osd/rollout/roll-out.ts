@@ -1,7 +1,7 @@
-import { isCephError } from "../../../../ceph/ceph-error.ts";
 import { authCommitPending, authGet } from "../../../../ceph/commands/auth.ts";
 import { crushRules } from "../../../../ceph/commands/crush.ts";
 import { type OsdMap, osdMapTime } from "../../../../ceph/commands/osd.ts";
+import { unlessAbsent } from "../../../../ceph/or-undefined.ts";
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { BuiltImage } from "../../../../daemons/image/daemon-images.ts";
 import { nextKey, type Rotation } from "../../../../daemons/key-rotation.ts";
@@ -115,11 +115,7 @@ const formOf = ({ claims, volume, isEncrypted }: PlacedOsd) =>
 
 /** An OSD whose user is lost gets it back when it starts. */
 async function nextOsdKey({ ceph }: Act, daemon: string, rotation: Rotation): Promise<void> {
-  try {
-    await nextKey(ceph, daemon, rotation);
-  } catch (error) {
-    if (!isCephError(error, "ENOENT")) throw error;
-  }
+  await unlessAbsent(nextKey(ceph, daemon, rotation));
 }
 
 /** On claims, only ceph-volume creates this user, and nothing keeps its key: so no Pod has to take the next one over. */

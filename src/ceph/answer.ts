@@ -1,3 +1,4 @@
+import { parseJson } from "../text.ts";
 import type { CephCommand } from "./ceph.ts";
 import { CephError, errnoName } from "./ceph-error.ts";
 
@@ -48,17 +49,9 @@ const stringOrNotFinite = /("[^"\\]*(?:\\.[^"\\]*)*")|-?\b(?:inf|nan)\b/g;
 
 /** The value of a JSON text, with null for numbers that are not finite; undefined if the text is not JSON. */
 function jsonOf(text: string): unknown {
-  const strict = tryToParse(text);
+  const strict = parseJson(text);
   if (strict !== undefined || !isStructured(text)) return strict;
-  return tryToParse(text.replace(stringOrNotFinite, (_all, quoted?: string) => quoted ?? "null"));
-}
-
-function tryToParse(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
-  }
+  return parseJson(text.replace(stringOrNotFinite, (_all, quoted?: string) => quoted ?? "null"));
 }
 
 /**

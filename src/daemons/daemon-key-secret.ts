@@ -1,5 +1,6 @@
 import { type KeyringEntry, renderKeyring } from "../ceph/keyring.ts";
 import type { ObjectMeta, Secret } from "../kube/index.ts";
+import { base64 } from "../text.ts";
 
 /** The Secret of a daemon's key: `keyring` has Ceph's file format, for the daemon to mount. */
 export function daemonKeySecret(metadata: ObjectMeta, entry: KeyringEntry): Secret {
@@ -8,6 +9,6 @@ export function daemonKeySecret(metadata: ObjectMeta, entry: KeyringEntry): Secr
     kind: "Secret",
     type: "kubernetes.io/rook",
     metadata,
-    data: { keyring: Buffer.from(renderKeyring([entry])).toString("base64") },
+    data: { keyring: base64(renderKeyring([entry])) },
   };
 }

@@ -1,4 +1,5 @@
 import { type Deployment, type ObjectMeta, Secret, type StoredReader } from "../kube/index.ts";
+import { parseJson } from "../text.ts";
 import type { BuildContext } from "./pod/context.ts";
 
 /** The generation of a key, in the form of Rook's `status.cephx`. Ceph keeps none, so the operator writes it together with the key. */
@@ -27,14 +28,6 @@ export function keyRecordOf(value: unknown): KeyRecord | undefined {
     keyCephVersion: typeof keyCephVersion === "string" ? keyCephVersion : undefined,
     isInherited: isInherited === true || undefined,
   };
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /** A key without a record is the first one. */

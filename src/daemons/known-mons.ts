@@ -1,6 +1,7 @@
 import { daemonIndex } from "../ceph/daemon-letters.ts";
 import { type MonPort, msgr1Port, msgr2Port, parseMonEndpoints } from "../ceph/mon-host.ts";
 import type { ConfigMap, Deployment, Service, Stored } from "../kube/index.ts";
+import { parseJson } from "../text.ts";
 import { apps } from "./names.ts";
 import { daemonContainer } from "./pod/daemon-container.ts";
 
@@ -84,10 +85,6 @@ export function addressArgument(deployment: Deployment | undefined): string | un
 }
 
 function nodeMapping(text: string | undefined): Map<string, string> {
-  try {
-    const parsed = JSON.parse(text ?? "{}") as { node?: Record<string, { Hostname?: string } | null> };
-    return new Map(Object.entries(parsed.node ?? {}).flatMap(([id, node]) => (node?.Hostname ? [[id, node.Hostname] as const] : [])));
-  } catch {
-    return new Map();
-  }
+  const parsed = (parseJson(text ?? "{}") ?? {}) as { node?: Record<string, { Hostname?: string } | null> };
+  return new Map(Object.entries(parsed.node ?? {}).flatMap(([id, node]) => (node?.Hostname ? [[id, node.Hostname] as const] : [])));
 }

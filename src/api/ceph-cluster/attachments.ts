@@ -1,4 +1,5 @@
 import { isDnsLabel, isDnsSubdomain } from "../../kube/index.ts";
+import { parseJson } from "../../text.ts";
 import type { SpecProblem } from "../shared/spec-problem.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
 
@@ -62,10 +63,6 @@ export function selectorFields(selector: string): Readonly<Record<string, unknow
 }
 
 function onlyObjectIn(json: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const [first, ...more] = [JSON.parse(json) as unknown].flat();
-    return typeof first === "object" && first !== null && more.length === 0 ? { ...first } : undefined;
-  } catch {
-    return undefined;
-  }
+  const [first, ...more] = [parseJson(json)].flat();
+  return typeof first === "object" && first !== null && more.length === 0 ? { ...first } : undefined;
 }

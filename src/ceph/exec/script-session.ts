@@ -1,4 +1,5 @@
 import type { OpenPodSession } from "../../kube/index.ts";
+import { parseJson } from "../../text.ts";
 import { CephError } from "../ceph-error.ts";
 import { type ScriptAnswer, scriptProgram } from "./script-call.ts";
 
@@ -78,9 +79,5 @@ export function openScriptSession(open: OpenPodSession, place: { readonly namesp
 
 /** Undefined for a line that a library has printed. */
 function answerIn(line: string): (ScriptAnswer & { readonly id: unknown }) | undefined {
-  try {
-    return (JSON.parse(line) as (ScriptAnswer & { readonly id: unknown }) | null) ?? undefined;
-  } catch {
-    return undefined;
-  }
+  return (parseJson(line) as (ScriptAnswer & { readonly id: unknown }) | null | undefined) ?? undefined;
 }

@@ -6,6 +6,7 @@ import { absentAdminKey, absentMonKey, formatExternalMons, monsOfMap } from "../
 import { names } from "../../daemons/names.ts";
 import type { ConfigMap, KubeObject, Secret } from "../../kube/index.ts";
 import { namespaceObjects } from "../../rights.ts";
+import { base64 } from "../../text.ts";
 import { SettingsError } from "../read-flags.ts";
 import { type Consumer, ensureConsumerUsers } from "./users.ts";
 
@@ -30,7 +31,7 @@ export async function exportCluster(ceph: Ceph, wanted: Export): Promise<KubeObj
     kind: "Secret",
     type: "kubernetes.io/rook",
     metadata: { name, namespace },
-    data: Object.fromEntries(Object.entries(entries).map(([entry, text]) => [entry, Buffer.from(text).toString("base64")])),
+    data: Object.fromEntries(Object.entries(entries).map(([entry, text]) => [entry, base64(text)])),
   });
   const endpoints: ConfigMap = {
     apiVersion: "v1",

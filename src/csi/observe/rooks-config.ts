@@ -1,4 +1,5 @@
 import { ConfigMap, isKubeError, type KubeReader } from "../../kube/index.ts";
+import { parseJson } from "../../text.ts";
 
 /** The ConfigMap in the operator's namespace from which the CSI drivers of Rook before 1.20 read the addresses of the mons. */
 export const rooksCsiConfig = "rook-ceph-csi-config";
@@ -26,10 +27,6 @@ type Entry = { readonly clusterID?: unknown; readonly namespace?: unknown; reado
 
 /** Empty for a text that the drivers could not read either. */
 function entriesIn(text: string): readonly Entry[] {
-  try {
-    const parsed: unknown = JSON.parse(text);
-    return Array.isArray(parsed) ? (parsed as Entry[]) : [];
-  } catch {
-    return [];
-  }
+  const parsed = parseJson(text);
+  return Array.isArray(parsed) ? (parsed as Entry[]) : [];
 }

@@ -1,8 +1,7 @@
 import type { Secret } from "../../kube/index.ts";
+import { base64 } from "../../text.ts";
 import type { BuildContext } from "./context.ts";
 import { ownedBy } from "./metadata.ts";
-
-const base64 = (text: string) => Buffer.from(text).toString("base64");
 
 /** A Secret that belongs to the CephCluster; the values of `data` are plain text. */
 export function clusterSecret(context: BuildContext, name: string, data: Readonly<Record<string, string>>): Secret {

@@ -1,4 +1,5 @@
 import { type CephNetwork, selectorFields } from "../../api/ceph-cluster/attachments.ts";
+import { parseJson } from "../../text.ts";
 import type { BuildContext } from "./context.ts";
 import { type TemplateParts } from "./context.ts";
 
@@ -32,9 +33,5 @@ function networksIn(text: string): Readonly<Record<string, unknown>>[] {
       .split(",")
       .map(selectorFields)
       .filter((each) => each !== undefined);
-  try {
-    return [JSON.parse(text) as unknown].flat().flatMap((each) => (typeof each === "object" && each !== null ? [{ ...each }] : []));
-  } catch {
-    return [];
-  }
+  return [parseJson(text)].flat().flatMap((each) => (typeof each === "object" && each !== null ? [{ ...each }] : []));
 }

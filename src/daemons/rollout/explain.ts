@@ -1,4 +1,5 @@
 import { formatCephVersion } from "../../ceph/ceph-version.ts";
+import { saySome } from "../../text.ts";
 import { sayUnfitNodes } from "../diagnosis/say-misfit.ts";
 import { sayLabel } from "../image/daemon-images.ts";
 import type { BehindReason } from "../image/plan-versions.ts";
@@ -53,7 +54,5 @@ export function sayProgress({ done, of, label }: Progress): string {
 /** `osd.3, osd.4 and 5 more are being changed`; empty if no daemon is. */
 export function sayMoving({ moving }: { readonly moving: readonly string[] }): string {
   if (moving.length === 0) return "";
-  const some = moving.slice(0, 3).join(", ");
-  const rest = moving.length > 3 ? ` and ${moving.length - 3} more` : "";
-  return `${some}${rest} ${moving.length === 1 ? "is" : "are"} being changed`;
+  return `${saySome(moving)} ${moving.length === 1 ? "is" : "are"} being changed`;
 }

@@ -32,6 +32,7 @@ import {
   type Volume,
 } from "../../kube/index.ts";
 import type { ChildDaemons } from "../../reconcile/daemons/child-daemons.ts";
+import { base64 } from "../../text.ts";
 import { rgwType } from "./daemon-type.ts";
 import drainScript from "./drain.sh";
 import { flagsOf, frontendsOf, listenPorts, opsLogFile, protocolOptionsOf, type ServedZone } from "./flags.ts";
@@ -273,6 +274,6 @@ export function adminOpsSecret(context: DaemonContext, store: CephObjectStore, {
     kind: "Secret",
     type: "kubernetes.io/rook",
     metadata: ownedBy(context, adminOpsSecretOf(store), { app: rgwType.app, rook_cluster: context.namespace, [storeLabel]: nameOf(store) }),
-    data: { accessKey: Buffer.from(accessKey).toString("base64"), secretKey: Buffer.from(secretKey).toString("base64") },
+    data: { accessKey: base64(accessKey), secretKey: base64(secretKey) },
   };
 }

@@ -7,6 +7,7 @@ import { handOut } from "../../reconcile/hand-out.ts";
 import { blocked, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { createSecretReader } from "../../reconcile/read-secrets.ts";
+import { base64, parseJson } from "../../text.ts";
 import { explainMirroring, type SecretFlaw } from "./explain.ts";
 import type { MirroringReason } from "./reasons.ts";
 
@@ -49,15 +50,11 @@ export async function readPeerSecret<F extends string>(
   if (fields === undefined) return unusableSecret(name, { type: "noToken" });
   const missing = ["fsid", "mon_host", "key", ...more].filter((field) => typeof fields[field] !== "string");
   if (missing.length > 0) return unusableSecret(name, { type: "otherToken", fields: missing });
-  return { name, token: Buffer.from(JSON.stringify(fields)).toString("base64"), fields: fields as PeerSecret<F>["fields"], valueOf };
+  return { name, token: base64(JSON.stringify(fields)), fields: fields as PeerSecret<F>["fields"], valueOf };
 }
 
 function objectIn(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    return text.startsWith("{") ? (JSON.parse(text) as Record<string, unknown>) : undefined;
-  } catch {
-    return undefined;
-  }
+  return text.startsWith("{") ? (parseJson(text) as Record<string, unknown> | undefined) : undefined;
 }
 
 /**
@@ -132,7 +129,7 @@ export function handOutToken(
     type: "kubernetes.io/rook",
     labels: { [tokenLabel]: "true" },
     isLeftOver: ({ token = "" }) => objectIn(decode(token))?.["fsid"] === fields["fsid"],
-    data: () => ({ token: Buffer.from(JSON.stringify(fields)).toString("base64"), ...more }),
+    data: () => ({ token: base64(JSON.stringify(fields)), ...more }),
     taken: { message: explainMirroring({ type: "tokenTaken", secret: name }) },
   });
 }

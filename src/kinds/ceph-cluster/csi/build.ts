@@ -8,6 +8,7 @@ import { type MountOptions, mountOptionsOf } from "../../../csi/configure/mount-
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import type { Secret } from "../../../kube/index.ts";
+import { base64 } from "../../../text.ts";
 import { topologyTypes } from "../storage/topology.ts";
 
 /** Node labels by which volumes find the nearest OSD, unless the spec names others. */
@@ -87,5 +88,3 @@ export function csiSecret(
     },
   };
 }
-
-const base64 = (text: string) => Buffer.from(text).toString("base64");

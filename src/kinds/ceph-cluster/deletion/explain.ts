@@ -4,6 +4,7 @@ import { sayTrouble, type Trouble } from "../../../daemons/diagnosis/trouble.ts"
 import { doNotReconcileLabel } from "../../../daemons/labels.ts";
 import { timeOfDay } from "../../../daemons/pod/pods.ts";
 import { type Dependents, sayDependents } from "../../../reconcile/deletion/dependents.ts";
+import { saySome } from "../../../text.ts";
 import { names } from "../pass/names.ts";
 
 /** Why a CephCluster is not deleted yet. */
@@ -75,7 +76,7 @@ export function sayWait(wait: NodeWait, now: number): string {
     case "notReady":
       return `${hostname} is not Ready${wait.since > 0 ? ` (since ${timeOfDay(wait.since)})` : ""}: the operator cleans it when it is back; delete Node ${wait.node} to keep the data on it`;
     case "busy":
-      return `${hostname} waits for ${some(wait.with)} to stop`;
+      return `${hostname} waits for ${saySome(wait.with)} to stop`;
     case "trouble":
       return `the operator retries ${hostname}: its Pod ${sayTrouble(explainExit(wait.trouble, failureCodes, sayFailures), now)}`;
     case "due":
@@ -157,8 +158,4 @@ export function sayCleaned(hostname: string, found: CleanupFindings | undefined)
 /** Reports a node that no longer exists, with the data that the cluster left on it. */
 export function saySkipped(hostname: string, folder: string): string {
   return `Node ${hostname} no longer exists: data on its disks and in its folder ${folder} was not removed`;
-}
-
-function some(all: readonly string[]): string {
-  return all.length > 3 ? `${all.slice(0, 3).join(", ")} and ${all.length - 3} more` : all.join(", ");
 }

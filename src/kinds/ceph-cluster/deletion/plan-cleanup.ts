@@ -2,6 +2,7 @@ import { podTroubleOf } from "../../../daemons/diagnosis/pod-trouble.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
 import { type Deployment, isOwnedBy, type Job, jobEnd, type KubeObject, type Named, type Pod, type Stored } from "../../../kube/index.ts";
+import { parseJson } from "../../../text.ts";
 import { cleanupFields } from "../pods/daemon-types.ts";
 import { boundTo, type CleanupWorld, hostOf } from "./cleanup-world.ts";
 import type { CleanupFindings, NodeWait } from "./explain.ts";
@@ -105,10 +106,6 @@ function answerOf(job: Job, pods: readonly Stored<Pod>[]): CleanupFindings | und
   const ended = podsOf(job, pods)
     .flatMap(({ status }) => status?.containerStatuses?.[0]?.state?.terminated ?? [])
     .find(({ exitCode }) => exitCode === 0);
-  try {
-    const { wiped, removed, kept } = JSON.parse(ended?.message ?? "") as CleanupFindings;
-    return [wiped, removed, kept].every(Array.isArray) ? { wiped, removed, kept } : undefined;
-  } catch {
-    return undefined;
-  }
+  const { wiped, removed, kept } = (parseJson(ended?.message ?? "") ?? {}) as CleanupFindings;
+  return [wiped, removed, kept].every(Array.isArray) ? { wiped, removed, kept } : undefined;
 }

@@ -1,6 +1,7 @@
 import type { CephxKeyType } from "../../../ceph/cephx-key.ts";
 import { explainObstacle } from "../../../daemons/explain-rotation.ts";
 import type { RotationObstacle } from "../../../daemons/key-rotation.ts";
+import { saySome } from "../../../text.ts";
 import { names } from "../pass/names.ts";
 import { formatOldKernels, type NodeKernel } from "../pass/old-kernels.ts";
 import type { KeyOwner } from "./old-keys.ts";
@@ -66,7 +67,7 @@ export function explainOldKeys({ old, clients, oldNodes, next, isRotated }: OldK
     users.length === 0
       ? []
       : [
-          `${users.length} ${users.length === 1 ? "key" : "keys"} of ${whose} (${formatSome(named)}) ${users.length === 1 ? "has" : "have"} the insecure type aes: ${remedy}`,
+          `${users.length} ${users.length === 1 ? "key" : "keys"} of ${whose} (${saySome(named)}) ${users.length === 1 ? "has" : "have"} the insecure type aes: ${remedy}`,
         ];
   const rotate = `set security.cephx.daemon to {keyRotationPolicy: KeyGeneration, keyGeneration: ${next}}`;
   if (!isRotated) {
@@ -118,12 +119,6 @@ export function explainCiphers(fact: CipherFact): string {
     return "Ceph replaces its aes keys for tickets by itself, within 3 times auth_service_ticket_ttl (3 hours by default)";
   const { surplus, users } = fact;
   const why =
-    users.length > 0 ? `keys of this type would be locked out (${formatSome(users)})` : "they still use this type for tickets or new keys";
+    users.length > 0 ? `keys of this type would be locked out (${saySome(users)})` : "they still use this type for tickets or new keys";
   return `security.cephx.allowedCiphers omits ${surplus}, but the mons still accept it, because ${why}; see docs/keys.md`;
-}
-
-const mostNamed = 3;
-
-function formatSome(all: readonly string[]): string {
-  return `${all.slice(0, mostNamed).join(", ")}${all.length > mostNamed ? ` and ${all.length - mostNamed} more` : ""}`;
 }

@@ -5,6 +5,7 @@ import { type ClusterIdentity, identityOf, recordEntries } from "../../../daemon
 import { type KeyRecord, recordOrRooks } from "../../../daemons/key-record.ts";
 import { isDue, nextKey, type Rotation } from "../../../daemons/key-rotation.ts";
 import { Secret } from "../../../kube/index.ts";
+import { base64 } from "../../../text.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
 import { done, type StepResult, waiting } from "../pass/outcome.ts";
@@ -90,6 +91,6 @@ function changedEntries({ data = {} }: Secret, { monKey, adminKey, monRecord, ad
     ...(monRecord && { [recordEntries.mon]: JSON.stringify(monRecord) }),
     ...(adminRecord && { [recordEntries.admin]: JSON.stringify(adminRecord) }),
   };
-  const encoded = Object.entries(wanted).map(([entry, text]) => [entry, Buffer.from(text).toString("base64")] as const);
+  const encoded = Object.entries(wanted).map(([entry, text]) => [entry, base64(text)] as const);
   return Object.fromEntries(encoded.filter(([entry, value]) => data[entry] !== value));
 }

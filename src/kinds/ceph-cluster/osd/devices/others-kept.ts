@@ -1,5 +1,5 @@
 import { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
-import { missingRight, Secret } from "../../../../kube/index.ts";
+import { missingRight, Secret, secretText } from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import { names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
@@ -28,10 +28,7 @@ export async function othersKept({ context: { namespace, spec } }: World, { live
   const found = await Promise.all(
     others.map(async ({ metadata: { namespace: theirs, name } }) => {
       const secret = await orUnread(live.get(Secret, { namespace: theirs, name: names.identity }));
-      const fsid = Buffer.from(secret?.data?.["fsid"] ?? "", "base64")
-        .toString()
-        .trim()
-        .toLowerCase();
+      const fsid = (secretText(secret, "fsid") ?? "").trim().toLowerCase();
       return { cluster: `${theirs}/${name}`, fsid: uuid.test(fsid) ? fsid : undefined };
     }),
   );

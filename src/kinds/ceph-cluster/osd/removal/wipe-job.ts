@@ -3,6 +3,7 @@ import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import type { Job, MergePatch, Pod, Stored } from "../../../../kube/index.ts";
 import { lazyProgram } from "../../../../scripts/python-program.ts";
+import { parseJson } from "../../../../text.ts";
 import { apps } from "../../pass/names.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { claimDevices } from "../claims/build.ts";
@@ -104,10 +105,6 @@ export interface WipeReport {
 /** The answer in the Pods of a Job that is complete; `unknown` if they are gone, or of an earlier release. */
 export function wipeReportOf(pods: readonly Pod[]): WipeReport | "unknown" {
   const ended = pods.map(({ status }) => status?.containerStatuses?.[0]?.state?.terminated).find((each) => each?.exitCode === 0);
-  try {
-    const { wiped, left } = JSON.parse(ended?.message ?? "") as Partial<WipeReport>;
-    return wiped && left ? { wiped, left } : "unknown";
-  } catch {
-    return "unknown";
-  }
+  const { wiped, left } = (parseJson(ended?.message ?? "") ?? {}) as Partial<WipeReport>;
+  return wiped && left ? { wiped, left } : "unknown";
 }

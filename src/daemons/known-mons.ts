@@ -4,6 +4,7 @@ import type { ConfigMap, Deployment, Service, Stored } from "../kube/index.ts";
 import { parseJson } from "../text.ts";
 import { apps } from "./names.ts";
 import { daemonContainer } from "./pod/daemon-container.ts";
+import { boundTo } from "./pod/pods.ts";
 
 /** A mon as recorded in Kubernetes; unknown properties are absent. */
 export interface KnownMon {
@@ -34,7 +35,7 @@ export function knownMons(
       served: clusterIpOf(services, id),
     });
     const port = written.get(id)?.port ?? (deployment && monPortOf(deployment));
-    const hostname = deployment?.spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"] ?? mapping.get(id);
+    const hostname = boundTo(deployment) ?? mapping.get(id);
     return {
       id,
       ...(address === undefined ? {} : { address }),

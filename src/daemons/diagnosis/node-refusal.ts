@@ -1,4 +1,5 @@
 import type { Affinity, Node, Stored, Toleration } from "../../kube/index.ts";
+import { timeOf } from "../pod/pods.ts";
 import { matchesAffinity, untoleratedTaint } from "../pod/schedulable-nodes.ts";
 import { nodeTrouble } from "./node-trouble.ts";
 import type { Trouble } from "./trouble.ts";
@@ -28,8 +29,4 @@ export function nodeRefusal(
   if (!matchesAffinity(node, placement.affinity))
     return { what: `does not match ${field}.nodeAffinity`, since: undefined, help: "label the node, or change the affinity" };
   return undefined;
-}
-
-function timeOf(at: string | undefined | null): number | undefined {
-  return at === undefined || at === null ? undefined : Date.parse(at);
 }

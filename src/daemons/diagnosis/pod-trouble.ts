@@ -1,5 +1,5 @@
 import { type Node, namespaceOf, type Pod, type Stored } from "../../kube/index.ts";
-import { isReady, readySince } from "../pod/pods.ts";
+import { isReady, readySince, timeOf } from "../pod/pods.ts";
 import { hostnameOf } from "../pod/schedulable-nodes.ts";
 import { explainExit } from "./explain-exit.ts";
 import { lastWords, remedyFor } from "./last-words.ts";
@@ -203,8 +203,4 @@ function schedulingHelp(message: string, fields: SettingFields, pod: Pod): strin
   if (/unschedulable/.test(message)) return pinned === undefined ? "uncordon a node" : `kubectl uncordon ${pinned}`;
   if (pinned !== undefined) return `it can run only on ${pinned}: bring that node back`;
   return `bring back a matching node, or change ${fields.placement}`;
-}
-
-function timeOf(at: string | undefined | null): number | undefined {
-  return at === undefined || at === null ? undefined : Date.parse(at);
 }

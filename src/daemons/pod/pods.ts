@@ -1,4 +1,4 @@
-import type { Deployment, Pod } from "../../kube/index.ts";
+import type { Deployment, Job, Pod } from "../../kube/index.ts";
 
 /** Whether the Pod is ready; a Pod that is being deleted is not. */
 export function isReady(pod: Pod): boolean {
@@ -61,6 +61,16 @@ export function hasOnlyNewPods({ metadata, status }: Deployment): boolean {
 /** Whether the Deployment's Pods serve side by side, and Kubernetes replaces them one at a time. */
 export function isRolling(deployment: Deployment | undefined): boolean {
   return deployment?.spec?.strategy?.type === "RollingUpdate";
+}
+
+/** The node, by its label, for all Pods of a Deployment or Job; undefined if they may run on several nodes. */
+export function boundTo(object: Deployment | Job | undefined): string | undefined {
+  return object?.spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"];
+}
+
+/** A timestamp of Kubernetes in milliseconds since 1970; undefined if it is not set. */
+export function timeOf(at: string | undefined | null): number | undefined {
+  return at === undefined || at === null ? undefined : Date.parse(at);
 }
 
 /** `12:04:31Z`, for messages. */

@@ -1,6 +1,7 @@
 import { type Deployment, Node, Pod, type Stored, type StoredReader } from "../../kube/index.ts";
 import type { UnfitNode } from "../diagnosis/say-misfit.ts";
 import { asIfInService, type PodFit, podFit } from "../pod/pod-fit.ts";
+import { boundTo } from "../pod/pods.ts";
 import { hostnameOf } from "../pod/schedulable-nodes.ts";
 import type { DaemonState } from "./decide.ts";
 import type { BuiltDaemon } from "./observe.ts";
@@ -61,8 +62,6 @@ function blockersAmong(nodes: readonly Stored<Node>[], { namespace, pods, daemon
   }
   return blockers;
 }
-
-const boundTo = ({ spec }: Deployment): string | undefined => spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"];
 
 /** The reason for each node that the node selector allows; undefined if one of them would take the Deployment's Pod. */
 function unfitNodes(fit: PodFit, { spec }: Deployment, nodes: readonly Stored<Node>[]): UnfitNode[] | undefined {

@@ -1,7 +1,7 @@
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { knownMons } from "../../../daemons/known-mons.ts";
 import { appOf } from "../../../daemons/labels.ts";
-import { hasEnded } from "../../../daemons/pod/pods.ts";
+import { boundTo, hasEnded } from "../../../daemons/pod/pods.ts";
 import { hostnameOf, isNodeReady, matchesAffinity, untoleratedTaint } from "../../../daemons/pod/schedulable-nodes.ts";
 import { ConfigMap, Deployment, hasJobEnded, Job, type KubeObject, Node, Pod, type Stored } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
@@ -89,11 +89,6 @@ function mayHaveHadMon(node: Node, { affinity, tolerations = [] }: ReturnType<ty
 }
 
 const isCleanup = (job: Job) => appOf(job) === apps.cleanup;
-
-/** The node, by its label, for all Pods of a Deployment or Job; undefined if they may run on several nodes. */
-export function boundTo({ spec }: Deployment | Job): string | undefined {
-  return spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"];
-}
 
 /** The node where a Pod runs or must run; undefined if that is not decided, or if the node no longer exists. */
 export function hostOf(pod: Pod, nodes: readonly Stored<Node>[]): string | undefined {

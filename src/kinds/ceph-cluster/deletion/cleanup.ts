@@ -1,5 +1,6 @@
 import { identityOf } from "../../../daemons/identity.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
+import { boundTo } from "../../../daemons/pod/pods.ts";
 import {
   createOnce,
   Deployment,
@@ -25,7 +26,7 @@ import { removeClaim } from "../pass/remove-own.ts";
 import type { World } from "../pass/world.ts";
 import { claimLabels, claimNamesOf, removeClaims } from "../storage/osd-claims.ts";
 import { cleanupJob } from "./build.ts";
-import { boundTo, type CleanupWorld, cleanupWorld } from "./cleanup-world.ts";
+import { type CleanupWorld, cleanupWorld } from "./cleanup-world.ts";
 import { explainObstacle, sayCleaned, sayProgress, saySkipped } from "./explain.ts";
 import { type CleanupPlan, planCleanup } from "./plan-cleanup.ts";
 

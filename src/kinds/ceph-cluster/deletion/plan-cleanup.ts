@@ -1,10 +1,11 @@
 import { podTroubleOf } from "../../../daemons/diagnosis/pod-trouble.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
+import { boundTo } from "../../../daemons/pod/pods.ts";
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
 import { type Deployment, isOwnedBy, type Job, jobEnd, type KubeObject, type Named, type Pod, type Stored } from "../../../kube/index.ts";
 import { parseJson } from "../../../text.ts";
 import { cleanupFields } from "../pods/daemon-types.ts";
-import { boundTo, type CleanupWorld, hostOf } from "./cleanup-world.ts";
+import { type CleanupWorld, hostOf } from "./cleanup-world.ts";
 import type { CleanupFindings, NodeWait } from "./explain.ts";
 
 /** The next actions to delete a cluster, in this order. */

@@ -1,4 +1,5 @@
 import { appOf } from "../../../daemons/labels.ts";
+import { boundTo } from "../../../daemons/pod/pods.ts";
 import { hostnameOf, untoleratedTaint } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Deployment, Node, Stored, Toleration } from "../../../kube/index.ts";
 import { apps } from "../pass/names.ts";
@@ -29,7 +30,7 @@ export function closureOf(node: Node, tolerations: readonly Toleration[] = []): 
 /** The nodes that may be being drained, by hostname: all cordoned ones, and those with a taint that one of their mons or OSDs does not tolerate. */
 export function closedNodes(nodes: readonly Stored<Node>[], deployments: readonly Deployment[]): ReadonlyMap<string, Closure> {
   const daemons = deployments.filter((each) => appOf(each) === apps.mon || appOf(each) === apps.osd);
-  const byNode = Map.groupBy(daemons, pinnedTo);
+  const byNode = Map.groupBy(daemons, boundTo);
   return new Map(
     nodes.flatMap((node) => {
       const tolerations = (byNode.get(hostnameOf(node)) ?? []).map(({ spec }) => spec?.template.spec?.tolerations ?? []);
@@ -37,9 +38,4 @@ export function closedNodes(nodes: readonly Stored<Node>[], deployments: readonl
       return closure === undefined ? [] : [[hostnameOf(node), closure] as const];
     }),
   );
-}
-
-/** Hostname of the node to which a daemon is bound. */
-export function pinnedTo({ spec }: Deployment): string | undefined {
-  return spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"];
 }

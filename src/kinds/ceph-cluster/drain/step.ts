@@ -5,6 +5,7 @@ import { type OsdMap, osdDump, osdMapTime, osdTree } from "../../../ceph/command
 import { appOf } from "../../../daemons/labels.ts";
 import { applier } from "../../../daemons/names.ts";
 import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
+import { boundTo } from "../../../daemons/pod/pods.ts";
 import {
   applyWhenDifferent,
   type Deployment,
@@ -22,7 +23,7 @@ import { done, doneFor, type Outcome, waiting } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
 import { askToStopOsds } from "../storage/ask-to-stop-osds.ts";
 import { blockingOsdBudget, osdBudget } from "./build.ts";
-import { closedNodes, pinnedTo } from "./closure.ts";
+import { closedNodes } from "./closure.ts";
 import { type DrainRegime, decideDrain, drainedDomain, questionableRest } from "./decide.ts";
 import { exhaustedBudgets } from "./exhausted-budgets.ts";
 import { type DrainStory, explainDrain, sayExhausted, sayUnclean } from "./explain.ts";
@@ -256,7 +257,7 @@ function allServe({ ceph, nodes, deployments }: World, ofOsds: readonly Deployme
   return (
     num_up_osds === num_osds &&
     ofOsds.every((d) => (d.status?.readyReplicas ?? 0) >= (d.spec?.replicas ?? 1)) &&
-    !deployments.some((d) => cordoned.has(pinnedTo(d) ?? ""))
+    !deployments.some((d) => cordoned.has(boundTo(d) ?? ""))
   );
 }
 
@@ -271,7 +272,7 @@ function tell(
   for (const deployment of world.deployments) {
     const { labels } = deployment.metadata;
     const id = labels?.["app"] === apps.mon ? labels["mon"] : undefined;
-    const hostname = pinnedTo(deployment);
+    const hostname = boundTo(deployment);
     if (id !== undefined && hostname !== undefined && !inQuorum.has(id)) monsOut.set(hostname, [...(monsOut.get(hostname) ?? []), id]);
   }
   return explainDrain({ closed: closedNodes(world.nodes, world.deployments), osds, monsOut, regime, restStaysFor, now: world.now });

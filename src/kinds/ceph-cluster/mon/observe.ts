@@ -2,7 +2,7 @@ import { daemonIndex } from "../../../ceph/daemon-letters.ts";
 import type { MonPort } from "../../../ceph/mon-host.ts";
 import { addressArgument, byIndex, clusterIpOf, isMonDeployment, type KnownMon, knownMons } from "../../../daemons/known-mons.ts";
 import { appOf } from "../../../daemons/labels.ts";
-import { hasEnded, isReady, readySince, runningSince } from "../../../daemons/pod/pods.ts";
+import { boundTo, hasEnded, isReady, readySince, runningSince } from "../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { ConfigMap, Deployment, Node, Pod, Service, Stored } from "../../../kube/index.ts";
@@ -127,7 +127,7 @@ export function monViews(input: {
       const deployment = deployments.get(id);
       // Kubernetes keeps an evicted Pod for weeks
       const pods = objects.pods.filter((pod) => isPodOf(pod, id) && !hasEnded(pod));
-      const recorded = known.get(id)?.hostname ?? hostnameSelector(deployment);
+      const recorded = known.get(id)?.hostname ?? boundTo(deployment);
       const location = locationOf({ deployment, recorded, pods, nodes: objects.nodes, zoneLabel: input.zoneLabel });
       const addresses = addressesOf(known.get(id), quorum?.map.get(id)?.address, clusterIpOf(objects.services, id), deployment);
       const port = quorum?.map.get(id)?.port ?? known.get(id)?.port;
@@ -196,10 +196,6 @@ function keepsMonsOff(spec: Pod["spec"]): boolean {
   return (spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).some(
     ({ topologyKey, labelSelector }) => topologyKey === "kubernetes.io/hostname" && labelSelector?.matchLabels?.["app"] === apps.mon,
   );
-}
-
-function hostnameSelector(deployment: Deployment | undefined): string | undefined {
-  return deployment?.spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"];
 }
 
 /** Behind a Service, the monmap decides whatever is recorded. Without its answer, only the mon's Deployment can confirm the endpoints. */

@@ -1,4 +1,4 @@
-import { type CephErrorCode, isCephError } from "./ceph-error.ts";
+import { type CephError, type CephErrorCode, isCephError } from "./ceph-error.ts";
 
 /** Milliseconds after which an unanswered command is sent again. */
 export const unansweredAgainMs = 5_000;
@@ -16,4 +16,15 @@ export async function orUndefined<T>(answer: Promise<T>, ...codes: CephErrorCode
 /** The answer; undefined if what the command names does not exist. */
 export function unlessAbsent<T>(answer: Promise<T>): Promise<T | undefined> {
   return orUndefined(answer, "ENOENT");
+}
+
+/** The error with which a command fails, if it has one of `codes`; undefined if the command succeeds. */
+export async function failureOf(command: Promise<unknown>, ...codes: CephErrorCode[]): Promise<CephError | undefined> {
+  try {
+    await command;
+    return undefined;
+  } catch (error) {
+    if (isCephError(error, ...codes)) return error;
+    throw error;
+  }
 }

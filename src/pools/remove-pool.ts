@@ -1,8 +1,7 @@
-import { isCephError } from "../ceph/ceph-error.ts";
 import { crushDump, removeRule } from "../ceph/commands/crush.ts";
 import { erasureCodeProfile, removeErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import { deletePool, poolDetails } from "../ceph/commands/pool.ts";
-import { orUndefined } from "../ceph/or-undefined.ts";
+import { failureOf, orUndefined } from "../ceph/or-undefined.ts";
 import type { Permit } from "../ceph/permit.ts";
 import { blocked, done, recheck, type StepOutcome } from "../reconcile/pass/outcome.ts";
 import { leftRules } from "./crush-rules.ts";
@@ -15,12 +14,8 @@ import type { PoolReason } from "./reasons.ts";
  */
 export async function removePool(ceph: Permit, name: string): Promise<StepOutcome<PoolReason>> {
   if ((await poolDetails(ceph)).some(({ pool_name }) => pool_name === name)) {
-    try {
-      await deletePool(ceph, name);
-    } catch (error) {
-      if (!isCephError(error, "EPERM")) throw error;
-      return blocked("PoolDeletionRefused", sayRemovalRefused(name, error.message), recheck.repair);
-    }
+    const error = await failureOf(deletePool(ceph, name), "EPERM");
+    if (error !== undefined) return blocked("PoolDeletionRefused", sayRemovalRefused(name, error.message), recheck.repair);
   }
   const pools = await poolDetails(ceph);
   // Ceph refuses with EBUSY if another pool has started to use the rule or the profile meanwhile

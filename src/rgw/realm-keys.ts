@@ -1,7 +1,7 @@
 import { keysSecretOf } from "../api/ceph-object-realm/ceph-object-realm.ts";
-import { isCephError } from "../ceph/ceph-error.ts";
 import type { RgwPeriod } from "../ceph/commands/rgw.ts";
 import { pullRealm, type SystemKeys } from "../ceph/commands/rgw-multisite.ts";
+import { failureOf } from "../ceph/or-undefined.ts";
 import type { KubeReader } from "../kube/index.ts";
 import { done, recheck, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
 import type { Act } from "../reconcile/pass/pass.ts";
@@ -39,13 +39,9 @@ export interface PullSource {
 export async function pull({ ceph, kube }: Act, { namespace, realm, url, keys }: PullSource): Promise<StepOutcome<PullReason>> {
   const { outcome, found } = keys === undefined ? await readRealmKeys(kube, namespace, realm) : { outcome: done, found: keys };
   if (found === undefined) return outcome;
-  try {
-    await pullRealm(ceph, realm, url, found);
-    return done;
-  } catch (error) {
-    if (!isCephError(error, "EACCES", "ENOENT", "EIO", "EUNKNOWN", "EINVAL", "timedOut")) throw error;
-    return waiting("MasterUnreachable", explainMultisite({ type: "pullFailed", realm, url, error }), recheck.repair);
-  }
+  const error = await failureOf(pullRealm(ceph, realm, url, found), "EACCES", "ENOENT", "EIO", "EUNKNOWN", "EINVAL", "timedOut");
+  if (error === undefined) return done;
+  return waiting("MasterUnreachable", explainMultisite({ type: "pullFailed", realm, url, error }), recheck.repair);
 }
 
 /**

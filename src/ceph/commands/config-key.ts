@@ -1,9 +1,8 @@
 import type { Ceph, CephCommandOptions } from "../ceph.ts";
-import { unlessAbsent } from "../or-undefined.ts";
+import { failureOf, unlessAbsent } from "../or-undefined.ts";
 
 export async function configKeyExists(ceph: Ceph, key: string, options?: CephCommandOptions): Promise<boolean> {
-  const asked = ceph.command({ prefix: "config-key exists", key, format: "plain" }, options);
-  return (await unlessAbsent(asked.then(() => true))) ?? false;
+  return (await failureOf(ceph.command({ prefix: "config-key exists", key, format: "plain" }, options), "ENOENT")) === undefined;
 }
 
 /** The value, which is parsed if it is JSON; undefined if the key does not exist. */

@@ -1,5 +1,5 @@
 import type { Ceph, CephCommand, CephCommandOptions } from "../ceph.ts";
-import { unlessAbsent } from "../or-undefined.ts";
+import { failureOf } from "../or-undefined.ts";
 
 /** The dashboard is a module of the active mgr. These commands work only after the mgr has loaded it. */
 const ask = (ceph: Ceph, command: CephCommand, options: CephCommandOptions = {}) => ceph.command(command, { ...options, target: "mgr" });
@@ -11,8 +11,7 @@ export async function createDashboardCertificate(ceph: Ceph, options?: CephComma
 
 /** `dashboard ac-user-show`: whether the user exists. */
 export async function hasDashboardUser(ceph: Ceph, username: string, options?: CephCommandOptions): Promise<boolean> {
-  const asked = ask(ceph, { prefix: "dashboard ac-user-show", username }, options);
-  return (await unlessAbsent(asked.then(() => true))) ?? false;
+  return (await failureOf(ask(ceph, { prefix: "dashboard ac-user-show", username }, options), "ENOENT")) === undefined;
 }
 
 /** `dashboard ac-user-create`, with the role administrator; Ceph does not check the strength of the password. */

@@ -1,6 +1,6 @@
 import { nameOf, ranksOf, standbysOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
-import { isCephError } from "../../ceph/ceph-error.ts";
 import { type Filesystem, type MdsInfo, type MdsMap, setFilesystem, takenAway } from "../../ceph/commands/fs.ts";
+import { failureOf } from "../../ceph/or-undefined.ts";
 import { blocked, done, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { type FilesystemSettings, hasSettled, type MdsVersions, missingSettings, wantedSettings } from "./decide.ts";
@@ -40,14 +40,11 @@ export async function ensureRanks(
   for (const setting of settingNames) {
     const value = missing[setting];
     if (value === undefined) continue;
-    try {
-      // fewer MDSs than in the spec do not help an MDS with a warning, and a warning must not block an update
-      const isSure = setting === "max_mds" && (versions === "updating" || wanted.max_mds > mdsmap.max_mds);
-      await setFilesystem(ceph, name, setting, value, { isSure });
-    } catch (error) {
-      if (!isCephError(error, "EPERM")) throw error;
+    // fewer MDSs than in the spec do not help an MDS with a warning, and a warning must not block an update
+    const isSure = setting === "max_mds" && (versions === "updating" || wanted.max_mds > mdsmap.max_mds);
+    const error = await failureOf(setFilesystem(ceph, name, setting, value, { isSure }), "EPERM");
+    if (error !== undefined)
       refused.push(explainFilesystem(object, { type: "settingRefused", setting, value: String(value), words: error.words }));
-    }
   }
   const isAsked = versions === "alike" && mdsmap.in.length === ranksOf(object) && hasSettled(mdsmap, ranksOf(object));
   if (isAsked && Object.keys(missing).length === 0 && standbys >= standbysOf(object)) return done;

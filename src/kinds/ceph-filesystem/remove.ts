@@ -1,9 +1,9 @@
 import { type CephFilesystem, dataPoolsOf, nameOf, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
-import { isCephError } from "../../ceph/ceph-error.ts";
 import { configDump } from "../../ceph/commands/config.ts";
 import { type Filesystem, failFilesystem, filesystemIn, fsDump, removeFilesystem, wasServed } from "../../ceph/commands/fs.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
+import { failureOf } from "../../ceph/or-undefined.ts";
 import { volumesOf } from "../../csi/observe/volumes.ts";
 import { ownTokenSecret } from "../../pools/mirroring/tokens.ts";
 import { removePool } from "../../pools/remove-pool.ts";
@@ -77,13 +77,9 @@ async function removeFromCeph(world: World, act: Act, filesystem: Filesystem): P
   const token = await ownTokenSecret(world, act, names.token(name));
   if (token !== undefined) await disableMirroring(world, act, permit, { filesystem, token });
   if (filesystem.mdsmap.flags_state.joinable || Object.keys(filesystem.mdsmap.info).length > 0) await failFilesystem(permit, name);
-  try {
-    await removeFilesystem(permit, name);
-    return done;
-  } catch (error) {
-    if (!isCephError(error, "EINVAL")) throw error;
-    return waiting("Deleting", explainFilesystem(object, { type: "removing", words: error.message }), recheck.change);
-  }
+  const error = await failureOf(removeFilesystem(permit, name), "EINVAL");
+  if (error === undefined) return done;
+  return waiting("Deleting", explainFilesystem(object, { type: "removing", words: error.message }), recheck.change);
 }
 
 /** Removes the pools that no file system uses. Those whose files no MDS of `former` has shown may have the files of an earlier one. */

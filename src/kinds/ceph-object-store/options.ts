@@ -1,8 +1,8 @@
 import { gatewayOf, nameOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
-import { isCephError } from "../../ceph/ceph-error.ts";
 import { type ConfigSetting, configDump, configRemove, configSet, settingOwner } from "../../ceph/commands/config.ts";
 import { optionType } from "../../ceph/commands/config-help.ts";
+import { failureOf } from "../../ceph/or-undefined.ts";
 import { isStoredAs } from "../../ceph/stored-value.ts";
 import { blocked, done, recheck } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
@@ -49,14 +49,10 @@ export async function ensureOptions(
   const set = async ([name, value]: readonly [string, string]): Promise<string[]> => {
     const stored = current.find((each) => each.name === name)?.value;
     if (name in ofCluster || (stored !== undefined && (await isStoredAs({ name, value }, stored, () => optionType(ceph, name))))) return [];
-    try {
-      await configSet(ceph, section, name, value, { isSecret: name in fromSecrets });
-      return [];
-    } catch (error) {
-      if (!isCephError(error, "EINVAL", "ENOENT", "EPERM")) throw error;
-      // Ceph's error may repeat the value
-      return [explainStore(object, { type: "optionRefused", option: name, words: name in fromSecrets ? error.code : error.words })];
-    }
+    const error = await failureOf(configSet(ceph, section, name, value, { isSecret: name in fromSecrets }), "EINVAL", "ENOENT", "EPERM");
+    if (error === undefined) return [];
+    // Ceph's error may repeat the value
+    return [explainStore(object, { type: "optionRefused", option: name, words: name in fromSecrets ? error.code : error.words })];
   };
   // in parallel, because all of them wait for the same Paxos round of the mons
   const refused = (await Promise.all(Object.entries(wanted).map(set))).flat();

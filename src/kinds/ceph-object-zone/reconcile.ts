@@ -2,9 +2,9 @@ import { isDeepStrictEqual } from "node:util";
 import { systemUserOf } from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
-import { isCephError } from "../../ceph/ceph-error.ts";
 import { findUser, type RgwSite, type RgwZone, radosgwAdmin, setZoneGroup } from "../../ceph/commands/rgw.ts";
 import { keyOptions } from "../../ceph/commands/rgw-multisite.ts";
+import { failureOf } from "../../ceph/or-undefined.ts";
 import { blocked, done, notYet, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { StepResult, Steps } from "../../reconcile/pass/steps.ts";
@@ -135,13 +135,9 @@ async function ensureSystemUser({ ceph }: Act, site: RgwSite, { system_key: keys
   const uid = systemUserOf(site.realm);
   const user = await findUser(ceph, site, uid);
   if (user?.keys.some(({ access_key }) => access_key === keys.access_key) === true) return done;
-  try {
-    // a realm that was made by hand has a system user of another name
-    await radosgwAdmin(ceph, "user info", site, { "access-key": keys.access_key });
-    return done;
-  } catch (error) {
-    if (!isCephError(error, "EINVAL", "ENOENT")) throw error;
-  }
+  // a realm that was made by hand has a system user of another name
+  const lookUp = radosgwAdmin(ceph, "user info", site, { "access-key": keys.access_key });
+  if ((await failureOf(lookUp, "EINVAL", "ENOENT")) === undefined) return done;
   if (user === undefined)
     await radosgwAdmin(ceph, "user create", site, { uid, "display-name": `${site.realm}.user`, system: true, ...keyOptions(keys) });
   else await radosgwAdmin(ceph, "key create", site, { uid, "key-type": "s3", ...keyOptions(keys) });

@@ -1,5 +1,5 @@
-import { isCephError } from "../../ceph/ceph-error.ts";
 import { enableMgrModule } from "../../ceph/commands/mgr.ts";
+import { failureOf } from "../../ceph/or-undefined.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
 
 /** Whether a module of the mgr answers commands. `why` is a clause about the module. */
@@ -11,11 +11,7 @@ export async function ensureMgrModule({ cluster, ceph: { status } }: ChildWorld,
     return { state: "refused", why: "mgr.modules of the CephCluster disables it" };
   if (!status.mgrmap.available) return { state: "starting" };
   if (status.mgrmap.modules.includes(module)) return { state: "running" };
-  try {
-    await enableMgrModule(ceph, module);
-    return { state: "starting" };
-  } catch (error) {
-    if (!isCephError(error, "ENOENT")) throw error;
-    return { state: "refused", why: error.words };
-  }
+  const error = await failureOf(enableMgrModule(ceph, module), "ENOENT");
+  if (error === undefined) return { state: "starting" };
+  return { state: "refused", why: error.words };
 }

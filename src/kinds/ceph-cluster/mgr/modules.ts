@@ -10,6 +10,7 @@ import {
   setDashboardPassword,
 } from "../../../ceph/commands/dashboard.ts";
 import { disableMgrModule, enableMgrModule, mgrModules as listMgrModules, type MgrModule, mgrDump } from "../../../ceph/commands/mgr.ts";
+import { failureOf } from "../../../ceph/or-undefined.ts";
 import { createOnce, Secret, secretText } from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
@@ -71,14 +72,10 @@ export async function ensureModules(
 async function enable(connection: Ceph, available: readonly MgrModule[], name: string): Promise<RefusedModule[]> {
   const lacking = whyLacking(available, name);
   if (lacking !== undefined) return [lacking];
-  try {
-    await enableMgrModule(connection, name);
-    return [];
-  } catch (error) {
-    // a standby lacks a module that the active mgr has, for example during an update
-    if (!isCephError(error, "ENOENT")) throw error;
-    return [{ name, why: error.message }];
-  }
+  // a standby lacks a module that the active mgr has, for example during an update
+  const error = await failureOf(enableMgrModule(connection, name), "ENOENT");
+  if (error === undefined) return [];
+  return [{ name, why: error.message }];
 }
 
 /** Why the active mgr, which has these modules, cannot run a module; undefined if it can. */

@@ -1,6 +1,6 @@
-import { isCephError } from "../../../../ceph/ceph-error.ts";
 import { requireOsdRelease } from "../../../../ceph/commands/osd.ts";
 import { versionsOf } from "../../../../ceph/daemons-at-version.ts";
+import { failureOf } from "../../../../ceph/or-undefined.ts";
 import { majorOf } from "../../../../ceph/releases.ts";
 import { behindOf } from "../../../../daemons/image/plan-versions.ts";
 import { recheck } from "../../../../reconcile/pass/outcome.ts";
@@ -37,11 +37,7 @@ export async function requireRelease(
   const release = oldest.version.name;
   // a release without a known major version is newer than all known ones
   if ((majorOf(dump.require_osd_release) ?? Number.POSITIVE_INFINITY) >= oldest.version.major) return done;
-  try {
-    await requireOsdRelease(act.ceph, release);
-    return done;
-  } catch (error) {
-    if (!isCephError(error, "EPERM", "EINVAL")) throw error;
-    return waiting("UpdatingOSDs", sayReleaseRefused(release, error.words), recheck.slowWork);
-  }
+  const error = await failureOf(requireOsdRelease(act.ceph, release), "EPERM", "EINVAL");
+  if (error === undefined) return done;
+  return waiting("UpdatingOSDs", sayReleaseRefused(release, error.words), recheck.slowWork);
 }

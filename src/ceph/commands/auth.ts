@@ -1,4 +1,4 @@
-import type { Ceph, CephCommandOptions } from "../ceph.ts";
+import type { Ceph } from "../ceph.ts";
 import { CephError, isCephError } from "../ceph-error.ts";
 import { type CephxKeyType, cephxKeyType } from "../cephx-key.ts";
 import { type KeyringEntry, renderKeyring } from "../keyring.ts";
@@ -10,9 +10,9 @@ export interface AuthEntry extends KeyringEntry {
 }
 
 /** The entity with its key and capabilities; undefined if it does not exist. `EIO` if the answer does not contain it. */
-export async function authGet(ceph: Ceph, entity: string, options?: CephCommandOptions): Promise<AuthEntry | undefined> {
+export async function authGet(ceph: Ceph, entity: string): Promise<AuthEntry | undefined> {
   try {
-    const answer = await ceph.command<unknown>({ prefix: "auth get", entity }, options);
+    const answer = await ceph.command<unknown>({ prefix: "auth get", entity });
     const found = (Array.isArray(answer) ? answer : []).find(
       (each: Partial<KeyringEntry>) => each.entity === entity && each.key !== undefined,
     );

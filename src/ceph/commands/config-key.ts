@@ -1,8 +1,8 @@
-import type { Ceph, CephCommandOptions } from "../ceph.ts";
+import type { Ceph } from "../ceph.ts";
 import { failureOf, unlessAbsent } from "../or-undefined.ts";
 
-export async function configKeyExists(ceph: Ceph, key: string, options?: CephCommandOptions): Promise<boolean> {
-  return (await failureOf(ceph.command({ prefix: "config-key exists", key, format: "plain" }, options), "ENOENT")) === undefined;
+export async function configKeyExists(ceph: Ceph, key: string): Promise<boolean> {
+  return (await failureOf(ceph.command({ prefix: "config-key exists", key, format: "plain" }), "ENOENT")) === undefined;
 }
 
 /** The value, which is parsed if it is JSON; undefined if the key does not exist. */

@@ -1,4 +1,4 @@
-import type { Ceph, CephCommandOptions } from "../ceph.ts";
+import type { Ceph } from "../ceph.ts";
 
 /** One setting in the mons' store. */
 export interface ConfigSetting {
@@ -13,8 +13,8 @@ export interface ConfigSetting {
   readonly can_update_at_runtime: boolean;
 }
 
-export function configDump(ceph: Ceph, options?: CephCommandOptions): Promise<readonly ConfigSetting[]> {
-  return ceph.command({ prefix: "config dump" }, options);
+export function configDump(ceph: Ceph): Promise<readonly ConfigSetting[]> {
+  return ceph.command({ prefix: "config dump" });
 }
 
 /** `who` for `config set`: the section, then a slash and the mask. */

@@ -38,8 +38,8 @@ export interface CrushStep {
   readonly type?: string;
 }
 
-export function crushDump(ceph: Ceph, options?: CephCommandOptions): Promise<CrushMap> {
-  return ceph.command({ prefix: "osd crush dump" }, options);
+export function crushDump(ceph: Ceph): Promise<CrushMap> {
+  return ceph.command({ prefix: "osd crush dump" });
 }
 
 /** Parameters of a rule for replicated pools. */
@@ -99,8 +99,8 @@ export async function unsetBucketFlag(ceph: Ceph, bucket: string, flag: string, 
 }
 
 /** `osd crush class ls`: the device classes of the OSDs. */
-export function crushClasses(ceph: Ceph, options?: CephCommandOptions): Promise<readonly string[]> {
-  return ceph.command<string[]>({ prefix: "osd crush class ls" }, options);
+export function crushClasses(ceph: Ceph): Promise<readonly string[]> {
+  return ceph.command<string[]>({ prefix: "osd crush class ls" });
 }
 
 /** Removes a bucket that contains nothing, such as a host without OSDs. `ENOTEMPTY` if it contains something. */

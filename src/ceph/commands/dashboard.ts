@@ -10,8 +10,8 @@ export async function createDashboardCertificate(ceph: Ceph, options?: CephComma
 }
 
 /** `dashboard ac-user-show`: whether the user exists. */
-export async function hasDashboardUser(ceph: Ceph, username: string, options?: CephCommandOptions): Promise<boolean> {
-  return (await failureOf(ask(ceph, { prefix: "dashboard ac-user-show", username }, options), "ENOENT")) === undefined;
+export async function hasDashboardUser(ceph: Ceph, username: string): Promise<boolean> {
+  return (await failureOf(ask(ceph, { prefix: "dashboard ac-user-show", username }), "ENOENT")) === undefined;
 }
 
 /** `dashboard ac-user-create`, with the role administrator; Ceph does not check the strength of the password. */

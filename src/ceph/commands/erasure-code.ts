@@ -1,12 +1,12 @@
-import type { Ceph, CephCommandOptions } from "../ceph.ts";
+import type { Ceph } from "../ceph.ts";
 import { unlessAbsent } from "../or-undefined.ts";
 
 /** A profile's settings by name: k, m, plugin, technique, crush-failure-domain… */
 export type ErasureCodeProfile = Readonly<Record<string, string>>;
 
 /** A profile, including the settings that Ceph added; undefined if it does not exist. */
-export function erasureCodeProfile(ceph: Ceph, name: string, options?: CephCommandOptions): Promise<ErasureCodeProfile | undefined> {
-  return unlessAbsent(ceph.command<ErasureCodeProfile>({ prefix: "osd erasure-code-profile get", name }, options));
+export function erasureCodeProfile(ceph: Ceph, name: string): Promise<ErasureCodeProfile | undefined> {
+  return unlessAbsent(ceph.command<ErasureCodeProfile>({ prefix: "osd erasure-code-profile get", name }));
 }
 
 /** Creates or changes a profile; only for one that no pool uses. */

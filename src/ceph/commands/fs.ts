@@ -1,4 +1,4 @@
-import type { Ceph, CephCommandOptions } from "../ceph.ts";
+import type { Ceph } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
 import type { Permit } from "../permit.ts";
 
@@ -65,8 +65,8 @@ export interface MdsInfo {
 export type MdsState = "up:active" | "up:standby" | "up:standby-replay" | "up:stopping" | `up:${string}` | `down:${string}`;
 
 /** All file systems with their MDSs. `EIO` if the answer does not contain them. */
-export async function fsDump(ceph: Ceph, options?: CephCommandOptions): Promise<FsMap> {
-  const map = await ceph.command<Partial<FsMap> | undefined>({ prefix: "fs dump" }, options);
+export async function fsDump(ceph: Ceph): Promise<FsMap> {
+  const map = await ceph.command<Partial<FsMap> | undefined>({ prefix: "fs dump" });
   // without this check, an incomplete answer would look like a cluster without file systems
   if (!Array.isArray(map?.filesystems) || !Array.isArray(map.standbys))
     throw new CephError("EIO", "fs dump", "the answer does not list file systems and standby MDSs");

@@ -1,4 +1,4 @@
-import type { Ceph, CephCommandOptions } from "../ceph.ts";
+import type { Ceph } from "../ceph.ts";
 import type { AddressVector } from "./mon.ts";
 
 /** `ceph mgr stat`. */
@@ -45,18 +45,18 @@ export interface MgrModules {
   readonly disabled_modules: readonly MgrModule[];
 }
 
-export function mgrStat(ceph: Ceph, options?: CephCommandOptions): Promise<MgrStat> {
-  return ceph.command({ prefix: "mgr stat" }, options);
+export function mgrStat(ceph: Ceph): Promise<MgrStat> {
+  return ceph.command({ prefix: "mgr stat" });
 }
 
 /** The answer is long (every module with its options): prefer `mgrStat` if that is enough. */
-export function mgrDump(ceph: Ceph, options?: CephCommandOptions): Promise<MgrMap> {
-  return ceph.command({ prefix: "mgr dump" }, options);
+export function mgrDump(ceph: Ceph): Promise<MgrMap> {
+  return ceph.command({ prefix: "mgr dump" });
 }
 
 /** The answer is as long as that of `mgrDump`; `clusterStatus` also contains the enabled modules. */
-export function mgrModules(ceph: Ceph, options?: CephCommandOptions): Promise<MgrModules> {
-  return ceph.command({ prefix: "mgr module ls" }, options);
+export function mgrModules(ceph: Ceph): Promise<MgrModules> {
+  return ceph.command({ prefix: "mgr module ls" });
 }
 
 /** Enables a module; every mgr restarts its modules. `ENOENT` if no mgr has it, unless `force`. */

@@ -56,8 +56,8 @@ export function quorumStatus(ceph: Ceph, options?: CephCommandOptions): Promise<
 }
 
 /** The monmap, with the ranks in quorum. */
-export function monDump(ceph: Ceph, options?: CephCommandOptions): Promise<MonMap & { readonly quorum: readonly number[] }> {
-  return ceph.command({ prefix: "mon dump" }, options);
+export function monDump(ceph: Ceph): Promise<MonMap & { readonly quorum: readonly number[] }> {
+  return ceph.command({ prefix: "mon dump" });
 }
 
 /** Whether the other mons would still have a quorum without these. */

@@ -1,4 +1,4 @@
-import type { Ceph, CephCommandOptions } from "../ceph.ts";
+import type { Ceph } from "../ceph.ts";
 
 /** A PG from `pg dump_stuck`, only the fields in use. */
 export interface StuckPg {
@@ -9,24 +9,19 @@ export interface StuckPg {
 }
 
 /** PGs that have been inactive for this many seconds. Requires an active mgr. */
-export function inactivePgs(ceph: Ceph, seconds: number, options?: CephCommandOptions): Promise<readonly StuckPg[]> {
-  return stuckPgs(ceph, "inactive", seconds, options);
+export function inactivePgs(ceph: Ceph, seconds: number): Promise<readonly StuckPg[]> {
+  return stuckPgs(ceph, "inactive", seconds);
 }
 
 /** PGs that have had fewer OSDs than their pool's size for this many seconds. Requires an active mgr. */
-export function undersizedPgs(ceph: Ceph, seconds: number, options?: CephCommandOptions): Promise<readonly StuckPg[]> {
-  return stuckPgs(ceph, "undersized", seconds, options);
+export function undersizedPgs(ceph: Ceph, seconds: number): Promise<readonly StuckPg[]> {
+  return stuckPgs(ceph, "undersized", seconds);
 }
 
-async function stuckPgs(
-  ceph: Ceph,
-  how: "inactive" | "undersized",
-  seconds: number,
-  options: CephCommandOptions | undefined,
-): Promise<readonly StuckPg[]> {
+async function stuckPgs(ceph: Ceph, how: "inactive" | "undersized", seconds: number): Promise<readonly StuckPg[]> {
   const { stuck_pg_stats } = await ceph.command<{ readonly stuck_pg_stats: readonly StuckPg[] }>(
     { prefix: "pg dump_stuck", stuckops: [how], threshold: seconds },
-    { target: "mgr", ...options },
+    { target: "mgr" },
   );
   return stuck_pg_stats;
 }

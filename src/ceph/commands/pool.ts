@@ -1,4 +1,4 @@
-import type { Ceph, CephCommandOptions } from "../ceph.ts";
+import type { Ceph } from "../ceph.ts";
 import { unlessAbsent } from "../or-undefined.ts";
 import type { Permit } from "../permit.ts";
 
@@ -63,8 +63,8 @@ export interface PoolUsage {
   readonly stats: { readonly stored: number; readonly objects: number; readonly bytes_used: number; readonly max_avail: number };
 }
 
-export function poolDetails(ceph: Ceph, options?: CephCommandOptions): Promise<readonly PoolDetail[]> {
-  return ceph.command({ prefix: "osd pool ls", detail: "detail" }, options);
+export function poolDetails(ceph: Ceph): Promise<readonly PoolDetail[]> {
+  return ceph.command({ prefix: "osd pool ls", detail: "detail" });
 }
 
 /** Creates a pool. An existing pool is not changed; `EINVAL` if it has the other type. */
@@ -89,8 +89,8 @@ export async function deletePool(permit: Permit, name: string): Promise<void> {
 }
 
 /** `osd pool get … all`; undefined if the pool does not exist. */
-export function poolSettings(ceph: Ceph, pool: string, options?: CephCommandOptions): Promise<PoolSettings | undefined> {
-  return unlessAbsent(ceph.command<PoolSettings>({ prefix: "osd pool get", pool, var: "all" }, options));
+export function poolSettings(ceph: Ceph, pool: string): Promise<PoolSettings | undefined> {
+  return unlessAbsent(ceph.command<PoolSettings>({ prefix: "osd pool get", pool, var: "all" }));
 }
 
 /** Sets an option of a pool. `EINVAL` if Ceph does not know the option or rejects the value. Confirms a size of 1 automatically. */
@@ -110,6 +110,6 @@ export async function enablePoolApplication(ceph: Ceph, pool: string, app: strin
 }
 
 /** `ceph df`, only the pools. */
-export async function poolUsage(ceph: Ceph, options?: CephCommandOptions): Promise<readonly PoolUsage[]> {
-  return (await ceph.command<{ readonly pools: readonly PoolUsage[] }>({ prefix: "df" }, options)).pools;
+export async function poolUsage(ceph: Ceph): Promise<readonly PoolUsage[]> {
+  return (await ceph.command<{ readonly pools: readonly PoolUsage[] }>({ prefix: "df" })).pools;
 }

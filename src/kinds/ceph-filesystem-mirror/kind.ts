@@ -1,8 +1,8 @@
 import { CephFilesystemMirror } from "../../api/ceph-filesystem-mirror/ceph-filesystem-mirror.ts";
 import { podSettingsProblems } from "../../api/shared/daemon-problems.ts";
-import { Deployment, Pod, Secret } from "../../kube/index.ts";
+import { Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
-import { wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
+import { daemonReads, wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
 import { mirrorDaemonReasons, removeMirrors } from "../../reconcile/daemons/mirror-daemons.ts";
 import { filesystemMirrors } from "./build.ts";
 import { reconcileFilesystemMirror } from "./reconcile.ts";
@@ -17,11 +17,7 @@ export const filesystemMirrorKind = defineChildKind<CephFilesystemMirror>({
   isDependent: true,
   daemonTypes: [filesystemMirrors.type],
   wantedDaemons: wantedDaemonsOf(filesystemMirrors),
-  reads: [
-    { kind: Deployment, where: "homes", isLabelled: true },
-    { kind: Pod, where: "homes", isLabelled: true },
-    { kind: Secret, where: "homes" },
-  ],
+  reads: [...daemonReads, { kind: Secret, where: "homes" }],
   problems: ({ spec }) => podSettingsProblems("", spec),
   reconcile: reconcileFilesystemMirror,
   remove: (world, act) => removeMirrors(world, act, filesystemMirrors),

@@ -1,8 +1,8 @@
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { filesystemProblems } from "../../api/ceph-filesystem/problems.ts";
-import { Deployment, Pod, PodDisruptionBudget, Secret } from "../../kube/index.ts";
+import { PodDisruptionBudget, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
-import { wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
+import { daemonReads, wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
 import { mdsDaemons } from "./build.ts";
 import { mdsType } from "./daemon-type.ts";
 import { filesystemReasons } from "./reasons.ts";
@@ -19,12 +19,7 @@ export const filesystemKind = defineChildKind<CephFilesystem>({
   isDependent: true,
   daemonTypes: [mdsType],
   wantedDaemons: wantedDaemonsOf(mdsDaemons),
-  reads: [
-    { kind: Deployment, where: "homes", isLabelled: true },
-    { kind: Pod, where: "homes", isLabelled: true },
-    { kind: Secret, where: "homes" },
-    { kind: PodDisruptionBudget, where: "homes" },
-  ],
+  reads: [...daemonReads, { kind: Secret, where: "homes" }, { kind: PodDisruptionBudget, where: "homes" }],
   problems: filesystemProblems,
   reconcile: reconcileFilesystem,
   dependents: filesystemDependents,

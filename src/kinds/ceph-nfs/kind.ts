@@ -1,8 +1,8 @@
 import { CephNFS } from "../../api/ceph-nfs/ceph-nfs.ts";
 import { nfsProblems } from "../../api/ceph-nfs/problems.ts";
-import { Deployment, Pod, Secret, Service } from "../../kube/index.ts";
+import { Secret, Service } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
-import { wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
+import { daemonReads, wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
 import { removeDaemons } from "../../reconcile/daemons/remove-daemons.ts";
 import { nfsServers } from "./build.ts";
 import { nfsType } from "./daemon-type.ts";
@@ -21,12 +21,7 @@ export const nfsKind = defineChildKind<CephNFS>({
   daemonTypes: [nfsType],
   // only the keys depend on the name
   wantedDaemons: wantedDaemonsOf(nfsServers("")),
-  reads: [
-    { kind: Deployment, where: "homes", isLabelled: true },
-    { kind: Pod, where: "homes", isLabelled: true },
-    { kind: Service, where: "homes", isLabelled: true },
-    { kind: Secret, where: "homes" },
-  ],
+  reads: [...daemonReads, { kind: Service, where: "homes", isLabelled: true }, { kind: Secret, where: "homes" }],
   problems: nfsProblems,
   reconcile: reconcileNfs,
   remove: (world, act) => removeDaemons(world, act, nfsServers(world.name), (id) => forgetServer(world, act, id)),

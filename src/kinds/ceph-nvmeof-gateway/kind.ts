@@ -1,7 +1,8 @@
 import { CephNVMeOFGateway } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
 import { nvmeofProblems } from "../../api/ceph-nvmeof-gateway/problems.ts";
-import { Deployment, Pod, Secret, Service } from "../../kube/index.ts";
+import { Secret, Service } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { daemonReads } from "../../reconcile/daemons/child-daemons.ts";
 import { removeDaemons } from "../../reconcile/daemons/remove-daemons.ts";
 import { gateways } from "./build.ts";
 import { nvmeofReasons } from "./reasons.ts";
@@ -18,12 +19,7 @@ export const nvmeofKind = defineChildKind<CephNVMeOFGateway>({
   daemonTypes: [gateways.type],
   // their image may come from Ceph; no type restarts after them, so none needs the list
   wantedDaemons: () => Promise.resolve([]),
-  reads: [
-    { kind: Deployment, where: "homes", isLabelled: true },
-    { kind: Pod, where: "homes", isLabelled: true },
-    { kind: Service, where: "homes", isLabelled: true },
-    { kind: Secret, where: "homes" },
-  ],
+  reads: [...daemonReads, { kind: Service, where: "homes", isLabelled: true }, { kind: Secret, where: "homes" }],
   problems: nvmeofProblems,
   reconcile: reconcileNvmeof,
   remove: (world, act) => removeDaemons(world, act, gateways, (id) => forgetGateway(world, act, id)),

@@ -1,8 +1,9 @@
 import { CephObjectStore, isExternal } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { objectStoreProblems } from "../../api/ceph-object-store/problems.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
-import { Deployment, namespaceOf, Pod, PodDisruptionBudget, Secret, Service } from "../../kube/index.ts";
+import { namespaceOf, PodDisruptionBudget, Secret, Service } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { daemonReads } from "../../reconcile/daemons/child-daemons.ts";
 import { triggerNeighbors } from "../../rgw/joined-site.ts";
 import { triggerViewed } from "../../runtime/index.ts";
 import { rgwType } from "./daemon-type.ts";
@@ -23,8 +24,7 @@ export const objectStoreKind = defineChildKind<CephObjectStore>({
   wantedDaemons: wantedRgws,
   hasDaemons: (store) => !isExternal(store),
   reads: [
-    { kind: Deployment, where: "homes", isLabelled: true },
-    { kind: Pod, where: "homes", isLabelled: true },
+    ...daemonReads,
     { kind: Service, where: "homes", isLabelled: true },
     { kind: Secret, where: "homes" },
     { kind: PodDisruptionBudget, where: "homes" },

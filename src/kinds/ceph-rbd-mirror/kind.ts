@@ -1,9 +1,9 @@
 import { CephRBDMirror } from "../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
 import { countProblems, podSettingsProblems } from "../../api/shared/daemon-problems.ts";
-import { Deployment, Pod, Secret } from "../../kube/index.ts";
+import { Secret } from "../../kube/index.ts";
 import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
-import { wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
+import { daemonReads, wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
 import { mirrorDaemonReasons, removeMirrors } from "../../reconcile/daemons/mirror-daemons.ts";
 import { rbdMirrors } from "./build.ts";
 import { reconcileRbdMirror } from "./reconcile.ts";
@@ -18,11 +18,7 @@ export const rbdMirrorKind = defineChildKind<CephRBDMirror>({
   isDependent: true,
   daemonTypes: [rbdMirrors.type],
   wantedDaemons: wantedDaemonsOf(rbdMirrors),
-  reads: [
-    { kind: Deployment, where: "homes", isLabelled: true },
-    { kind: Pod, where: "homes", isLabelled: true },
-    { kind: Secret, where: "homes" },
-  ],
+  reads: [...daemonReads, { kind: Secret, where: "homes" }],
   problems: ({ spec }) => [...countProblems("count", spec.count), ...podSettingsProblems("", spec)],
   reconcile: reconcileRbdMirror,
   remove: (world, act) => removeMirrors(world, act, rbdMirrors),

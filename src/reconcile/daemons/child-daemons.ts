@@ -25,7 +25,14 @@ import {
 } from "../../kube/index.ts";
 import { cephIdentity } from "../cluster/ceph-identity.ts";
 import type { WantedDaemons } from "../dependencies.ts";
+import { type ReadKind } from "../kind-definition.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
+
+/** What a kind with daemons reads to follow them. */
+export const daemonReads: readonly ReadKind[] = [
+  { kind: Deployment, where: "homes", isLabelled: true },
+  { kind: Pod, where: "homes", isLabelled: true },
+];
 
 /** The daemons that each object of a kind runs; `R` are the kind's reasons for them. */
 export interface ChildDaemons<T extends KubeObject, R extends string = string> {

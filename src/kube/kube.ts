@@ -21,7 +21,8 @@ export interface Selector {
 /** A requirement for a label. `NotIn` also selects objects without the label. */
 export interface LabelExpression {
   readonly key: string;
-  readonly operator: "In" | "NotIn" | "Exists" | "DoesNotExist";
+  /** Takes the plain string of a spec's selector too; a request with another operator is `invalid`. */
+  readonly operator: "In" | "NotIn" | "Exists" | "DoesNotExist" | (string & {});
   readonly values?: readonly string[] | undefined;
 }
 

@@ -48,6 +48,17 @@ test.each([
   await expect((await cluster()).create<KubeObject>(Task, task)).rejects.toThrow(path);
 });
 
+test("a selector selects without a cast", async () => {
+  const kube = await cluster();
+  const select = (operator: string) => {
+    const { matchExpressions = [] } = kubeSchema("LabelSelector").parse({ matchExpressions: [{ key: "team", operator }] });
+    return kube.list(Namespace, { expressions: matchExpressions });
+  };
+
+  expect(await select("DoesNotExist")).toHaveLength(1);
+  await expect(select("Lacks")).rejects.toThrow("has the operator Lacks");
+});
+
 test("the CRD fits into the annotation that kubectl apply writes", () => {
   expect(JSON.stringify(Task.crd()).length).toBeLessThan(256 * 1024);
 });

@@ -1,6 +1,15 @@
 import { setTimeout } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "@jest/globals";
-import { applyWhenDifferent, ConfigMap, defineKind, type Kube, type KubeObject, type ObjectKey, Secret } from "../kube/index.ts";
+import {
+  applyWhenDifferent,
+  ConfigMap,
+  defineKind,
+  type Kube,
+  type KubeObject,
+  type ObjectKey,
+  PersistentVolumeClaim,
+  Secret,
+} from "../kube/index.ts";
 import { createManager, defineOperator } from "../runtime/index.ts";
 import { commandFor } from "./crash-test.ts";
 import { type CrashTestOptions, crashTest, type OperatorParts, runWorkload, type Scenario, type Workload, type World } from "./index.ts";
@@ -170,6 +179,17 @@ describe("runWorkload", () => {
     const { plans, failures } = await runWorkload({ ...scenarioOf(() => copy), operator }, create);
     expect(plans).toEqual(expect.arrayContaining(["write:pause:1", "write:stale:1", "watch:gone:1", "twoOperators"]));
     expect(failures).toEqual([]);
+  });
+
+  test("the volume of a claim may have another name in each plan", async () => {
+    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+    const operator = defineOperator("claims", (manager) => {
+      const builder = manager.controller(Note).owns(PersistentVolumeClaim);
+      builder.reconcile(async (_found, pass) => void (await pass.create(PersistentVolumeClaim, { metadata: key, spec })));
+    });
+    expect(
+      await failed(() => copy, { ...create, check: ({ user }) => user.list(PersistentVolumeClaim).length === 1 }, { operator }),
+    ).toEqual(new Map());
   });
 
   test("a failed check ends the workload", async () => {

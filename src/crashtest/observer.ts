@@ -37,6 +37,7 @@ export function observe(store: KubeStore, { forgivesOrphans }: { readonly forgiv
     if (generateName !== undefined) masks.set(name, `${mask(generateName)}*`);
     const id = mask(idOf(kind, object.metadata));
     masks.set(uid, `<uid of ${id}>`);
+    if (kind === "PersistentVolumeClaim") masks.set(`pvc-${uid}`, `<volume of ${id}>`);
     for (const address of [fieldsOf(object["spec"])["clusterIP"], fieldsOf(object["status"])["podIP"]])
       if (typeof address === "string" && address !== "None") masks.set(address, `<address of ${id}>`);
     const { ownerReferences: owners = [] } = object.metadata;

@@ -13,6 +13,7 @@ const usage = `usage: jackdaw operator [--kubeconfig FILE] [--context NAME] [--l
        jackdaw rights NAMESPACE                                                      prints the objects that a namespace needs for a CephCluster, for kubectl apply
        jackdaw export-external [--namespace NAME] [--pools a,b] [--conf FILE] …      creates users in a Ceph cluster, and prints the objects with which another Kubernetes uses it
        jackdaw ceph osd remove --osd-ids 0,3 [--force-osd-removal true]              removes OSDs that are down; Rook's Job and kubectl plugin call it
+       jackdaw init NAME                                                             creates the folder NAME with a project for a controller of your own
        jackdaw version                                                               prints the version; the same as --version`;
 
 /** The usage, and the flags of the operator with their variables. */
@@ -66,6 +67,10 @@ async function main(args: readonly string[]): Promise<number> {
         throw new SettingsError("jackdaw rights requires exactly one argument: the namespace of a CephCluster");
       const { renderRights } = await import("./rights.ts");
       return print(renderRights(namespaceOf("the argument", namespace), readSettings([], process.env).namespace));
+    }
+    case "init": {
+      const { runInit } = await import("./cli/init/run.ts");
+      return print(runInit(rest, { cwd: process.cwd(), program: process.argv[1] ?? "" }));
     }
     case "version":
     case "--version":

@@ -3,7 +3,7 @@ declare module "*.py" {
   const text: string;
   export default text;
 }
-/** Facts that Ceph reports, one per line. */
+/** Facts that Ceph reports, one per line, and the files of a new project. */
 declare module "*.txt" {
   const text: string;
   export default text;

@@ -7,7 +7,7 @@ import { Demo } from "./support/demo.ts";
 import { eventually } from "./support/eventually.ts";
 import { commandsOf, filledIn } from "./support/reader.ts";
 import { run } from "./support/run.ts";
-import { top } from "./support/test-cluster.ts";
+import { testCluster, top } from "./support/test-cluster.ts";
 import { commitWorkingTree, UserFolder } from "./support/user-folder.ts";
 
 let root: string;
@@ -75,6 +75,8 @@ describe.each(ways)("installed from %s", (_way, folder, node) => {
        import { createFakeKube } from "jackdaw/simkube";
        import { createManager } from "jackdaw/runtime";
        import { crashTest } from "jackdaw/crashtest";
+       import { kubeSchema } from "jackdaw/schemas";
+       const selector: { matchLabels?: Record<string, string> } = kubeSchema("LabelSelector").parse({});
        const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: "default", name: "Not a name" } };
        const refusal = await createFakeKube().create(ConfigMap, object).catch((error: unknown) => error);
        console.log(refusal instanceof KubeError, typeof createManager, typeof crashTest);
@@ -90,6 +92,26 @@ test("the subpaths have types that a strict compiler accepts", async () => {
   const flags = "--noEmit --strict --module nodenext --target es2024 --types node";
 
   expect(await packed.do(`'${top}/node_modules/.bin/tsc' ${flags} shared.ts || true`)).toBe("");
+});
+
+test("init writes a project that installs, passes its tests, and runs on a simulated cluster", async () => {
+  const printed = await packed.do("npx --no jackdaw init website && cd website && npm install && npm test");
+  expect(printed).toMatch(/create survives every fault[^]* pass 2\n/);
+
+  const dev = Demo.by("env", packed.argsOf("cd website && npm run dev"));
+  const kubectl = (args: string) => packed.do(`cd website && '${testCluster.hyperkube}' kubectl --kubeconfig dev.kubeconfig ${args}`);
+  try {
+    await dev.until("Starting");
+    await kubectl("apply -f example.yaml");
+    await kubectl("wait --for=condition=Ready website/hello --timeout=60s");
+  } finally {
+    await dev.interrupt();
+  }
+  expect(dev.printed).not.toMatch(/^\S+ (error|warn)/m);
+}, 600_000);
+
+test("a project that init writes from a Git URL depends on it", async () => {
+  expect(await cloned.do("npx --no jackdaw init website && cat website/package.json")).toContain(`"git+file://${root}/repository#`);
 });
 
 test("the subpaths contain only their own folders, and do not name koffi", async () => {

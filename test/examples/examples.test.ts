@@ -14,7 +14,7 @@ test("a CephCluster sends no request at rest either", async () => {
   expect((await measureCeph()).atRest).toBe(0);
 });
 
-test.each(["curry.ts", "main.ts"])("the tutorial has the example's %s", (name) => {
-  const source = readFileSync(new URL(`../../src/examples/curry/${name}`, import.meta.url), "utf8");
-  expect(filesOfPage("docs/tutorial.md").get(name)).toBe(source.slice(source.indexOf("import")));
+test("the tutorial has the example's curry.ts", () => {
+  const source = readFileSync(new URL("../../src/examples/curry/curry.ts", import.meta.url), "utf8");
+  expect(filesOfPage("docs/tutorial.md").get("curry.ts")).toBe(source.slice(source.indexOf("import")));
 });

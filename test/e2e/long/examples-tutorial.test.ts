@@ -28,7 +28,7 @@ let close: () => Promise<void>;
 
 const asUser = (commands: string) =>
   `export KUBECONFIG='${testCluster.kubeconfig}'; kubectl() { '${testCluster.hyperkube}' kubectl "$@"; }
-  ${commands.replaceAll("PACKAGE", `../jackdaw-${version}.tgz`).replaceAll("REGISTRY", registry)}`;
+  ${commands.replaceAll("PACKAGE", `${root}/jackdaw-${version}.tgz`).replaceAll("REGISTRY", registry)}`;
 const type = (commands = "false") => folder.do(asUser(commands));
 const blocksOf = (section: string) => commandBlocks(page).flatMap((block) => (block.section === section ? [block.commands] : []));
 
@@ -62,7 +62,7 @@ beforeAll(async () => {
   root = await mkdtemp(join(tmpdir(), "jackdaw-tutorial-"));
   folder = await UserFolder.create(join(root, "kitchen"));
   await type(`rm package.json; cd '${top}' && npm pack --pack-destination '${root}'`);
-  await type(blocksOf("Create the project").join(""));
+  await type(`cd ..\n${blocksOf("Create the project").join("")}`);
   for (const [name, text] of filesOfPage(page)) await folder.write(name, text);
   await testCluster.up(1);
   ({ kube, close } = openKubes(await loadCredentials({ kubeconfig: testCluster.kubeconfig, env: {} })));

@@ -1,0 +1,45 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { quoteArgument, SettingsError } from "../read-flags.ts";
+import { projectFiles } from "./project.ts";
+
+/**
+ * `jackdaw init NAME`: writes a project into the folder NAME below `cwd`, and returns what to print. `program` is the path of the command.
+ *
+ * @throws SettingsError before it writes anything, if the name is invalid, the folder has files, or the package's origin is unknown
+ */
+export function runInit(args: readonly string[], { cwd, program }: { readonly cwd: string; readonly program: string }): string {
+  const [name, ...more] = args;
+  if (name === undefined || more.length > 0) throw new SettingsError("jackdaw init requires exactly one argument: the name of the project");
+  if (!/^[a-z]([a-z0-9-]{0,54}[a-z0-9])?$/.test(name))
+    throw new SettingsError(
+      `the name is ${quoteArgument(name)}; use at most 56 lower-case letters, digits and dashes, with a letter first`,
+    );
+  const files = projectFiles(name, originOf(dirname(dirname(realpathSync(program)))));
+  const folder = join(cwd, name);
+  try {
+    mkdirSync(folder, { recursive: true });
+  } catch (cause) {
+    throw new SettingsError(`cannot create the folder ${folder} (${(cause as NodeJS.ErrnoException).code}); use another name or place`, {
+      cause,
+    });
+  }
+  if (readdirSync(folder).length > 0) throw new SettingsError(`the folder ${folder} is not empty; use another name`);
+  for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
+  return `Created ${folder}. Next:\n\n  cd ${name}\n  npm install\n  npm test\n  npm run dev\n`;
+}
+
+/** The Git URL or tarball that the package in `root` came from. Never a version: the name in the registry may belong to someone else. */
+function originOf(root: string): string {
+  if (existsSync(join(root, ".git"))) return `git+${pathToFileURL(root).href}`;
+  const lock = join(root, "../.package-lock.json");
+  const { packages } = (existsSync(lock) ? JSON.parse(readFileSync(lock, "utf8")) : {}) as {
+    packages?: Record<string, { resolved?: string }>;
+  };
+  const origin = packages?.[`node_modules/${basename(root)}`]?.resolved;
+  if (origin !== undefined) return origin.startsWith("file:") ? `file:${resolve(root, "../..", origin.slice("file:".length))}` : origin;
+  throw new SettingsError(
+    `npm has no record of where ${root} came from; run: npx --package PACKAGE jackdaw init NAME, with a Git URL or a tarball as PACKAGE`,
+  );
+}

@@ -4,13 +4,13 @@
 # Answer (termination message, compact JSON): {"osds": [[id, uuid, device, class]], "refused": [[device, code, arguments…]], "more": N} with
 # one entry for every OSD of this cluster on this node, new or old. The uuid is shortened to its beginning, which is enough to distinguish
 # the OSD from another one that had its id. If space is short, the answer omits device and class, and only counts refused devices. OSDs on
-# logical volumes are also in "lvm": {id: [isEncrypted, group?, volume?]}, under "id-uuid" if several have the id. If Ceph does not answer:
-# a code and its facts (see explain-exit.ts).
+# logical volumes are also in "lvm": {id: [isEncrypted, group?, volume?]}, under "id-uuid" if several have the id. "spared": [fsid] names
+# clusters whose OSDs only `wipeOnly` kept. If Ceph does not answer: a code and its facts (see explain-exit.ts).
 #
 # The script writes to a device only if it is empty: without a signature, partition table, partition, holder or mount. It holds the device
 # exclusively (O_EXCL) while it inspects it and creates the OSD, so that no other process can start to use it in between. The only exception
 # is another cluster's OSD if the spec allows to wipe it.
-import glob, os, re
+import glob, json, os, re
 from contextlib import suppress
 
 from .devices import (
@@ -26,6 +26,8 @@ from .partitions import (
 from .program import CLAIM_MARK, Cluster, answer, answering
 
 ONLY_BY_NAME = ("loop", "lvm")  # the operator uses these only if devices names them
+# the clusters whose OSDs the spec allows to wipe, but which may be able to come back
+spared_clusters = set()
 
 
 class Foreign(Refused):
@@ -125,9 +127,14 @@ def inspect(device, mounted, asked_by_name, least=MINIMUM):
 
 
 def request_to_wipe(fsid):
-    """The field that allows to wipe the OSDs of another cluster; None if it is not set, or if that cluster is known to exist."""
+    """The field that allows to wipe the OSDs of another cluster; None if it is not set, or if that cluster exists or may come back."""
     keep = WANTED.get("wipeOthersBut")
-    return "cleanupPolicy.wipeDevicesFromOtherClusters" if keep is not None and fsid not in keep else None
+    is_allowed = keep is not None and fsid not in keep
+    # ceph-volume tags an unfinished volume with "null" in place of an fsid
+    if is_allowed and fsid not in WANTED.get("wipeOnly", [fsid]) and re.fullmatch(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", fsid):
+        spared_clusters.add(fsid)
+        return None
+    return "cleanupPolicy.wipeDevicesFromOtherClusters" if is_allowed else None
 
 
 def make_room(device, fsid, asked_by_name):
@@ -237,7 +244,10 @@ class Findings:
         """The answer. The disk of a purged OSD may still be there when a new OSD has its id."""
         ids = [osd[0] for osd in self.osds]
         volumes = {(f"{n}-{uuid[:UUID_TOLD]}" if ids.count(n) > 1 else str(n)): form for (n, uuid), form in self.volumes.items()}
-        return fitted(self.osds, self.unused(), volumes)
+        text = fitted(self.osds, self.unused(), volumes)
+        # two fit in the room that `fitted` leaves; a later Job names the next ones
+        spared = json.dumps(sorted(spared_clusters)[:2], separators=(",", ":"))
+        return '%s,"spared":%s}' % (text[:-1], spared) if spared_clusters else text
 
     def add_unread(self, device: Device, why: list) -> None:
         self.unread[device.name] = "no answer within %s s" % why[-1] if why[0] == "silent" else why[-1]

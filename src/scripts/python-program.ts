@@ -4,6 +4,7 @@ import cleanHost from "./clean_host.py";
 import clientCommands from "./client_commands.py";
 import compareKey from "./compare_key.py";
 import devices from "./devices.py";
+import findStores from "./find_stores.py";
 import gate from "./gate.py";
 import loader from "./loader.py";
 import luks from "./luks.py";
@@ -30,6 +31,7 @@ const modules = {
   client_commands: clientCommands,
   compare_key: compareKey,
   devices,
+  find_stores: findStores,
   gate,
   luks,
   lvm,

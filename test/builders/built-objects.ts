@@ -24,6 +24,7 @@ import { claimJob, osdClaim } from "../../src/kinds/ceph-cluster/osd/claims/buil
 import { passphraseSecret } from "../../src/kinds/ceph-cluster/osd/claims/passphrase.ts";
 import { rotationCronJob } from "../../src/kinds/ceph-cluster/osd/claims/rotation.ts";
 import { type PrepareInput, prepareJob } from "../../src/kinds/ceph-cluster/osd/devices/prepare-job.ts";
+import { storeSearchJob } from "../../src/kinds/ceph-cluster/osd/devices/store-search-job.ts";
 import { keyJob } from "../../src/kinds/ceph-cluster/osd/keys/key-job.ts";
 import { wipeJob } from "../../src/kinds/ceph-cluster/osd/removal/wipe-job.ts";
 import type { PlacedMon } from "../../src/kinds/ceph-cluster/pass/placed-mon.ts";
@@ -146,6 +147,7 @@ export const builtObjects: BuiltObjects = {
   "osd-prepare-job": built(prepareJob, plain, prepare),
   "osd-prepare-job-rich": built(prepareJob, rich, filtered),
   "osd-prepare-job-for-volumes": built(prepareJob, plain, { ...prepare, selection: { ...filtered.selection, layout }, reuse: [4] }),
+  "mon-search-job": built(storeSearchJob, plain, { fsid: "eeeeeeee-2222-4333-8444-555555555555", hostname: "node1", image: image.image }),
   "osd-deployment-on-volume": built(osdDeployment, plain, { ...osd, volume: "/dev/ceph-1/osd-block-2", isEncrypted: true }, image),
   "osd-deployment-on-claims": built(osdDeployment, withSets, claimOsd, image),
   "osd-claim": built(osdClaim, withSets, deviceSet, dataTemplate, 0),

@@ -3,10 +3,9 @@ import { scripts } from "../kinds/generated/scripts.ts";
 
 /** The programs of the Python package that are in objects, each with all its modules, by the file of the main one. */
 export const podPrograms: Readonly<Record<string, string>> = Object.fromEntries(
-  (["activate_osd", "clean_host", "compare_key", "prepare_claim", "prepare_osds", "rotate_passphrase", "wipe_osd"] as const).map((main) => [
-    `${main}.py`,
-    pythonProgram(main),
-  ]),
+  (
+    ["activate_osd", "clean_host", "compare_key", "find_stores", "prepare_claim", "prepare_osds", "rotate_passphrase", "wipe_osd"] as const
+  ).map((main) => [`${main}.py`, pythonProgram(main)]),
 );
 
 /** The scripts that Pods run, by the names of their files. */

@@ -127,6 +127,9 @@ For administrators: the marks that the operator sets and reads.
 | \`meta.helm.sh/release-name\`, \`meta.helm.sh/release-namespace\`, \`app.kubernetes.io/managed-by\` | ConfigMap \`rook-config-override\` | the Helm release that installed the CephCluster: its chart may contain this ConfigMap later (\`configOverride\`) |
 | \`ceph.rook.io/node\` | device Jobs | the node whose devices the Job inspects |
 | \`ceph.rook.io/boot-id\` | device Jobs | the node's boot id at the inspection; after a reboot the operator inspects the node again |
+| \`ceph.rook.io/unprotected\` | CephCluster | \`true\` lets Kubernetes [delete its namespace and the CRDs](../disasters.md#prevent-a-deletion) |
+| \`ceph.rook.io/abandon-cluster\` | CephCluster | the fsid of an earlier cluster whose OSDs \`wipeDevicesFromOtherClusters\` wipes [despite its mon stores](../disasters.md#a-new-cluster-on-used-disks) |
+| \`ceph.rook.io/earlier-cluster\` | Jobs that search for mon stores | the fsid of the cluster whose stores the Job looks for |
 
 ## Finalizers
 

@@ -76,6 +76,8 @@ export function cephPods({
       case "rook-ceph-osd-key":
       case "rook-ceph-osd-key-rotation":
         return { type: "end", afterMs: jobMs, ...osdJobEnd(pod, node, view, maker) };
+      case "rook-ceph-mon-search":
+        return ended(jobMs, findStores(pod, node, folders));
       case "rook-ceph-cleanup": {
         const monKey = valueIn(view, pod, "rook-ceph-mon", "mon-secret");
         const { exitCode, message } = cleanNode(envOf(pod, "WANTED") ?? "{}", node, { disks, folders, monKey });
@@ -106,6 +108,14 @@ function osdJobEnd(pod: Pod, node: Node, view: CephPodsOptions["view"], maker: O
     exitCode: 0,
     message: claim === undefined ? prepareDisks(request, node, maker) : prepareClaim(pod, request, { disks, view }, maker),
   };
+}
+
+/** Simulates find_stores.py. Simulated folders have no times, so each store seems to have been written when the Pod was created. */
+function findStores(pod: Pod, node: Node, folders: SimFolders): string {
+  const { earlier } = JSON.parse(envOf(pod, "WANTED") ?? "{}") as { readonly earlier: string };
+  const dataDir = pod.spec?.volumes?.find(({ name }) => name === "data-dir")?.hostPath?.path ?? "";
+  const stores = [...folders.on(node.metadata.name ?? "")].filter(([path, fsid]) => path.startsWith(`${dataDir}/mon-`) && fsid === earlier);
+  return JSON.stringify(stores.map(([path]) => [path.slice(dataDir.length + 1), Date.parse(pod.metadata.creationTimestamp ?? "") / 1000]));
 }
 
 /** What the operator's Job says about an image. */

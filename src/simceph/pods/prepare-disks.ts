@@ -23,6 +23,8 @@ interface Wanted {
   readonly osdsPerDevice?: string;
   /** Wipes OSDs of other clusters, except of these. */
   readonly wipeOthersBut?: readonly string[];
+  /** Limits that to these clusters. */
+  readonly wipeOnly?: readonly string[];
   /** The ids of destroyed OSDs that new ones take. */
   readonly reuse?: readonly number[];
 }
@@ -36,6 +38,9 @@ export function prepareDisks(text: string, node: Node, maker: OsdMaker): string 
   const { disks } = maker;
   const metadata = new Set([wanted, ...wanted.devices].flatMap(({ layout }) => diskNamed(disks.on(node), layout?.metadataDevice) ?? []));
   const isData = ({ disk }: Selected) => disk === undefined || !metadata.has(disk);
+  const spared = selected(wanted, disks.on(node))
+    .flatMap(({ disk }) => otherOwner(disk, wanted) ?? [])
+    .filter((fsid) => isSpared(fsid, wanted));
   for (const each of selected(wanted, disks.on(node)).filter(isData)) makeReady(each, wanted, node, disks);
   const all = disks.on(node);
   const chosen = withPartitions(selected(wanted, all), wanted, all);
@@ -68,12 +73,22 @@ export function prepareDisks(text: string, node: Node, maker: OsdMaker): string 
   const lvm = all
     .flatMap((disk) => own(disk) ?? [])
     .flatMap(({ id, uuid, lvm: on }) => (on ? [[keyOf(id, uuid), [Number(on.isEncrypted)]] as const] : []));
-  return answerOf(
+  const answer = answerOf(
     osds,
     refused.map((each) => withOsdPartitions(each, osds)),
     Object.fromEntries(lvm),
   );
+  return spared.length === 0 ? answer : `${answer.slice(0, -1)},"spared":${JSON.stringify([...new Set(spared)].sort().slice(0, 2))}}`;
 }
+
+/** The fsid of the other cluster that has the disk, if the spec allows to wipe its OSDs. */
+function otherOwner(disk: SimDisk | undefined, wanted: Wanted): string | undefined {
+  const fsid = disk !== undefined && "fsid" in disk.content ? disk.content.fsid : wanted.fsid;
+  return fsid !== wanted.fsid && wanted.wipeOthersBut?.includes(fsid) === false ? fsid : undefined;
+}
+
+/** Whether that cluster may be able to come back. */
+const isSpared = (fsid: string, { wipeOnly }: Wanted) => wipeOnly?.includes(fsid) === false && /^[\da-f-]{36}$/.test(fsid);
 
 /** A disk that has OSDs on its partitions has its own code. */
 function withOsdPartitions(refused: Refused, osds: readonly Osd[]): Refused {
@@ -94,9 +109,8 @@ interface Selected {
 /** Wipes the disk of another cluster if that is allowed, and divides an empty disk for several OSDs. */
 function makeReady({ disk, count }: Selected, wanted: Wanted, node: Node, disks: SimDisks): void {
   if (disk === undefined) return;
-  const { content } = disk;
-  if ("fsid" in content && content.fsid !== wanted.fsid && wanted.wipeOthersBut?.includes(content.fsid) === false)
-    wipeCluster(disks, node, disk, content.fsid);
+  const owner = otherOwner(disk, wanted);
+  if (owner !== undefined && !isSpared(owner, wanted)) wipeCluster(disks, node, disk, owner);
   if (count === 1 || disk.content.type !== "empty") return;
   const all = disks.on(node);
   if (all.includes(disk) && (refusal(disk, wanted, all) ?? refusalToDivide(disk, count, all)) === undefined)

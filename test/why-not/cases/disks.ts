@@ -195,7 +195,8 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "an OSD of another cluster",
       reason: "DevicesRefused",
-      message: "<node> <device> contains an OSD of another cluster (fsid <fsid>); wipe the device only if nobody needs that cluster's data",
+      message:
+        "<node> <device> contains an OSD of another cluster (fsid <fsid>); wipe the device only if nobody needs that cluster's data; to recover that cluster, see docs/disasters.md",
     },
     "sdc=!osd-of-6f6f6f6f-0000-4000-8000-000000000000",
     { fsid: "6f6f6f6f-0000-4000-8000-000000000000" },

@@ -21,6 +21,8 @@ import type { OthersKept } from "./devices/others-kept.ts";
 import type { OverriddenField } from "./devices/overridden-selection.ts";
 import type { Preparation } from "./devices/prepare.ts";
 import { mostRequestBytes, prepareJobNames } from "./devices/prepare-job.ts";
+import { abandonAnnotation, type StoreSearch } from "./devices/store-search.ts";
+import { storeSearchName } from "./devices/store-search-job.ts";
 import { explainOsdExit, isLabelUnreadable, requestCommand } from "./explain-exit.ts";
 import { isNodeGone } from "./is-node-gone.ts";
 import { sayKey } from "./keys/say-key.ts";
@@ -204,6 +206,29 @@ export function sayKept(kept: OthersKept): string[] {
 /** The same remark if a requested device contains an OSD of another cluster. */
 function sayNotWiped({ kept }: OsdFindings, missed: readonly RefusedDevice[]): string[] {
   return missed.some(({ refusal }) => refusal.code === "foreign") ? sayKept(kept) : [];
+}
+
+/** The warning that the OSDs of an earlier cluster stay although the spec allows to wipe them, with both ways to go on. */
+export function explainSpared({ cluster: { metadata }, context }: World, { fsid, current, unsearched }: StoreSearch): string {
+  const stores = current.map(({ hostname, folder }) => `${hostname} ${context.spec.dataDirHostPath}/${visible(folder)}`);
+  const jobs = unsearched.map((hostname) => storeSearchName(fsid, hostname));
+  const why =
+    stores.length > 0
+      ? `: it can come back with the mon store in ${sayObjects(stores)}`
+      : ` until it has searched ${sayObjects(unsearched)} for that cluster's mon stores (Job ${sayObjects(jobs)})`;
+  const abandon = `kubectl -n ${metadata.namespace} annotate --overwrite cephcluster ${metadata.name} ${abandonAnnotation}=${fsid}`;
+  return `the operator does not wipe the OSDs of cluster ${fsid}${why}; to recover that cluster, see docs/disasters.md; to destroy its data and start anew, run ${abandon}`;
+}
+
+/** The mgr, and empty file systems and object stores, store less than this. */
+const leastDataBytes = 100 * 2 ** 20;
+
+/** The warning that `wipeDevicesFromOtherClusters` is still set in a cluster with data; empty otherwise. */
+export function explainWipeRisk(isSet: boolean, dataBytes: number): string[] {
+  if (!isSet || dataBytes < leastDataBytes) return [];
+  return [
+    "cleanupPolicy.wipeDevicesFromOtherClusters is set, and the cluster has data: if Kubernetes and the mons' folders are lost, a new CephCluster with this spec wipes these OSDs; remove the field",
+  ];
 }
 
 /** Why OSDs are down, and which OSDs the sentences cover. The drain step reports drained nodes. */

@@ -11,6 +11,7 @@ import { classOf, isDevice } from "./crush/requested-class.ts";
 import type { Findings } from "./devices/findings.ts";
 import { type OthersKept, othersKept } from "./devices/others-kept.ts";
 import { lookAgain, type Preparation, type PrepareSettings, prepareNode } from "./devices/prepare.ts";
+import { hopelessClusters, type StoreSearch, searchStores } from "./devices/store-search.ts";
 import type { RefusedDevice } from "./osd-findings.ts";
 import { freeIds, nodesBeingWiped } from "./reuse.ts";
 
@@ -19,7 +20,9 @@ export interface Inspection {
   readonly looks: readonly { readonly node: StorageNode; readonly preparation: Preparation }[];
   readonly claims: ClaimFindings;
   readonly kept: OthersKept;
-  /** Repeated inspections whose Jobs the API server rejects. */
+  /** The earlier clusters whose OSDs stay although the spec allows to wipe them. */
+  readonly searches: readonly StoreSearch[];
+  /** Repeated inspections and searches whose Jobs the API server rejects. */
   readonly rejected: readonly Troubled[];
   /** Not older than the findings. */
   readonly dump: OsdMap;
@@ -29,7 +32,7 @@ export interface Inspection {
   readonly waiting: readonly Pick<PlacedOsd, "id" | "hostname">[];
 }
 
-interface InspectionInput extends Omit<PrepareSettings, "kept" | "reuse"> {
+interface InspectionInput extends Omit<PrepareSettings, "kept" | "hopeless" | "reuse"> {
   readonly nodes: readonly StorageNode[];
   readonly deployed: readonly PlacedOsd[];
 }
@@ -41,16 +44,17 @@ export async function inspectStorage(
   { nodes, deployed, ...settings }: InspectionInput,
 ): Promise<Inspection | undefined> {
   const kept = await othersKept(world, act);
+  const hopeless = hopelessClusters(world);
   const before = world.ceph && (await osdDump(act.ceph));
   const storage = nodes.filter(({ selection }) => selectsAnything(selection));
   const free = before && (await freeIds(world, act, { dump: before, deployed, storage }));
   const wiped = before && (await nodesBeingWiped(world, act, { dump: before, deployed }));
   const looks = await mapSomeAtOnce(nodes, async (node) => {
     const own = wiped?.has(node.hostname) ? { isConfigured: false, reuse: undefined } : { reuse: free?.onNode(node.hostname) };
-    return { node, preparation: await prepareNode(world, act, { ...settings, kept, ...own }, node, deployed) };
+    return { node, preparation: await prepareNode(world, act, { ...settings, kept, hopeless, ...own }, node, deployed) };
   });
   const claims = await ensureClaims(world, act, { ...settings, reuse: free?.onClaim }, deployed);
-  const rejected = settings.isConfigured
+  const notRepeated = settings.isConfigured
     ? await lookAgain(
         world,
         act,
@@ -59,11 +63,13 @@ export async function inspectStorage(
     : [];
   if (before === undefined) return undefined;
   const preparations = [...looks, ...claims.looks].map(({ preparation }) => preparation);
+  const { searches, rejected: notSearched } = await searchStores(world, act, { ...settings, kept }, preparations);
+  const rejected = [...notRepeated, ...notSearched];
   // an answer that came from the API server may be newer than the map
   const isNewer = preparations.some((each) => each.state === "prepared" && each.findings?.osds.some((osd) => !uuidOf(before, osd)));
   const waiting = nodes.flatMap(({ hostname }) => (free?.onNode(hostname) ?? []).map((id) => ({ id, hostname })));
   const isWhole = claims.isWhole && waiting.length === 0 && looks.every(({ preparation }) => preparation.state === "prepared");
-  return { looks, claims, kept, rejected, isWhole, waiting, dump: isNewer ? await osdDump(act.ceph) : before };
+  return { looks, claims, kept, searches, rejected, isWhole, waiting, dump: isNewer ? await osdDump(act.ceph) : before };
 }
 
 /** What the inspection of devices gave. */

@@ -247,6 +247,18 @@ def label(path):
     });
   });
 
+  withPython("wipes only the clusters that cannot come back, and names the others", () => {
+    const [hopeless, other] = ["e", "f"].map((digit) => fsid.replace("1", digit));
+    const osdOf = (owner: unknown) => ({ label: { ceph_fsid: owner, whoami: "0", osd_uuid: "bbbbbb" } });
+    const asked = { useAllDevices: true, wipeOthersBut: [], wipeOnly: [hopeless] };
+
+    expect(look([{ name: "sdb" }, { name: "sdc" }], asked, { sdb: osdOf(hopeless), sdc: osdOf(other) }).findings).toMatchObject({
+      osds: [{ device: "/dev/sdb" }],
+      refused: [{ device: "/dev/sdc", refusal: { code: "foreign", fsid: other } }],
+      spared: [other],
+    });
+  });
+
   withPython("an id whose user Ceph still has is passed over", () => {
     const { findings } = look([{ name: "sdb" }, { name: "sdc" }], { useAllDevices: true }, { osds: [0], users: [1, 2] });
     expect(findings).toMatchObject({ osds: [{ id: 3 }, { id: 4 }], refused: [] });

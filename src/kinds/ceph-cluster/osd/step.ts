@@ -25,6 +25,8 @@ import {
   explainPlaces,
   explainRisks,
   explainSets,
+  explainSpared,
+  explainWipeRisk,
   sayKept,
   sayKeyStore,
   sayLooksRejected,
@@ -114,7 +116,12 @@ export async function ensureOsds(world: World, act: Act, input: OsdInputs): Prom
     outcome,
     found: { wanted: wanted.length, up: running.length, dump, isUpdated },
     notes: refused.filter((device) => isNews(world, device, wanted.length)).map(tellRefused),
-    warnings: [...explainLostStore(refused), ...explainPlaces(misplaced, await overweightOsds(world, act))],
+    warnings: [
+      ...explainLostStore(refused),
+      ...inspected.searches.map((search) => explainSpared(world, search)),
+      ...explainWipeRisk(context.spec.cleanupPolicy.wipeDevicesFromOtherClusters, world.ceph?.status.pgmap.data_bytes ?? 0),
+      ...explainPlaces(misplaced, await overweightOsds(world, act)),
+    ],
     remarks: [
       ...[...sayUnconfirmed(removals.unconfirmed), ...sayDiffering(differing), ...sayPassedOver(passedOver)],
       ...[...looks.flatMap(({ preparation }) => remarksOf(preparation)), ...sayLooksRejected(inspected.rejected)],

@@ -30,6 +30,7 @@ export const apps = {
   osdKey: "rook-ceph-osd-key",
   osdKeyRotation: "rook-ceph-osd-key-rotation",
   osdWipe: "rook-ceph-osd-wipe",
+  storeSearch: "rook-ceph-mon-search",
   version: "rook-ceph-detect-version",
   crashCollector: "rook-ceph-crashcollector",
   exporter: "rook-ceph-exporter",

@@ -87,6 +87,15 @@ export const mutants = [
       "True",
     ],
   ]),
+  ...inFile("src/scripts/prepare_osds.py", "src/kinds/ceph-cluster/osd/prepare-osds.test.ts", [
+    ["wipes-a-cluster-that-may-come-back", "wipes only the clusters that cannot come back", 'WANTED.get("wipeOnly", [fsid])', "[fsid]"],
+  ]),
+  ...inFile("src/kinds/ceph-cluster/osd/devices/store-search.ts", "src/kinds/ceph-cluster/osd/devices/store-search.test.ts", [
+    ["wipes-beside-a-current-store", "spares a cluster with a store on any node", "current.length === 0 && ", ""],
+    ["wipes-before-all-nodes-answer", "spares a cluster while a node has not been searched", " && unsearched.length === 0", ""],
+    ["wipes-a-cluster-that-was-switched-off", "of mons that stopped together long ago", " && isAlone(store)", ""],
+    ["takes-a-recent-store-for-stale", "of the last weeks counts", "createdAt - store.writtenAt > staleMs && ", ""],
+  ]),
   ...inFile("src/scripts/prepare_osds.py", "src/scripts/gate.test.ts", [
     [
       "takes-a-disk-unseen",

@@ -13,7 +13,8 @@ export const monCodes = {
 export const explainMonExit = (trouble: Trouble): Trouble => explainExit(trouble, monCodes, sayAnswer);
 
 /** A CephCluster that was deleted by mistake no longer exists either, and its OSDs are useless without the mons' maps. */
-const onlyIfGivenUp = "only if nobody needs that cluster's data; to get that cluster back, restore its Secret rook-ceph-mon";
+const onlyIfGivenUp =
+  "only if nobody needs that cluster's data; to get that cluster back, restore its Secret rook-ceph-mon, or see docs/disasters.md";
 
 function sayAnswer(answer: ScriptAnswer<typeof monCodes>): ExitWords {
   switch (answer.code) {

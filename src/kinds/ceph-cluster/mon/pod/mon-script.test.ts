@@ -100,13 +100,13 @@ test.each<[string, string, string, Parameters<typeof start>]>([
   [
     "with the folder of another cluster",
     "the mon store in dataDirHostPath on node node1 belongs to another cluster",
-    "remove its folder mon-a only if nobody needs that cluster's data; to get that cluster back, restore its Secret rook-ceph-mon; or use another dataDirHostPath for this CephCluster",
+    "remove its folder mon-a only if nobody needs that cluster's data; to get that cluster back, restore its Secret rook-ceph-mon, or see docs/disasters.md; or use another dataDirHostPath for this CephCluster",
     [{}, "another cluster"],
   ],
   [
     "with the volume claim of another cluster",
     "volume claim rook-ceph-mon-a contains the mon store of another cluster",
-    "delete the claim only if nobody needs that cluster's data; to get that cluster back, restore its Secret rook-ceph-mon",
+    "delete the claim only if nobody needs that cluster's data; to get that cluster back, restore its Secret rook-ceph-mon, or see docs/disasters.md",
     [claim, "another cluster"],
   ],
   [

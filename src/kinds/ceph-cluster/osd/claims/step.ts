@@ -54,7 +54,7 @@ export interface ClaimFindings {
 }
 
 /** What the Jobs of claims depend on. */
-interface ClaimSettings extends Omit<PrepareSettings, "kept" | "reuse"> {
+interface ClaimSettings extends Omit<PrepareSettings, "kept" | "hopeless" | "reuse"> {
   /** The ids that the OSD of a slot may take; undefined while Ceph does not answer. */
   readonly reuse: FreeIds["onClaim"] | undefined;
 }

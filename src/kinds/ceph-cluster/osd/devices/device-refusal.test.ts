@@ -23,7 +23,12 @@ describe("why a device is not used", () => {
 
   test.each([
     ["absent", [], "does not exist on this node", "attach it, or correct its name"],
-    ["foreign", ["f-1"], "contains an OSD of another cluster (fsid f-1)", "wipe the device only if nobody needs that cluster's data"],
+    [
+      "foreign",
+      ["f-1"],
+      "contains an OSD of another cluster (fsid f-1)",
+      "wipe the device only if nobody needs that cluster's data; to recover that cluster, see docs/disasters.md",
+    ],
     ["removed", ["3"], "contains OSD 3, which this cluster no longer has", "if you have removed that OSD, wipe the device to use it again"],
     [
       "udevSignature",

@@ -213,7 +213,7 @@ function explainOsdParts(part: OsdPart): ExplainedRefusal {
     case "foreign":
       return {
         what: `contains an OSD of another cluster (fsid ${part.fsid})`,
-        help: "wipe the device only if nobody needs that cluster's data",
+        help: "wipe the device only if nobody needs that cluster's data; to recover that cluster, see docs/disasters.md",
         isOwn: true,
       };
     case "removed":

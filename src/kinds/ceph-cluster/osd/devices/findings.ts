@@ -18,6 +18,8 @@ export interface Findings {
   readonly refused: readonly { readonly device: string; readonly refusal: DeviceRefusal }[];
   /** Number of refused devices that did not fit in the answer. */
   readonly more: number;
+  /** The fsids of clusters whose OSDs the Job would have wiped if `wipeOnly` had named them; absent without any. */
+  readonly spared?: readonly string[];
   /** When the Job inspected the node, in milliseconds since 1970. */
   readonly at: number;
 }
@@ -49,6 +51,7 @@ interface Answer {
   readonly osds: readonly [id: number, uuid: string, device?: string, deviceClass?: string][];
   readonly refused: readonly [device: string, code: string, ...facts: string[]][];
   readonly more?: number;
+  readonly spared?: readonly string[];
   /** By id; by `id-uuid` if several OSDs have the id. */
   readonly lvm?: Readonly<Record<string, [isEncrypted: number, group?: string, volume?: string]>>;
 }
@@ -76,6 +79,7 @@ export function parseFindings(text: string): Omit<Findings, "at"> | undefined {
       }),
       refused,
       more: raw.more ?? 0,
+      ...(raw.spared && { spared: raw.spared }),
     };
   } catch {
     return undefined;

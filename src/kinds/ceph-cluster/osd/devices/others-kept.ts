@@ -16,7 +16,8 @@ export type OthersKept =
   /** All clusters, because the operator cannot read the fsid of these CephClusters (`storage/second`), and any of them may own an OSD. */
   | { readonly type: "unknown"; readonly clusters: readonly string[] };
 
-const uuid = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+/** Whether a text is an fsid as Ceph writes it. */
+export const isFsid = (text: string): boolean => /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(text);
 
 /**
  * Reads from the API server, because a cache may not contain a new CephCluster or its Secret yet. The fsid in the identity Secret is
@@ -29,7 +30,7 @@ export async function othersKept({ context: { namespace, spec } }: World, { live
     others.map(async ({ metadata: { namespace: theirs, name } }) => {
       const secret = await orUnread(live.get(Secret, { namespace: theirs, name: names.identity }));
       const fsid = (secretText(secret, "fsid") ?? "").trim().toLowerCase();
-      return { cluster: `${theirs}/${name}`, fsid: uuid.test(fsid) ? fsid : undefined };
+      return { cluster: `${theirs}/${name}`, fsid: isFsid(fsid) ? fsid : undefined };
     }),
   );
   const unknown = found.filter(({ fsid }) => fsid === undefined).map(({ cluster }) => cluster);

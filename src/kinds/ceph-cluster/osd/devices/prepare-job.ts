@@ -28,6 +28,8 @@ export interface PrepareInput {
   readonly keyType: CephxKeyType;
   /** The Job wipes OSDs of other clusters except those with these fsids. If absent, it wipes none. */
   readonly wipeOthersBut?: readonly string[] | undefined;
+  /** Limits that to the clusters with these fsids; the Job reports the others. */
+  readonly wipeOnly?: readonly string[];
   /** The ids of destroyed OSDs that new ones take; none if absent. */
   readonly reuse?: readonly number[];
   /** The node's current boot ID; undefined if the kubelet reports none. */
@@ -72,7 +74,8 @@ export function prepareJob(context: DaemonContext, input: PrepareInput): Named<J
 }
 
 /** The script's input. */
-function wantedOf({ fsid }: DaemonContext, { hostname, keyType, selection, mkfsDefaults = {}, wipeOthersBut, reuse = [] }: PrepareInput) {
+function wantedOf({ fsid }: DaemonContext, input: PrepareInput) {
+  const { hostname, keyType, selection, mkfsDefaults = {}, wipeOthersBut, wipeOnly, reuse = [] } = input;
   const filter = selection.deviceFilter || selection.devicePathFilter;
   return {
     fsid,
@@ -81,7 +84,7 @@ function wantedOf({ fsid }: DaemonContext, { hostname, keyType, selection, mkfsD
     ...selection,
     ...(filter === "" ? {} : { automaton: regexAutomaton(filter) }),
     ...(Object.keys(mkfsDefaults).length > 0 ? { mkfsDefaults } : {}),
-    ...(wipeOthersBut ? { wipeOthersBut } : {}),
+    ...(wipeOthersBut ? { wipeOthersBut, wipeOnly } : {}),
     ...(reuse.length > 0 ? { reuse } : {}),
   };
 }

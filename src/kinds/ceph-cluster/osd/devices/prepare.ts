@@ -58,6 +58,8 @@ export interface PrepareSettings {
   /** Of the keys of new OSDs. */
   readonly keyType: CephxKeyType;
   readonly kept: OthersKept;
+  /** The fsids of the earlier clusters that cannot come back, or need not. */
+  readonly hopeless: readonly string[];
   /** Whether a Job may start. */
   readonly isConfigured: boolean;
   /** The ids that wait for a new disk on this node; undefined while that is unknown: an existing Job keeps its own. */
@@ -77,7 +79,7 @@ interface Look {
 export async function prepareNode(
   world: World,
   act: Act,
-  { daemons, image, keyType, kept, isConfigured, reuse }: PrepareSettings,
+  { daemons, image, keyType, kept, hopeless, isConfigured, reuse }: PrepareSettings,
   storage: StorageNode,
   osds: readonly PlacedOsd[],
 ): Promise<Preparation> {
@@ -95,6 +97,7 @@ export async function prepareNode(
     selection,
     keyType,
     wipeOthersBut: kept.type === "these" ? kept.fsids : undefined,
+    wipeOnly: hopeless,
     reuse: reuse ?? jobs.slice(0, 1).flatMap(reuseOf),
     bootId,
   };

@@ -190,6 +190,12 @@ test("the values of the examples for Flux and Argo CD protect the CephCluster, a
   expect(argo).toHaveProperty(["Driver rook-ceph.rbd.csi.ceph.com"]);
 });
 
+test.each(["rook-ceph", "rook-ceph-cluster"] as const)("%s turns on the fencing of its drivers on request", async (name) => {
+  const objects = await renderValues(name, { csi: { drivers: { enabled: true, defaults: { enableFencing: true } } } });
+
+  for (const type of ["rbd", "cephfs"]) expect(objects[`Driver rook-ceph.${type}.csi.ceph.com`]).toHaveProperty("spec.enableFencing", true);
+});
+
 describe("on OpenShift", () => {
   const args = ["--api-versions", "security.openshift.io/v1", "--namespace", "storage"];
 

@@ -1,5 +1,5 @@
 import { rooksCsiConfig } from "../../../csi/observe/rooks-config.ts";
-import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
+import { sayObjects, sayTime } from "../../../daemons/diagnosis/trouble.ts";
 import type { ObjectKey } from "../../../kube/index.ts";
 import { formatOldKernels, type NodeKernel } from "../pass/old-kernels.ts";
 import type { MountHold } from "./mounts.ts";
@@ -22,6 +22,14 @@ export type CsiFact =
     }
   /** The drivers of an earlier Rook know the addresses `gone`; the mons have those in `present`. */
   | { readonly type: "staleConfig"; readonly namespace: string; readonly gone: readonly string[]; readonly present: readonly string[] }
+  /** The claims of these `volumes` wait for a node that has been silent `since` then, in milliseconds since 1970. */
+  | {
+      readonly type: "stuckVolumes";
+      readonly node: string;
+      readonly since: number;
+      readonly volumes: readonly string[];
+      readonly taint: string;
+    }
   /** The spec requests keys that these nodes cannot use. */
   | { readonly type: "oldKernels"; readonly nodes: readonly NodeKernel[] }
   /** The spec no longer keeps this user of an earlier generation, but a mount may need it. */
@@ -42,6 +50,8 @@ export function explainCsi(fact: CsiFact): string {
       return `claims of StorageClass ${sayObjects(fact.classes)} get no volumes, because Kubernetes has no CSI driver ${sayObjects(fact.provisioners)}; ${explainHowToGetDriver(fact.namespace, fact.drivers)}`;
     case "staleConfig":
       return `ConfigMap ${fact.namespace}/${rooksCsiConfig} lists mons that no longer exist (${fact.gone.join(", ")}), and the operator does not update it; if CSI drivers of Rook 1.19 or earlier still run, write ${fact.present.join(", ")} into it and move to ceph-csi-operator; otherwise delete it`;
+    case "stuckVolumes":
+      return `node ${fact.node} has not answered since ${sayTime(fact.since, Infinity)}, and no other node can mount its volumes ${sayObjects(fact.volumes)}; switch it off, then run kubectl taint node ${fact.node} ${fact.taint}=nodeshutdown:NoExecute, as docs/disasters.md describes`;
     case "oldKernels":
       return `security.cephx.csi.keyType ${formatOldKernels(fact.nodes)}; unless your distribution has added this type, the kernel cannot mount volumes: set aes`;
     case "userHeld":

@@ -48,8 +48,8 @@ export async function cleanupWorld({ now, context }: World, { live }: Act): Prom
     ownerReferences.every(({ kind, uid }) => kind !== CephCluster.kind || uid === owner.uid);
   const own = deployments.filter(isOurs);
   const [cleanups, others] = [jobs.filter(isCleanup), jobs.filter((job) => opensDisks(job) && isOurs(job))];
-  // a Pod that detected an image's version left no data
-  const pods = allPods.filter((pod) => appOf(pod) !== apps.version);
+  // a Pod that detected an image's version, or searched for mon stores, left no data
+  const pods = allPods.filter((pod) => appOf(pod) !== apps.version && appOf(pod) !== apps.storeSearch);
   const storage = storageNodes(spec.storage, nodes, placementOf(context, "osd")).nodes;
   const bound = [...own, ...others, ...cleanups.filter(isOurs)].flatMap((object) => boundTo(object) ?? []);
   const running = pods.flatMap((pod) => hostOf(pod, nodes) ?? []);

@@ -91,6 +91,14 @@ describe("wipeDevicesFromOtherClusters", () => {
     expect(await world.condition("Ready")).toMatchObject({
       message: expect.stringContaining("until it has searched node4 for that cluster's mon stores"),
     });
+
+    // the search does not hold up a clean-up
+    await world.kube.mergePatch(CephCluster, key, { spec: { cleanupPolicy: { confirmation: "yes-really-destroy-data" } } });
+    await world.kube.delete(CephCluster, key);
+    await world.settle();
+
+    expect(await world.names(CephCluster)).toEqual([]);
+    expect(earlierOsds(world)).toBe(3);
   });
 
   test.each([

@@ -1,4 +1,12 @@
-import { asStored, isKubeError, type Kind, type KubeErrorCode, type KubeObject, type KubeReader, type Stored } from "../kube/index.ts";
+import {
+  isKubeError,
+  type Kind,
+  type KubeErrorCode,
+  type KubeObject,
+  type KubeReader,
+  type Stored,
+  type StoredReader,
+} from "../kube/index.ts";
 
 /** The answer; undefined if the request fails with one of `codes`, or, without codes, with any error of Kubernetes. */
 export async function unlessKubeError<T>(answer: Promise<T>, ...codes: KubeErrorCode[]): Promise<T | undefined> {
@@ -16,7 +24,7 @@ export async function listIfInstalled<T extends KubeObject>(
   kind: Kind<T>,
   namespace?: string,
 ): Promise<readonly Stored<T>[]> {
-  return (await unlessKubeError(asStored(kube).list(kind, namespace === undefined ? {} : { namespace }), "notFound")) ?? [];
+  return (await unlessKubeError((kube as StoredReader).list(kind, namespace === undefined ? {} : { namespace }), "notFound")) ?? [];
 }
 
 /** The object of a kind with this name; undefined also if the kind's CRD is not installed. */

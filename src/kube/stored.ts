@@ -33,10 +33,8 @@ export interface StoredKube extends StoredReader, Omit<Kube, keyof KubeReader> {
  *
  * @example const names: string[] = (await asStored(kube).list(Pod)).map((pod) => pod.metadata.name);
  */
-export function asStored<K extends Kube>(kube: K): StoredKube & K;
-export function asStored(reader: KubeReader): StoredReader;
-export function asStored(kube: KubeReader): StoredReader {
-  return kube as StoredReader;
+export function asStored<K extends Kube>(kube: K): StoredKube & K {
+  return kube as StoredKube & K;
 }
 
 /**
@@ -64,6 +62,11 @@ export function namespaceOf({ kind, metadata: { namespace, name } }: KubeObject)
  *
  * @example await deleteStored(kube, ConfigMap, object, { propagationPolicy: "Background" });
  */
-export function deleteStored(kube: Pick<Kube, "delete">, kind: Kind, object: Stored<KubeObject>, options?: DeleteOptions) {
+export function deleteStored(
+  kube: Pick<Kube, "delete">,
+  kind: Kind,
+  object: Stored<KubeObject>,
+  options?: DeleteOptions,
+): Promise<boolean> {
   return kube.delete(kind, keyOf(object), { ...options, uid: object.metadata.uid });
 }

@@ -34,7 +34,7 @@ export function createNarrator(store: KubeStore, tell: (happening: Happening) =>
     if (type === "added") pods += 1;
     if (type === "deleted") pods -= 1;
     if (pods > mostPods) return;
-    const name = pod.metadata.name ?? "";
+    const { name } = pod.metadata;
     if (type === "deleted") return tell({ about: "pod", text: `${name} was deleted` });
     const now = stateOf(pod);
     if (now !== (before === undefined ? undefined : stateOf(before)) && now !== undefined)
@@ -46,7 +46,7 @@ export function createNarrator(store: KubeStore, tell: (happening: Happening) =>
     tell({ about: "cluster", text: `${String(fieldsOf(change.object["status"])["phase"])}: ${message}` });
   };
   const onNode = ({ object, before, type }: Change): void => {
-    const name = object.metadata.name ?? "";
+    const { name } = object.metadata;
     if (type === "deleted") return tell({ about: "node", text: `${name} was deleted` });
     if (before === undefined) return;
     for (const key of Object.keys({ ...before.metadata.annotations, ...object.metadata.annotations })) {
@@ -82,13 +82,13 @@ export function createNarrator(store: KubeStore, tell: (happening: Happening) =>
 
 /** Counts daemons by their Pods. */
 function createTally(): { count(pod: Pod, isThere: boolean): void; daemons(): readonly DaemonCount[] } {
-  const ready = new Map<string, Set<string>>(types.map((type) => [type, new Set()]));
-  const all = new Map<string, Set<string>>(types.map((type) => [type, new Set()]));
+  const ready = new Map<string, Set<string | undefined>>(types.map((type) => [type, new Set()]));
+  const all = new Map<string, Set<string | undefined>>(types.map((type) => [type, new Set()]));
   return {
     count: (pod, isThere) => {
       const daemon = types.find((name) => pod.metadata.labels?.["app"] === `rook-ceph-${name}`);
       if (daemon === undefined) return;
-      const uid = pod.metadata.uid ?? "";
+      const { uid } = pod.metadata;
       if (isThere) all.get(daemon)?.add(uid);
       else all.get(daemon)?.delete(uid);
       if (isThere && stateOf(pod) === "ready") ready.get(daemon)?.add(uid);

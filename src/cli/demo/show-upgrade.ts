@@ -1,5 +1,5 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
-import { type Kube, Pod } from "../../kube/index.ts";
+import { type Kube, keyOf, Pod } from "../../kube/index.ts";
 import type { KubeStore } from "../../simkube/index.ts";
 import { demoKey } from "./demo-cluster.ts";
 
@@ -26,7 +26,7 @@ export async function showUpgrade({ kube, store, image, tell }: UpgradeShow): Pr
     return old.length === osds.length ? undefined : { pod: old.at(-1) };
   });
   if (victim.pod !== undefined) {
-    const { name = "" } = victim.pod.metadata;
+    const { name } = keyOf(victim.pod);
     tell(`kubectl delete pod ${name}: during the upgrade`);
     await kube.delete(Pod, { namespace: demoKey.namespace, name });
   }

@@ -1,5 +1,5 @@
 import { parseAllDocuments, stringify } from "yaml";
-import type { KubeObject } from "../../kube/index.ts";
+import { type KubeObject, keyOf } from "../../kube/index.ts";
 import type { ManifestOptions } from "./read-options.ts";
 
 /** The texts of the files in manifests/ that make up an installation. */
@@ -31,5 +31,5 @@ export function renderManifests(files: ManifestFiles, options: ManifestOptions):
 /** Gives the objects that are named after the operator's namespace their names for another one. */
 function renamed(object: KubeObject, namespace: string): KubeObject {
   if (object.kind !== "Namespace" && object.kind !== "Driver") return object;
-  return { ...object, metadata: { ...object.metadata, name: (object.metadata.name ?? "").replace(inFiles.namespace, namespace) } };
+  return { ...object, metadata: { ...object.metadata, name: keyOf(object).name.replace(inFiles.namespace, namespace) } };
 }

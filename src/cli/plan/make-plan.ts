@@ -20,7 +20,9 @@ import {
   type Kind,
   type KubeObject,
   type KubeReader,
+  keyOf,
   type NamespacedObject,
+  namespaceOf,
   silentLogger,
 } from "../../kube/index.ts";
 import { reachCeph } from "../../reconcile/cluster/reach-ceph.ts";
@@ -147,7 +149,7 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
     unknown: typed
       .list(Job)
       .filter((job) => touched.has(idOf(Job, job)) && !job.status?.succeeded)
-      .map(({ metadata }) => ({ namespace: metadata.namespace ?? "", name: metadata.name ?? "" })),
+      .map((job) => ({ namespace: namespaceOf(job), name: keyOf(job).name })),
     statuses: operatorKinds.flatMap(({ kind }) => typed.list(kind).map((object) => statusOf(kind, object))),
     // the mons of a new cluster exist only in the copy
     unanswered: ceph.unanswered().flatMap(({ namespace, error }) => (running.includes(namespace) ? [error.message] : [])),
@@ -176,7 +178,7 @@ async function reachClusters(deps: OperatorDependencies, onProgress: (progress: 
 }
 
 const idOf = ({ apiVersion, plural }: Kind, { metadata }: KubeObject) =>
-  `${apiVersion}/${plural} ${metadata.namespace ?? ""}/${metadata.name ?? ""}`;
+  `${apiVersion}/${plural} ${[metadata.namespace, metadata.name].join("/")}`;
 
 /** The objects that passes read, as they are now. */
 async function copyOf({ kube, namespace, operatorNamespace }: PlanOptions): Promise<ReturnType<typeof stateWith>> {
@@ -285,7 +287,7 @@ function changesOf(before: ReturnType<typeof stateWith>["objects"], store: KubeS
             .map((change) => withoutSecrets(one, change));
     if (old !== undefined && now !== undefined && fields.length === 0) return [];
     const what = old === undefined ? "create" : now === undefined ? "delete" : "change";
-    return [{ what, kind: one.kind ?? "", namespace: one.metadata.namespace ?? "", name: one.metadata.name ?? "", fields }];
+    return [{ what, kind: one.kind ?? "", namespace: "", ...keyOf(one), fields }];
   });
 }
 
@@ -298,9 +300,12 @@ function withoutSecrets({ kind }: SimObject, change: FieldChange): FieldChange {
   return { field: change.field, ...("from" in change ? { from: hidden } : {}), ...("to" in change ? { to: hidden } : {}) };
 }
 
-function statusOf({ kind }: Kind, object: KubeObject & { status?: { conditions?: readonly Condition[] | undefined } }): PlannedStatus {
+function statusOf(
+  { kind }: Kind,
+  object: NamespacedObject & { status?: { conditions?: readonly Condition[] | undefined } },
+): PlannedStatus {
   const ready = object.status?.conditions?.find(({ type }) => type === "Ready");
-  const { namespace = "", name = "" } = object.metadata;
+  const { namespace, name } = object.metadata;
   return { kind, namespace, name, isReady: ready?.status === "True", reason: ready?.reason ?? "", message: ready?.message ?? "" };
 }
 

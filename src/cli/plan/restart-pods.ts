@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { Deployment, Pod } from "../../kube/index.ts";
+import { Deployment, keyOf, namespaceOf, Pod } from "../../kube/index.ts";
 import type { TypedStore } from "../../simkube/index.ts";
 
 /** A Deployment whose Pods were replaced or created. */
@@ -16,7 +16,7 @@ export interface Restart {
  */
 export function restartPods(store: TypedStore, now: number): Restart[] {
   return store.list(Deployment).flatMap((deployment) => {
-    const { generation = 1, namespace = "", name = "" } = deployment.metadata;
+    const { generation = 1 } = deployment.metadata;
     if (deployment.status?.observedGeneration === generation) return [];
     const replicas = deployment.spec?.replicas ?? 1;
     const pods = podsOf(store, deployment);
@@ -28,13 +28,13 @@ export function restartPods(store: TypedStore, now: number): Restart[] {
     }
     const counts = { replicas, updatedReplicas: replicas, readyReplicas: replicas, availableReplicas: replicas };
     store.setStatus(Deployment, deployment, { ...deployment.status, ...counts, observedGeneration: generation });
-    return isSame || replicas === 0 ? [] : [{ namespace, name, isRestart }];
+    return isSame || replicas === 0 ? [] : [{ namespace: namespaceOf(deployment), name: keyOf(deployment).name, isRestart }];
   });
 }
 
-function podsOf(store: TypedStore, { metadata, spec }: Deployment): Pod[] {
-  const labels = Object.entries(spec?.selector.matchLabels ?? {});
-  return store.list(Pod, metadata.namespace ?? "").filter((pod) => labels.every(([name, value]) => pod.metadata.labels?.[name] === value));
+function podsOf(store: TypedStore, deployment: Deployment): Pod[] {
+  const labels = Object.entries(deployment.spec?.selector.matchLabels ?? {});
+  return store.list(Pod, namespaceOf(deployment)).filter((pod) => labels.every(([name, value]) => pod.metadata.labels?.[name] === value));
 }
 
 /** Whether the Pod has the template of the Deployment; labels and containers are compared, because others only add to a Pod. */
@@ -55,10 +55,10 @@ function runs({ metadata, spec }: Pod, deployment: Deployment): boolean {
 
 function createPod(
   store: TypedStore,
-  { metadata, spec }: Deployment,
+  deployment: Deployment,
   { index, before, now }: { readonly index: number; readonly before: Pod | undefined; readonly now: number },
 ): void {
-  const { template } = spec ?? {};
+  const { template } = deployment.spec ?? {};
   const time = `${new Date(now).toISOString().slice(0, 19)}Z`;
   const { name: _name, ...labelled } = template?.metadata ?? {};
   const containers = template?.spec?.containers ?? [];
@@ -69,8 +69,8 @@ function createPod(
     kind: "Pod",
     metadata: {
       ...labelled,
-      namespace: metadata.namespace ?? "",
-      name: `${metadata.name ?? ""}-planned-${metadata.generation ?? 1}-${index}`,
+      namespace: namespaceOf(deployment),
+      name: `${keyOf(deployment).name}-planned-${deployment.metadata.generation ?? 1}-${index}`,
     },
     spec: { ...template?.spec, containers, ...(nodeName === undefined ? {} : { nodeName }) },
   });

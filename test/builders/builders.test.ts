@@ -18,7 +18,15 @@ const modules = ["kinds", "daemons", "pools", "reconcile", "csi"].flatMap((folde
 );
 
 /** What builders make their objects of: it is seen in theirs. */
-const shared: readonly string[] = ["agentDeployment", "budgetOf", "clusterSecret", "daemonDeployment", "serverService", "withContainers"];
+const shared: readonly string[] = [
+  "agentDeployment",
+  "budgetOf",
+  "clusterSecret",
+  "daemonDeployment",
+  "rookSecret",
+  "serverService",
+  "withContainers",
+];
 
 /** Types of objects that Kubernetes makes: a function that answers with one has looked it up. */
 const neverBuilt: readonly string[] = ["Pod", "Node"];

@@ -4,9 +4,9 @@ import { quorumStatus } from "../../ceph/commands/mon.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
 import { absentAdminKey, absentMonKey, formatExternalMons, monsOfMap } from "../../daemons/external-import.ts";
 import { names } from "../../daemons/names.ts";
+import { rookSecret } from "../../daemons/pod/cluster-secret.ts";
 import type { ConfigMap, KubeObject, Secret } from "../../kube/index.ts";
 import { namespaceObjects } from "../../rights.ts";
-import { base64 } from "../../text.ts";
 import { SettingsError } from "../read-flags.ts";
 import { type Consumer, ensureConsumerUsers } from "./users.ts";
 
@@ -26,13 +26,7 @@ export async function exportCluster(ceph: Ceph, wanted: Export): Promise<KubeObj
   const { monmap } = await quorumStatus(ceph);
   const { operator, csi } = await ensureConsumerUsers(ceph, monmap, wanted);
   const { namespace } = wanted;
-  const secret = (name: string, entries: Readonly<Record<string, string>>): Secret => ({
-    apiVersion: "v1",
-    kind: "Secret",
-    type: "kubernetes.io/rook",
-    metadata: { name, namespace },
-    data: Object.fromEntries(Object.entries(entries).map(([entry, text]) => [entry, base64(text)])),
-  });
+  const secret = (name: string, entries: Readonly<Record<string, string>>): Secret => rookSecret({ name, namespace }, entries);
   const endpoints: ConfigMap = {
     apiVersion: "v1",
     kind: "ConfigMap",

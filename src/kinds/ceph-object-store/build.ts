@@ -13,6 +13,7 @@ import type { S3Keys } from "../../ceph/ceph.ts";
 import { type BuiltImage, imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { daemonLabels, daemonSelector } from "../../daemons/labels.ts";
 import { budgetOf } from "../../daemons/pod/budget.ts";
+import { rookSecret } from "../../daemons/pod/cluster-secret.ts";
 import type { DaemonContext } from "../../daemons/pod/context.ts";
 import { daemonDeployment } from "../../daemons/pod/daemon-deployment.ts";
 import { ownedBy } from "../../daemons/pod/metadata.ts";
@@ -32,7 +33,6 @@ import {
   type Volume,
 } from "../../kube/index.ts";
 import type { ChildDaemons } from "../../reconcile/daemons/child-daemons.ts";
-import { base64 } from "../../text.ts";
 import { rgwType } from "./daemon-type.ts";
 import drainScript from "./drain.sh";
 import { flagsOf, frontendsOf, listenPorts, opsLogFile, protocolOptionsOf, type ServedZone } from "./flags.ts";
@@ -269,11 +269,10 @@ export function rgwBudget(context: DaemonContext, store: CephObjectStore): PodDi
 
 /** The Secret with the keys of the operator's user. */
 export function adminOpsSecret(context: DaemonContext, store: CephObjectStore, { accessKey, secretKey }: S3Keys): Secret {
-  return {
-    apiVersion: "v1",
-    kind: "Secret",
-    type: "kubernetes.io/rook",
-    metadata: ownedBy(context, adminOpsSecretOf(store), { app: rgwType.app, rook_cluster: context.namespace, [storeLabel]: nameOf(store) }),
-    data: { accessKey: base64(accessKey), secretKey: base64(secretKey) },
-  };
+  const metadata = ownedBy(context, adminOpsSecretOf(store), {
+    app: rgwType.app,
+    rook_cluster: context.namespace,
+    [storeLabel]: nameOf(store),
+  });
+  return rookSecret(metadata, { accessKey, secretKey });
 }

@@ -1,4 +1,6 @@
+import { type CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import { stretchOf } from "../api/ceph-cluster/stretch.ts";
+import { poolDefaultsOf, type WantedPool } from "../api/shared/pool-spec.ts";
 import type { Act, ChildWorld } from "../reconcile/pass/pass.ts";
 import type { PoolPass } from "./ensure-pool.ts";
 
@@ -15,4 +17,9 @@ export function poolPassOf({ cluster, now, ceph: { status } }: ChildWorld, { cep
     stretch: stretchOf(cluster.spec.mon),
     isForming: now - Date.parse(cluster.metadata.creationTimestamp) < formingMs,
   };
+}
+
+/** What every pool takes from the spec of its cluster. */
+export function clusterDefaultsOf({ spec }: CephCluster): Pick<WantedPool, "crushRoot" | "defaults"> {
+  return { crushRoot: spec.storage?.config?.["crushRoot"] || "default", defaults: poolDefaultsOf(spec.cephConfig) };
 }

@@ -2,7 +2,7 @@ import { CephBlockPool, poolNameOf } from "../api/ceph-block-pool/ceph-block-poo
 import { CephObjectStore, isExternal, joinedZoneOf } from "../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectZone } from "../api/ceph-object-zone/ceph-object-zone.ts";
 import { listIfInstalled } from "../api/if-installed.ts";
-import { type PoolSpec, poolDefaultsOf, type WantedPool } from "../api/shared/pool-spec.ts";
+import { type PoolSpec, type WantedPool } from "../api/shared/pool-spec.ts";
 import { givenPool, sharesPools, type ZonePoolsSpec } from "../api/shared/zone-pools.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { purgeNamespaces } from "../ceph/commands/object.ts";
@@ -14,7 +14,7 @@ import type { KubeReader, NamespacedObject, Stored } from "../kube/index.ts";
 import { ensurePool, isServing, type PoolPass, specOfCopies } from "../pools/ensure-pool.ts";
 import { lookAtMaps } from "../pools/look-at-pool.ts";
 import { otherService } from "../pools/plan-settings.ts";
-import { poolPassOf } from "../pools/pool-pass.ts";
+import { clusterDefaultsOf, poolPassOf } from "../pools/pool-pass.ts";
 import { removePool } from "../pools/remove-pool.ts";
 import { isCountedEmpty } from "../pools/why-uncounted.ts";
 import { type Dependents, objectDependents } from "../reconcile/deletion/dependents.ts";
@@ -56,11 +56,7 @@ export async function ensureZonePools(world: ChildWorld<ZoneOwner>, act: Act): P
   if (coded !== undefined)
     return { outcome: blocked("PoolUnsuitable", explainZonePools(name, { type: "erasureCoded", pool: coded.pool_name })) };
 
-  const common = {
-    application: "rgw",
-    crushRoot: cluster.spec.storage?.config?.["crushRoot"] || "default",
-    defaults: poolDefaultsOf(cluster.spec.cephConfig),
-  };
+  const common = { application: "rgw", ...clusterDefaultsOf(cluster) };
   const own = sharesPools(spec) ? [] : [...metadataPoolsOf(name), dataPoolOf(name)];
   const root = await rootSpec(world, act, there);
   const wanted = [rootPool, ...own].flatMap((pool): WantedPool[] => {

@@ -1,9 +1,9 @@
 import { applicationOf, CephBlockPool, poolNameOf, tokenSecretOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
-import { isErasureCoded, poolDefaultsOf, type WantedPool } from "../../api/shared/pool-spec.ts";
+import { isErasureCoded, type WantedPool } from "../../api/shared/pool-spec.ts";
 import { ensurePool } from "../../pools/ensure-pool.ts";
 import { ownTokenSecret } from "../../pools/mirroring/tokens.ts";
 import { hasFlag, otherService } from "../../pools/plan-settings.ts";
-import { poolPassOf } from "../../pools/pool-pass.ts";
+import { clusterDefaultsOf, poolPassOf } from "../../pools/pool-pass.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { olderOf } from "../../reconcile/older-of.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
@@ -51,11 +51,5 @@ async function checkPoolName({ object, namespace }: World, { kube }: Act): Promi
 }
 
 function wantedPool({ object, cluster }: World): WantedPool {
-  return {
-    name: poolNameOf(object),
-    application: applicationOf(object),
-    spec: object.spec,
-    crushRoot: cluster.spec.storage?.config?.["crushRoot"] || "default",
-    defaults: poolDefaultsOf(cluster.spec.cephConfig),
-  };
+  return { name: poolNameOf(object), application: applicationOf(object), spec: object.spec, ...clusterDefaultsOf(cluster) };
 }

@@ -1,10 +1,10 @@
 import { type CephFilesystem, dataPoolsOf, metadataPoolOf, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
-import { poolDefaultsOf, type WantedPool } from "../../api/shared/pool-spec.ts";
+import { type WantedPool } from "../../api/shared/pool-spec.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { addDataPool, allowSeveralFilesystems, type Filesystem, filesystemIn, fsDump, newFilesystem } from "../../ceph/commands/fs.ts";
 import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
 import { ensurePool } from "../../pools/ensure-pool.ts";
-import { poolPassOf } from "../../pools/pool-pass.ts";
+import { clusterDefaultsOf, poolPassOf } from "../../pools/pool-pass.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
@@ -86,11 +86,7 @@ async function make({ object }: World, { ceph }: Act, { map }: View): Promise<vo
 
 function wantedPools({ object, cluster }: World): [metadata: WantedPool, ...data: WantedPool[]] {
   const { metadataPool, dataPools } = object.spec;
-  const common = {
-    application: "cephfs",
-    crushRoot: cluster.spec.storage?.config?.["crushRoot"] || "default",
-    defaults: poolDefaultsOf(cluster.spec.cephConfig),
-  };
+  const common = { application: "cephfs", ...clusterDefaultsOf(cluster) };
   const data = dataPoolsOf(object);
   return [
     { ...common, name: metadataPoolOf(object), spec: metadataPool ?? {} },

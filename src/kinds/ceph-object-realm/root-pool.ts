@@ -1,12 +1,12 @@
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { listIfInstalled } from "../../api/if-installed.ts";
 import { poolProblems } from "../../api/shared/pool-problems.ts";
-import { isErasureCoded, poolDefaultsOf } from "../../api/shared/pool-spec.ts";
+import { isErasureCoded } from "../../api/shared/pool-spec.ts";
 import { givenPool } from "../../api/shared/zone-pools.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
 import { rootPool } from "../../ceph/commands/rgw.ts";
 import { ensurePool, isServing, specOfCopies } from "../../pools/ensure-pool.ts";
-import { poolPassOf } from "../../pools/pool-pass.ts";
+import { clusterDefaultsOf, poolPassOf } from "../../pools/pool-pass.ts";
 import { done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainRealm } from "./explain.ts";
@@ -30,7 +30,5 @@ export async function ensureRootPool(world: ChildWorld, act: Act): Promise<StepO
   const model = replicated[(await Promise.all(replicated.map((pool) => isServing(pass, pool)))).indexOf(true)];
   const spec = ofZone ?? (model && (await specOfCopies(act.ceph, model)));
   if (spec === undefined) return waiting("PoolsMissing", explainRealm({ type: "noModelPool" }), recheck.settling);
-  const crushRoot = cluster.spec.storage?.config?.["crushRoot"] || "default";
-  const defaults = poolDefaultsOf(cluster.spec.cephConfig);
-  return (await ensurePool(pass, { name: rootPool, application: "rgw", spec, crushRoot, defaults, initialPgs: 8 })).outcome;
+  return (await ensurePool(pass, { name: rootPool, application: "rgw", spec, ...clusterDefaultsOf(cluster), initialPgs: 8 })).outcome;
 }

@@ -36,3 +36,9 @@ export async function getIfInstalled<T extends KubeObject>(
 ): Promise<Stored<T> | undefined> {
   return (await listIfInstalled(kube, kind, namespace)).find(({ metadata }) => metadata.name === name);
 }
+
+/** Whether Kubernetes has the kind that a request is about; false if the request fails with `notFound`. */
+export async function isServed(request: Promise<unknown>): Promise<boolean> {
+  const answered = request.then(() => true);
+  return (await unlessKubeError(answered, "notFound")) ?? false;
+}

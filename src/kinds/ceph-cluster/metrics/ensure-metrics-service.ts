@@ -1,4 +1,5 @@
-import { isKubeError, isOwnedBy, Service } from "../../../kube/index.ts";
+import { isServed } from "../../../api/if-installed.ts";
+import { isOwnedBy, Service } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { removeOwn } from "../pass/remove-own.ts";
 import type { World } from "../pass/world.ts";
@@ -21,23 +22,12 @@ export async function ensureMetricsService(
   const wanted = isWanted ? metricsService(context, source) : undefined;
   const losesMonitor = wanted === undefined ? isOwnedBy(found, context.owner.uid) : isMonitored(found) && !isMonitored(wanted);
   // the Service and its label go last: without them, the operator does not look for a ServiceMonitor
-  if (losesMonitor) await isServed(() => removeOwn(world, act, ServiceMonitor, key));
+  if (losesMonitor) await isServed(removeOwn(world, act, ServiceMonitor, key));
   if (wanted === undefined) {
     if (found !== undefined) await removeOwn(world, act, Service, key);
     return "done";
   }
   await act.apply(Service, wanted);
   if (!isMonitored(wanted)) return "done";
-  return (await isServed(() => act.apply(ServiceMonitor, serviceMonitor(context, source)))) ? "done" : "noServiceMonitors";
-}
-
-/** Sends requests about ServiceMonitors; false if Kubernetes does not have that kind. */
-async function isServed(send: () => Promise<unknown>): Promise<boolean> {
-  try {
-    await send();
-    return true;
-  } catch (error) {
-    if (!isKubeError(error, "notFound")) throw error;
-    return false;
-  }
+  return (await isServed(act.apply(ServiceMonitor, serviceMonitor(context, source)))) ? "done" : "noServiceMonitors";
 }

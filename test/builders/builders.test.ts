@@ -34,11 +34,10 @@ const neverBuilt: readonly string[] = ["Pod", "Node"];
 /** Kinds that a module of the operator defines. */
 const ownKinds: readonly string[] = ["ServiceMonitor", "CephConnection", "ClientProfile"];
 
-/** Whether it is the type of an object that the operator makes: `Deployment`, `Secret | undefined`. */
+/** Whether it is the type of an object that the operator makes: `Deployment`, `Named<Job>`, `Secret | undefined`. */
 function isObject(type: string | undefined): boolean {
-  return (
-    type?.split(" | ").some((each) => (Object.hasOwn(kubeKinds, each) && !neverBuilt.includes(each)) || ownKinds.includes(each)) === true
-  );
+  const kinds = type?.split(" | ").map((each) => each.replace(/^Named<(\w+)>$/, "$1")) ?? [];
+  return kinds.some((each) => (Object.hasOwn(kubeKinds, each) && !neverBuilt.includes(each)) || ownKinds.includes(each));
 }
 
 const buildersIn = (text: string) => exportedFunctions(text).filter(({ name, returns }) => isObject(returns) && !shared.includes(name));

@@ -6,6 +6,7 @@ import { version } from "./version.ts";
 
 const usage = `usage: jackdaw operator [--kubeconfig FILE] [--context NAME] [--log-level debug] …   runs the operator (docs/reference/settings.md has every flag)
        jackdaw plan [--kubeconfig FILE] [--watch-namespace NAME] [--output json]     prints what the operator would do, and does nothing; exits with 2 if there is something to do
+       jackdaw recover [--namespace NAME] [--dry-run] [--yes] …                      brings back a cluster that has lost Kubernetes, its quorum, its Secret or its mon stores (docs/disasters.md)
        jackdaw demo [--nodes 3] [--osds-per-node 2] [--once]                         starts a simulated cluster and shows what the operator does
        jackdaw manifests --crds [--no-csi]                                           prints the CRDs of an installation; apply them first, with kubectl apply --server-side
        jackdaw manifests --image IMAGE [--namespace NAME] [--no-csi] …               prints the operator with its rights, and the CSI drivers; --bucket-claims adds the rights for claims in all namespaces
@@ -36,6 +37,10 @@ async function main(args: readonly string[]): Promise<number> {
       const { runPlan } = await import("./cli/plan/run.ts");
       return runPlan(rest, process.env, process.stdout);
     }
+    case "recover": {
+      const { runRecover } = await import("./cli/recover/run.ts");
+      return runRecover(rest, process);
+    }
     case "osd": {
       const [action, ...flags] = rest;
       if (action !== "remove") throw new SettingsError(`jackdaw ceph osd does not support "${action ?? ""}"; it supports remove`);
@@ -46,13 +51,8 @@ async function main(args: readonly string[]): Promise<number> {
       const { runDemo } = await import("./cli/demo/demo.ts");
       return runDemo(rest, process.stdout, untilStopped());
     }
-    case "crds": {
-      const file = readFlags(rest, "the flags", ["write"]).write;
-      const { renderCrds } = await import("./api/crd/crd.ts");
-      const { loadCrds } = await import("./kinds/index.ts");
-      const text = renderCrds(await loadCrds());
-      return file === undefined ? print(text) : save(file, text);
-    }
+    case "crds":
+      return printCrds(rest);
     case "manifests": {
       const { runManifests } = await import("./cli/manifests/run.ts");
       return print(runManifests(rest));
@@ -80,6 +80,14 @@ async function main(args: readonly string[]): Promise<number> {
       process.stderr.write(`jackdaw: ${sayUnknown(command)}\n${usage}\n`);
       return 2;
   }
+}
+
+async function printCrds(args: readonly string[]): Promise<number> {
+  const file = readFlags(args, "the flags", ["write"]).write;
+  const { renderCrds } = await import("./api/crd/crd.ts");
+  const { loadCrds } = await import("./kinds/index.ts");
+  const text = renderCrds(await loadCrds());
+  return file === undefined ? print(text) : save(file, text);
 }
 
 function sayUnknown(command: string | undefined): string {

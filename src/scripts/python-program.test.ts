@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { hasPython } from "../../test/support/has-python.ts";
+import { ownModules } from "../cli/recover/node-program.ts";
 import { type PythonModule, pythonProgram } from "./python-program.ts";
 
 const folder = new URL("./", import.meta.url);
@@ -23,11 +24,11 @@ describe("a Python program", () => {
   });
 
   test.each(modules)("%s takes at most three quarters of the 128 KiB that Linux allows for an argument", (main) => {
-    expect(Buffer.byteLength(pythonProgram(main))).toBeLessThan(96 * 1024);
+    expect(Buffer.byteLength(pythonProgram(main, ownModules))).toBeLessThan(96 * 1024);
   });
 
   test.each(modules)("%s has no character that a kubelet or a locale changes", (main) => {
-    expect(pythonProgram(main).match(/\$|[^\n -~]/g)).toBeNull();
+    expect(pythonProgram(main, ownModules).match(/\$|[^\n -~]/g)).toBeNull();
   });
 
   test.each(files)("%s imports from the package only in the form that is followed", (file) => {

@@ -1,3 +1,4 @@
+import { ownModules } from "../../src/cli/recover/node-program.ts";
 import { type PythonModule, pythonProgram } from "../../src/scripts/python-program.ts";
 import standInsModule from "./stand_ins.py";
 
@@ -12,7 +13,7 @@ interface Scene {
 }
 
 /** The argument of `python3 -c` that imports a module of src/scripts, and runs it with some parts replaced. */
-export function pythonScene(module: PythonModule, { standIns = "", run = "main()", main }: Scene): string {
+export function pythonScene(module: PythonModule | keyof typeof ownModules, { standIns = "", run = "main()", main }: Scene): string {
   const scene = `
 from .${module} import __name__ as _
 from .stand_ins import install, package_names
@@ -21,7 +22,7 @@ ${standIns}
 install(globals())
 ${main === undefined ? run : runAsMain(main)}
 `;
-  return pythonProgram("scene", { scene, stand_ins: standInsModule });
+  return pythonProgram("scene", { ...ownModules, scene, stand_ins: standInsModule });
 }
 
 /** The import never runs: it makes `pythonProgram` include the module. */

@@ -19,7 +19,7 @@ export function explainIdentity(fact: IdentityFact): string {
     case "incomplete":
       return `Secret ${names.identity} is incomplete: it must contain fsid, mon-secret, ceph-username, ceph-secret; restore it from a backup`;
     case "lost":
-      return `Secret ${names.identity} is missing, but this cluster has mons; restore it from a backup: it contains the cluster's fsid and keys, and new ones would not match`;
+      return `Secret ${names.identity} is missing, but this cluster has mons; restore it from a backup, or run jackdaw recover: it contains the cluster's fsid and keys, and new ones would not match`;
     case "madeByOthers":
       return `Secret ${names.identity} was just created by another client`;
     case "onlyHeld":

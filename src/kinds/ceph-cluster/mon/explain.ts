@@ -341,6 +341,7 @@ export const quorumIsChanging = "Starting mons: the quorum is changing";
 /** How the user can restore a majority. */
 function sayRescue(gone: readonly MonView[]): string {
   const moved = gone.flatMap(({ movedTo, hostname, address }) => (movedTo === undefined ? [] : [`${address ?? ""} on ${hostname ?? ""}`]));
-  if (moved.length === 0) return "bring them back, or restore the quorum from a remaining mon (kubectl rook-ceph mons restore-quorum)";
+  if (moved.length === 0)
+    return "bring them back, or restore the quorum from a remaining mon (jackdaw recover, or kubectl rook-ceph mons restore-quorum)";
   return `add the former addresses next to the new ones (ip address add: ${moved.join(", ")}) and restart Ceph's Pods; once Ready is True, remove the former address and restart the mon, one node at a time: the operator then replaces it`;
 }

@@ -27,7 +27,8 @@ export const clusterReasons = {
   },
   IdentityMissing: {
     meaning: "the Secret `rook-ceph-mon` is missing or damaged, but mons exist",
-    helps: "restore the Secret from a backup: the operator cannot re-create fsid and keys",
+    helps:
+      "restore the Secret from a backup, or run [`jackdaw recover`](../disasters.md#recover-a-cluster): the operator cannot re-create fsid and keys",
   },
   DetectingVersion: {
     meaning: "a Job detects which Ceph version the image contains",

@@ -35,7 +35,7 @@ function sayAnswer(answer: ScriptAnswer<typeof monCodes>): ExitWords {
           : [`on volume claim ${answer.claim}`, "the claim"];
       return {
         what: `mon ${answer.mon} has no store ${place}, but its cluster exists and no quorum of other mons answers`,
-        help: `restore ${store}, or restore the quorum from a mon that still has its store (kubectl rook-ceph mons restore-quorum)`,
+        help: `restore ${store}, or restore the quorum from a mon that still has its store (jackdaw recover, or kubectl rook-ceph mons restore-quorum)`,
       };
     }
     case "storeNotCreated":

@@ -94,7 +94,7 @@ test.each([
 
 const claim = { MON_CLAIM: "rook-ceph-mon-a" };
 const exists = { CLUSTER_EXISTS: "yes" };
-const quorum = "restore the quorum from a mon that still has its store (kubectl rook-ceph mons restore-quorum)";
+const quorum = "restore the quorum from a mon that still has its store (jackdaw recover, or kubectl rook-ceph mons restore-quorum)";
 
 test.each<[string, string, string, Parameters<typeof start>]>([
   [

@@ -1,0 +1,129 @@
+import { describe, expect, test } from "@jest/globals";
+import { decide, type Located, lostFilesystems, type Survey, storesToSetAside } from "./decide.ts";
+import { explainRefusal } from "./explain.ts";
+import type { FoundOsd, MonStore } from "./node-program.ts";
+
+const mapped = [0, 1].map((id) => ({ id, uuid: `u${id}`, isIn: true }));
+const osd = (id: number, more: Partial<FoundOsd> = {}) => ({ id, uuid: `u${id}`, fsid: "old", epoch: 50, node: `node${id + 1}`, ...more });
+const store = (name: string, more: Partial<Located<MonStore>> = {}): Located<MonStore> => ({
+  ...{ name, node: "node1", state: "stopped", fsid: "old", mons: { a: "10.0.0.1", b: "10.0.0.2", c: "10.0.0.3" } },
+  ...{ version: 900, osdEpoch: 50, osds: mapped, isStretched: false, preparedBy: "", ...more },
+});
+const damaged = [{ name: "b", node: "node2", state: "stopped", unreadable: "bad checksum" }] as const;
+const usual: Survey = {
+  ...{ stores: [store("a")], damaged: [], osds: [osd(0), osd(1)], folders: ["a"], hasOpened: true },
+  ...{ fsid: undefined, otherFsids: [], reachable: [], listed: { count: 0, lastIndex: -1 }, recovery: undefined },
+};
+
+/** The plan in a few words, or the refusal. */
+function outcome(found: Partial<Survey>, choices: Partial<Parameters<typeof decide>[1]> = {}): string {
+  const plan = decide({ ...usual, ...found }, { without: [], mayRebuild: false, ...choices });
+  if ("refusal" in plan) return explainRefusal(plan.refusal);
+  if (plan.type === "rebuild") return `rebuild ${plan.fsid} from ${plan.osds.map(({ id }) => id).join()} as ${plan.name}`;
+  return `${plan.type} ${plan.fsid} from ${plan.store.name}${plan.type === "restore" ? ` as ${plan.name}` : ""}`;
+}
+
+describe("the cluster", () => {
+  const second = [osd(0), osd(1), osd(2, { fsid: "second" })];
+
+  test("is the one with OSDs, not the empty one that has a quorum", () => {
+    const empty = store("b", { fsid: "new", osds: [], state: "inQuorum", osdEpoch: 70 });
+    expect(outcome({ fsid: "new", stores: [empty, store("a")] })).toBe("restore old from a as d");
+  });
+
+  test("must be chosen if two have OSDs", () => {
+    expect(outcome({ osds: second })).toBe("the nodes have data of the clusters old and second; choose one with --fsid");
+    expect(outcome({ osds: second }, { fsid: "old" })).toBe("restore old from a as d");
+    expect(outcome({}, { fsid: "odd" })).toBe("--fsid is odd, but the nodes have data of old for this namespace");
+  });
+
+  test("is never that of another namespace", () => {
+    expect(outcome({ osds: second, otherFsids: ["second"] })).toBe("restore old from a as d");
+    expect(outcome({ otherFsids: ["old"] })).toMatch(/^the nodes have neither OSDs nor a mon store/);
+  });
+
+  test("does not replace one with OSDs", () => {
+    expect(outcome({ fsid: "second", osds: second }, { fsid: "old" })).toMatch(/belongs to cluster second, which has OSDs too/);
+  });
+});
+
+describe("the store", () => {
+  test("is the freshest: by its OSD map, and then by its version", () => {
+    const stores = [store("a", { osdEpoch: 49, version: 5000 }), store("b"), store("c", { version: 901 })];
+    expect(outcome({ stores })).toBe("restore old from c as d");
+  });
+
+  test("gets a name that no folder, monmap or list of endpoints has had", () => {
+    expect(outcome({ folders: ["a", "f"] })).toBe("restore old from a as g");
+    expect(outcome({ listed: { count: 3, lastIndex: 7 } })).toBe("restore old from a as i");
+    expect(outcome({ stores: [], folders: [] })).toBe("rebuild old from 0,1 as aa");
+  });
+
+  test("is the one that this recovery has prepared, but not that of an earlier one", () => {
+    const found = { stores: [store("a"), store("d", { preparedBy: "this" })], folders: ["a", "d"] };
+    expect(outcome({ ...found, recovery: "this" })).toBe("restore old from d as d");
+    expect(outcome({ ...found, recovery: "later" })).toBe("restore old from a as e");
+  });
+
+  test("stays as it is while its mon is in quorum", () => {
+    expect(outcome({ stores: [store("a"), store("b", { state: "inQuorum" })] }, { mayRebuild: true })).toBe("identity old from b");
+  });
+
+  test("stays as it is if the operator can start its only mon", () => {
+    const only = { stores: [store("a", { mons: { a: "10.0.0.1" } })], listed: { count: 1, lastIndex: 0 } };
+    const reachable = [{ id: "a", address: "10.0.0.1", hostname: "node1" }];
+    expect(outcome({ ...only, reachable })).toBe("identity old from a");
+    expect(outcome({ ...only, reachable, fsid: "new" })).toBe("restore old from a as b");
+    expect(outcome(only)).toBe("restore old from a as b");
+  });
+
+  test("is refused if it is older than an OSD", () => {
+    const osds = [osd(0), osd(1, { epoch: 51 })];
+    expect(outcome({ osds })).toMatch(/^the freshest store, that of mon a on node1, has OSD map 50, but osd.1 on node2 has 51; /);
+    expect(outcome({ osds }, { mayRebuild: true })).toBe("rebuild old from 0,1 as d");
+  });
+
+  test("is refused while an OSD is missing or unreadable", () => {
+    const unread = [osd(0), { id: 1, uuid: "u1", fsid: "old", node: "node2" }];
+    expect(outcome({ osds: [osd(0)] })).toMatch(/^the command cannot read osd.1, .* --without osd.1$/);
+    expect(outcome({ osds: unread })).toMatch(/^the command cannot read osd.1/);
+    expect(outcome({ osds: unread, hasOpened: false })).toBe("restore old from a as d");
+    expect(outcome({ osds: [osd(0)] }, { without: ["osd.1"] })).toBe("restore old from a as d");
+  });
+
+  test("is refused for a stretch cluster", () => {
+    expect(outcome({ stores: [store("a", { isStretched: true })] })).toMatch(/stretch cluster/);
+  });
+
+  test("is rebuilt if the mons have started empty with the old fsid", () => {
+    expect(outcome({ fsid: "old", stores: [store("a", { osds: [], state: "inQuorum", osdEpoch: 90 })] })).toBe("rebuild old from 0,1 as d");
+  });
+
+  test("is rebuilt next to a damaged one only on request", () => {
+    expect(outcome({ stores: [], damaged })).toMatch(/cannot read that of mon b on node2; .* --rebuild$/);
+    expect(outcome({ stores: [], damaged }, { mayRebuild: true })).toBe("rebuild old from 0,1 as b");
+    expect(outcome({ damaged })).toBe("restore old from a as d");
+  });
+});
+
+test("only stores of the cluster and of its empty successor are set aside", () => {
+  const stores = [store("a"), store("b", { fsid: "new" }), store("c", { fsid: "" }), store("d"), store("e", { fsid: "stranger" })];
+  expect(storesToSetAside({ ...usual, stores, fsid: "new" }, "old", "d").map(({ name }) => name)).toEqual(["a", "b", "c"]);
+});
+
+describe("a file system in a rebuilt store", () => {
+  const pools = [{ name: "rbd" }, { name: "more", data: "fs" }, { name: "meta", metadata: "fs" }, { name: "first", data: "fs" }];
+  const declared = { name: "fs", firstDataPool: "first", activeCount: 1, id: 3 };
+  const all = { without: [] };
+
+  test("has its first data pool and the id of its volumes", () => {
+    expect(lostFilesystems(pools, [declared], all)).toEqual([{ name: "fs", metadataPool: "meta", dataPools: ["first", "more"], id: 3 }]);
+  });
+
+  test("is not guessed", () => {
+    expect(lostFilesystems(pools, [], all)).toEqual({ type: "filesystemUnknown", name: "fs" });
+    expect(lostFilesystems(pools, [{ ...declared, activeCount: 2 }], all)).toEqual({ type: "severalRanks", name: "fs" });
+    expect(lostFilesystems(pools, [{ ...declared, firstDataPool: "rbd" }], all)).toEqual({ type: "firstPoolUnknown", name: "fs" });
+    expect(lostFilesystems(pools, [], { without: ["fs.fs"] })).toEqual([]);
+  });
+});

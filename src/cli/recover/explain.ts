@@ -1,0 +1,83 @@
+import { names } from "../../daemons/names.ts";
+import type { Located, Plan, Refusal, Survey } from "./decide.ts";
+
+const sayStore = ({ name, node }: Located<{ readonly name: string }>) => `mon ${name} on ${node}`;
+
+const states = { stopped: "stopped", running: "running without a quorum", inQuorum: "in quorum" } as const;
+
+/** One line for the Secret, and for each store and OSD. */
+export function explainSurvey({ fsid, stores, damaged, osds }: Survey): string[] {
+  return [
+    `Secret ${names.identity}: ${fsid === undefined ? "missing" : `cluster ${fsid}`}`,
+    ...stores.map((store) => {
+      const content = `cluster ${store.fsid}, ${store.osds.length} OSDs, OSD map ${store.osdEpoch}, version ${store.version}`;
+      return `${sayStore(store)}: ${store.fsid === "" ? "empty" : content}, ${states[store.state]}`;
+    }),
+    ...damaged.map((store) => `${sayStore(store)}: unreadable (${store.unreadable})`),
+    ...osds.map(({ id, node, fsid, epoch, unreadable }) => {
+      const more = epoch === undefined ? (unreadable === undefined ? "" : `, unreadable (${unreadable})`) : `, OSD map ${epoch}`;
+      return `osd.${id} on ${node}: cluster ${fsid}${more}`;
+    }),
+  ].map((line) => `  ${line}`);
+}
+
+/** What a rebuilt store lacks. */
+export const lostInRebuild: readonly string[] = [
+  "Ceph's users, except those of OSDs, and of daemons and CSI whose Secrets exist; restart the Pods that mount volumes",
+  "settings that were made with `ceph config set` or `ceph fs set` and are not in your objects",
+  "config-key: the dashboard's users, access to mirror peers, and the passphrases of encrypted disks",
+].map((line) => `  - ${line}`);
+
+/** The steps of a plan, for the user to confirm. */
+export function explainPlan(plan: Plan): string[] {
+  const identity = `write the fsid and keys to Secret ${names.identity}`;
+  const rest = ["move the other mon folders to set-aside/ in dataDirHostPath", identity, "let the operator start that mon and add others"];
+  const steps = (...lines: string[]) => [`To recover cluster ${plan.fsid}, the command will:`, ...lines.map((line) => `  - ${line}`)];
+  switch (plan.type) {
+    case "identity":
+      return steps(`read the keys from a copy of the store of ${sayStore(plan.store)}`, `${identity}; no daemon stops`);
+    case "restore":
+      if (plan.name === plan.store.name) return steps(`go on with ${sayStore(plan.store)}, which an interrupted run has prepared`, ...rest);
+      return steps("stop all mons", `make a copy of the store of ${sayStore(plan.store)} the only mon, ${plan.name}`, ...rest);
+    case "rebuild":
+      return [
+        ...steps(
+          "stop all daemons",
+          `rebuild a store from ${plan.osds.length} OSDs for the only mon, ${plan.name} on ${plan.node}`,
+          ...rest,
+        ),
+        "Pools and their data stay. A rebuilt store lacks:",
+        ...lostInRebuild,
+      ];
+  }
+}
+
+/** Why the command refuses, and what the user can do. */
+export function explainRefusal(refusal: Refusal): string {
+  switch (refusal.type) {
+    case "nothingFound":
+      return "the nodes have neither OSDs nor a mon store with OSDs; check dataDirHostPath, and that all nodes have joined Kubernetes";
+    case "severalClusters":
+      return `the nodes have data of the clusters ${refusal.fsids.join(" and ")}; choose one with --fsid`;
+    case "unknownFsid":
+      return `--fsid is ${refusal.fsid}, but the nodes have data of ${refusal.fsids.join(" and ") || "no cluster"} for this namespace`;
+    case "clusterInUse":
+      return `Secret ${names.identity} belongs to cluster ${refusal.fsid}, which has OSDs too; the command does not replace a cluster that may have data`;
+    case "stretched":
+      return "the store is that of a stretch cluster; this command cannot recover such a cluster";
+    case "osdsMissing": {
+      const osds = refusal.ids.map((id) => `osd.${id}`);
+      return `the command cannot read ${osds.join(", ")}, so a newer map or mon store may exist; bring back the nodes and disks, or go on with --without ${osds.join(",")}`;
+    }
+    case "storeTooOld":
+      return `the freshest store, that of ${sayStore(refusal.store)}, has OSD map ${refusal.store.osdEpoch}, but osd.${refusal.osd.id} on ${refusal.osd.node} has ${refusal.osd.epoch}; bring back the node with a newer store, or rebuild one from the OSDs with --rebuild`;
+    case "storesDamaged":
+      return `no store can be used, and Ceph cannot read that of ${refusal.stores.map(sayStore).join(", ")}; repair one, or rebuild one from the OSDs with --rebuild`;
+    case "filesystemUnknown":
+      return `the pools have the file system ${refusal.name}, which has no CephFilesystem; create that as it was, or go on with --without fs.${refusal.name}`;
+    case "severalRanks":
+      return `CephFilesystem ${refusal.name} has an activeCount above 1, and Ceph recovers only one rank; go on with --without fs.${refusal.name}, and recover it by hand`;
+    case "firstPoolUnknown":
+      return `the first of dataPools in CephFilesystem ${refusal.name} is not a pool of that file system; restore the spec as it was, or go on with --without fs.${refusal.name}`;
+  }
+}

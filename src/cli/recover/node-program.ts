@@ -1,0 +1,118 @@
+import monStores from "../../scripts/mon_stores.py";
+import { pythonProgram } from "../../scripts/python-program.ts";
+import recoverNode from "../../scripts/recover_node.py";
+import type { PodExec } from "./recovery.ts";
+import { RecoveryError } from "./recovery.ts";
+
+/** An OSD in the OSD map. */
+export interface MappedOsd {
+  readonly id: number;
+  readonly uuid: string;
+  readonly isIn: boolean;
+}
+
+/** The folder of a mon. `state` is that of the process which has it open. */
+interface MonFolder {
+  readonly name: string;
+  readonly state: "stopped" | "running" | "inQuorum";
+}
+
+/** A store that Ceph's tools can read. */
+export interface MonStore extends MonFolder {
+  /** Empty if the mon was never in a quorum. */
+  readonly fsid: string;
+  /** The addresses in its monmap, by name. */
+  readonly mons: Readonly<Record<string, string>>;
+  /** The last committed version of Paxos. It starts anew in a rebuilt store. */
+  readonly version: number;
+  readonly osdEpoch: number;
+  readonly osds: readonly MappedOsd[];
+  readonly isStretched: boolean;
+  /** The uid of the recovery that made it; empty for other stores. */
+  readonly preparedBy: string;
+}
+
+/** A store that Ceph's tools cannot read, with their words. */
+export interface DamagedStore extends MonFolder {
+  readonly unreadable: string;
+}
+
+/** An OSD that runs on a node, or whose label is on one of its devices. */
+export interface FoundOsd {
+  readonly id: number;
+  readonly uuid: string;
+  readonly fsid: string;
+  /** Of its newest map; unknown for a stopped OSD that was not opened. */
+  readonly epoch?: number;
+  /** Why it could not be opened. */
+  readonly unreadable?: string;
+}
+
+/** A pool; `metadata` or `data` names the file system that it is tagged for. */
+export interface TaggedPool {
+  readonly name: string;
+  readonly metadata?: string;
+  readonly data?: string;
+}
+
+/** A file system for a rebuilt store. The first of `dataPools` is the one that it was created with. */
+export interface LostFilesystem {
+  readonly name: string;
+  readonly metadataPool: string;
+  readonly dataPools: readonly string[];
+  readonly id?: number;
+}
+
+/** The mon that gets the prepared store; `addresses` as in mon_host. */
+export interface NewMon {
+  readonly name: string;
+  readonly addresses: string;
+  readonly recovery: string;
+}
+
+/** The key of `mon.`, of the admin and of each mgr, followed by its pending key if it has one. */
+export type StoredKeys = Readonly<Record<string, readonly string[]>>;
+
+/** The requests and answers of recover_node.py. */
+export interface NodeActions {
+  /** Opening a stopped OSD writes to it, as its start does; so only those of the cluster `opensOsdsOf` are opened. */
+  survey(request: { opensOsdsOf?: string | undefined }): { folders: string[]; stores: (MonStore | DamagedStore)[]; osds: FoundOsd[] };
+  keys(request: { store: string }): StoredKeys;
+  prepare(request: NewMon & { store: string }): object;
+  setAside(request: { stores: readonly string[]; folder: string }): object;
+  /** `maps` is a packed store, to which each node adds. */
+  collect(request: { fsid: string; uuids: readonly string[]; maps?: string | undefined }): {
+    maps: string;
+    osds: MappedOsd[];
+    pools: TaggedPool[];
+  };
+  rebuild(
+    request: NewMon & { fsid: string; maps: string; keys?: Record<string, string> | undefined; filesystems: readonly LostFilesystem[] },
+  ): object;
+}
+
+/** Runs an action on the node with this hostname. @throws RecoveryError if it fails */
+export type OnNode = <Action extends keyof NodeActions>(
+  hostname: string,
+  action: Action,
+  request: Parameters<NodeActions[Action]>[0],
+) => Promise<ReturnType<NodeActions[Action]>>;
+
+/** The modules that only this command needs; python-program.ts does not list them, so that the operator does not load them. */
+export const ownModules = { recover_node: recoverNode, mon_stores: monStores } as const;
+
+/** The name of the container in the command's Pods. */
+export const container = "recover";
+
+/** Runs the actions by exec and not as Jobs: keys must not be in the status of a Pod, and maps are too large for it. */
+export function onNodeBy(exec: PodExec, namespace: string, podOn: (hostname: string) => string): OnNode {
+  const command = ["python3", "-c", pythonProgram("recover_node", ownModules)];
+  return async (hostname, action, request) => {
+    const stdin = JSON.stringify({ ...request, action });
+    const { stdout, stderr, exitCode } = await exec({ namespace, pod: podOn(hostname), container, command, stdin }, {});
+    if (exitCode !== 0) throw new RecoveryError(`the step "${action}" failed on node ${hostname}: ${lastLine(stderr)}`);
+    return JSON.parse(lastLine(stdout)) as ReturnType<NodeActions[typeof action]>;
+  };
+}
+
+const lastLine = (text: string): string => text.trim().split("\n").at(-1) ?? "";

@@ -1,0 +1,126 @@
+import { CephCluster, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
+import { CephFilesystem, dataPoolsOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { daemonIndex } from "../../ceph/daemon-letters.ts";
+import { volumesOf } from "../../csi/observe/volumes.ts";
+import { clusterIpOf, knownMons } from "../../daemons/known-mons.ts";
+import { appLabels } from "../../daemons/labels.ts";
+import type { BuildContext } from "../../daemons/pod/context.ts";
+import { ownerReference } from "../../daemons/pod/metadata.ts";
+import { hostnameOf, isNodeReady } from "../../daemons/pod/schedulable-nodes.ts";
+import { apps, names, nodeAddresses } from "../../kinds/ceph-cluster/for-recovery.ts";
+import { ConfigMap, Node, PersistentVolume, Pod, Secret, Service, type Stored, type StoredReader, secretText } from "../../kube/index.ts";
+import type { DeclaredFilesystem, Survey } from "./decide.ts";
+import type { OnNode } from "./node-program.ts";
+import { RecoveryError, type RecoveryOptions } from "./recovery.ts";
+
+/** The CephCluster, and the nodes to look at. */
+export interface Site {
+  readonly context: BuildContext;
+  readonly image: string;
+  readonly nodes: readonly Stored<Node>[];
+}
+
+/**
+ * Reads where the recovery takes place.
+ *
+ * @throws RecoveryError for a cluster that the command does not support, and for a node that does not answer
+ */
+export async function siteOf(kube: StoredReader, cluster: Stored<CephCluster>, { namespace, without }: RecoveryOptions): Promise<Site> {
+  const { name, deletionTimestamp } = cluster.metadata;
+  const spec = withDefaults(cluster.spec);
+  const image = cluster.spec.cephVersion?.image;
+  const hasClaims = spec.mon.claim !== undefined || Object.keys(spec.mon.zones?.claims ?? {}).length > 0;
+  const unsupported = [
+    isExternal(cluster) && "is external",
+    deletionTimestamp !== undefined && "is being deleted",
+    hasClaims && "has its mons on volume claims",
+    spec.mon.stretch !== undefined && "is a stretch cluster",
+    spec.mon.externalIds.length > 0 && "has external mons",
+  ].find((why) => why !== false);
+  if (unsupported !== undefined || !image)
+    throw new RecoveryError(`CephCluster ${name} ${unsupported ?? "has no cephVersion.image"}; this command cannot recover such a cluster`);
+
+  const all = (await kube.list(Node)).filter(({ metadata }) => metadata.labels?.["kubernetes.io/os"] !== "windows");
+  const nodes = all.filter((node) => !without.includes(hostnameOf(node)));
+  const silent = nodes.filter((node) => !isNodeReady(node)).map(hostnameOf);
+  if (silent.length > 0)
+    throw new RecoveryError(
+      `a node that is not Ready may have the freshest mon store; bring back ${silent.join(", ")}, or go on with --without ${silent.join(",")}`,
+    );
+  return { context: { namespace, clusterName: name, operatorNamespace: namespace, owner: ownerReference(cluster), spec }, image, nodes };
+}
+
+/**
+ * Checks that Kubernetes can stop every mon. Two mons on nodes that are only cut off would go on as a second cluster.
+ *
+ * @throws RecoveryError
+ */
+export async function requireStoppableMons(kube: StoredReader, namespace: string): Promise<void> {
+  const ready = (await kube.list(Node)).filter(isNodeReady).map(({ metadata }) => metadata.name);
+  for (const { metadata, spec } of await kube.list(Pod, { namespace, labels: appLabels(apps.mon, namespace) }))
+    if (spec?.nodeName !== undefined && !ready.includes(spec.nodeName))
+      throw new RecoveryError(
+        `Pod ${metadata.name} may still run on node ${spec.nodeName}, which is not Ready; power that node off, delete its Node, and run the command again when the Pod is gone`,
+      );
+}
+
+/** Looks at all nodes and at the cluster's objects. `opensOsdsOf`: the fsid whose stopped OSDs may be opened. */
+export async function survey(kube: StoredReader, onNode: OnNode, { context, nodes }: Site, opensOsdsOf?: string): Promise<Survey> {
+  const { namespace } = context;
+  const found = await Promise.all(
+    nodes.map(hostnameOf).map(async (node) => ({ node, ...(await onNode(node, "survey", { opensOsdsOf })) })),
+  );
+  const stores = found.flatMap(({ node, stores }) => stores.map((store) => ({ ...store, node })));
+  const endpoints = await kube.get(ConfigMap, { namespace, name: names.endpoints });
+  const services = await kube.list(Service, { namespace, labels: appLabels(apps.mon, namespace) });
+  const mons = knownMons(endpoints, [], []);
+  const onHost = (hostname: string | undefined) => nodeAddresses(nodes.find((node) => hostnameOf(node) === hostname));
+  const others = (await kube.list(CephCluster)).filter((each) => each.metadata.namespace !== namespace && !isExternal(each));
+  const otherFsids = await Promise.all(
+    others.map(async (each) => (await fsidIn(kube, each.metadata.namespace)) ?? each.status?.ceph?.fsid),
+  );
+  return {
+    stores: stores.flatMap((store) => ("unreadable" in store ? [] : [store])),
+    damaged: stores.flatMap((store) => ("unreadable" in store ? [store] : [])),
+    osds: found.flatMap(({ node, osds }) => osds.map((osd) => ({ ...osd, node }))),
+    folders: found.flatMap(({ folders }) => folders),
+    hasOpened: opensOsdsOf !== undefined,
+    fsid: await fsidIn(kube, namespace),
+    otherFsids: otherFsids.flatMap((fsid) => fsid ?? []),
+    reachable: mons.filter(({ id, address = "", hostname }) => [clusterIpOf(services, id), ...onHost(hostname)].includes(address)),
+    listed: { count: mons.length, lastIndex: Math.max(lastIndexIn(endpoints), ...mons.map(({ id }) => daemonIndex(id))) },
+    recovery: (await kube.get(ConfigMap, { namespace, name: names.recovery }))?.metadata.uid,
+  };
+}
+
+function lastIndexIn(endpoints: ConfigMap | undefined): number {
+  const index = Number.parseInt(endpoints?.data?.["maxMonId"] ?? "", 10);
+  return Number.isNaN(index) ? -1 : index;
+}
+
+async function fsidIn(kube: StoredReader, namespace: string): Promise<string | undefined> {
+  const secret = await kube.get(Secret, { namespace, name: names.identity });
+  return (secret && secretText(secret, "fsid")) || undefined;
+}
+
+/** The CephFilesystems of the namespace, with the ids that their PersistentVolumes rely on. */
+export async function declaredFilesystems(kube: StoredReader, { namespace }: BuildContext): Promise<DeclaredFilesystem[]> {
+  const volumes = await kube.list(PersistentVolume);
+  const filesystems = await kube.list(CephFilesystem, { namespace });
+  return Promise.all(
+    filesystems.map(async (filesystem) => {
+      const { name } = filesystem.metadata;
+      // an empty namespace stands for all: the command does not know where the operator runs
+      const own = await volumesOf(kube, { namespace, operatorNamespace: "" }, name);
+      const ids = volumes.filter(({ metadata }) => own.includes(metadata.name)).flatMap((volume) => filesystemIdOf(volume) ?? []);
+      return { name, firstDataPool: dataPoolsOf(filesystem)[0], activeCount: filesystem.spec.metadataServer?.activeCount ?? 1, id: ids[0] };
+    }),
+  );
+}
+
+/** A handle of the CSI driver ends with the id in 16 hex digits, and a uuid. */
+function filesystemIdOf({ spec }: PersistentVolume): number | undefined {
+  const [, id] = /^0001-.*-([0-9a-f]{16})-[0-9a-f-]{36}$/.exec(spec?.csi?.volumeHandle ?? "") ?? [];
+  return id === undefined ? undefined : Number.parseInt(id, 16);
+}

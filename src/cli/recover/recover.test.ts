@@ -1,0 +1,194 @@
+import { describe, expect, test } from "@jest/globals";
+import { createRecoveryScene, patchSpec, type RecoveryScene } from "../../../test/support/recovery-scene.ts";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { identityOf } from "../../daemons/identity.ts";
+import { ConfigMap, Deployment, Node, Pod, Secret, Service } from "../../kube/index.ts";
+import { readRecoveryFlags } from "./run.ts";
+
+const namespace = "rook-ceph";
+const hostnames = ["node1", "node2", "node3"];
+const old = "11111111-2222-4333-8444-555555555555";
+const pause = "create ConfigMap jackdaw-recovery";
+
+async function changed(change: (scene: RecoveryScene) => unknown, fsid?: string): Promise<RecoveryScene> {
+  const scene = await createRecoveryScene(fsid);
+  await change(scene);
+  return scene;
+}
+
+const loseStores =
+  (...lost: string[]) =>
+  ({ node }: RecoveryScene) => {
+    for (const hostname of lost) node(hostname).stores = [];
+  };
+
+async function loseSecret({ world: { kube }, node }: RecoveryScene): Promise<void> {
+  for (const each of hostnames.map(node)) each.stores = each.stores.map((store) => ({ ...store, state: "inQuorum" }));
+  await kube.mergePatch(Secret, { namespace, name: "rook-ceph-mon" }, { metadata: { finalizers: null } });
+  await kube.delete(Secret, { namespace, name: "rook-ceph-mon" });
+}
+
+/** All that the command decides about. */
+async function endOf({ world, node }: RecoveryScene) {
+  const secret = await world.kube.get(Secret, { namespace, name: "rook-ceph-mon" });
+  const services = await world.kube.list(Service, { namespace, labels: { app: "rook-ceph-mon" } });
+  return {
+    identity: secret && identityOf(secret),
+    endpoints: (await world.kube.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" }))?.data?.["data"],
+    services: services.map(({ metadata, spec }) => `${metadata.name}=${spec?.clusterIP}`),
+    daemons: (await world.names(Deployment)).filter((name) => /-(mon|mgr|osd)-/.test(name)).map((name) => name.slice("rook-ceph-".length)),
+    isPaused: (await world.names(ConfigMap)).includes("jackdaw-recovery"),
+    stores: hostnames.map((hostname) => node(hostname).stores.map(({ name, mons }) => ({ name, mons }))),
+    aside: hostnames.flatMap((hostname) => node(hostname).aside),
+  };
+}
+
+const disasters = {
+  "a lost Secret": () => changed(loseSecret),
+  "a lost quorum": () => changed(loseStores("node1", "node2")),
+  "an empty cluster in place of the old one": () => changed(() => {}, old),
+  "lost stores": () => changed(loseStores(...hostnames)),
+};
+
+describe.each(Object.entries(disasters))("the recovery from %s", (_name, happen) => {
+  test("begins with the pause, ends it last, and ends the same if it is killed after any write", async () => {
+    const whole = await happen();
+    await whole.run();
+    const end = await endOf(whole);
+    expect([whole.writes[0], whole.writes.at(-1)]).toEqual([pause, "delete ConfigMap jackdaw-recovery"]);
+    expect(end).toMatchObject({ isPaused: false, identity: { monKey: "key-of-mons", adminKey: "key-of-admin" } });
+
+    for (let killAfter = 1; killAfter <= whole.writes.length; killAfter += 1) {
+      const scene = await happen();
+      await expect(scene.run({ killAfter })).rejects.toThrow("killed");
+      await scene.run();
+      expect({ after: whole.writes[killAfter - 1], ...(await endOf(scene)) }).toEqual({ after: whole.writes[killAfter - 1], ...end });
+    }
+  }, 120_000);
+
+  test("changes nothing in a dry run, or if the user declines", async () => {
+    const scene = await happen();
+
+    expect([await scene.run({ isDryRun: true }), await scene.run({ isDeclined: true })]).toEqual([true, false]);
+
+    expect(scene.writes).toEqual([]);
+    expect(scene.said).toContainEqual(expect.stringMatching(/^To recover cluster \S+, the command will:$/));
+    await scene.world.clock.advance(5000);
+    expect(await scene.world.kube.list(Pod, { namespace, labels: { app: "jackdaw-recover" } })).toEqual([]);
+  });
+});
+
+test("a lost Secret stops no daemon", async () => {
+  const scene = await disasters["a lost Secret"]();
+  await scene.run();
+  expect(scene.writes.filter((write) => !/Secret|jackdaw-recovery/.test(write))).toEqual([]);
+});
+
+test("after a lost quorum, the new mon has the address of the last one, and the OSDs go on", async () => {
+  const scene = await disasters["a lost quorum"]();
+  const address = scene.node("node3").stores[0]?.mons["c"];
+
+  await scene.run();
+
+  expect(await endOf(scene)).toMatchObject({
+    ...{ endpoints: `d=${address}:6789`, services: [`rook-ceph-mon-d=${address}`], aside: ["c"] },
+    stores: [[], [], [{ name: "d", mons: { d: address } }]],
+    daemons: expect.arrayContaining(["mgr-a", "osd-0"]),
+  });
+});
+
+test("the daemons of an empty cluster go, and a mon gets another address if Kubernetes refuses its former one", async () => {
+  const scene = await changed(({ node }) => {
+    node("node1").stores = node("node1").stores.map((store) => ({ ...store, mons: { ...store.mons, a: "203.0.113.1" } }));
+  }, old);
+
+  await scene.run();
+
+  const { identity, daemons, endpoints, services } = await endOf(scene);
+  expect({ fsid: identity?.fsid, daemons }).toEqual({ fsid: old, daemons: [] });
+  expect(`rook-ceph-mon-${endpoints}`).toBe(`${services.join()}:6789`);
+  expect(endpoints).not.toContain("203.0.113.1");
+});
+
+test("without a CephCluster, the command only pauses the operator", async () => {
+  const scene = await createRecoveryScene();
+  await expect(scene.run({ namespace: "default" })).rejects.toThrow("now create the CephCluster");
+  expect(scene.writes).toEqual([pause]);
+});
+
+describe("the command refuses", () => {
+  const cutOff = ({ world }: RecoveryScene) =>
+    world.kube.mergePatch(
+      Node,
+      { name: "node1" },
+      { status: { conditions: [{ type: "Ready", status: "Unknown" }] } },
+      { subresource: "status" },
+    );
+
+  test.each([
+    ["has its mons on volume claims", { mon: { volumeClaimTemplate: { spec: { storageClassName: "local" } } } }],
+    ["has external mons", { mon: { externalMonIDs: ["x"] } }],
+  ])("a cluster that %s", async (why, spec) => {
+    const scene = await changed((each) => patchSpec(each, spec));
+    await expect(scene.run()).rejects.toThrow(`CephCluster rook-ceph ${why}; this command cannot recover such a cluster`);
+  });
+
+  test("a cluster that is being deleted", async () => {
+    const scene = await changed(({ world }) => world.kube.delete(CephCluster, { namespace, name: "rook-ceph" }));
+    await expect(scene.run()).rejects.toThrow("is being deleted");
+  });
+
+  test("a rebuild with OSDs on claims", async () => {
+    const scene = await disasters["lost stores"]();
+    await patchSpec(scene, { storage: { storageClassDeviceSets: [{ name: "set", count: 1, volumeClaimTemplates: [] }] } });
+    await expect(scene.run()).rejects.toThrow("cannot rebuild one for a cluster with storageClassDeviceSets");
+  });
+
+  test("while a node is not Ready", async () => {
+    const scene = await changed(cutOff);
+    await expect(scene.run()).rejects.toThrow("bring back node1, or go on with --without node1");
+  });
+
+  test("while a mon may run on a node that is cut off", async () => {
+    const scene = await changed(cutOff);
+    await expect(scene.run({ without: ["node1", "osd.0"] })).rejects.toThrow(/rook-ceph-mon-\S+ may still run on node node1/);
+    expect(scene.writes).toEqual([]);
+  });
+
+  test("while a mon runs that Kubernetes does not know", async () => {
+    const scene = await changed(({ node }) => {
+      node("node2").stores = node("node2").stores.map((store) => ({ ...store, state: "running" }));
+    });
+    await expect(scene.run()).rejects.toThrow("mon b still runs on node node2");
+  });
+
+  test("until the operator has seen the pause", async () => {
+    const scene = await disasters["a lost quorum"]();
+    await expect(scene.run({ hasOperator: false })).rejects.toThrow("does not show the recovery; check that the operator runs");
+    expect(scene.writes).toEqual([pause]);
+  });
+
+  test("a rebuild that the user has not confirmed", async () => {
+    const scene = await createRecoveryScene();
+    const running = scene.run();
+    const push = scene.said.push.bind(scene.said);
+    scene.said.push = (...lines) => {
+      if (lines.includes("Stopping the mons …")) loseStores(...hostnames)(scene);
+      return push(...lines);
+    };
+    await expect(running).rejects.toThrow("another way is needed than the confirmed one");
+  });
+
+  test("a rebuild without an OSD of the newest map", async () => {
+    const scene = await disasters["lost stores"]();
+    scene.node("node2").osds = [];
+    await expect(scene.run()).rejects.toThrow("cannot read osd.1");
+    expect(await scene.run({ without: ["osd.1"] })).toBe(true);
+    expect(scene.said).toContain("The recovery has left out: osd.1");
+  });
+
+  test("a switch with a value that could mean no", () => {
+    expect(() => readRecoveryFlags(["--yes=no"])).toThrow('--yes is "no"; give it without a value');
+    expect(readRecoveryFlags(["--without", "node1,osd.2"])).toMatchObject({ namespace, without: ["node1", "osd.2"], isConfirmed: false });
+  });
+});

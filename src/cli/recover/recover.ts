@@ -1,0 +1,162 @@
+import { formatMonHost, monAddressAt } from "../../ceph/mon-host.ts";
+import { identityOf } from "../../daemons/identity.ts";
+import { names } from "../../daemons/names.ts";
+import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
+import { type PlacedMon } from "../../kinds/ceph-cluster/for-recovery.ts";
+import { ConfigMap, Secret, type Stored } from "../../kube/index.ts";
+import { tenantOf } from "../../reconcile/cluster/tenant.ts";
+import { decide, lostFilesystems, missingOsds, type Plan, type Refusal, type Survey, storesToSetAside } from "./decide.ts";
+import { explainPlan, explainRefusal, explainSurvey, lostInRebuild } from "./explain.ts";
+import { podOn, removePods, startPods } from "./node-pods.ts";
+import { type NewMon, type OnNode, onNodeBy } from "./node-program.ts";
+import { declaredFilesystems, requireStoppableMons, type Site, siteOf, survey } from "./observe.ts";
+import { RecoveryError, type RecoveryOptions, type RecoveryTools } from "./recovery.ts";
+import { awaitOperator, hasIdentity, pause, placeMon, stopDaemons, writeEndpoints, writeKeys } from "./write.ts";
+
+/** What all steps of one run use. */
+interface Run extends RecoveryTools {
+  readonly options: RecoveryOptions;
+  readonly site: Site;
+  readonly onNode: OnNode;
+}
+
+/**
+ * Brings back the mons and the identity of a namespace's cluster; the operator does the rest. Every step is idempotent and follows from
+ * what the nodes and Kubernetes have, so a run that was killed is simply repeated. Resolves to false if the user has declined.
+ *
+ * @throws RecoveryError, KubeError
+ */
+export async function recover(tools: RecoveryTools, options: RecoveryOptions): Promise<boolean> {
+  const { kube, say } = tools;
+  const { namespace } = options;
+  const cluster = await tenantOf(kube, namespace);
+  if (cluster === undefined) return pauseInAdvance(tools, options);
+  const site = await siteOf(kube, cluster, options);
+  try {
+    say(`Looking at ${site.nodes.length} nodes …`);
+    await startPods(tools, site.context, site.image, site.nodes.map(hostnameOf));
+    return await recoverAt({ ...tools, options, site, onNode: onNodeBy(tools.exec, namespace, podOn) });
+  } finally {
+    await removePods(tools, namespace);
+  }
+}
+
+/** Without the pause, a new CephCluster would begin to form an empty cluster on the old disks. */
+async function pauseInAdvance({ kube, say, confirm }: RecoveryTools, { namespace, isDryRun }: RecoveryOptions): Promise<boolean> {
+  say(`Namespace ${namespace} has no CephCluster. The command will make the operator leave the next one alone.`);
+  if (isDryRun) return true;
+  if (!(await confirm())) return false;
+  await pause(kube, namespace);
+  throw new RecoveryError("now create the CephCluster and its other objects as they were, and run the command again");
+}
+
+async function recoverAt(run: Run): Promise<boolean> {
+  const { kube, say, options, site, onNode } = run;
+  const { namespace } = options;
+  const found = await survey(kube, onNode, site);
+  for (const line of explainSurvey(found)) say(line);
+  const plan = planFor(run, found);
+  if (
+    plan.type === "identity" &&
+    found.recovery === undefined &&
+    (await hasIdentity(kube, namespace, plan.fsid, await keysOf(run, plan.store)))
+  ) {
+    say(`Cluster ${plan.fsid} has its mons and its identity: there is nothing to recover.`);
+    return true;
+  }
+  if (plan.type !== "identity") await requireStoppableMons(kube, namespace);
+  for (const line of explainPlan(plan)) say(line);
+  if (options.isDryRun) return true;
+  if (!(await run.confirm())) return false;
+
+  const sign = await pause(kube, namespace);
+  say("Waiting until the operator leaves the cluster alone …");
+  await awaitOperator(run, site.context, sign);
+  if (plan.type === "identity") await writeKeys(kube, site.context, plan.fsid, await keysOf(run, plan.store));
+  else await replaceMons(run, plan, sign);
+  await kube.delete(ConfigMap, { namespace, name: names.recovery });
+  say(`Cluster ${plan.fsid} is recovered, and the operator starts its daemons; watch it with: kubectl -n ${namespace} get cephcluster -w`);
+  if (options.without.length > 0) say(`The recovery has left out: ${options.without.join(", ")}`);
+  if (plan.type === "rebuild") for (const line of ["The command could not bring back:", ...lostInRebuild]) say(line);
+  return true;
+}
+
+function planFor({ options, site }: Run, found: Survey): Plan {
+  const plan = decide(found, options);
+  if ("refusal" in plan) throw refused(plan.refusal);
+  if (plan.type === "rebuild" && site.context.spec.storage.deviceSets.length > 0)
+    throw new RecoveryError("no mon store is left, and the command cannot rebuild one for a cluster with storageClassDeviceSets");
+  return plan;
+}
+
+const refused = (refusal: Refusal) => new RecoveryError(explainRefusal(refusal));
+
+const keysOf = ({ onNode }: Run, { node, name }: { readonly node: string; readonly name: string }) => onNode(node, "keys", { store: name });
+
+type NewMons = Exclude<Plan, { type: "identity" }>;
+
+async function replaceMons(run: Run, confirmed: NewMons, sign: Stored<ConfigMap>): Promise<void> {
+  const { kube, say, site, onNode } = run;
+  const { fsid } = confirmed;
+  say(confirmed.type === "rebuild" ? "Stopping all daemons …" : "Stopping the mons …");
+  await stopDaemons(run, site.context.namespace, fsid, confirmed.type === "rebuild");
+  say("Comparing the stores with the OSDs …");
+  // only now the stores no longer change
+  const found = await survey(kube, onNode, site, fsid);
+  for (const line of explainSurvey(found)) say(line);
+  const running = [...found.stores, ...found.damaged].find(({ state }) => state !== "stopped");
+  if (running !== undefined)
+    throw new RecoveryError(`mon ${running.name} still runs on node ${running.node}, without a Pod of this cluster; stop it`);
+  const plan = planFor(run, found);
+  if (plan.type === "identity" || plan.type !== confirmed.type || plan.fsid !== fsid)
+    throw new RecoveryError("the stopped daemons show that another way is needed than the confirmed one; run the command again");
+
+  const mon = await (plan.type === "rebuild" ? rebuild(run, plan, found, sign) : restore(run, plan, sign));
+  const folder = `set-aside/${sign.metadata.creationTimestamp.replaceAll(":", "")}`;
+  for (const { node, name } of storesToSetAside(found, fsid, mon.id)) {
+    say(`Moving the folder of mon ${name} on ${node} to ${site.context.spec.dataDirHostPath}/${folder} …`);
+    await onNode(node, "setAside", { stores: [name], folder });
+  }
+  say("Writing the endpoints and the identity …");
+  await writeEndpoints(kube, site, mon);
+  await writeKeys(kube, site.context, fsid, await keysOf(run, { node: mon.hostname ?? "", name: mon.id }));
+}
+
+function newMon({ id, address, port }: PlacedMon, { metadata }: Stored<ConfigMap>): NewMon {
+  return { name: id, addresses: formatMonHost([monAddressAt(address, port)]), recovery: metadata.uid };
+}
+
+async function restore(run: Run, { store, name }: Extract<Plan, { type: "restore" }>, sign: Stored<ConfigMap>): Promise<PlacedMon> {
+  const mon = await placeMon(run.kube, run.site, name, store.node, store.mons[store.name]);
+  if (name !== store.name) {
+    run.say(`Preparing mon ${name} at ${mon.address} from a copy of mon ${store.name} on ${store.node} …`);
+    await run.onNode(store.node, "prepare", { ...newMon(mon, sign), store: store.name });
+  } else if (mon.address !== store.mons[name]) {
+    const remedy = `delete ConfigMap ${names.recovery} while the operator is stopped, and run the command again`;
+    throw new RecoveryError(`mon ${name} was prepared for the address ${store.mons[name]}, but now has ${mon.address}; ${remedy}`);
+  }
+  return mon;
+}
+
+async function rebuild(run: Run, plan: Extract<Plan, { type: "rebuild" }>, found: Survey, sign: Stored<ConfigMap>): Promise<PlacedMon> {
+  const { kube, say, site, onNode, options } = run;
+  const { fsid, osds, node, name } = plan;
+  const collect = (from: string, maps?: string) => {
+    say(`Collecting the maps of the OSDs on ${from} …`);
+    return onNode(from, "collect", { fsid, maps, uuids: osds.filter((osd) => osd.node === from).map(({ uuid }) => uuid) });
+  };
+  let collected = await collect(node);
+  for (const other of new Set(osds.map((osd) => osd.node))) if (other !== node) collected = await collect(other, collected.maps);
+  const missing = missingOsds(collected.osds, found, options);
+  if (missing !== undefined) throw refused(missing);
+  const filesystems = lostFilesystems(collected.pools, await declaredFilesystems(kube, site.context), options);
+  if (!Array.isArray(filesystems)) throw refused(filesystems);
+
+  const secret = await kube.get(Secret, { namespace: site.context.namespace, name: names.identity });
+  const kept = secret && identityOf(secret);
+  const keys = kept?.fsid === fsid ? { "mon.": kept.monKey, "client.admin": kept.adminKey } : undefined;
+  const mon = await placeMon(kube, site, name, node);
+  say(`Rebuilding the store for mon ${name} at ${mon.address} on ${node} …`);
+  await onNode(node, "rebuild", { ...newMon(mon, sign), fsid, maps: collected.maps, keys, filesystems });
+  return mon;
+}

@@ -1,0 +1,117 @@
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { daemonIndex, daemonLetters } from "../../ceph/daemon-letters.ts";
+import { identityOf } from "../../daemons/identity.ts";
+import { keyIn } from "../../daemons/key-rotation.ts";
+import { appLabels, appOf } from "../../daemons/labels.ts";
+import { requestedMonPort } from "../../daemons/msgr2-only.ts";
+import { fieldManager } from "../../daemons/names.ts";
+import type { BuildContext } from "../../daemons/pod/context.ts";
+import { daemonContainer } from "../../daemons/pod/daemon-container.ts";
+import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
+import {
+  apps,
+  endpointsConfigMap,
+  identitySecret,
+  keyringSecret,
+  mgrType,
+  monService,
+  names,
+  nodeAddress,
+  type PlacedMon,
+} from "../../kinds/ceph-cluster/for-recovery.ts";
+import { ConfigMap, Deployment, isKubeError, Job, Pod, Secret, Service, type Stored, type StoredKube } from "../../kube/index.ts";
+import { explainRecovery } from "../../reconcile/cluster/recovery.ts";
+import type { StoredKeys } from "./node-program.ts";
+import type { Site } from "./observe.ts";
+import { awaitNo, RecoveryError, type RecoveryTools } from "./recovery.ts";
+
+/** Makes the operator leave the namespace's cluster alone. Returns the ConfigMap that does so, also that of an interrupted run. */
+export async function pause(kube: StoredKube, namespace: string): Promise<Stored<ConfigMap>> {
+  const metadata = { namespace, name: names.recovery };
+  return (await kube.get(ConfigMap, metadata)) ?? kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata });
+}
+
+/** Waits until the operator has seen the pause. One of an earlier release never does, and would undo the command's work. */
+export function awaitOperator(
+  { kube, clock }: RecoveryTools,
+  { namespace, clusterName }: BuildContext,
+  sign: Stored<ConfigMap>,
+): Promise<void> {
+  return awaitNo(clock, 180, async () => {
+    const cluster = await kube.get(CephCluster, { namespace, name: clusterName });
+    if (cluster?.status?.message === explainRecovery(sign)) return undefined;
+    return `the status of CephCluster ${clusterName} does not show the recovery; check that the operator runs, in the version of this command`;
+  });
+}
+
+/**
+ * Stops the mons, the Jobs that prepare OSDs, and the daemons of any other cluster than `fsid`; with `isAll` every daemon. It deletes their
+ * Deployments, which the operator creates again.
+ */
+export async function stopDaemons({ kube, clock }: RecoveryTools, namespace: string, fsid: string, isAll: boolean): Promise<void> {
+  const selection = { namespace, labels: { rook_cluster: namespace } };
+  const mustStop = (object: Deployment | Job | Pod) => {
+    const given = daemonContainer(object)?.args?.find((arg) => arg.startsWith("--fsid="));
+    const app = appOf(object);
+    return app === apps.mon || app === apps.prepare || (given !== undefined && (isAll || given !== `--fsid=${fsid}`));
+  };
+  const how = { propagationPolicy: "Background" } as const;
+  for (const { metadata } of (await kube.list(Job, selection)).filter(mustStop))
+    await kube.delete(Job, { namespace, name: metadata.name }, how);
+  for (const { metadata } of (await kube.list(Deployment, selection)).filter(mustStop))
+    await kube.delete(Deployment, { namespace, name: metadata.name }, how);
+  const runs = ({ status }: Pod) => status?.phase !== "Succeeded" && status?.phase !== "Failed";
+  await awaitNo(clock, 300, async () => {
+    const left = (await kube.list(Pod, selection)).find((pod) => mustStop(pod) && runs(pod));
+    return left && `Pod ${left.metadata.name} has not ended; if its node is lost, power it off and delete its Node`;
+  });
+}
+
+/** Gives the new mon its address: the `former` one if Kubernetes allows it, because mounted volumes know no other. */
+export async function placeMon(
+  kube: StoredKube,
+  { context, nodes }: Site,
+  id: string,
+  hostname: string,
+  former?: string,
+): Promise<PlacedMon> {
+  const { namespace, spec } = context;
+  const mon = { id, hostname, port: requestedMonPort(spec) };
+  for (const { metadata } of await kube.list(Service, { namespace, labels: appLabels(apps.mon, namespace) }))
+    if (metadata.name !== names.mon(id)) await kube.delete(Service, { namespace, name: metadata.name });
+  const create = (address?: string) => kube.apply(Service, monService(context, mon, address), { fieldManager });
+  const service = async () =>
+    (await kube.get(Service, { namespace, name: names.mon(id) })) ??
+    create(former).catch((error: unknown) => (isKubeError(error, "invalid") ? create() : Promise.reject(error)));
+  const node = nodes.find((each) => hostnameOf(each) === hostname);
+  const address = spec.network.hostNetwork ? nodeAddress(node, spec.network.ipFamily) : (await service()).spec?.clusterIP;
+  if (!address) throw new RecoveryError(`mon ${id} on node ${hostname} has no ${spec.network.ipFamily} address; check network.ipFamily`);
+  return { ...mon, address };
+}
+
+/** Makes the endpoints name only this mon. */
+export async function writeEndpoints(kube: StoredKube, { context, nodes }: Site, mon: PlacedMon): Promise<void> {
+  const endpoints = endpointsConfigMap(context, [mon], { maxMonId: daemonIndex(mon.id), outOfQuorum: [], nodes });
+  await kube.apply(ConfigMap, endpoints, { fieldManager });
+}
+
+/** Whether the Secret has this cluster's fsid and valid keys. */
+export async function hasIdentity(kube: StoredKube, namespace: string, fsid: string, keys: StoredKeys): Promise<boolean> {
+  const secret = await kube.get(Secret, { namespace, name: names.identity });
+  const found = secret && identityOf(secret);
+  return found?.fsid === fsid && keys["mon."]?.includes(found.monKey) === true && keys["client.admin"]?.includes(found.adminKey) === true;
+}
+
+/** Writes the identity, and the keys of the mgrs, which the operator starts before it can ask Ceph for them. */
+export async function writeKeys(kube: StoredKube, context: BuildContext, fsid: string, keys: StoredKeys): Promise<void> {
+  const { namespace, spec } = context;
+  for (const id of Array.from({ length: spec.mgr.count }, (_, index) => daemonLetters(index))) {
+    const [entity, name] = [`mgr.${id}`, names.mgrKeyring(id)];
+    const [key] = keys[entity] ?? [];
+    if (key === undefined || keys[entity]?.includes(keyIn(await kube.get(Secret, { namespace, name }), entity) ?? "")) continue;
+    await kube.apply(Secret, keyringSecret(context, name, [{ entity, key, caps: mgrType.caps }]), { fieldManager });
+  }
+  if (await hasIdentity(kube, namespace, fsid, keys)) return;
+  const [monKey = "", adminKey = ""] = [keys["mon."]?.[0], keys["client.admin"]?.[0]];
+  await kube.apply(Secret, identitySecret(context, { fsid, monKey, adminUser: "client.admin", adminKey }), { fieldManager });
+}

@@ -1,0 +1,10 @@
+// What `jackdaw recover` uses, so that it writes its objects exactly as the operator does.
+
+export { identitySecret } from "./identity/build.ts";
+export { keyringSecret } from "./keys/build.ts";
+export { endpointsConfigMap } from "./mon/network/build-endpoints.ts";
+export { nodeAddress, nodeAddresses } from "./mon/network/node-address.ts";
+export { monService } from "./mon/pod/build.ts";
+export { apps, names } from "./pass/names.ts";
+export type { PlacedMon } from "./pass/placed-mon.ts";
+export { mgrType } from "./pods/daemon-types.ts";

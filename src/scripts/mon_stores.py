@@ -1,0 +1,154 @@
+"""Reads and changes copies of mons' stores. Ceph's tools write to a store even when they only read, so none of them gets an original."""
+
+import ctypes
+import os
+import re
+import shutil
+import signal
+import subprocess
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Callable
+
+from .devices import ceph_json, last_error
+from .program import GivesUp, Json
+
+# the Pod's own folder, which ends with it
+SCRATCH = "/scratch"
+# the Pod has its own network, so nothing else can reach a mon at this address
+LOOPBACK = "v2:127.0.0.1:3300"
+NO_AUTH = [f"--auth-{side}-required=none" for side in ("cluster", "service", "client")]
+NO_CONFIG = ["--conf=/dev/null", "--no-mon-config", "--log-file=", "--admin-socket="]
+PR_SET_PDEATHSIG = 1
+
+
+def reason_in(log: str) -> str:
+    """The last lines of a tool's log."""
+    lines = [last_error(line) for line in log.splitlines() if line.strip()]
+    return "; ".join(lines[-3:])
+
+
+def tool(*command: str) -> str:
+    """The output of a program. Raises GivesUp if it fails."""
+    ended = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", check=False)
+    if ended.returncode != 0:
+        raise GivesUp(f"{command[0]} exited with {ended.returncode}: {reason_in(ended.stderr)}")
+    return ended.stdout
+
+
+@contextmanager
+def copy_of(store: str) -> Iterator[str]:
+    """A copy of a mon's data folder, which is removed afterwards."""
+    with tempfile.TemporaryDirectory(dir=SCRATCH) as folder:
+        shutil.copytree(store, f"{folder}/data")
+        yield f"{folder}/data"
+
+
+def extract(copy: str, kind: str) -> str:
+    """Writes the newest `monmap` or `osdmap` to a file next to the copy, and returns its path."""
+    path = f"{os.path.dirname(copy)}/{kind}"
+    tool("ceph-monstore-tool", copy, "get", kind, "--", "--out", path)
+    return path
+
+
+def mons_in(monmap: str) -> dict[str, str]:
+    """The address of each mon in the text of a monmap, without a port."""
+    found = re.findall(r"^\d+: \[?v\d:\[?([0-9a-f.:]+?)\]?:\d+/\d+\S* mon\.([^;\s]+)", monmap, re.MULTILINE)
+    return {name: address for address, name in found}
+
+
+def number_after(words: str, text: str) -> int:
+    found = re.search(rf"^{words}\s+(\d+)", text, re.MULTILINE)
+    if found is None:
+        raise GivesUp(f'Ceph\'s tool does not print "{words}"')
+    return int(found.group(1))
+
+
+def osdmap_of(copy: str) -> Json:
+    return ceph_json(tool("osdmaptool", extract(copy, "osdmap"), "--dump", "json").encode())
+
+
+def osds_in(osdmap: Json) -> list[Json]:
+    return [{"id": osd["osd"], "uuid": osd["uuid"], "isIn": bool(osd["in"])} for osd in osdmap["osds"]]
+
+
+def facts_of(copy: str) -> Json:
+    """What a store knows; see `MonStore` in src/cli/recover/survey.ts."""
+
+    def last(kind: str) -> int:
+        return number_after("last +committed:", tool("ceph-monstore-tool", copy, "show-versions", "--", "--map-type", kind))
+
+    osd_epoch = last("osdmap")
+    # a mon that has never been in a quorum has no maps
+    if osd_epoch == 0:
+        return {"fsid": "", "mons": {}, "version": 0, "osdEpoch": 0, "osds": [], "isStretched": False}
+    osdmap = osdmap_of(copy)
+    return {
+        "fsid": osdmap["fsid"],
+        "mons": mons_in(tool("monmaptool", "--print", extract(copy, "monmap"))),
+        "version": last("paxos"),
+        "osdEpoch": osd_epoch,
+        "osds": osds_in(osdmap),
+        "isStretched": bool(osdmap.get("stretch_mode", {}).get("stretch_mode_enabled")),
+    }
+
+
+def make_only_mon(copy: str, name: str, addresses: str) -> None:
+    """Makes the store that of the only mon of its cluster. The map is edited and not created, because it also has the allowed ciphers."""
+    path = extract(copy, "monmap")
+    for old in mons_in(tool("monmaptool", "--print", path)):
+        tool("monmaptool", path, "--rm", old)
+    tool("monmaptool", path, "--addv", name, addresses)
+    command = ["ceph-mon", *NO_CONFIG, "--id", name, "--mon-data", copy, "--inject-monmap", path]
+    # some builds crash on exit, after their work: the store shows whether it is done
+    ended = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
+    now = tool("monmaptool", "--print", extract(copy, "monmap"))
+    if list(mons_in(now)) != [name] or addresses.strip("[]").split(",")[0] not in now:
+        raise GivesUp(f"ceph-mon did not take the new monmap: {reason_in(ended.stderr)}")
+
+
+Ask = Callable[..., Json]
+
+
+@contextmanager
+def running_alone(copy: str) -> Iterator[Ask]:
+    """
+    Runs the mon `alone` on a copy whose monmap has only that one, and gives a function for its commands. It needs no key: after a rotation,
+    only the store has the right ones.
+    """
+    options = [*NO_CONFIG, *NO_AUTH, f"--mon-host={LOOPBACK}", "--ms-bind-ipv4=true", "--ms-bind-ipv6=false"]
+    options += [f"--ms-mon-{side}-mode=crc" for side in ("cluster", "service", "client")]
+    own = ["-d", "--id=alone", f"--mon-data={copy}", "--mon-data-avail-crit=0", "--mon-cluster-log-to-file=false"]
+    own += ["--paxos-propose-interval=0.05"]
+
+    def ask(*words: str) -> Json:
+        out = tool("ceph", *options, "--connect-timeout=60", "--rados-mon-op-timeout=60", "--format=json", *words).strip()
+        return ceph_json(out.encode()) if out.startswith(("{", "[")) else None
+
+    with tempfile.TemporaryFile("w+", dir=SCRATCH, errors="replace") as log:
+        # it ends with this program, or it would keep the port from the next one
+        mon = subprocess.Popen(
+            ["ceph-mon", *options, *own],
+            stdout=log,
+            stderr=log,
+            preexec_fn=lambda: ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL),
+        )
+        try:
+            yield ask
+        except GivesUp as why:
+            if mon.poll() is None:
+                raise
+            log.seek(0)
+            raise GivesUp(f"a mon does not start on a copy of the store: {reason_in(log.read())}") from why
+        finally:
+            mon.terminate()
+            mon.wait()
+
+
+def write_keyring(path: str, keys: dict[str, str]) -> None:
+    """Writes the keys of `mon.` and of the admin, with all capabilities."""
+    with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as file:
+        for entity, key in keys.items():
+            services = ["mon"] if entity == "mon." else ["mon", "mgr", "osd", "mds"]
+            file.write(f"[{entity}]\n\tkey = {key}\n" + "".join(f'\tcaps {service} = "allow *"\n' for service in services))

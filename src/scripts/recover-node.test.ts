@@ -1,0 +1,94 @@
+import { execFileSync } from "node:child_process";
+import { describe, expect, test } from "@jest/globals";
+import { hasPython } from "../../test/support/has-python.ts";
+import { pythonScene } from "../../test/support/python-scene.ts";
+
+const withPython = hasPython ? describe : describe.skip; // without python3 the program cannot run
+
+/** A node with the store of mon a, and OSDs of two clusters. Ceph's tools do nothing but note their names. */
+const standIns = `
+import atexit, subprocess
+DATA, SCRATCH = tempfile.mkdtemp(), tempfile.mkdtemp()
+for folder in (DATA, SCRATCH):
+    atexit.register(shutil.rmtree, folder)
+def write(path, text):
+    os.makedirs(os.path.dirname(path), exist_ok=True)
+    with open(path, "w") as file:
+        file.write(text)
+write(DATA + "/mon-a/data/store.db/LOCK", "original")
+opened_osds = []
+def tool(*command):
+    if "prime-osd-dir" in command:
+        opened_osds.append(os.path.basename(command[3]))
+def run(*command):
+    return subprocess.CompletedProcess(command, 94, '"current_epoch": 7', "")
+def make_only_mon(copy, name, addresses):
+    write(copy + "/store.db/LOCK", name)
+def facts_of(copy):
+    write(copy + "/store.db/LOCK", "read")
+    return {}
+def osd_labels():
+    for fsid in ("own", "other"):
+        write(SCRATCH + "/" + fsid, "")
+    return [{"path": SCRATCH + "/" + fsid, "osd_uuid": fsid, "ceph_fsid": fsid, "whoami": "0"} for fsid in ("own", "other")]
+def stores():
+    return {path[len(DATA) + 1 :].split("/data")[0]: read(path) for path in glob.glob(DATA + "/**/LOCK", recursive=True)}
+def start_mon():
+    hold = "import fcntl, sys; f = open(sys.argv[1], 'r+'); fcntl.lockf(f, fcntl.LOCK_EX); print(flush=True); sys.stdin.read()"
+    global mon
+    mon = subprocess.Popen([sys.executable, "-c", hold, DATA + "/mon-a/data/store.db/LOCK"], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    mon.stdout.readline()
+def failure(action, request):
+    try:
+        action(request)
+    except (GivesUp, OSError) as why:
+        return getattr(why, "strerror", None) or str(why)
+new = {"store": "a", "name": "d", "addresses": "[v2:10.0.0.1:3300]", "recovery": "uid"}
+aside = {"stores": ["a"], "folder": "set-aside/now"}`;
+
+function answer(expression: string, before = ""): unknown {
+  const program = pythonScene("recover_node", { standIns, run: `${before}\nprint(json.dumps(${expression}))` });
+  return JSON.parse(execFileSync("python3", ["-c", program], { env: { ...process.env, WANTED: "{}" }, encoding: "utf8" }));
+}
+
+withPython("the program of jackdaw recover", () => {
+  test("reads and prepares only copies, and moves the original", () => {
+    expect(answer("stores()", "survey({}); prepare(new); set_aside(aside)")).toEqual({ "mon-d": "d", "set-aside/now/mon-a": "original" });
+  });
+
+  test("knows which recovery has prepared a store", () => {
+    expect(answer('survey({})["stores"]', "prepare(new)")).toEqual([
+      { name: "a", state: "stopped", preparedBy: "" },
+      { name: "d", state: "stopped", preparedBy: "uid" },
+    ]);
+  });
+
+  test("overwrites no store", () => {
+    expect(answer('[failure(prepare, {**new, "name": "a"}), stores()["mon-a"]]')).toEqual(["Directory not empty", "original"]);
+  });
+
+  test("neither takes nor moves the store of a running mon", () => {
+    expect(answer('[failure(prepare, new), failure(set_aside, aside), survey({})["stores"][0]["state"]]', "start_mon()")).toEqual([
+      "mon a still runs",
+      "mon a still runs",
+      "running",
+    ]);
+  });
+
+  test("opens only the OSDs of the cluster that it is asked for", () => {
+    expect(answer("opened_osds", "survey({})")).toEqual([]);
+    expect(answer('[survey({"opensOsdsOf": "own"})["osds"][0]["epoch"], opened_osds]')).toEqual([7, ["own"]]);
+  });
+
+  test("collects no maps from an OSD of another cluster", () => {
+    expect(answer('[failure(collect, {"fsid": "own", "uuids": ["other"]}), opened_osds]')).toEqual([
+      "no device has the OSD other any more",
+      [],
+    ]);
+  });
+
+  test("reads the addresses of a monmap", () => {
+    const monmap = "epoch 3\n0: [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0] mon.a\n1: v2:[fd00::2]:3300/0 mon.b; crush_location {zone=x}\n";
+    expect(answer(`mons_in(${JSON.stringify(monmap)})`)).toEqual({ a: "10.0.0.1", b: "fd00::2" });
+  });
+});

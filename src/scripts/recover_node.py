@@ -1,0 +1,285 @@
+"""
+What `jackdaw recover` does on a node. It reads one request (JSON) from standard input, and prints the answer as its last line; the types
+are in src/cli/recover/node-program.ts. The node's dataDirHostPath is mounted at /data-dir.
+
+It deletes nothing but its own copies. It can be killed at any point: a folder gets its name only when it is complete.
+"""
+
+import base64
+import fcntl
+import glob
+import io
+import json
+import os
+import re
+import shutil
+import socket
+import sys
+import tarfile
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Callable, Optional
+
+from .devices import ceph_json, devices, labels, last_error, read, run
+from .mon_stores import LOOPBACK, SCRATCH, copy_of, facts_of, make_only_mon, osdmap_of, osds_in, running_alone, tool, write_keyring
+from .program import CLAIM_MARK, GivesUp, Json
+
+DATA = "/data-dir"
+# the file next to a prepared store that names the recovery which made it
+MARK = "prepared-by"
+# the name of a device in an OSD's folder, by the description in its label
+LINKS = {"main": "block", "bluefs db": "block.db", "bluefs wal": "block.wal"}
+
+
+def ask_daemon(path: str, prefix: str) -> Json:
+    """The answer of an admin socket; None if no daemon listens. Raises OSError if one does and does not answer."""
+    with socket.socket(socket.AF_UNIX) as daemon:
+        daemon.settimeout(10)
+        try:
+            daemon.connect(path)
+        except (ConnectionRefusedError, FileNotFoundError):
+            return None
+        daemon.sendall(json.dumps({"prefix": prefix}).encode() + b"\0")
+        with daemon.makefile("rb") as answer:
+            return ceph_json(answer.read(int.from_bytes(answer.read(4), "big")))
+
+
+def store_of(name: str) -> str:
+    return f"{DATA}/mon-{name}/data"
+
+
+def state_of(name: str) -> str:
+    if not is_locked(name):
+        return "stopped"
+    try:
+        status = ask_daemon(f"{DATA}/exporter/ceph-mon.{name}.asok", "mon_status") or {}
+    except (OSError, ValueError):
+        return "running"
+    return "inQuorum" if status.get("state") in ("leader", "peon") else "running"
+
+
+def is_locked(name: str) -> bool:
+    """Whether a process has the store open, whatever Kubernetes knows of it."""
+    try:
+        with open(f"{store_of(name)}/store.db/LOCK", "rb") as lock:
+            fcntl.lockf(lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except FileNotFoundError:
+        return False
+    except (BlockingIOError, PermissionError):
+        return True
+    return False
+
+
+def on_copy(name: str, work: Callable[[str], Json]) -> Json:
+    """Works on a copy of a store. A running mon may change its files during the copy, so this tries again."""
+    for _ in range(3 if is_locked(name) else 0):
+        try:
+            with copy_of(store_of(name)) as copy:
+                return work(copy)
+        except (GivesUp, OSError):
+            continue
+    with copy_of(store_of(name)) as copy:
+        return work(copy)
+
+
+def look_at_store(name: str) -> Json:
+    known = {"name": name, "state": state_of(name)}
+    try:
+        return {**known, **on_copy(name, facts_of), "preparedBy": read(f"{DATA}/mon-{name}/{MARK}")}
+    except (GivesUp, OSError, ValueError) as why:
+        return {**known, "unreadable": str(why)}
+
+
+def osd_labels() -> list[Json]:
+    """The labels on this node's devices, each with its `path`. A volume claim belongs to its Pod, on whichever node it is."""
+    present = [device for device in devices() if not device.is_served() and not device.holders()]
+    found = [{**own, "path": device.path} for device, own in zip(present, labels(present)) if own]
+    return [own for own in found if own.get("osdspec_affinity") != CLAIM_MARK]
+
+
+def running_osds() -> dict[str, Json]:
+    found = {}
+    for path in glob.glob(f"{DATA}/exporter/ceph-osd.*.asok"):
+        try:
+            status = ask_daemon(path, "status")
+        except (OSError, ValueError):
+            continue
+        if status and "osd_fsid" in status:
+            own = {"id": status["whoami"], "uuid": status["osd_fsid"], "fsid": status["cluster_fsid"], "epoch": status["newest_map"]}
+            found[status["osd_fsid"]] = own
+    return found
+
+
+@contextmanager
+def opened(own: Json, found: list[Json]) -> Iterator[list[str]]:
+    """Gives the command line of ceph-objectstore-tool for a stopped OSD. Raises OSError if a process uses its device."""
+    os.close(os.open(own["path"], os.O_RDONLY | os.O_EXCL))
+    with tempfile.TemporaryDirectory(dir=SCRATCH) as folder:
+        tool("ceph-bluestore-tool", "prime-osd-dir", "--dev", own["path"], "--path", folder, "--no-mon-config")
+        for part in [own, *found]:
+            link = LINKS.get(part.get("description"))
+            if link and part["osd_uuid"] == own["osd_uuid"] and not os.path.lexists(f"{folder}/{link}"):
+                os.symlink(part["path"], f"{folder}/{link}")
+        yield ["ceph-objectstore-tool", "--data-path", folder, "--no-mon-config"]
+
+
+def epoch_of(own: Json, found: list[Json]) -> int:
+    with opened(own, found) as store_tool:
+        # its exit code is not 0 after a success either
+        ended = run(*store_tool, "--op", "dump-super")
+    epoch = re.search(r'"current_epoch": (\d+)', ended.stdout)
+    if epoch is None:
+        raise GivesUp(last_error(ended.stderr))
+    return int(epoch.group(1))
+
+
+def survey(request: Json) -> Json:
+    running, found = running_osds(), osd_labels()
+    osds = dict(running)
+    for own in found:
+        if own.get("ceph_fsid") and "whoami" in own and own["osd_uuid"] not in osds:
+            osd = osds[own["osd_uuid"]] = {"id": int(own["whoami"]), "uuid": own["osd_uuid"], "fsid": own["ceph_fsid"]}
+            if own["ceph_fsid"] == request.get("opensOsdsOf"):
+                try:
+                    osd["epoch"] = epoch_of(own, found)
+                except (GivesUp, OSError) as why:
+                    osd["unreadable"] = str(why)
+    names = sorted(os.path.basename(path)[len("mon-") :] for path in glob.glob(f"{DATA}/mon-*"))
+    stores = [look_at_store(name) for name in names if os.path.isdir(f"{store_of(name)}/store.db")]
+    return {"folders": names, "stores": stores, "osds": list(osds.values())}
+
+
+def keys_in(copy: str) -> Json:
+    make_only_mon(copy, "alone", f"[{LOOPBACK}]")
+    with running_alone(copy) as ask:
+        users = {user["entity"]: user for user in ask("auth", "ls")["auth_dump"]}
+    # until its first rotation, the key of the mons is only in this file
+    in_file = re.search(r"^\[mon\.\]\s+key = (\S+)", read(f"{copy}/keyring"), re.MULTILINE)
+    mon = users.get("mon.") or (in_file and {"key": in_file.group(1)})
+    if not mon or "client.admin" not in users:
+        raise GivesUp("the store lacks the key of mon. or of client.admin")
+    wanted = {"mon.": mon, **{name: user for name, user in users.items() if name == "client.admin" or name.startswith("mgr.")}}
+    return {name: [user["key"], *filter(None, [user.get("pending_key")])] for name, user in wanted.items()}
+
+
+def keys(request: Json) -> Json:
+    return on_copy(request["store"], keys_in)
+
+
+def make_mon(copy: str, request: Json) -> None:
+    """Makes a copy the store of a new mon."""
+    make_only_mon(copy, request["name"], request["addresses"])
+    new = f"{DATA}/recovery-unfinished"
+    shutil.rmtree(new, ignore_errors=True)
+    shutil.copytree(copy, f"{new}/data")
+    with open(f"{new}/{MARK}", "w") as mark:
+        mark.write(request["recovery"])
+    tool("chown", "-R", "ceph:ceph", f"{new}/data")
+    tool("sync", "--file-system", new)
+    # fails if that folder has any content
+    os.rename(new, f"{DATA}/mon-{request['name']}")
+    tool("sync", DATA)
+
+
+def require_stopped(name: str) -> None:
+    if is_locked(name):
+        raise GivesUp(f"mon {name} still runs")
+
+
+def prepare(request: Json) -> Json:
+    require_stopped(request["store"])
+    with copy_of(store_of(request["store"])) as copy:
+        make_mon(copy, request)
+    return {}
+
+
+def set_aside(request: Json) -> Json:
+    folder = f"{DATA}/{request['folder']}"
+    for name in request["stores"]:
+        require_stopped(name)
+        os.makedirs(folder, mode=0o700, exist_ok=True)
+        os.rename(f"{DATA}/mon-{name}", f"{folder}/mon-{name}")
+    tool("sync", DATA)
+    return {}
+
+
+@contextmanager
+def unpacked(packed: Optional[str]) -> Iterator[str]:
+    with tempfile.TemporaryDirectory(dir=SCRATCH) as folder:
+        os.mkdir(f"{folder}/data")
+        if packed:
+            with open(f"{folder}/packed", "wb") as file:
+                file.write(base64.b64decode(packed))
+            tool("tar", "-xzf", f"{folder}/packed", "-C", f"{folder}/data")
+        yield f"{folder}/data"
+
+
+def collect(request: Json) -> Json:
+    """Adds the maps and keys of this node's OSDs to a store that travels from node to node."""
+    found = osd_labels()
+    with unpacked(request.get("maps")) as store:
+        for uuid in request["uuids"]:
+            # the tool checks the fsid only after it has written
+            own = next((own for own in found if own["osd_uuid"] == uuid and own.get("ceph_fsid") == request["fsid"]), None)
+            if own is None:
+                raise GivesUp(f"no device has the OSD {uuid} any more")
+            with opened(own, found) as store_tool:
+                tool(*store_tool, "--op", "update-mon-db", "--mon-store-path", store)
+        packed = io.BytesIO()
+        with tarfile.open(fileobj=packed, mode="w:gz") as archive:
+            archive.add(store, arcname=".")
+        osdmap = osdmap_of(store)
+    pools = [{"name": pool["pool_name"], **pool.get("application_metadata", {}).get("cephfs", {})} for pool in osdmap["pools"]]
+    return {"maps": base64.b64encode(packed.getvalue()).decode(), "osds": osds_in(osdmap), "pools": pools}
+
+
+def rebuild(request: Json) -> Json:
+    """Makes a store from collected maps, with the file systems that the request names."""
+    given = request.get("keys") or {entity: tool("ceph-authtool", "--gen-print-key").strip() for entity in ("mon.", "client.admin")}
+    with unpacked(request["maps"]) as store:
+        keyring, monmap = f"{store}/keyring", f"{os.path.dirname(store)}/first-monmap"
+        write_keyring(keyring, given)
+        has_ciphers = "--auth-allowed-ciphers" in os.popen("monmaptool --help 2>&1").read()
+        ciphers = ["--auth-allowed-ciphers", "aes,aes256k"] if has_ciphers else []
+        tool("monmaptool", "--create", "--fsid", request["fsid"], "--addv", "alone", f"[{LOOPBACK}]", *ciphers, monmap)
+        tool("ceph-monstore-tool", store, "rebuild", "--", "--keyring", keyring, "--monmap", monmap)
+        write_keyring(keyring, {"mon.": given["mon."]})
+        with open(f"{store}/kv_backend", "w") as backend:
+            backend.write("rocksdb\n")
+        with running_alone(store) as ask:
+            # the tool also exits with 0 if it has taken no key
+            ask("auth", "get", "client.admin")
+            for user in ask("auth", "ls")["auth_dump"]:
+                if user["entity"].startswith("osd."):
+                    ask("auth", "caps", user["entity"], "mon", "allow profile osd", "mgr", "allow profile osd", "osd", "allow *")
+            for each in request["filesystems"]:
+                first, *others = each["dataPools"]
+                fscid = ["--fscid", str(each["id"])] if "id" in each else []
+                # without --recover, the first MDS would write an empty root
+                ask("fs", "new", each["name"], each["metadataPool"], first, "--force", "--recover", *fscid)
+                for pool in others:
+                    ask("fs", "add_data_pool", each["name"], pool)
+                ask("fs", "set", each["name"], "joinable", "true")
+        make_mon(store, request)
+    return {}
+
+
+ACTIONS = {"survey": survey, "keys": keys, "prepare": prepare, "setAside": set_aside, "collect": collect, "rebuild": rebuild}
+
+
+def main() -> None:
+    request = json.load(sys.stdin)
+    # RocksDB's statistics would hide a tool's error
+    os.environ["CEPH_ARGS"] = "--conf=/dev/null --debug-rocksdb=0"
+    # the program of an interrupted command may still run, also in another Pod
+    fcntl.flock(os.open(DATA, os.O_RDONLY), fcntl.LOCK_EX)
+    try:
+        answer = ACTIONS[request["action"]](request)
+    except (GivesUp, OSError) as why:
+        sys.exit(str(why))
+    print(json.dumps(answer))
+
+
+if __name__ == "__main__":
+    main()

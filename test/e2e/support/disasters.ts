@@ -1,0 +1,102 @@
+import { spawn } from "node:child_process";
+import { join } from "node:path";
+import type { KubeObject } from "../../../src/kube/object.ts";
+import { createCephCluster, deployToolbox, toolbox, waitForReady } from "./ceph-cluster.ts";
+import { fuseClient } from "./fuse-client.ts";
+import { applyObjects, kubectl } from "./kubectl.ts";
+import { namespace, operator } from "./operator.ts";
+import { run } from "./run.ts";
+import { createS3User, withS3 } from "./s3-client.ts";
+import { testCluster, top } from "./test-cluster.ts";
+
+export const nodes = [1, 2, 3] as const;
+
+const pool = { replicated: { size: 3 } };
+const specs = {
+  CephBlockPool: pool,
+  CephFilesystem: { metadataPool: pool, dataPools: [{ name: "data", ...pool }], metadataServer: { activeCount: 1 } },
+  CephObjectStore: { metadataPool: pool, dataPool: pool, gateway: { port: 80, instances: 1 } },
+};
+const nameOf = (kind: string) => kind.slice("Ceph".length).toLowerCase();
+
+/** Applies the objects for a pool, a file system and an object store. */
+export async function applyStorage(): Promise<void> {
+  const objects = Object.entries(specs).map(([kind, spec]): KubeObject & { spec: object } => ({
+    ...{ apiVersion: "ceph.rook.io/v1", kind, metadata: { namespace, name: nameOf(kind) }, spec },
+  }));
+  await applyObjects(...objects);
+}
+
+/** Applies all objects, as GitOps would: a cluster of three mons with one disk on each node, and its storage. */
+export async function applyAll(disks: readonly string[]): Promise<void> {
+  await createCephCluster({ mons: 3, mgrs: 1, devices: Object.fromEntries(disks.map((disk, index) => [`node${index + 1}`, [disk]])) });
+  await applyStorage();
+}
+
+/** Waits until all objects are Ready, and starts new Pods for Ceph's tools: old ones have the former keys. */
+export async function whenAllIsReady(): Promise<void> {
+  await waitForReady(400);
+  const objects = Object.keys(specs).map((kind) => `${kind}/${nameOf(kind)}`);
+  await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=300s", ...objects], { seconds: 310 });
+  const tools = "app in (rook-ceph-tools,rook-direct-mount)";
+  await kubectl(["delete", "-n", namespace, "deployment", "--ignore-not-found", "rook-ceph-tools", "rook-direct-mount"]);
+  await kubectl(["delete", "-n", namespace, "pod", "-l", tools, "--grace-period=1"]);
+  await Promise.all([deployToolbox(), fuseClient.start()]);
+}
+
+const random = "head -c 3000000 /dev/urandom";
+
+/** Writes random data to an image, a file and a bucket. */
+export async function writeData(): Promise<void> {
+  await toolbox(["bash", "-euc", `${random} | rbd import - blockpool/image`]);
+  await withFilesystem(`${random} >/mnt/file; sync /mnt/file`);
+  await createS3User("objectstore");
+  await withS3("objectstore", `${random} >object; s3 mb s3://bucket; s3 put object s3://bucket/object`);
+}
+
+/** The checksums of the image, the file and the object. */
+export function checksums(): Promise<string[]> {
+  return Promise.all([
+    toolbox(["bash", "-euc", "set -o pipefail; rbd export blockpool/image - | sha256sum"]),
+    withFilesystem("sha256sum </mnt/file"),
+    withS3("objectstore", "s3 get --quiet --force s3://bucket/object read; sha256sum <read"),
+  ]);
+}
+
+async function withFilesystem(script: string): Promise<string> {
+  await fuseClient.mount("filesystem", "/mnt");
+  const output = await fuseClient.run(script);
+  await fuseClient.unmount("/mnt");
+  return output;
+}
+
+/** Cuts the power, and installs Kubernetes and the operator anew. The nodes keep /var/lib/rook and their disks, whose new names it returns. */
+export async function loseEtcd(): Promise<string[]> {
+  const script = join(top, "test/cluster/cluster");
+  const disk = (node: number) => join(testCluster.state, `node${node}/disk0.img`);
+  const kept = (node: number) => join(testCluster.state, `node${node}/kept.img`);
+  for (const node of nodes) await run("ln", ["--force", disk(node), kept(node)]);
+  await run(script, ["down"]);
+  await run(script, ["up", String(nodes.length)], { seconds: 300 });
+  const disks: string[] = [];
+  for (const node of nodes) {
+    disks.push(await testCluster.addDisk(node));
+    await run("dd", [`if=${kept(node)}`, `of=${disk(node)}`, "bs=1M", "conv=sparse,notrunc", "status=none"], { seconds: 300 });
+    await run("rm", [kept(node)]);
+  }
+  await operator.deploy();
+  return disks;
+}
+
+/** Runs `jackdaw recover`, and gives its exit code with all that it printed. It is killed as soon as it prints `killAt`. */
+export function recover(flags: readonly string[], killAt?: string): Promise<{ code: number | null; output: string }> {
+  const command = [join(top, "dist/main.mjs"), "recover", "--kubeconfig", testCluster.kubeconfig, ...flags];
+  const child = spawn(process.execPath, command, { stdio: ["ignore", "pipe", "pipe"] });
+  let output = "";
+  for (const stream of [child.stdout, child.stderr])
+    stream.on("data", (chunk: Buffer) => {
+      output += chunk.toString();
+      if (killAt !== undefined && output.includes(killAt)) child.kill("SIGKILL");
+    });
+  return new Promise((resolve, reject) => child.on("error", reject).on("close", (code) => resolve({ code, output })));
+}

@@ -1,0 +1,113 @@
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { parseMonEndpoints, parseMonHost } from "../../src/ceph/mon-host.ts";
+import { podOn } from "../../src/cli/recover/node-pods.ts";
+import type { FoundOsd, MonStore, NewMon, NodeActions } from "../../src/cli/recover/node-program.ts";
+import { recover } from "../../src/cli/recover/recover.ts";
+import type { PodExec, RecoveryOptions } from "../../src/cli/recover/recovery.ts";
+import { asStored, ConfigMap, type Kube, Pod, Secret, secretText } from "../../src/kube/index.ts";
+import { createSettledWorld, type TestWorld } from "./test-world.ts";
+
+const namespace = "rook-ceph";
+const hostnames = ["node1", "node2", "node3"];
+
+/** The keys in every store of the scene. */
+export const storedKeys = { "mon.": ["key-of-mons"], "client.admin": ["key-of-admin"], "mgr.a": ["key-of-mgr"] };
+
+/** What a node has; the simulated Ceph has no stores, so the scene keeps them. */
+export interface SceneNode {
+  stores: MonStore[];
+  readonly aside: string[];
+  osds: FoundOsd[];
+}
+
+/** A simulated Kubernetes with a Ready CephCluster, and stand-ins for the command's program on its nodes. */
+export interface RecoveryScene {
+  readonly world: TestWorld;
+  readonly node: (hostname: string) => SceneNode;
+  /** What the command has printed. */
+  readonly said: string[];
+  /** Its writes to Kubernetes and to the nodes, without those for its own Pods. */
+  readonly writes: string[];
+  /** Runs the command. It dies after write number `killAfter` of this run, and after that nothing of it takes effect. */
+  run(how?: Partial<RecoveryOptions> & { killAfter?: number; isDeclined?: boolean; hasOperator?: boolean }): Promise<boolean>;
+}
+
+/** Each node has the store of its mon and an OSD, of the cluster `fsid`; by default that of the CephCluster. */
+export async function createRecoveryScene(fsid?: string): Promise<RecoveryScene> {
+  const world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  const secret = await world.kube.get(Secret, { namespace, name: "rook-ceph-mon" });
+  const endpoints = await world.kube.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" });
+  const mons = Object.fromEntries(parseMonEndpoints(endpoints?.data?.["data"] ?? "").map(({ id, address }) => [id, address]));
+  const cluster = fsid ?? (secret && secretText(secret, "fsid")) ?? "";
+  const osds = hostnames.map((_, id) => ({ id, uuid: `u${id}`, isIn: true }));
+  const content = { state: "stopped", fsid: cluster, mons, version: 900, osdEpoch: 50, osds, isStretched: false, preparedBy: "" } as const;
+  const nodes = Object.keys(mons).map(
+    (name, id): SceneNode => ({ stores: [{ ...content, name }], aside: [], osds: [{ id, uuid: `u${id}`, fsid: cluster, epoch: 50 }] }),
+  );
+  const node = (hostname: string) => nodes[hostnames.indexOf(hostname)] ?? { stores: [], aside: [], osds: [] };
+  const [said, writes]: [string[], string[]] = [[], []];
+  const run: RecoveryScene["run"] = ({ killAfter = Infinity, isDeclined = false, hasOperator = true, ...options } = {}) => {
+    const end = writes.length + killAfter;
+    const noting = async <T>(what: string | undefined, act: () => Promise<T>): Promise<T> => {
+      if (writes.length >= end) throw new Error("killed");
+      const result = await act();
+      if (what !== undefined) writes.push(what);
+      if (writes.length >= end) throw new Error("killed");
+      return result;
+    };
+    const exec: PodExec = ({ pod, stdin = "" }) => {
+      const hostname = hostnames.find((each) => podOn(each) === pod) ?? "";
+      const request = JSON.parse(stdin) as { action: keyof NodeActions };
+      const answer = async () => JSON.stringify(actionsOn(node(hostname), { ...content, name: "" })[request.action](request as never));
+      const what = ["survey", "keys", "collect"].includes(request.action) ? undefined : `${request.action} on ${hostname}`;
+      return noting(what, async () => ({ stdout: await answer(), stderr: "", exitCode: 0 }));
+    };
+    const sleep = async (ms: number) => {
+      const isPaused = (await world.kube.get(ConfigMap, { namespace, name: "jackdaw-recovery" })) !== undefined;
+      if (isPaused && hasOperator) await world.reconcile({ namespace, name: "rook-ceph" });
+      await world.clock.advance(ms);
+    };
+    const clock = { now: () => world.clock.now(), after: world.clock.after.bind(world.clock), sleep };
+    const tools = { exec, clock, say: (line: string) => void said.push(line), confirm: async () => !isDeclined };
+    return recover(
+      { ...tools, kube: asStored(notingWrites(world.kube, noting)) },
+      { namespace, without: [], mayRebuild: false, isDryRun: false, ...options },
+    );
+  };
+  return { world, node, said, writes, run };
+}
+
+function notingWrites(kube: Kube, noting: <T>(what: string | undefined, act: () => Promise<T>) => Promise<T>): Kube {
+  const say = (verb: string, { kind }: { kind: string }, name = "") => (kind === Pod.kind ? undefined : `${verb} ${kind} ${name}`);
+  return {
+    ...kube,
+    create: (kind, object) => noting(say("create", kind, object.metadata.name), () => kube.create(kind, object)),
+    apply: (kind, object, how) => noting(say("apply", kind, object.metadata.name), () => kube.apply(kind, object, how)),
+    delete: (kind, key, how) => noting(say("delete", kind, key.name), () => kube.delete(kind, key, how)),
+  };
+}
+
+function actionsOn(node: SceneNode, content: MonStore): NodeActions {
+  const install = ({ name, addresses, recovery }: NewMon) => {
+    if (node.stores.some((store) => store.name === name)) throw new Error(`the folder of mon ${name} exists`);
+    node.stores.push({ ...content, name, mons: { [name]: parseMonHost(addresses)[0]?.host ?? "" }, preparedBy: recovery });
+    return {};
+  };
+  return {
+    survey: () => ({ folders: node.stores.map(({ name }) => name), stores: node.stores, osds: node.osds }),
+    keys: () => storedKeys,
+    prepare: install,
+    setAside: ({ stores }) => {
+      node.aside.push(...stores);
+      node.stores = node.stores.filter(({ name }) => !stores.includes(name));
+      return {};
+    },
+    collect: () => ({ maps: "maps", osds: [...content.osds], pools: [] }),
+    rebuild: install,
+  };
+}
+
+/** Changes the spec of the scene's CephCluster. */
+export async function patchSpec({ world }: RecoveryScene, spec: object): Promise<void> {
+  await world.kube.mergePatch(CephCluster, { namespace, name: "rook-ceph" }, { spec });
+}

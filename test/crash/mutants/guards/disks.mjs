@@ -94,6 +94,7 @@ export const mutants = [
     ["wipes-beside-a-current-store", "spares a cluster with a store on any node", "current.length === 0 && ", ""],
     ["wipes-before-all-nodes-answer", "spares a cluster while a node has not been searched", " && unsearched.length === 0", ""],
     ["wipes-a-cluster-that-was-switched-off", "of mons that stopped together long ago", " && isAlone(store)", ""],
+    ["wipes-a-cluster-with-one-mon", "only mon counts at any age", "monCount === 1", "false"],
     ["takes-a-recent-store-for-stale", "of the last weeks counts", "createdAt - store.writtenAt > staleMs && ", ""],
   ]),
   ...inFile("src/scripts/prepare_osds.py", "src/scripts/gate.test.ts", [

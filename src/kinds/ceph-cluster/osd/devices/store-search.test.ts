@@ -119,7 +119,13 @@ test.each([
   const createdAt = Date.UTC(2026, 0);
   const stores = daysBefore.map((days) => ({ hostname: "node1", folder: String(days), writtenAt: createdAt - days * 86_400_000 }));
 
-  expect(currentStores(stores, createdAt).map(({ folder }) => Number(folder))).toEqual(current);
+  expect(currentStores(stores, createdAt, 3).map(({ folder }) => Number(folder))).toEqual(current);
+});
+
+test("the store of a cluster's only mon counts at any age", () => {
+  const stores = [{ hostname: "node1", folder: "mon-a", writtenAt: Date.UTC(2025, 0) }];
+
+  expect(currentStores(stores, Date.UTC(2026, 0), 1)).toEqual(stores);
 });
 
 const withPython = hasPython ? test : test.skip; // without python3 the script cannot run

@@ -42,9 +42,12 @@ export interface StoreSearch {
 
 /**
  * The stores that may have their cluster's last state: recent ones, and those of mons that stopped together, as in a cluster that was switched
- * off long ago. Age counts back from `createdAt`, the CephCluster's creation, so that waiting never ends the protection.
+ * off long ago. Age counts back from `createdAt`, the CephCluster's creation, so that waiting never ends the protection. `monCount` is that
+ * of the spec, which the earlier cluster probably had too.
  */
-export function currentStores(stores: readonly EarlierStore[], createdAt: number): EarlierStore[] {
+export function currentStores(stores: readonly EarlierStore[], createdAt: number, monCount: number): EarlierStore[] {
+  // a cluster's only mon always stops alone
+  if (monCount === 1) return [...stores];
   const isAlone = (store: EarlierStore) =>
     stores.every((other) => other === store || Math.abs(other.writtenAt - store.writtenAt) > togetherMs);
   return stores.filter((store) => !(createdAt - store.writtenAt > staleMs && isAlone(store)));
@@ -104,7 +107,7 @@ function searchOf(world: World, fsid: string): StoreSearch {
   const found = answers.flatMap(({ stores = [] }) => stores);
   return {
     fsid,
-    current: currentStores(found, Date.parse(world.cluster.metadata.creationTimestamp ?? "")),
+    current: currentStores(found, Date.parse(world.cluster.metadata.creationTimestamp ?? ""), world.context.spec.mon.count),
     unsearched: answers.filter(({ stores }) => stores === undefined).map(({ hostname }) => hostname),
   };
 }

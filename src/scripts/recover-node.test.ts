@@ -16,7 +16,7 @@ def write(path, text):
     with open(path, "w") as file:
         file.write(text)
 write(DATA + "/mon-a/data/store.db/LOCK", "original")
-opened_osds = []
+opened_osds, kinds = [], {"own": "disk", "other": "crypt"}
 def tool(*command):
     if "prime-osd-dir" in command:
         opened_osds.append(os.path.basename(command[3]))
@@ -30,7 +30,7 @@ def facts_of(copy):
 def osd_labels():
     for fsid in ("own", "other"):
         write(SCRATCH + "/" + fsid, "")
-    return [{"path": SCRATCH + "/" + fsid, "osd_uuid": fsid, "ceph_fsid": fsid, "whoami": "0"} for fsid in ("own", "other")]
+    return [{"path": SCRATCH + "/" + fsid, "osd_uuid": fsid, "ceph_fsid": fsid, "whoami": "0", "kind": kinds[fsid]} for fsid in ("own", "other")]
 def stores():
     return {path[len(DATA) + 1 :].split("/data")[0]: read(path) for path in glob.glob(DATA + "/**/LOCK", recursive=True)}
 def start_mon():
@@ -78,6 +78,10 @@ withPython("the program of jackdaw recover", () => {
   test("opens only the OSDs of the cluster that it is asked for", () => {
     expect(answer("opened_osds", "survey({})")).toEqual([]);
     expect(answer('[survey({"opensOsdsOf": "own"})["osds"][0]["epoch"], opened_osds]')).toEqual([7, ["own"]]);
+  });
+
+  test("says which OSDs are encrypted", () => {
+    expect(answer('[osd["uuid"] for osd in survey({})["osds"] if osd.get("isEncrypted")]')).toEqual(["other"]);
   });
 
   test("collects no maps from an OSD of another cluster", () => {

@@ -92,9 +92,9 @@ def look_at_store(name: str) -> Json:
 
 
 def osd_labels() -> list[Json]:
-    """The labels on this node's devices, each with its `path`. A volume claim belongs to its Pod, on whichever node it is."""
+    """The labels on this node's devices, each with its `path` and `kind`. A volume claim belongs to its Pod, on whichever node it is."""
     present = [device for device in devices() if not device.is_served() and not device.holders()]
-    found = [{**own, "path": device.path} for device, own in zip(present, labels(present)) if own]
+    found = [{**own, "path": device.path, "kind": device.kind()} for device, own in zip(present, labels(present)) if own]
     return [own for own in found if own.get("osdspec_affinity") != CLAIM_MARK]
 
 
@@ -145,6 +145,9 @@ def survey(request: Json) -> Json:
                     osd["epoch"] = epoch_of(own, found)
                 except (GivesUp, OSError) as why:
                     osd["unreadable"] = str(why)
+    for own in found:
+        if own["kind"] == "crypt" and own["osd_uuid"] in osds:
+            osds[own["osd_uuid"]]["isEncrypted"] = True
     names = sorted(os.path.basename(path)[len("mon-") :] for path in glob.glob(f"{DATA}/mon-*"))
     stores = [look_at_store(name) for name in names if os.path.isdir(f"{store_of(name)}/store.db")]
     return {"folders": names, "stores": stores, "osds": list(osds.values())}

@@ -18,6 +18,8 @@ export interface SceneNode {
   stores: MonStore[];
   readonly aside: string[];
   osds: FoundOsd[];
+  /** The uuids of the OSDs whose maps are in its rebuilt store. */
+  rebuiltFrom?: string;
 }
 
 /** A simulated Kubernetes with a Ready CephCluster, and stand-ins for the command's program on its nodes. */
@@ -102,8 +104,11 @@ function actionsOn(node: SceneNode, content: MonStore): NodeActions {
       node.stores = node.stores.filter(({ name }) => !stores.includes(name));
       return {};
     },
-    collect: () => ({ maps: "maps", osds: [...content.osds], pools: [] }),
-    rebuild: install,
+    collect: ({ maps = "", uuids }) => ({ maps: `${maps}${uuids.join("")}`, osds: [...content.osds], pools: [] }),
+    rebuild: (request) => {
+      node.rebuiltFrom = request.maps;
+      return install(request);
+    },
   };
 }
 

@@ -99,6 +99,12 @@ describe("the store", () => {
     expect(outcome({ fsid: "old", stores: [store("a", { osds: [], state: "inQuorum", osdEpoch: 90 })] })).toBe("rebuild old from 0,1 as d");
   });
 
+  test("is not rebuilt while encrypted OSDs are unlocked", () => {
+    const osds = [osd(0), osd(1, { isEncrypted: true })];
+    expect(outcome({ stores: [], osds }, { without: ["osd.1"] })).toMatch(/^only the mon stores had the passphrases of osd.1, /);
+    expect(outcome({ osds })).toBe("restore old from a as d");
+  });
+
   test("is rebuilt next to a damaged one only on request", () => {
     expect(outcome({ stores: [], damaged })).toMatch(/cannot read that of mon b on node2; .* --rebuild$/);
     expect(outcome({ stores: [], damaged }, { mayRebuild: true })).toBe("rebuild old from 0,1 as b");

@@ -34,7 +34,7 @@ export type Refusal =
   | { readonly type: "unknownFsid"; readonly fsid: string; readonly fsids: readonly string[] }
   | { readonly type: "clusterInUse"; readonly fsid: string }
   | { readonly type: "stretched" }
-  | { readonly type: "osdsMissing"; readonly ids: readonly number[] }
+  | { readonly type: "osdsMissing" | "osdsEncrypted"; readonly ids: readonly number[] }
   | { readonly type: "storeTooOld"; readonly store: Located<MonStore>; readonly osd: Located<FoundOsd> }
   | { readonly type: "storesDamaged"; readonly stores: readonly Located<DamagedStore>[] }
   | { readonly type: "filesystemUnknown" | "severalRanks" | "firstPoolUnknown"; readonly name: string };
@@ -84,6 +84,9 @@ export function decide(survey: Survey, choices: Choices): Plan | { readonly refu
   // a rebuild loses users and settings, which these stores may still have
   if (store !== undefined && !choices.mayRebuild) return { refusal: { type: "storeTooOld", store, osd: newest } };
   if (survey.damaged.length > 0 && !choices.mayRebuild) return { refusal: { type: "storesDamaged", stores: survey.damaged } };
+  // the unlocked devices are the last access to their data, so their OSDs must not stop
+  const encrypted = survey.osds.filter((osd) => osd.fsid === fsid && osd.isEncrypted === true).map(({ id }) => id);
+  if (encrypted.length > 0) return { refusal: { type: "osdsEncrypted", ids: encrypted } };
   return { type: "rebuild", fsid, osds, node: osds.map(({ node }) => node).sort()[0] ?? newest.node, name };
 }
 

@@ -62,13 +62,15 @@ export function explainRefusal(refusal: Refusal): string {
     case "unknownFsid":
       return `--fsid is ${refusal.fsid}, but the nodes have data of ${refusal.fsids.join(" and ") || "no cluster"} for this namespace`;
     case "clusterInUse":
-      return `Secret ${names.identity} belongs to cluster ${refusal.fsid}, which has OSDs too; the command does not replace a cluster that may have data`;
+      return `Secret ${names.identity} belongs to cluster ${refusal.fsid}, which has OSDs too; the command does not replace a cluster that may have data; if nobody needs it, delete the CephCluster, and run the command before you create it again`;
     case "stretched":
       return "the store is that of a stretch cluster; this command cannot recover such a cluster";
     case "osdsMissing": {
       const osds = refusal.ids.map((id) => `osd.${id}`);
       return `the command cannot read ${osds.join(", ")}, so a newer map or mon store may exist; bring back the nodes and disks, or go on with --without ${osds.join(",")}`;
     }
+    case "osdsEncrypted":
+      return `only the mon stores had the passphrases of ${refusal.ids.map((id) => `osd.${id}`).join(", ")}, so the command rebuilds none; do not reboot their nodes, where the devices are still unlocked, and restore a mon's folder from a backup`;
     case "storeTooOld":
       return `the freshest store, that of ${sayStore(refusal.store)}, has OSD map ${refusal.store.osdEpoch}, but osd.${refusal.osd.id} on ${refusal.osd.node} has ${refusal.osd.epoch}; bring back the node with a newer store, or rebuild one from the OSDs with --rebuild`;
     case "storesDamaged":

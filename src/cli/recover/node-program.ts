@@ -44,6 +44,8 @@ export interface FoundOsd {
   readonly fsid: string;
   /** Of its newest map; unknown for a stopped OSD that was not opened. */
   readonly epoch?: number;
+  /** Known only while its device is unlocked: a locked one is not found at all. */
+  readonly isEncrypted?: boolean;
   /** Why it could not be opened. */
   readonly unreadable?: string;
 }

@@ -9,7 +9,18 @@ import type { BuildContext } from "../../daemons/pod/context.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { hostnameOf, isNodeReady } from "../../daemons/pod/schedulable-nodes.ts";
 import { apps, names, nodeAddresses } from "../../kinds/ceph-cluster/for-recovery.ts";
-import { ConfigMap, Node, PersistentVolume, Pod, Secret, Service, type Stored, type StoredReader, secretText } from "../../kube/index.ts";
+import {
+  ConfigMap,
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+  Secret,
+  Service,
+  type Stored,
+  type StoredReader,
+  secretText,
+} from "../../kube/index.ts";
 import type { DeclaredFilesystem, Survey } from "./decide.ts";
 import type { OnNode } from "./node-program.ts";
 import { RecoveryError, type RecoveryOptions } from "./recovery.ts";
@@ -30,7 +41,9 @@ export async function siteOf(kube: StoredReader, cluster: Stored<CephCluster>, {
   const { name, deletionTimestamp } = cluster.metadata;
   const spec = withDefaults(cluster.spec);
   const image = cluster.spec.cephVersion?.image;
-  const hasClaims = spec.mon.claim !== undefined || Object.keys(spec.mon.zones?.claims ?? {}).length > 0;
+  // the spec may have changed since the mons were created
+  const claims = await kube.list(PersistentVolumeClaim, { namespace, labels: appLabels(apps.mon, namespace) });
+  const hasClaims = claims.length > 0 || spec.mon.claim !== undefined || Object.keys(spec.mon.zones?.claims ?? {}).length > 0;
   const unsupported = [
     isExternal(cluster) && "is external",
     deletionTimestamp !== undefined && "is being deleted",
@@ -42,6 +55,11 @@ export async function siteOf(kube: StoredReader, cluster: Stored<CephCluster>, {
     throw new RecoveryError(`CephCluster ${name} ${unsupported ?? "has no cephVersion.image"}; this command cannot recover such a cluster`);
 
   const all = (await kube.list(Node)).filter(({ metadata }) => metadata.labels?.["kubernetes.io/os"] !== "windows");
+  const unknown = without.find((each) => !/^(?:osd\.\d+|fs\..+)$/.test(each) && !all.map(hostnameOf).includes(each));
+  if (unknown !== undefined)
+    throw new RecoveryError(
+      `--without has "${unknown}", which is no Node; give hostnames of Nodes, OSDs as osd.3, or file systems as fs.NAME`,
+    );
   const nodes = all.filter((node) => !without.includes(hostnameOf(node)));
   const silent = nodes.filter((node) => !isNodeReady(node)).map(hostnameOf);
   if (silent.length > 0)

@@ -2,7 +2,7 @@ import { describe, expect, test } from "@jest/globals";
 import { createRecoveryScene, patchSpec, type RecoveryScene } from "../../../test/support/recovery-scene.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { identityOf } from "../../daemons/identity.ts";
-import { ConfigMap, Deployment, Node, Pod, Secret, Service } from "../../kube/index.ts";
+import { ConfigMap, Deployment, Node, PersistentVolumeClaim, Pod, Secret, Service } from "../../kube/index.ts";
 import { readRecoveryFlags } from "./run.ts";
 
 const namespace = "rook-ceph";
@@ -110,6 +110,16 @@ test("the daemons of an empty cluster go, and a mon gets another address if Kube
   expect(endpoints).not.toContain("203.0.113.1");
 });
 
+test("a rebuild leaves out the disk of a removed OSD", async () => {
+  const scene = await disasters["lost stores"]();
+  const { osds } = scene.node("node3");
+  osds.push(...osds.map((osd) => ({ ...osd, id: 0, uuid: "removed", epoch: 20 })));
+
+  await scene.run();
+
+  expect(scene.node("node1").rebuiltFrom).toBe("u0u1u2");
+});
+
 test("without a CephCluster, the command only pauses the operator", async () => {
   const scene = await createRecoveryScene();
   await expect(scene.run({ namespace: "default" })).rejects.toThrow("now create the CephCluster");
@@ -131,6 +141,19 @@ describe("the command refuses", () => {
   ])("a cluster that %s", async (why, spec) => {
     const scene = await changed((each) => patchSpec(each, spec));
     await expect(scene.run()).rejects.toThrow(`CephCluster rook-ceph ${why}; this command cannot recover such a cluster`);
+  });
+
+  test("a cluster that still has the claim of a mon", async () => {
+    const metadata = { namespace, name: "rook-ceph-mon-a", labels: { app: "rook-ceph-mon", rook_cluster: namespace } };
+    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+    const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec };
+    const scene = await changed(({ world }) => world.kube.create(PersistentVolumeClaim, claim));
+    await expect(scene.run()).rejects.toThrow("has its mons on volume claims");
+  });
+
+  test("a name in --without that it does not know", async () => {
+    const scene = await createRecoveryScene();
+    await expect(scene.run({ without: ["osd.1", "2"] })).rejects.toThrow('--without has "2", which is no Node; give hostnames');
   });
 
   test("a cluster that is being deleted", async () => {

@@ -5,10 +5,10 @@ import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
 import { type PlacedMon } from "../../kinds/ceph-cluster/for-recovery.ts";
 import { ConfigMap, Secret, type Stored } from "../../kube/index.ts";
 import { tenantOf } from "../../reconcile/cluster/tenant.ts";
-import { decide, lostFilesystems, missingOsds, type Plan, type Refusal, type Survey, storesToSetAside } from "./decide.ts";
+import { decide, type Located, lostFilesystems, missingOsds, type Plan, type Refusal, type Survey, storesToSetAside } from "./decide.ts";
 import { explainPlan, explainRefusal, explainSurvey, lostInRebuild } from "./explain.ts";
 import { podOn, removePods, startPods } from "./node-pods.ts";
-import { type NewMon, type OnNode, onNodeBy } from "./node-program.ts";
+import { type FoundOsd, type NewMon, type NodeActions, type OnNode, onNodeBy } from "./node-program.ts";
 import { declaredFilesystems, requireStoppableMons, type Site, siteOf, survey } from "./observe.ts";
 import { RecoveryError, type RecoveryOptions, type RecoveryTools } from "./recovery.ts";
 import { awaitOperator, hasIdentity, pause, placeMon, stopDaemons, writeEndpoints, writeKeys } from "./write.ts";
@@ -112,6 +112,8 @@ async function replaceMons(run: Run, confirmed: NewMons, sign: Stored<ConfigMap>
     throw new RecoveryError("the stopped daemons show that another way is needed than the confirmed one; run the command again");
 
   const mon = await (plan.type === "rebuild" ? rebuild(run, plan, found, sign) : restore(run, plan, sign));
+  // this also proves that a mon starts on the new store, before the old ones move
+  const keys = await keysOf(run, { node: plan.type === "rebuild" ? plan.node : plan.store.node, name: mon.id });
   const folder = `set-aside/${sign.metadata.creationTimestamp.replaceAll(":", "")}`;
   for (const { node, name } of storesToSetAside(found, fsid, mon.id)) {
     say(`Moving the folder of mon ${name} on ${node} to ${site.context.spec.dataDirHostPath}/${folder} …`);
@@ -119,7 +121,7 @@ async function replaceMons(run: Run, confirmed: NewMons, sign: Stored<ConfigMap>
   }
   say("Writing the endpoints and the identity …");
   await writeEndpoints(kube, site, mon);
-  await writeKeys(kube, site.context, fsid, await keysOf(run, { node: mon.hostname ?? "", name: mon.id }));
+  await writeKeys(kube, site.context, fsid, keys);
 }
 
 function newMon({ id, address, port }: PlacedMon, { metadata }: Stored<ConfigMap>): NewMon {
@@ -141,12 +143,10 @@ async function restore(run: Run, { store, name }: Extract<Plan, { type: "restore
 async function rebuild(run: Run, plan: Extract<Plan, { type: "rebuild" }>, found: Survey, sign: Stored<ConfigMap>): Promise<PlacedMon> {
   const { kube, say, site, onNode, options } = run;
   const { fsid, osds, node, name } = plan;
-  const collect = (from: string, maps?: string) => {
-    say(`Collecting the maps of the OSDs on ${from} …`);
-    return onNode(from, "collect", { fsid, maps, uuids: osds.filter((osd) => osd.node === from).map(({ uuid }) => uuid) });
-  };
-  let collected = await collect(node);
-  for (const other of new Set(osds.map((osd) => osd.node))) if (other !== node) collected = await collect(other, collected.maps);
+  let collected = await collect(run, fsid, osds);
+  // the disk of a removed OSD would bring its key for an id that another OSD may have now
+  const current = osds.filter(({ uuid }) => collected.osds.some((osd) => osd.uuid === uuid));
+  if (current.length < osds.length) collected = await collect(run, fsid, current);
   const missing = missingOsds(collected.osds, found, options);
   if (missing !== undefined) throw refused(missing);
   const filesystems = lostFilesystems(collected.pools, await declaredFilesystems(kube, site.context), options);
@@ -159,4 +159,20 @@ async function rebuild(run: Run, plan: Extract<Plan, { type: "rebuild" }>, found
   say(`Rebuilding the store for mon ${name} at ${mon.address} on ${node} …`);
   await onNode(node, "rebuild", { ...newMon(mon, sign), fsid, maps: collected.maps, keys, filesystems });
   return mon;
+}
+
+/** Sends one store from node to node, and lets each add the maps and keys of its OSDs. */
+async function collect(
+  { say, onNode }: Run,
+  fsid: string,
+  osds: readonly Located<FoundOsd>[],
+): Promise<ReturnType<NodeActions["collect"]>> {
+  const readable = osds.filter(({ epoch }) => epoch !== undefined);
+  let collected: ReturnType<NodeActions["collect"]> | undefined;
+  for (const [node, own] of Map.groupBy(readable, (osd) => osd.node)) {
+    say(`Collecting the maps of the OSDs on ${node} …`);
+    collected = await onNode(node, "collect", { fsid, maps: collected?.maps, uuids: own.map(({ uuid }) => uuid) });
+  }
+  if (collected === undefined) throw refused({ type: "osdsMissing", ids: osds.map(({ id }) => id) });
+  return collected;
 }

@@ -5,7 +5,7 @@ import { CephObjectStoreAccount as Account } from "../../api/ceph-object-store-a
 import { CephObjectStoreUser as User } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
 import { gatewayRefusal } from "../../ceph/gateway/gateway.ts";
-import { Secret } from "../../kube/index.ts";
+import { ConfigMap, Secret } from "../../kube/index.ts";
 import { newUser } from "../../simceph/state/sim-realm-data.ts";
 
 const ready = "ReconcileSucceeded: Everything matches the spec";
@@ -25,6 +25,14 @@ describe("a CephObjectStoreUser", () => {
     expect(holder(`apps/${secret}`)).toMatchObject({ caps, max_buckets: 2, user_quota: quotaOf(1000), op_mask: "read, delete" });
     await patch(User, "apps/ann", { capabilities: null, quotas: null, opMask: null });
     expect(holder(`apps/${secret}`)).toMatchObject({ ...newUser("ann", "ann"), keys: [{}] });
+  });
+
+  test("in another namespace waits while its cluster is recovered", async () => {
+    const { create, kube, data } = await createStoreScene();
+    await kube.create(ConfigMap, { apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: "rook-ceph", name: "jackdaw-recovery" } });
+
+    expect(await create(User, "apps/ann", spec)).toContain("A recovery began");
+    expect([...data.users.values()]).not.toContainEqual(expect.objectContaining({ display_name: "ann" }));
   });
 
   test("that Rook has created keeps its keys, and is removed once it has no bucket", async () => {

@@ -193,4 +193,25 @@ export const mutants = [
     find: ' and own.get("ceph_fsid") == request["fsid"]',
     put: "",
   },
+  {
+    name: "recover-stops-unlocked-osds",
+    what: "the recovery stops OSDs whose passphrases are lost",
+    ...rules,
+    find: "encrypted.length > 0",
+    put: "false",
+  },
+  {
+    name: "recover-ignores-left-claims",
+    what: "the recovery ignores the claim of a mon that the spec no longer asks for",
+    ...inScene("observe", "still has the claim"),
+    find: "claims.length > 0 || ",
+    put: "",
+  },
+  {
+    name: "recover-collects-removed-osd",
+    what: "the recovery takes the key of a removed OSD",
+    ...inScene("recover", "a removed OSD"),
+    find: "current.length < osds.length",
+    put: "false",
+  },
 ];

@@ -35,7 +35,7 @@ export const widgetDefinition: CustomResourceDefinition = {
                   notes: { type: "object", additionalProperties: { type: "string" } },
                   holder: { type: "string", nullable: true },
                 },
-              } as never,
+              },
               status: { type: "object", properties: { phase: { type: "string" } } },
             },
           },

@@ -6,7 +6,7 @@ import { type Broken, type Look, promisesOf } from "../../crash/kind-promises.ts
 /** What Ready of a CephBucketNotification guarantees. */
 export const promises = promisesOf(CephBucketNotification, brokenBy);
 
-function brokenBy({ metadata: { namespace, name = "" }, spec }: CephBucketNotification, { sim }: Look): Broken {
+function brokenBy({ metadata: { namespace, name }, spec }: CephBucketNotification, { sim }: Look): Broken {
   const buckets = sim.ceph
     .states()
     .flatMap(({ realmData }) => [...(realmData?.values() ?? [])].flatMap((data) => [...data.buckets.values()]));

@@ -7,7 +7,7 @@ export const promises = promisesOf(CephNFS, ofNfs);
 function ofNfs(nfs: CephNFS, look: Look): Broken {
   const { state } = look;
   if (state === undefined || isSilent(look)) return [["its Ceph does not answer", "ceph"]];
-  const { name = "" } = nfs.metadata;
+  const { name } = nfs.metadata;
   const pool = state.pools.find(({ pool_name }) => pool_name === nfsPool);
   if (pool === undefined || state.objects.get(pool.pool)?.has(`${name}/conf-nfs.${name}`) !== true)
     return [["the object for its exports is not there", "ceph"]];

@@ -4,7 +4,7 @@ import { type Broken, isSilent, type Look, promisesOf } from "../../crash/kind-p
 /** What Ready of a CephObjectZoneGroup guarantees. */
 export const promises = promisesOf(CephObjectZoneGroup, brokenBy);
 
-function brokenBy({ metadata: { name = "" }, spec }: CephObjectZoneGroup, look: Look): Broken {
+function brokenBy({ metadata: { name }, spec }: CephObjectZoneGroup, look: Look): Broken {
   const rgw = look.state?.rgw;
   if (isSilent(look)) return [["its Ceph does not answer", "ceph"]];
   const group = rgw?.zonegroups.get(name);

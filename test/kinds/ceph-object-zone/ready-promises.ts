@@ -4,7 +4,7 @@ import { type Broken, isSilent, type Look, promisesOf } from "../../crash/kind-p
 /** What Ready of a CephObjectZone guarantees. */
 export const promises = promisesOf(CephObjectZone, brokenBy);
 
-function brokenBy({ metadata: { name = "" }, spec }: CephObjectZone, look: Look): Broken {
+function brokenBy({ metadata: { name }, spec }: CephObjectZone, look: Look): Broken {
   const rgw = look.state?.rgw;
   if (isSilent(look)) return [["its Ceph does not answer", "ceph"]];
   const zone = rgw?.zones.get(name);

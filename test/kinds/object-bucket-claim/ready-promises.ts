@@ -5,7 +5,7 @@ import { promisesOf } from "../../crash/kind-promises.ts";
 import { dataOf, holderOf } from "../../support/store-objects.ts";
 
 /** What Ready of an ObjectBucketClaim guarantees. */
-export const promises = promisesOf(ObjectBucketClaim, ({ metadata: { name = "" }, spec }, { sim, namespace }) => {
+export const promises = promisesOf(ObjectBucketClaim, ({ metadata: { name }, spec }, { sim, namespace }) => {
   const objects = typedStore(sim.store);
   const record = objects.get(ObjectBucket, { name: spec.objectBucketName ?? "" });
   const binding = record && bindingOf(record);

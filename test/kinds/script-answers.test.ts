@@ -24,7 +24,7 @@ const ceph = "kinds/ceph-cluster";
 
 test.each<[AnswerCodes, string[]]>([
   [addressCodes, ["daemons/pod/own-address.sh"]],
-  [monCodes, [`${ceph}/mon/mon.sh`]],
+  [monCodes, [`${ceph}/mon/pod/mon.sh`]],
   [osdCodes, [`${ceph}/osd/osd.sh`, ...ofOsds.map((name) => `scripts/${name}.py`)]],
   [failureCodes, ["scripts/clean_host.py"]],
 ])("the codes %j are those with which the scripts give up", (codes, scripts) => {

@@ -20,10 +20,25 @@ afterEach(() => rmSync(cwd, { recursive: true }));
 test.each([
   ["file:packs/jackdaw-0.1.0.tgz", "file:CWD/packs/jackdaw-0.1.0.tgz"],
   ["git+https://git.example.org/jackdaw.git#1234", "git+https://git.example.org/jackdaw.git#1234"],
+  ["git+ssh://git@git.example.org/jackdaw.git#1234", "git+ssh://git@git.example.org/jackdaw.git#1234"],
 ])("a package from %s gives a project that depends on the same", (resolved, wanted) => {
   installFrom(resolved);
   init("web");
   expect(dependency()).toBe(wanted.replace("CWD", cwd));
+});
+
+test.each([
+  ["git+https://ann:hidden@git.example.org/jackdaw.git#1234", "git+https://git.example.org/jackdaw.git#1234"],
+  ["git+https://hidden@git.example.org/jackdaw.git#1234", "git+https://git.example.org/jackdaw.git#1234"],
+  ["git+ssh://git:hidden@git.example.org:team/jackdaw.git#1234", "git+ssh://git@git.example.org:team/jackdaw.git#1234"],
+  ["https://example.org/@team/jackdaw.tgz?private_token=hidden&ref=main", "https://example.org/@team/jackdaw.tgz?ref=main"],
+  ["https://example.org/jackdaw.tgz?token=hidden", "https://example.org/jackdaw.tgz"],
+])("a project does not get the password or token in %s", (resolved, wanted) => {
+  installFrom(resolved);
+  const said = init("web");
+  expect(dependency()).toBe(wanted);
+  expect(said).toContain("without its login");
+  expect(said).not.toContain("hidden");
 });
 
 test("a clone gives a project that depends on the clone", () => {

@@ -16,7 +16,9 @@ export function runInit(args: readonly string[], { cwd, program }: { readonly cw
     throw new SettingsError(
       `the name is ${quoteArgument(name)}; use at most 56 lower-case letters, digits and dashes, with a letter first`,
     );
-  const files = projectFiles(name, originOf(dirname(dirname(realpathSync(program)))));
+  const origin = originOf(dirname(dirname(realpathSync(program))));
+  const dependency = withoutLogin(origin);
+  const files = projectFiles(name, dependency);
   const folder = join(cwd, name);
   try {
     mkdirSync(folder, { recursive: true });
@@ -27,7 +29,21 @@ export function runInit(args: readonly string[], { cwd, program }: { readonly cw
   }
   if (readdirSync(folder).length > 0) throw new SettingsError(`the folder ${folder} is not empty; use another name`);
   for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
-  return `Created ${folder}. Next:\n\n  cd ${name}\n  npm install\n  npm test\n  npm run dev\n`;
+  const note = dependency === origin ? "" : `package.json names ${dependency} without its login; store that in Git's or npm's settings.\n`;
+  return `${note}Created ${folder}. Next:\n\n  cd ${name}\n  npm install\n  npm test\n  npm run dev\n`;
+}
+
+/** The origin without passwords and tokens, because users commit package.json. With HTTP, a token may be in the place of the user's name. */
+function withoutLogin(origin: string): string {
+  const isSecret = (parameter: string) => /^[^=]*(token|key|secret|password|auth|credential|sig)/i.test(parameter);
+  return origin
+    .replace(/^([a-z+]+:\/\/)([^/:]*)[^/]*@/, (_, scheme: string, user: string) =>
+      scheme.includes("http") && user !== "git" ? scheme : `${scheme}${user}@`,
+    )
+    .replace(/\?([^#]*)/, (_, query: string) => {
+      const kept = query.split("&").filter((parameter) => !isSecret(parameter));
+      return kept.length === 0 ? "" : `?${kept.join("&")}`;
+    });
 }
 
 /** The Git URL or tarball that the package in `root` came from. Never a version: the name in the registry may belong to someone else. */

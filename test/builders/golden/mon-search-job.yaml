@@ -67,9 +67,6 @@ spec:
             - name: rook-config-override
               mountPath: /etc/ceph
               readOnly: true
-            - name: rook-ceph-admin-keyring
-              mountPath: /etc/ceph/admin-keyring-store/
-              readOnly: true
             - name: devices
               mountPath: /dev
             - name: udev
@@ -89,10 +86,6 @@ spec:
                     - key: config
                       path: ceph.conf
                       mode: 292
-        - name: rook-ceph-admin-keyring
-          secret:
-            secretName: rook-ceph-admin-keyring
-            defaultMode: 292
         - name: devices
           hostPath:
             path: /dev

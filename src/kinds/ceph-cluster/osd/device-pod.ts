@@ -29,6 +29,8 @@ interface DevicePod extends DevicePodParts {
   readonly program: string;
   /** The program's input, which it gets as JSON in the variable WANTED. */
   readonly wanted: object;
+  /** The program never asks Ceph, so it does not get the admin's key. */
+  readonly isKeyless?: boolean;
   /** Further fields of the Pod, such as its placement. */
   readonly spec: Partial<PodSpec>;
 }
@@ -53,7 +55,7 @@ function claimMapper(context: DaemonContext, image: string, volumeDevices: NonNu
 
 /** The Pod of a Job that runs a program once, with a node's devices and as Ceph's admin. It has the spec's settings for `prepareosd`. */
 export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTemplateSpec {
-  const keyring = keyringVolume(names.adminKeyring, "/etc/ceph/admin-keyring-store/");
+  const keyrings = pod.isKeyless === true ? [] : [keyringVolume(names.adminKeyring, "/etc/ceph/admin-keyring-store/")];
   const { resources } = settingsOf(context, "prepareosd");
   return podTemplate(context, "prepareosd", {
     labels: pod.labels,
@@ -83,7 +85,7 @@ export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTe
           securityContext: asRoot,
           volumeMounts: [
             { name: "rook-config-override", mountPath: "/etc/ceph", readOnly: true },
-            keyring.mount,
+            ...keyrings.map(({ mount }) => mount),
             { name: "devices", mountPath: "/dev" },
             { name: "udev", mountPath: "/run/udev", readOnly: true },
             ...(pod.volumeMounts ?? []),
@@ -94,7 +96,7 @@ export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTe
       ],
       volumes: [
         configVolume,
-        keyring.volume,
+        ...keyrings.map(({ volume }) => volume),
         hostFolder("devices", "/dev"),
         hostFolder("udev", "/run/udev"),
         ...(pod.volumes ?? []),

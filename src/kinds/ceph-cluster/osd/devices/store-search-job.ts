@@ -42,6 +42,7 @@ export function storeSearchJob(context: DaemonContext, { fsid, hostname, image }
         containerName: "search",
         program: program(),
         wanted: { fsid: context.fsid, earlier: fsid },
+        isKeyless: true,
         volumes: [hostFolder("data-dir", context.spec.dataDirHostPath)],
         volumeMounts: [{ name: "data-dir", mountPath: "/data-dir", readOnly: true }],
         // the earlier cluster's mons may have run on any node

@@ -61,6 +61,20 @@ describe("wipeDevicesFromOtherClusters", () => {
     expect(await searchJobs(world)).toEqual([]);
   });
 
+  test("gives no key to the search, which also runs on nodes that the cluster does not use", async () => {
+    const world = await worldOnUsedDisks();
+    world.folders.write("node4", store, earlier);
+
+    await world.settle();
+
+    const searches = (await world.kube.list(Job, { namespace: key.namespace })).filter(({ metadata }) =>
+      metadata.name?.includes("-search-"),
+    );
+    const volumes = searches.flatMap(({ spec }) => spec?.template.spec?.volumes ?? []);
+    expect(volumes).not.toEqual([]);
+    expect(volumes.flatMap(({ secret }) => secret?.secretName ?? [])).toEqual([]);
+  });
+
   test("wipes once the store is removed, whatever stores other clusters have left", async () => {
     const world = await worldOnUsedDisks();
     world.folders.write("node4", store, earlier);

@@ -1,6 +1,5 @@
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { parseMonEndpoints, parseMonHost } from "../../src/ceph/mon-host.ts";
-import { podOn } from "../../src/cli/recover/node-pods.ts";
 import type { FoundOsd, MonStore, NewMon, NodeActions } from "../../src/cli/recover/node-program.ts";
 import { recover } from "../../src/cli/recover/recover.ts";
 import type { PodExec, RecoveryOptions } from "../../src/cli/recover/recovery.ts";
@@ -31,7 +30,7 @@ export interface RecoveryScene {
   /** Its writes to Kubernetes and to the nodes, without those for its own Pods. */
   readonly writes: string[];
   /** Runs the command. It dies after write number `killAfter` of this run, and after that nothing of it takes effect. */
-  run(how?: Partial<RecoveryOptions> & { killAfter?: number; isDeclined?: boolean; hasOperator?: boolean }): Promise<boolean>;
+  run(how?: Partial<RecoveryOptions> & { killAfter?: number; confirm?: () => Promise<boolean>; hasOperator?: boolean }): Promise<boolean>;
 }
 
 /** Each node has the store of its mon and an OSD, of the cluster `fsid`; by default that of the CephCluster. */
@@ -48,7 +47,7 @@ export async function createRecoveryScene(fsid?: string): Promise<RecoveryScene>
   );
   const node = (hostname: string) => nodes[hostnames.indexOf(hostname)] ?? { stores: [], aside: [], osds: [] };
   const [said, writes]: [string[], string[]] = [[], []];
-  const run: RecoveryScene["run"] = ({ killAfter = Infinity, isDeclined = false, hasOperator = true, ...options } = {}) => {
+  const run: RecoveryScene["run"] = ({ killAfter = Infinity, confirm = async () => true, hasOperator = true, ...options } = {}) => {
     const end = writes.length + killAfter;
     const noting = async <T>(what: string | undefined, act: () => Promise<T>): Promise<T> => {
       if (writes.length >= end) throw new Error("killed");
@@ -58,7 +57,7 @@ export async function createRecoveryScene(fsid?: string): Promise<RecoveryScene>
       return result;
     };
     const exec: PodExec = ({ pod, stdin = "" }) => {
-      const hostname = hostnames.find((each) => podOn(each) === pod) ?? "";
+      const hostname = hostnames.find((each) => pod.endsWith(each)) ?? "";
       const request = JSON.parse(stdin) as { action: keyof NodeActions };
       const answer = async () => JSON.stringify(actionsOn(node(hostname), { ...content, name: "" })[request.action](request as never));
       const what = ["survey", "keys", "collect"].includes(request.action) ? undefined : `${request.action} on ${hostname}`;
@@ -70,7 +69,7 @@ export async function createRecoveryScene(fsid?: string): Promise<RecoveryScene>
       await world.clock.advance(ms);
     };
     const clock = { now: () => world.clock.now(), after: world.clock.after.bind(world.clock), sleep };
-    const tools = { exec, clock, say: (line: string) => void said.push(line), confirm: async () => !isDeclined };
+    const tools = { exec, clock, say: (line: string) => void said.push(line), confirm };
     return recover(
       { ...tools, kube: asStored(notingWrites(world.kube, noting)) },
       { namespace, without: [], mayRebuild: false, isDryRun: false, ...options },
@@ -96,7 +95,12 @@ function actionsOn(node: SceneNode, content: MonStore): NodeActions {
     return {};
   };
   return {
-    survey: () => ({ folders: node.stores.map(({ name }) => name), stores: node.stores, osds: node.osds }),
+    survey: ({ opensOsdsOf }) => ({
+      folders: node.stores.map(({ name }) => name),
+      stores: node.stores,
+      // the OSDs count as stopped, so only an opened one shows its epoch
+      osds: node.osds.map(({ epoch, ...osd }) => (epoch !== undefined && osd.fsid === opensOsdsOf ? { ...osd, epoch } : osd)),
+    }),
     keys: () => storedKeys,
     prepare: install,
     setAside: ({ stores }) => {

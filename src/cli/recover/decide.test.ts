@@ -99,6 +99,11 @@ describe("the store", () => {
     expect(outcome({ fsid: "old", stores: [store("a", { osds: [], state: "inQuorum", osdEpoch: 90 })] })).toBe("rebuild old from 0,1 as d");
   });
 
+  test("is not replaced while a mon is in quorum whose store cannot be copied", () => {
+    const found = { stores: [], damaged: [{ ...damaged[0], state: "inQuorum" }] } as const;
+    expect(outcome(found, { mayRebuild: true })).toMatch(/store of mon b on node2, and stops no mon that is in quorum/);
+  });
+
   test("is not rebuilt while encrypted OSDs are unlocked", () => {
     const osds = [osd(0), osd(1, { isEncrypted: true })];
     expect(outcome({ stores: [], osds }, { without: ["osd.1"] })).toMatch(/^only the mon stores had the passphrases of osd.1, /);

@@ -36,7 +36,7 @@ export type Refusal =
   | { readonly type: "stretched" }
   | { readonly type: "osdsMissing" | "osdsEncrypted"; readonly ids: readonly number[] }
   | { readonly type: "storeTooOld"; readonly store: Located<MonStore>; readonly osd: Located<FoundOsd> }
-  | { readonly type: "storesDamaged"; readonly stores: readonly Located<DamagedStore>[] }
+  | { readonly type: "storesDamaged" | "quorumUnread"; readonly stores: readonly Located<DamagedStore>[] }
   | { readonly type: "filesystemUnknown" | "severalRanks" | "firstPoolUnknown"; readonly name: string };
 
 /** The way back. */
@@ -70,6 +70,9 @@ export function decide(survey: Survey, choices: Choices): Plan | { readonly refu
   if (prepared !== undefined) return { type: "restore", fsid, store: prepared, name: prepared.name };
   const serving = stores.find(({ state }) => state === "inQuorum");
   if (serving !== undefined) return { type: "identity", fsid, store: serving };
+  // these may be the cluster's own, and healthy: a copy also fails for lack of space
+  const unread = survey.damaged.filter(({ state }) => state === "inQuorum");
+  if (unread.length > 0) return { refusal: { type: "quorumUnread", stores: unread } };
 
   const [store] = stores;
   const [newest] = osds.toSorted((a, b) => (b.epoch ?? 0) - (a.epoch ?? 0));

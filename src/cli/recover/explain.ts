@@ -1,5 +1,6 @@
 import { names } from "../../daemons/names.ts";
 import type { Located, Plan, Refusal, Survey } from "./decide.ts";
+import type { MonStore } from "./node-program.ts";
 
 const sayStore = ({ name, node }: Located<{ readonly name: string }>) => `mon ${name} on ${node}`;
 
@@ -29,7 +30,7 @@ export const lostInRebuild: readonly string[] = [
 ].map((line) => `  - ${line}`);
 
 /** The steps of a plan, for the user to confirm. */
-export function explainPlan(plan: Plan): string[] {
+export function explainPlan(plan: Plan, { stores }: Pick<Survey, "stores">): string[] {
   const identity = `write the fsid and keys to Secret ${names.identity}`;
   const rest = ["move the other mon folders to set-aside/ in dataDirHostPath", identity, "let the operator start that mon and add others"];
   const steps = (...lines: string[]) => [`To recover cluster ${plan.fsid}, the command will:`, ...lines.map((line) => `  - ${line}`)];
@@ -38,7 +39,10 @@ export function explainPlan(plan: Plan): string[] {
       return steps(`read the keys from a copy of the store of ${sayStore(plan.store)}`, `${identity}; no daemon stops`);
     case "restore":
       if (plan.name === plan.store.name) return steps(`go on with ${sayStore(plan.store)}, which an interrupted run has prepared`, ...rest);
-      return steps("stop all mons", `make a copy of the store of ${sayStore(plan.store)} the only mon, ${plan.name}`, ...rest);
+      return [
+        ...steps("stop all mons", `make a copy of the store of ${sayStore(plan.store)} the only mon, ${plan.name}`, ...rest),
+        ...sayUnseen(plan.store, stores),
+      ];
     case "rebuild":
       return [
         ...steps(
@@ -50,6 +54,15 @@ export function explainPlan(plan: Plan): string[] {
         ...lostInRebuild,
       ];
   }
+}
+
+/** The OSDs' maps do not show whether another mon had later keys or settings. */
+function sayUnseen({ fsid, mons }: MonStore, stores: readonly MonStore[]): string[] {
+  const unseen = Object.keys(mons).filter((name) => !stores.some((store) => store.name === name && store.fsid === fsid));
+  if (unseen.length === 0) return [];
+  return [
+    `The command has found no readable store of mon ${unseen.join(", ")}. Keys, passphrases and settings that only such a store has are lost.`,
+  ];
 }
 
 /** Why the command refuses, and what the user can do. */
@@ -73,6 +86,8 @@ export function explainRefusal(refusal: Refusal): string {
       return `only the mon stores had the passphrases of ${refusal.ids.map((id) => `osd.${id}`).join(", ")}, so the command rebuilds none; do not reboot their nodes, where the devices are still unlocked, and restore a mon's folder from a backup`;
     case "storeTooOld":
       return `the freshest store, that of ${sayStore(refusal.store)}, has OSD map ${refusal.store.osdEpoch}, but osd.${refusal.osd.id} on ${refusal.osd.node} has ${refusal.osd.epoch}; bring back the node with a newer store, or rebuild one from the OSDs with --rebuild`;
+    case "quorumUnread":
+      return `the command cannot read a copy of the store of ${refusal.stores.map(sayStore).join(", ")}, and stops no mon that is in quorum; check that the nodes have room for a copy, and run the command again`;
     case "storesDamaged":
       return `no store can be used, and Ceph cannot read that of ${refusal.stores.map(sayStore).join(", ")}; repair one, or rebuild one from the OSDs with --rebuild`;
     case "filesystemUnknown":

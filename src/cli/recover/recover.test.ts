@@ -37,10 +37,17 @@ async function endOf({ world, node }: RecoveryScene) {
     endpoints: (await world.kube.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" }))?.data?.["data"],
     services: services.map(({ metadata, spec }) => `${metadata.name}=${spec?.clusterIP}`),
     daemons: (await world.names(Deployment)).filter((name) => /-(mon|mgr|osd)-/.test(name)).map((name) => name.slice("rook-ceph-".length)),
+    stopped: (await world.kube.list(Deployment, { namespace }))
+      .filter(({ spec }) => spec?.replicas === 0)
+      .map(({ metadata }) => metadata.name),
     isPaused: (await world.names(ConfigMap)).includes("jackdaw-recovery"),
     stores: hostnames.map((hostname) => node(hostname).stores.map(({ name, mons }) => ({ name, mons }))),
     aside: hostnames.flatMap((hostname) => node(hostname).aside),
   };
+}
+
+function outdateStores({ node }: RecoveryScene): void {
+  for (const each of hostnames.map(node)) each.stores = each.stores.map((store) => ({ ...store, osdEpoch: 40 }));
 }
 
 const disasters = {
@@ -56,7 +63,7 @@ describe.each(Object.entries(disasters))("the recovery from %s", (_name, happen)
     await whole.run();
     const end = await endOf(whole);
     expect([whole.writes[0], whole.writes.at(-1)]).toEqual([pause, "delete ConfigMap jackdaw-recovery"]);
-    expect(end).toMatchObject({ isPaused: false, identity: { monKey: "key-of-mons", adminKey: "key-of-admin" } });
+    expect(end).toMatchObject({ isPaused: false, stopped: [], identity: { monKey: "key-of-mons", adminKey: "key-of-admin" } });
 
     for (let killAfter = 1; killAfter <= whole.writes.length; killAfter += 1) {
       const scene = await happen();
@@ -69,12 +76,12 @@ describe.each(Object.entries(disasters))("the recovery from %s", (_name, happen)
   test("changes nothing in a dry run, or if the user declines", async () => {
     const scene = await happen();
 
-    expect([await scene.run({ isDryRun: true }), await scene.run({ isDeclined: true })]).toEqual([true, false]);
+    expect([await scene.run({ isDryRun: true }), await scene.run({ confirm: async () => false })]).toEqual([true, false]);
 
     expect(scene.writes).toEqual([]);
     expect(scene.said).toContainEqual(expect.stringMatching(/^To recover cluster \S+, the command will:$/));
     await scene.world.clock.advance(5000);
-    expect(await scene.world.kube.list(Pod, { namespace, labels: { app: "jackdaw-recover" } })).toEqual([]);
+    expect((await scene.world.names(Pod)).filter((name) => name.startsWith("jackdaw-"))).toEqual([]);
   });
 });
 
@@ -95,6 +102,7 @@ test("after a lost quorum, the new mon has the address of the last one, and the 
     stores: [[], [], [{ name: "d", mons: { d: address } }]],
     daemons: expect.arrayContaining(["mgr-a", "osd-0"]),
   });
+  expect(scene.said).toContainEqual(expect.stringContaining("no readable store of mon a, b."));
 });
 
 test("the daemons of an empty cluster go, and a mon gets another address if Kubernetes refuses its former one", async () => {
@@ -105,7 +113,7 @@ test("the daemons of an empty cluster go, and a mon gets another address if Kube
   await scene.run();
 
   const { identity, daemons, endpoints, services } = await endOf(scene);
-  expect({ fsid: identity?.fsid, daemons }).toEqual({ fsid: old, daemons: [] });
+  expect({ fsid: identity?.fsid, daemons }).toEqual({ fsid: old, daemons: ["osd-0", "osd-1", "osd-2"] });
   expect(`rook-ceph-mon-${endpoints}`).toBe(`${services.join()}:6789`);
   expect(endpoints).not.toContain("203.0.113.1");
 });
@@ -118,6 +126,64 @@ test("a rebuild leaves out the disk of a removed OSD", async () => {
   await scene.run();
 
   expect(scene.node("node1").rebuiltFrom).toBe("u0u1u2");
+});
+
+test("a store that only the opened OSDs show to be too old is rebuilt on request", async () => {
+  const scene = await changed(outdateStores);
+  await expect(scene.run()).rejects.toThrow("rebuild one from the OSDs with --rebuild");
+
+  expect(await scene.run({ mayRebuild: true })).toBe(true);
+
+  expect(scene.said).toEqual(expect.arrayContaining(["Stopping all daemons …", "The command could not bring back:"]));
+  expect(await endOf(scene)).toMatchObject({ aside: ["a", "b", "c"], isPaused: false });
+});
+
+test("a quorum that returns while the user is asked is not stopped", async () => {
+  const scene = await createRecoveryScene();
+  const confirm = async () => {
+    for (const each of hostnames.map(scene.node)) each.stores = each.stores.map((store) => ({ ...store, state: "inQuorum" }));
+    return true;
+  };
+
+  await scene.run({ confirm });
+
+  expect((await endOf(scene)).daemons).toEqual(expect.arrayContaining(["mon-a", "mon-b", "mon-c"]));
+});
+
+test("after a refused rebuild is given up, mons without a store still form no empty cluster", async () => {
+  const scene = await disasters["lost stores"]();
+  const { kube } = scene.world;
+  scene.node("node2").osds = [];
+  await expect(scene.run()).rejects.toThrow("cannot read osd.1");
+
+  await kube.delete(ConfigMap, { namespace, name: "jackdaw-recovery" });
+  await scene.world.reconcile({ namespace, name: "rook-ceph" });
+
+  expect((await kube.get(Secret, { namespace, name: "rook-ceph-config" }))?.data?.["mon_cluster_exists"]).toBe(btoa("true"));
+});
+
+test("a rebuild stops an OSD with Rook's arguments, and starts none that a user has stopped", async () => {
+  const scene = await disasters["lost stores"]();
+  const { kube } = scene.world;
+  const containers = [{ name: "osd", image: "quay.io/ceph/ceph:v20.2.4", args: ["--fsid", old] }];
+  await kube.mergePatch(Deployment, { namespace, name: "rook-ceph-osd-0" }, { spec: { template: { spec: { containers } } } });
+  await kube.mergePatch(Deployment, { namespace, name: "rook-ceph-osd-1" }, { spec: { replicas: 0 } });
+
+  await scene.run();
+
+  expect(scene.writes.filter((write) => write.includes("-osd-0"))).toEqual(Array(2).fill("apply Deployment rook-ceph-osd-0"));
+  expect((await endOf(scene)).stopped).toEqual(["rook-ceph-osd-1"]);
+});
+
+test("a dry run leaves the Pods of a recovery alone", async () => {
+  const scene = await disasters["a lost quorum"]();
+  const pods = async () => (await scene.world.names(Pod)).filter((name) => name.startsWith("jackdaw-recover"));
+  await expect(scene.run({ killAfter: 1 })).rejects.toThrow("killed");
+
+  await scene.run({ isDryRun: true });
+  await scene.world.clock.advance(5000);
+
+  expect(await pods()).toHaveLength(3);
 });
 
 test("without a CephCluster, the command only pauses the operator", async () => {
@@ -192,14 +258,10 @@ describe("the command refuses", () => {
   });
 
   test("a rebuild that the user has not confirmed", async () => {
-    const scene = await createRecoveryScene();
-    const running = scene.run();
-    const push = scene.said.push.bind(scene.said);
-    scene.said.push = (...lines) => {
-      if (lines.includes("Stopping the mons …")) loseStores(...hostnames)(scene);
-      return push(...lines);
-    };
-    await expect(running).rejects.toThrow("another way is needed than the confirmed one");
+    const scene = await changed(outdateStores);
+    const answers = [true, false];
+    await expect(scene.run({ mayRebuild: true, confirm: async () => answers.shift() === true })).rejects.toThrow("is not finished");
+    expect(scene.said).not.toContain("Stopping all daemons …");
   });
 
   test("a rebuild without an OSD of the newest map", async () => {

@@ -1,17 +1,17 @@
 import { formatMonHost, monAddressAt } from "../../ceph/mon-host.ts";
 import { identityOf } from "../../daemons/identity.ts";
 import { names } from "../../daemons/names.ts";
-import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
+import { nodeObjectName } from "../../daemons/pod/node-object-name.ts";
 import { type PlacedMon } from "../../kinds/ceph-cluster/for-recovery.ts";
 import { ConfigMap, Secret, type Stored } from "../../kube/index.ts";
 import { tenantOf } from "../../reconcile/cluster/tenant.ts";
 import { decide, type Located, lostFilesystems, missingOsds, type Plan, type Refusal, type Survey, storesToSetAside } from "./decide.ts";
 import { explainPlan, explainRefusal, explainSurvey, lostInRebuild } from "./explain.ts";
-import { podOn, removePods, startPods } from "./node-pods.ts";
+import { appFor, removePods, startPods } from "./node-pods.ts";
 import { type FoundOsd, type NewMon, type NodeActions, type OnNode, onNodeBy } from "./node-program.ts";
 import { declaredFilesystems, requireStoppableMons, type Site, siteOf, survey } from "./observe.ts";
 import { RecoveryError, type RecoveryOptions, type RecoveryTools } from "./recovery.ts";
-import { awaitOperator, hasIdentity, pause, placeMon, stopDaemons, writeEndpoints, writeKeys } from "./write.ts";
+import { awaitOperator, hasIdentity, pause, placeMon, startOsds, stopDaemons, writeEndpoints, writeKeys } from "./write.ts";
 
 /** What all steps of one run use. */
 interface Run extends RecoveryTools {
@@ -32,12 +32,18 @@ export async function recover(tools: RecoveryTools, options: RecoveryOptions): P
   const cluster = await tenantOf(kube, namespace);
   if (cluster === undefined) return pauseInAdvance(tools, options);
   const site = await siteOf(kube, cluster, options);
+  const app = appFor(options);
   try {
     say(`Looking at ${site.nodes.length} nodes …`);
-    await startPods(tools, site.context, site.image, site.nodes.map(hostnameOf));
-    return await recoverAt({ ...tools, options, site, onNode: onNodeBy(tools.exec, namespace, podOn) });
+    await startPods(tools, site, app);
+    return await recoverAt({
+      ...tools,
+      options,
+      site,
+      onNode: onNodeBy(tools.exec, namespace, (hostname) => nodeObjectName(app, hostname)),
+    });
   } finally {
-    await removePods(tools, namespace);
+    await removePods(tools, namespace, app);
   }
 }
 
@@ -64,20 +70,19 @@ async function recoverAt(run: Run): Promise<boolean> {
     say(`Cluster ${plan.fsid} has its mons and its identity: there is nothing to recover.`);
     return true;
   }
-  if (plan.type !== "identity") await requireStoppableMons(kube, namespace);
-  for (const line of explainPlan(plan)) say(line);
+  await propose(run, plan, found);
   if (options.isDryRun) return true;
   if (!(await run.confirm())) return false;
 
   const sign = await pause(kube, namespace);
   say("Waiting until the operator leaves the cluster alone …");
   await awaitOperator(run, site.context, sign);
-  if (plan.type === "identity") await writeKeys(kube, site.context, plan.fsid, await keysOf(run, plan.store));
-  else await replaceMons(run, plan, sign);
+  const done = await carryOut(run, plan, sign);
+  await startOsds(kube, namespace);
   await kube.delete(ConfigMap, { namespace, name: names.recovery });
   say(`Cluster ${plan.fsid} is recovered, and the operator starts its daemons; watch it with: kubectl -n ${namespace} get cephcluster -w`);
   if (options.without.length > 0) say(`The recovery has left out: ${options.without.join(", ")}`);
-  if (plan.type === "rebuild") for (const line of ["The command could not bring back:", ...lostInRebuild]) say(line);
+  if (done.type === "rebuild") for (const line of ["The command could not bring back:", ...lostInRebuild]) say(line);
   return true;
 }
 
@@ -95,22 +100,47 @@ const keysOf = ({ onNode }: Run, { node, name }: { readonly node: string; readon
 
 type NewMons = Exclude<Plan, { type: "identity" }>;
 
-async function replaceMons(run: Run, confirmed: NewMons, sign: Stored<ConfigMap>): Promise<void> {
+async function propose({ kube, say, options }: Run, plan: Plan, found: Survey): Promise<void> {
+  if (plan.type !== "identity") await requireStoppableMons(kube, options.namespace);
+  for (const line of explainPlan(plan, found)) say(line);
+}
+
+/** Decides again before each step that stops daemons, and after it: only stopped daemons show all. Returns the plan that it has followed. */
+async function carryOut(run: Run, confirmed: Plan, sign: Stored<ConfigMap>): Promise<Plan> {
   const { kube, say, site, onNode } = run;
   const { fsid } = confirmed;
-  say(confirmed.type === "rebuild" ? "Stopping all daemons …" : "Stopping the mons …");
-  await stopDaemons(run, site.context.namespace, fsid, confirmed.type === "rebuild");
-  say("Comparing the stores with the OSDs …");
-  // only now the stores no longer change
-  const found = await survey(kube, onNode, site, fsid);
-  for (const line of explainSurvey(found)) say(line);
-  const running = [...found.stores, ...found.damaged].find(({ state }) => state !== "stopped");
-  if (running !== undefined)
-    throw new RecoveryError(`mon ${running.name} still runs on node ${running.node}, without a Pod of this cluster; stop it`);
-  const plan = planFor(run, found);
-  if (plan.type === "identity" || plan.type !== confirmed.type || plan.fsid !== fsid)
-    throw new RecoveryError("the stopped daemons show that another way is needed than the confirmed one; run the command again");
+  // the quorum may have returned while the user was asked
+  let plan = confirmed.type === "identity" ? confirmed : await planAgain(run, confirmed, await survey(kube, onNode, site));
+  while (plan.type !== "identity") {
+    const { type } = plan;
+    say(type === "rebuild" ? "Stopping all daemons …" : "Stopping the mons …");
+    await stopDaemons(run, site.context.namespace, fsid, type === "rebuild");
+    say("Comparing the stores with the OSDs …");
+    const found = await survey(kube, onNode, site, fsid);
+    for (const line of explainSurvey(found)) say(line);
+    const running = [...found.stores, ...found.damaged].find(({ state }) => state !== "stopped");
+    if (running !== undefined)
+      throw new RecoveryError(`mon ${running.name} still runs on node ${running.node}, without a Pod of this cluster; stop it`);
+    plan = await planAgain(run, plan, found);
+    if (plan.type === type) return replaceMons(run, plan, found, sign).then(() => plan);
+  }
+  await writeKeys(kube, site.context, fsid, await keysOf(run, plan.store));
+  return plan;
+}
 
+/** Asks the user again if another way is needed that stops daemons. */
+async function planAgain(run: Run, confirmed: Plan, found: Survey): Promise<Plan> {
+  const plan = planFor({ ...run, options: { ...run.options, fsid: confirmed.fsid } }, found);
+  if (plan.type === confirmed.type || plan.type === "identity") return plan;
+  run.say("The nodes now show that another way is needed.");
+  await propose(run, plan, found);
+  if (await run.confirm()) return plan;
+  throw new RecoveryError(`the recovery is not finished; run the command again, or delete ConfigMap ${names.recovery} to give up`);
+}
+
+async function replaceMons(run: Run, plan: NewMons, found: Survey, sign: Stored<ConfigMap>): Promise<void> {
+  const { kube, say, site, onNode } = run;
+  const { fsid } = plan;
   const mon = await (plan.type === "rebuild" ? rebuild(run, plan, found, sign) : restore(run, plan, sign));
   // this also proves that a mon starts on the new store, before the old ones move
   const keys = await keysOf(run, { node: plan.type === "rebuild" ? plan.node : plan.store.node, name: mon.id });

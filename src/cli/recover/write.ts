@@ -7,9 +7,11 @@ import { requestedMonPort } from "../../daemons/msgr2-only.ts";
 import { fieldManager } from "../../daemons/names.ts";
 import type { BuildContext } from "../../daemons/pod/context.ts";
 import { daemonContainer } from "../../daemons/pod/daemon-container.ts";
+import { scaledDown } from "../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
 import {
   apps,
+  configSecret,
   endpointsConfigMap,
   identitySecret,
   keyringSecret,
@@ -46,25 +48,45 @@ export function awaitOperator(
 
 /**
  * Stops the mons, the Jobs that prepare OSDs, and the daemons of any other cluster than `fsid`; with `isAll` every daemon. It deletes their
- * Deployments, which the operator creates again.
+ * Deployments, which the operator creates again. Those of OSDs are only scaled to 0: they keep mons without a store from forming an empty
+ * cluster, and the spec may no longer name their disks.
  */
 export async function stopDaemons({ kube, clock }: RecoveryTools, namespace: string, fsid: string, isAll: boolean): Promise<void> {
   const selection = { namespace, labels: { rook_cluster: namespace } };
   const mustStop = (object: Deployment | Job | Pod) => {
     const given = daemonContainer(object)?.args?.find((arg) => arg.startsWith("--fsid="));
     const app = appOf(object);
+    if (app === apps.osd) return isAll;
     return app === apps.mon || app === apps.prepare || (given !== undefined && (isAll || given !== `--fsid=${fsid}`));
   };
   const how = { propagationPolicy: "Background" } as const;
   for (const { metadata } of (await kube.list(Job, selection)).filter(mustStop))
     await kube.delete(Job, { namespace, name: metadata.name }, how);
-  for (const { metadata } of (await kube.list(Deployment, selection)).filter(mustStop))
-    await kube.delete(Deployment, { namespace, name: metadata.name }, how);
+  for (const deployment of (await kube.list(Deployment, selection)).filter(mustStop)) {
+    if (appOf(deployment) !== apps.osd) await kube.delete(Deployment, { namespace, name: deployment.metadata.name }, how);
+    else if (scaledDown(deployment) === undefined) await scale(kube, deployment, 0);
+  }
   const runs = ({ status }: Pod) => status?.phase !== "Succeeded" && status?.phase !== "Failed";
   await awaitNo(clock, 300, async () => {
     const left = (await kube.list(Pod, selection)).find((pod) => mustStop(pod) && runs(pod));
     return left && `Pod ${left.metadata.name} has not ended; if its node is lost, power it off and delete its Node`;
   });
+}
+
+/** The field manager that tells the OSDs which the command has stopped from those that a user has. */
+const scaler = "jackdaw-recover";
+
+function scale(kube: StoredKube, { metadata: { namespace, name } }: Stored<Deployment>, replicas: 0 | 1): Promise<unknown> {
+  const part = { apiVersion: "apps/v1", kind: "Deployment", metadata: { namespace, name }, spec: { replicas } };
+  return kube.apply(Deployment, part as Deployment, { fieldManager: scaler });
+}
+
+/** Starts the OSDs that this run or an interrupted one has stopped. */
+export async function startOsds(kube: StoredKube, namespace: string): Promise<void> {
+  for (const deployment of await kube.list(Deployment, { namespace, labels: appLabels(apps.osd, namespace) })) {
+    const stopped = scaledDown(deployment);
+    if (stopped?.by === "another" && stopped.manager === scaler) await scale(kube, deployment, 1);
+  }
 }
 
 /** Gives the new mon its address: the `former` one if Kubernetes allows it, because mounted volumes know no other. */
@@ -89,10 +111,11 @@ export async function placeMon(
   return { ...mon, address };
 }
 
-/** Makes the endpoints name only this mon. */
+/** Makes the endpoints name only this mon, also for the OSDs, which start before the operator goes on. */
 export async function writeEndpoints(kube: StoredKube, { context, nodes }: Site, mon: PlacedMon): Promise<void> {
   const endpoints = endpointsConfigMap(context, [mon], { maxMonId: daemonIndex(mon.id), outOfQuorum: [], nodes });
   await kube.apply(ConfigMap, endpoints, { fieldManager });
+  await kube.apply(Secret, configSecret(context, [mon], { joining: [], exists: true }), { fieldManager });
 }
 
 /** Whether the Secret has this cluster's fsid and valid keys. */

@@ -2,7 +2,7 @@
 
 export { identitySecret } from "./identity/build.ts";
 export { keyringSecret } from "./keys/build.ts";
-export { endpointsConfigMap } from "./mon/network/build-endpoints.ts";
+export { configSecret, endpointsConfigMap } from "./mon/network/build-endpoints.ts";
 export { nodeAddress, nodeAddresses } from "./mon/network/node-address.ts";
 export { monService } from "./mon/pod/build.ts";
 export { apps, names } from "./pass/names.ts";

@@ -155,8 +155,8 @@ export const mutants = [
     name: "recover-changes-its-plan",
     what: "the recovery rebuilds although the user has confirmed a restore",
     ...inScene("recover", "not confirmed"),
-    find: " || plan.type !== confirmed.type",
-    put: "",
+    find: "if (await run.confirm()) return plan;",
+    put: "if (true) return plan;",
   },
   {
     name: "recover-rebuilds-from-some-osds",
@@ -213,5 +213,26 @@ export const mutants = [
     ...inScene("recover", "a removed OSD"),
     find: "current.length < osds.length",
     put: "false",
+  },
+  {
+    name: "recover-stops-unread-quorum",
+    what: "the recovery stops mons in quorum whose stores it cannot copy",
+    ...rules,
+    find: "unread.length > 0",
+    put: "false",
+  },
+  {
+    name: "recover-stops-returned-quorum",
+    what: "the recovery does not look again after its question",
+    ...inScene("recover", "quorum that returns"),
+    find: 'confirmed.type === "identity" ? confirmed',
+    put: "true ? confirmed",
+  },
+  {
+    name: "recover-deletes-osds",
+    what: "a rebuild deletes the Deployments that prove that the cluster has data",
+    ...inScene("write", "given up"),
+    find: "appOf(deployment) !== apps.osd",
+    put: "true",
   },
 ];

@@ -39,9 +39,9 @@ export function createReconciler<T extends ManagedObject, Own extends string = n
         await report(kind, deps, result.latest ?? object, result);
         return again(result);
       } catch (error) {
-        // the watch triggers the next pass
-        if (error instanceof ObjectGoneError) return {};
-        throw error;
+        if (!(error instanceof ObjectGoneError)) throw error;
+        deps.log.debug("Pass ended early; the watch triggers the next", { kind: kind.kind.kind, ...request, error });
+        return {};
       }
     },
   };

@@ -170,7 +170,7 @@ export function createCrashWorld(options: CrashWorldOptions): CrashWorld {
   const waistOf = (process: SimProcess): Waist => ({
     kube: tapKube(invariants.kube(operatorsKube), process, interference, journal),
     connect: () => tapCeph(sim.ceph, process, { interference, journal, given: swallowed.given }),
-    log: invariants.log,
+    log: swallowed.hearing(invariants.log),
   });
   sim.ceph.intercept((command, when) => {
     if (when === "after" && isMutation(command)) testbed.changed();

@@ -1,5 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { CephError } from "../../src/ceph/ceph-error.ts";
+import type { Logger } from "../../src/kube/logger.ts";
+import { ObjectGoneError } from "../../src/reconcile/pass/guarded.ts";
 import type { RuntimeMetrics } from "../../src/runtime/index.ts";
 
 /** Calls whose failure needs no further pass. */
@@ -12,6 +14,8 @@ const harmless: readonly { readonly what: RegExp; readonly why: string }[] = [
 export interface SwallowedErrors {
   /** `metrics` for an operator, through which its passes are seen to begin and end. */
   readonly through: (metrics: RuntimeMetrics) => RuntimeMetrics;
+  /** `log` for an operator, which tells of a pass that ends because its object has changed: that change triggers the next. */
+  readonly hearing: (log: Logger) => Logger;
   /** The caller's pass gets this error now. */
   readonly given: (error: CephError) => void;
 }
@@ -21,12 +25,20 @@ export interface SwallowedErrors {
  * pass, which something else triggers by chance, often repairs the damage.
  */
 export function watchSwallowedErrors(say: (violation: string) => void): SwallowedErrors {
-  const passes = new AsyncLocalStorage<{ error?: CephError }>();
+  const passes = new AsyncLocalStorage<{ error?: CephError | undefined }>();
   return {
     given: (error) => {
       const pass = passes.getStore();
       if (pass !== undefined && !harmless.some(({ what }) => what.test(error.prefix))) pass.error = error;
     },
+    hearing: (log) => ({
+      ...log,
+      debug: (message, fields) => {
+        const pass = passes.getStore();
+        if (pass !== undefined && fields?.["error"] instanceof ObjectGoneError) pass.error = undefined;
+        log.debug(message, fields);
+      },
+    }),
     through: (metrics) => ({
       ...metrics,
       controller: (name, workers) => {

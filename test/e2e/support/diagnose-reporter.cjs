@@ -10,6 +10,7 @@ const looks = [
   ["get", "-n", "rook-ceph", "cephcluster", "-o", 'jsonpath={range .items[*]}{.status}{"\\n"}{end}'],
   ["get", "-n", "rook-ceph", "events", "--sort-by=.lastTimestamp", "--field-selector=type=Warning"],
   ["logs", "-n", "rook-ceph", "deployment/rook-ceph-operator", "--tail=60"],
+  ["logs", "-n", "rook-ceph", "--selector=app=rook-ceph-mon", "--container=mon", "--prefix", "--tail=25"],
 ];
 
 module.exports = class DiagnoseReporter {

@@ -123,11 +123,10 @@ async function breakMons(lost: readonly number[], script: string): Promise<void>
   const pods = await listObjects<Pod>(namespace, "pods", "app=rook-ceph-mon");
   const names = pods.filter(({ spec }) => lost.some((node) => spec?.nodeName === `node${node}`)).map(({ metadata }) => metadata.name ?? "");
   await kubectl(["delete", "-n", namespace, "pod", ...names, "--grace-period=1"]);
-  const hasNoticed = async () => expect((await readCephCluster()).status?.conditions).toContainEqual(notReady);
-  await eventually("the cluster is not Ready", hasNoticed);
+  // the last mon counts itself in quorum until its lease ends
+  const hasNoticed = async () => expect((await recover(["--dry-run"])).output).toContain("the command will:");
+  await eventually("no mon is in quorum", hasNoticed, { seconds: 120 });
 }
-
-const notReady = expect.objectContaining({ type: "Ready", status: "False" });
 
 async function monPods(): Promise<unknown[]> {
   return (await listObjects<Pod>(namespace, "pods", "app=rook-ceph-mon")).map(({ metadata }) => metadata.uid);

@@ -1,5 +1,7 @@
 import { unlessKubeError } from "../../api/if-installed.ts";
-import { defineKind, type KubeObject, type Stored, type StoredReader } from "../../kube/index.ts";
+import type { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
+import { defineKind, type KubeObject, type Node, type Stored, type StoredReader } from "../../kube/index.ts";
+import { driverSuffix } from "./volumes.ts";
 
 /** The settings of a CSI driver that the operator reads. */
 export interface DriverSpec {
@@ -17,4 +19,31 @@ export const Driver = defineKind<Driver>({ apiVersion: "csi.ceph.io/v1", kind: "
 /** The Drivers in a namespace; undefined if Kubernetes does not have that kind, or if the operator has the Role of an earlier release. */
 export function driversIn(live: Pick<StoredReader, "list">, namespace: string): Promise<readonly Stored<Driver>[] | undefined> {
   return unlessKubeError(live.list(Driver, { namespace }), "notFound", "forbidden");
+}
+
+/** The StorageClasses for volumes in the cluster of a namespace. */
+export function classesOf(all: readonly Stored<StorageClass>[], namespace: string): Stored<StorageClass>[] {
+  return all.filter(({ provisioner, parameters }) => provisioner.endsWith(driverSuffix) && parameters?.["clusterID"] === namespace);
+}
+
+/** The kubelet lists the CSI drivers that run on its node as the keys of a JSON object, whoever has installed them. */
+export function hasRegistered({ metadata }: Node, driver: string): boolean {
+  return metadata.annotations?.["csi.volume.kubernetes.io/nodeid"]?.includes(`"${driver}"`) === true;
+}
+
+/**
+ * Those of the `classes` whose provisioner is neither one of the `drivers` nor registered on a node; undefined if there are none. All three
+ * lists of the result are sorted names. `drivers` is undefined without the kinds of ceph-csi-operator.
+ */
+export function lackOfDrivers(
+  classes: readonly Stored<StorageClass>[],
+  drivers: readonly Stored<Driver>[] | undefined,
+  nodes: readonly Node[],
+) {
+  const names = drivers?.map(({ metadata }) => metadata.name).sort();
+  const hasDriver = (name: string) => names?.includes(name) === true || nodes.some((node) => hasRegistered(node, name));
+  const lacking = classes.filter(({ provisioner }) => !hasDriver(provisioner));
+  if (lacking.length === 0) return undefined;
+  const provisioners = [...new Set(lacking.map(({ provisioner }) => provisioner))].sort();
+  return { classes: lacking.map(({ metadata }) => metadata.name).sort(), provisioners, drivers: names };
 }

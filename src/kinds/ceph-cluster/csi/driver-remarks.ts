@@ -2,10 +2,9 @@ import { unlessKubeError } from "../../../api/if-installed.ts";
 import { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
 import { hostPort, msgr1Port, msgr2Port } from "../../../ceph/mon-host.ts";
 import { csiSecrets } from "../../../csi/configure/chosen-secret.ts";
-import { type Driver, driversIn } from "../../../csi/observe/drivers.ts";
+import { classesOf, type Driver, driversIn, lackOfDrivers } from "../../../csi/observe/drivers.ts";
 import { monsInCsiConfig } from "../../../csi/observe/rooks-config.ts";
-import { driverSuffix } from "../../../csi/observe/volumes.ts";
-import { type Node, Secret, type Stored } from "../../../kube/index.ts";
+import { Secret, type Stored } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
 import type { ListedMon } from "./build.ts";
@@ -49,21 +48,8 @@ export async function classRemarks(
 ): Promise<string[]> {
   // the ClusterRole of an earlier release lacks this kind
   const all = (await unlessKubeError(kube.list(StorageClass), "forbidden")) ?? [];
-  const names = drivers?.map(({ metadata }) => metadata.name).sort();
-  const hasDriver = (provisioner: string) =>
-    names?.includes(provisioner) === true || nodes.some((node) => hasRegistered(node, provisioner));
-  const lacking = all
-    .filter(({ provisioner, parameters }) => provisioner.endsWith(driverSuffix) && parameters?.["clusterID"] === context.namespace)
-    .filter(({ provisioner }) => !hasDriver(provisioner));
-  if (lacking.length === 0) return [];
-  const classes = lacking.map(({ metadata }) => metadata.name).sort();
-  const provisioners = [...new Set(lacking.map(({ provisioner }) => provisioner))].sort();
-  return [explainCsi({ type: "classWithoutDriver", classes, provisioners, namespace: context.operatorNamespace, drivers: names })];
-}
-
-/** The kubelet lists the CSI drivers that run on its node as the keys of a JSON object, whoever has installed them. */
-function hasRegistered({ metadata }: Node, driver: string): boolean {
-  return metadata.annotations?.["csi.volume.kubernetes.io/nodeid"]?.includes(`"${driver}"`) === true;
+  const lack = lackOfDrivers(classesOf(all, context.namespace), drivers, nodes);
+  return lack === undefined ? [] : [explainCsi({ type: "classWithoutDriver", ...lack, namespace: context.operatorNamespace })];
 }
 
 /** Only the cluster's own namespace is cached. Another one costs a request, which a cluster without CSI users does not need. */

@@ -1,5 +1,6 @@
 import { type CephObjectStore, gatewayOf, nameOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { visible } from "../../ceph/quote.ts";
+import { sayTime } from "../../daemons/diagnosis/trouble.ts";
 
 /** Facts to report about a store. `words` is the error of Ceph or of RGW. */
 export type StoreFact =
@@ -15,7 +16,18 @@ export type StoreFact =
   | { readonly type: "noCertificate" | "noReadAffinity" | "noAdminApi" | "negativeInstances" }
   | { readonly type: "poolsOfZone"; readonly fields: readonly string[] }
   | { readonly type: "rootInactive"; readonly zone: string }
-  | { readonly type: "endingGateways" };
+  | { readonly type: "endingGateways" }
+  | CertificateEnds;
+
+/** The RGWs' certificate is valid `until` then, in milliseconds since 1970. `isPair`: it is in `tls.crt`, and not in `cert`. */
+interface CertificateEnds {
+  readonly type: "certificateEnds";
+  readonly secret: string;
+  readonly secretType: string | undefined;
+  readonly isPair: boolean;
+  readonly until: number;
+  readonly hasExpired: boolean;
+}
 
 /** The sentence for a fact. */
 export function explainStore(store: CephObjectStore, fact: StoreFact): string {
@@ -51,5 +63,16 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
       return "the operator cannot manage users and claims, because spec.protocols.enableAPIs lacks admin";
     case "endingGateways":
       return `Removing the RGWs of ${name}`;
+    case "certificateEnds":
+      return explainExpiry(store.metadata.namespace, fact);
   }
+}
+
+function explainExpiry(namespace: string, { secret, secretType, isPair, until, hasExpired }: CertificateEnds): string {
+  const at = sayTime(until, Infinity);
+  const what = hasExpired ? `expired at ${at}, so HTTPS clients refuse the RGWs` : `expires at ${at}`;
+  // the type of a Secret cannot change
+  const files = isPair ? "--from-file=tls.crt --from-file=tls.key" : "--from-file=cert";
+  const content = secretType === "kubernetes.io/tls" ? `tls ${secret} --cert=tls.crt --key=tls.key` : `generic ${secret} ${files}`;
+  return `The certificate in Secret ${secret} ${what}; renew it: kubectl -n ${namespace} create secret ${content} --dry-run=client -o yaml | kubectl apply -f -`;
 }

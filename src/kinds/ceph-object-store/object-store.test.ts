@@ -245,7 +245,7 @@ describe("the settings of a CephObjectStore", () => {
     const { world, ready, change, template, setSecret } = await scene();
     const ports = async () =>
       (await world.kube.get(Service, { namespace, name: "rook-ceph-rgw-it" }))?.spec?.ports?.map(({ port }) => port);
-    const [plain, one, two] = [await template(), await makeCertificate(0), await makeCertificate(0)];
+    const [plain, one, two] = [await template(), await makeCertificate(world.clock.now()), await makeCertificate(world.clock.now())];
     await change({ gateway: { port: 0, securePort: 443, sslCertificateRef: "tls" } });
     expect((await ready())?.message).toBe("Secret tls of spec.gateway.sslCertificateRef does not exist");
     await setSecret("tls", { "tls.crt": one.cert, "tls.key": two.key });
@@ -256,6 +256,27 @@ describe("the settings of a CephObjectStore", () => {
     await setSecret("tls", { cert: `${two.key}\n${two.cert}` });
     expect([(await ready())?.status, await ports()]).toEqual(["True", [443]]);
     expect(await template()).not.toEqual(first);
+  });
+
+  test("for HTTPS give a warning before the certificate expires, and then end Ready until the RGWs have a new one", async () => {
+    const { world, ready, change, template, setSecret } = await scene();
+    const issue = async (daysLeft: number, more = {}) => {
+      const { cert, key } = await makeCertificate(world.clock.now() + (daysLeft - 365) * 86_400_000);
+      await setSecret("tls", { "tls.crt": cert, "tls.key": key, ...more });
+      return ready();
+    };
+    await change({ gateway: { securePort: 443, sslCertificateRef: "tls" } });
+    const warns = (words: string) => ({
+      status: "True",
+      message: expect.stringContaining(`warning: The certificate in Secret tls ${words}`),
+    });
+
+    expect(await issue(13)).toMatchObject(warns("expires at 2026-01-14T"));
+    expect(await issue(-1, { insecureSkipVerify: "true" })).toMatchObject(warns("expired at 2025-12-31T"));
+    expect(await issue(-1, { insecureSkipVerify: "false" })).toMatchObject({ status: "False", reason: "CertificateExpired" });
+    const expired = await template();
+    expect(await issue(15)).toMatchObject({ status: "True", message: expect.not.stringContaining("certificate") });
+    expect(await template()).not.toEqual(expired);
   });
 
   test("in Ceph are reported after the spec loses them, and refused without showing a secret", async () => {

@@ -24,6 +24,10 @@ export const objectStoreReasons = {
     meaning: "a Secret that the spec names is missing or lacks a key; RGWs that run stay as they are",
     helps: "create or correct the Secret; the operator then continues by itself",
   },
+  CertificateExpired: {
+    meaning: "the certificate of the RGWs has expired, so clients that check it cannot connect; a warning precedes this by up to 14 days",
+    helps: "put a new certificate into the Secret; the operator then restarts the RGWs",
+  },
   OptionRefused: {
     meaning: "Ceph refuses an option of `gateway.rgwConfig`, or one that follows from another field",
     helps: "correct or remove the option; the operator sets the others",

@@ -16,6 +16,7 @@ import { whyNotDefault } from "../../rgw/default-realm.ts";
 import { findJoinedSite } from "../../rgw/joined-site.ts";
 import { ensureZonePools, rootStateOf } from "../../rgw/zone-pools.ts";
 import { hasOldSettings, majorOf, rgwBudget, rgwDaemons, rgwService } from "./build.ts";
+import { checkCertificate } from "./certificate.ts";
 import { explainStore, type StoreFact } from "./explain.ts";
 import { type ServedZone } from "./flags.ts";
 import { readSecrets, type SecretInputs } from "./inputs.ts";
@@ -52,6 +53,7 @@ export async function reconcileStore(world: World, act: Act, steps: Steps): Prom
   const admin = adminOpsOf(answers);
 
   const { found: secrets } = await run("secrets", () => readSecrets(act.kube, object));
+  if (secrets !== undefined) await run("certificate", () => checkCertificate(act.kube, object, world.now));
   await run("service", () => ensureService(world, act, rgws, secrets));
   const site = await ensureZone(world, act, steps, { admin, isNew: deployment === undefined || former !== undefined });
 

@@ -7,6 +7,8 @@ COPY package.json package-lock.json .npmrc ./
 COPY tools/node tools/node
 RUN npm ci --ignore-scripts
 COPY . .
+# what `jackdaw version` prints: the context has no .git
+ARG JACKDAW_COMMIT
 RUN npm run build && rm -f dist/*.map dist/chunks/*.map \
  && mkdir -p /koffi/build/koffi \
  && cp node_modules/koffi/package.json node_modules/koffi/index.js /koffi/ \

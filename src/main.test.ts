@@ -30,10 +30,10 @@ test("--version prints the version", () => {
   expect(jackdaw(["--version"])).toEqual({ status: 0, stdout: expect.stringContaining(`jackdaw: v${version}\n`), stderr: "" });
 });
 
-test("--help lists the commands and all flags of the operator", () => {
+test("the operator's help lists all of its flags", () => {
   const { status, stdout } = jackdaw(["operator", "--help"]);
-  expect([status, stdout.startsWith("usage: jackdaw operator")]).toEqual([0, true]);
-  expect(settings.filter(({ flag }) => !stdout.includes(`\n  --${flag}`))).toEqual([]);
+  expect([status, stdout.startsWith("Usage: jackdaw operator")]).toEqual([0, true]);
+  expect(settings.filter(({ flag }) => !stdout.includes(` --${flag} <`))).toEqual([]);
 });
 
 test.each([
@@ -41,7 +41,7 @@ test.each([
   [["apply"], 'unknown command "apply"'],
   [["--token=secret", "plan"], 'the command must come before "--token"'],
 ])("%j says why it prints the usage", (args, why) => {
-  expect(jackdaw(args)).toEqual({ status: 2, stdout: "", stderr: expect.stringMatching(new RegExp(`^jackdaw: ${why}\nusage: `)) });
+  expect(jackdaw(args)).toEqual({ status: 2, stdout: "", stderr: expect.stringMatching(new RegExp(`^jackdaw: ${why}\nUsage: `)) });
 });
 
 test.each([
@@ -50,7 +50,8 @@ test.each([
   [["rights", "My NS"], 'the argument is "My NS"; it must be the name of one namespace'],
   [["manifests"], "--image is required"],
   [["plan", "-o"], '--output is ""; it must be text or json'],
-  [["plan", "--out"], 'unknown argument "--out"; the flags are --output, --kubeconfig'],
+  [["plan", "--ouput=secret"], 'unknown argument "--ouput". Did you mean --output?'],
+  [["plan", "--format"], 'unknown argument "--format"; the flags are --output, --kubeconfig'],
   [["operator", "--token=secret"], 'unknown argument "--token"; the flags are --kubeconfig'],
 ])("%j fails with one line", (args, sentence) => {
   const { status, stdout, stderr } = jackdaw(args);

@@ -1,5 +1,6 @@
 // Bundles the command into dist/main.mjs. With --library, also writes the subpaths of the package and their types to lib/.
 import { execFileSync } from "node:child_process";
+import { existsSync } from "node:fs";
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { build } from "esbuild";
 import manifest from "../package.json" with { type: "json" };
@@ -64,7 +65,18 @@ async function licenseOf(folder) {
   return [`${name} ${version} (${license})`, ...texts].join("\n\n");
 }
 
+/** The image's build has no `.git`, and gets the variable. Without its own `.git`, Git would answer for a repository around this folder. */
+function commitOfSources() {
+  if (process.env.JACKDAW_COMMIT || !existsSync(".git")) return process.env.JACKDAW_COMMIT || "unknown";
+  try {
+    return execFileSync("git", ["describe", "--always", "--dirty", "--abbrev=12", "--exclude=*"], { encoding: "utf8", stdio: "pipe" }).trim();
+  } catch {
+    return "unknown";
+  }
+}
+
 await bundle("dist", {
+  define: { JACKDAW_COMMIT: JSON.stringify(commitOfSources()) },
   entryPoints: { main: "src/bin.ts" },
   minifySyntax: true,
   sourcemap: "external",

@@ -1,12 +1,14 @@
 import { describe, expect, test } from "@jest/globals";
-import { SettingsError } from "./read-flags.ts";
-import { readSettings } from "./settings.ts";
+import { readFlags, SettingsError } from "./read-flags.ts";
+import { readSettings, settingFlags } from "./settings.ts";
 
+const read = (args: readonly string[], env: Readonly<Record<string, string>>) =>
+  readSettings(readFlags({ flags: settingFlags }, args).flags, env);
 const inPod = { KUBERNETES_SERVICE_HOST: "10.0.0.1" };
 
 describe("settings", () => {
   test("in a Pod: librados, JSON logs, health on 8080", () => {
-    expect(readSettings([], inPod)).toEqual({
+    expect(read([], inPod)).toEqual({
       kubeconfig: undefined,
       context: undefined,
       namespace: "rook-ceph",
@@ -25,7 +27,7 @@ describe("settings", () => {
 
   test("Rook's name makes daemons privileged, and SELinux options are read with commas in a level", () => {
     const env = { ...inPod, ROOK_HOSTPATH_REQUIRES_PRIVILEGED: "true", JACKDAW_SELINUX_OPTIONS: "type=spc_t,level=s0:c1,c2" };
-    expect(readSettings([], env).hostAccess).toEqual({ privileged: true, seLinuxOptions: { type: "spc_t", level: "s0:c1,c2" } });
+    expect(read([], env).hostAccess).toEqual({ privileged: true, seLinuxOptions: { type: "spc_t", level: "s0:c1,c2" } });
   });
 
   test.each([
@@ -34,7 +36,7 @@ describe("settings", () => {
     ["false", {}, undefined],
   ])("ROOK_CURRENT_NAMESPACE_ONLY=%s with %j restricts the operator to the namespace %s", (value, more, namespace) => {
     const env = { ...inPod, POD_NAMESPACE: "operators", ROOK_CURRENT_NAMESPACE_ONLY: value, ...more };
-    expect(readSettings([], env).watchNamespace).toBe(namespace);
+    expect(read([], env).watchNamespace).toBe(namespace);
   });
 
   test.each([
@@ -42,30 +44,30 @@ describe("settings", () => {
     ["in a Pod that was given a kubeconfig", ["--kubeconfig=/tmp/k"], inPod],
     ["in a Pod with KUBECONFIG", [], { ...inPod, KUBECONFIG: "/tmp/k" }],
   ])("%s: exec, text logs, no health server", (_where, args, env) => {
-    expect(readSettings(args, env)).toMatchObject({ healthPort: 0, logFormat: "text", cephTransport: "exec", inCluster: false });
+    expect(read(args, env)).toMatchObject({ healthPort: 0, logFormat: "text", cephTransport: "exec", inCluster: false });
   });
 
   test("a flag overrides the environment, in either spelling", () => {
     const env = { POD_NAMESPACE: "from-env", ROOK_LOG_LEVEL: "DEBUG" };
-    expect(readSettings(["--namespace", "from-flag"], env)).toMatchObject({ namespace: "from-flag", logLevel: "debug" });
-    expect(readSettings(["--namespace=from-flag", "--log-level=warn"], env)).toMatchObject({ namespace: "from-flag", logLevel: "warn" });
+    expect(read(["--namespace", "from-flag"], env)).toMatchObject({ namespace: "from-flag", logLevel: "debug" });
+    expect(read(["--namespace=from-flag", "--log-level=warn"], env)).toMatchObject({ namespace: "from-flag", logLevel: "warn" });
   });
 
   test("a flag may be given an empty value, one with an equals sign, and one that looks like a flag; the last of two counts", () => {
-    expect(readSettings(["--context="], {}).context).toBe("");
-    expect(readSettings(["--context=a=b"], {}).context).toBe("a=b");
-    expect(readSettings(["--context", "--b"], {}).context).toBe("--b");
-    expect(readSettings(["--context=a", "--context=b"], {}).context).toBe("b");
+    expect(read(["--context="], {}).context).toBe("");
+    expect(read(["--context=a=b"], {}).context).toBe("a=b");
+    expect(read(["--context", "--b"], {}).context).toBe("--b");
+    expect(read(["--context=a", "--context=b"], {}).context).toBe("b");
   });
 
   test("KUBECONFIG is left to the reader of credentials, because it is a list", () => {
-    expect(readSettings([], { KUBECONFIG: "a:b" }).kubeconfig).toBeUndefined();
-    expect(readSettings(["--kubeconfig", "c"], { KUBECONFIG: "a:b" }).kubeconfig).toBe("c");
+    expect(read([], { KUBECONFIG: "a:b" }).kubeconfig).toBeUndefined();
+    expect(read(["--kubeconfig", "c"], { KUBECONFIG: "a:b" }).kubeconfig).toBe("c");
   });
 
   test("an empty --watch-namespace names no namespace", () => {
-    expect(readSettings(["--watch-namespace="], {}).watchNamespace).toBeUndefined();
-    expect(readSettings(["--watch-namespace=", "--current-namespace-only=true"], {}).watchNamespace).toBe("rook-ceph");
+    expect(read(["--watch-namespace="], {}).watchNamespace).toBeUndefined();
+    expect(read(["--watch-namespace=", "--current-namespace-only=true"], {}).watchNamespace).toBe("rook-ceph");
   });
 
   test.each([
@@ -75,15 +77,11 @@ describe("settings", () => {
     ["TRACE", "debug"],
     ["TRACE_INSECURE", "debug"],
   ])("Rook's log level %s is %s", (level, logLevel) => {
-    expect(readSettings([], { ROOK_LOG_LEVEL: level })).toMatchObject({ logLevel });
-  });
-
-  test("the message for an unknown flag lists those of the command too", () => {
-    expect(() => readSettings(["--out"], {}, ["output"])).toThrow("the flags are --output, --kubeconfig, ");
+    expect(read([], { ROOK_LOG_LEVEL: level })).toMatchObject({ logLevel });
   });
 
   test("an empty variable counts as not set", () => {
-    expect(readSettings([], { POD_NAMESPACE: "" }).namespace).toBe("rook-ceph");
+    expect(read([], { POD_NAMESPACE: "" }).namespace).toBe("rook-ceph");
   });
 
   test.each([
@@ -92,7 +90,7 @@ describe("settings", () => {
     [["--watch-namespace=a,b"], {}, '--watch-namespace is "a,b"; it must be the name of one namespace'],
     [["--namespace", "Rook "], {}, '--namespace is "Rook "; it must be the name of one namespace'],
     [["--context"], {}, "--context requires a value"],
-    [["-n", "x"], {}, 'unknown argument "-n"; '],
+    [["-x", "y"], {}, 'unknown argument "-x"; '],
     [["--namespace=x", "--", "y"], {}, 'unknown argument "--"; '],
     [["--no-leader-election"], {}, 'unknown argument "--no-leader-election"; '],
     [["--log-level=loud"], {}, '--log-level is "loud"; it must be one of error, warn, info, debug'],
@@ -102,7 +100,7 @@ describe("settings", () => {
     [[], { ROOK_DISCOVER_DEVICES_INTERVAL: "60" }, '--discover-devices-interval is "60"; it must be a duration'],
     [[], { JACKDAW_CEPH_TRANSPORT: "telnet" }, '--ceph-transport is "telnet"; it must be one of librados, exec'],
   ])("%j with %j is refused with a sentence", (args, env, sentence) => {
-    expect(() => readSettings(args, env)).toThrow(SettingsError);
-    expect(() => readSettings(args, env)).toThrow(sentence);
+    expect(() => read(args, env)).toThrow(SettingsError);
+    expect(() => read(args, env)).toThrow(sentence);
   });
 });

@@ -2,32 +2,55 @@ import { claimFields, usualClaimFields } from "../api/object-bucket-claim/claim-
 import { parseDuration } from "../api/shared/duration.ts";
 import type { HostAccess } from "../daemons/pod/host-access.ts";
 import { isDnsLabel } from "../kube/index.ts";
-import { readFlags, SettingsError } from "./read-flags.ts";
+import { type Flag as Described, SettingsError, type Texts } from "./read-flags.ts";
 
 /** One setting of the operator: a flag and its environment variable. docs/reference/settings.md lists all of them. */
-export interface Setting {
+export interface Setting extends Described {
   readonly flag: string;
   readonly env?: string;
 }
 
 export const settings = [
-  { flag: "kubeconfig", env: "KUBECONFIG" },
-  { flag: "context" },
-  { flag: "namespace", env: "POD_NAMESPACE" },
-  { flag: "watch-namespace", env: "JACKDAW_WATCH_NAMESPACE" },
-  { flag: "current-namespace-only", env: "ROOK_CURRENT_NAMESPACE_ONLY" },
-  { flag: "leader-election", env: "JACKDAW_LEADER_ELECTION" },
-  { flag: "health-port", env: "JACKDAW_HEALTH_PORT" },
-  { flag: "log-level", env: "ROOK_LOG_LEVEL" },
-  { flag: "log-format", env: "JACKDAW_LOG_FORMAT" },
-  { flag: "ceph-transport", env: "JACKDAW_CEPH_TRANSPORT" },
-  { flag: "discover-devices-interval", env: "ROOK_DISCOVER_DEVICES_INTERVAL" },
-  { flag: "hostpath-requires-privileged", env: "ROOK_HOSTPATH_REQUIRES_PRIVILEGED" },
-  { flag: "selinux-options", env: "JACKDAW_SELINUX_OPTIONS" },
-  { flag: "claim-fields", env: "ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS" },
+  { flag: "kubeconfig", env: "KUBECONFIG", value: "FILE", about: "the kubeconfig" },
+  { flag: "context", value: "NAME", about: "the context in the kubeconfig" },
+  { flag: "namespace", env: "POD_NAMESPACE", short: "n", value: "NAME", about: "the operator's own namespace" },
+  { flag: "watch-namespace", env: "JACKDAW_WATCH_NAMESPACE", value: "NAME", about: "reconcile objects in this namespace only" },
+  {
+    flag: "current-namespace-only",
+    env: "ROOK_CURRENT_NAMESPACE_ONLY",
+    value: "BOOL",
+    about: "true: reconcile objects in the operator's namespace only",
+  },
+  { flag: "leader-election", env: "JACKDAW_LEADER_ELECTION", value: "BOOL", about: "true: only the leader reconciles" },
+  { flag: "health-port", env: "JACKDAW_HEALTH_PORT", value: "PORT", about: "the port of /healthz, /readyz and /metrics" },
+  { flag: "log-level", env: "ROOK_LOG_LEVEL", value: "LEVEL", about: "error, warn, info or debug" },
+  { flag: "log-format", env: "JACKDAW_LOG_FORMAT", value: "FORMAT", about: "json or text" },
+  { flag: "ceph-transport", env: "JACKDAW_CEPH_TRANSPORT", value: "NAME", about: "librados, or exec in a mon's Pod" },
+  { flag: "discover-devices-interval", env: "ROOK_DISCOVER_DEVICES_INTERVAL", value: "TIME", about: "how often to inspect devices again" },
+  {
+    flag: "hostpath-requires-privileged",
+    env: "ROOK_HOSTPATH_REQUIRES_PRIVILEGED",
+    value: "BOOL",
+    about: "true: run every daemon privileged",
+  },
+  { flag: "selinux-options", env: "JACKDAW_SELINUX_OPTIONS", value: "OPTIONS", about: "the SELinux options of every daemon" },
+  {
+    flag: "claim-fields",
+    env: "ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS",
+    value: "A,B",
+    about: "the keys that bucket claims may have in additionalConfig",
+  },
 ] as const satisfies readonly Setting[];
 
 type Flag = (typeof settings)[number]["flag"];
+
+/** The settings as the flags of a command. The help names their variables. */
+export const settingFlags = Object.fromEntries(
+  settings.map(({ flag, env, about, ...rest }: Setting) => [flag, { ...rest, about: env === undefined ? about : `${about} (${env})` }]),
+) as Readonly<Record<Flag, Described & { readonly value: string }>>;
+
+/** The values of `settingFlags`. */
+export type GivenSettings = Partial<Texts<Flag>>;
 
 export interface Settings {
   /** One file from the flag. `loadCredentials` reads `KUBECONFIG`, which is a list. */
@@ -53,16 +76,8 @@ export interface Settings {
 
 export type LogLevel = "error" | "warn" | "info" | "debug";
 
-/**
- * Reads flags (`--name=value` or `--name value`), then environment variables, then defaults, which differ inside and outside a cluster.
- * `ownFlags` are further flags that the command reads itself.
- */
-export function readSettings(
-  args: readonly string[],
-  env: Readonly<Record<string, string | undefined>>,
-  ownFlags: readonly string[] = [],
-): Settings {
-  const given: Partial<Record<Flag, string>> = readFlags(args, "the flags", [...ownFlags, ...settings.map(({ flag }) => flag)]);
+/** Reads flags, then environment variables, then defaults, which differ inside and outside a cluster. @throws SettingsError */
+export function readSettings(given: GivenSettings, env: Readonly<Record<string, string | undefined>>): Settings {
   const inCluster = env["KUBERNETES_SERVICE_HOST"] !== undefined && !given.kubeconfig && !env["KUBECONFIG"];
   const read = (flag: Flag): string | undefined => {
     const setting: Setting | undefined = settings.find((each) => each.flag === flag);

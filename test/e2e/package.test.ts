@@ -56,7 +56,7 @@ const ways: [string, () => UserFolder, string][] = [
 describe.each(ways)("installed from %s", (_way, folder, node) => {
   test("--version, --help and crds print", async () => {
     expect(await folder().do("npx jackdaw --version")).toContain(`jackdaw: v${version}\nnode: ${node}`);
-    expect(await folder().do("npx jackdaw --help")).toMatch(/^usage: jackdaw operator/);
+    expect(await folder().do("npx jackdaw --help")).toMatch(/^Usage: jackdaw COMMAND/);
     expect(await folder().do("npx jackdaw crds")).toBe(await readFile(join(top, "manifests/crds.yaml"), "utf8"));
   });
 

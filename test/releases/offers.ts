@@ -43,7 +43,7 @@ function commandLine(tree: string): Promise<string[]> {
   return bundleTree(tree, "src/main.ts", async (file) => {
     const usage = await printed(file, [file]);
     const offers: string[] = [];
-    for (const [line, command = ""] of usage.matchAll(/^(?:usage:)? +jackdaw ([a-z]+(?: [a-z]+)*).*/gm)) {
+    for (const [line, command = ""] of usage.matchAll(/^(?:(?:usage:)? +jackdaw | {2})([a-z][-a-z]*(?: [a-z][-a-z]*)*).*/gm)) {
       const answer = await printed(file, [file, ...command.split(" "), "--unknown"]);
       const flags = matches(`${line} ${answer}`, /(--[a-z][-a-z]*)/g).filter((flag) => flag !== "--unknown");
       offers.push(`command ${command}`, ...flags.map((flag) => `flag ${command} ${flag}`));

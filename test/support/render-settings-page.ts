@@ -1,4 +1,4 @@
-import { demoFlags } from "../../src/cli/demo/demo-options.ts";
+import type { DemoFlags } from "../../src/cli/demo/demo-options.ts";
 import { idleKeys } from "../../src/cli/operator-config/keys.ts";
 import { settings } from "../../src/cli/settings.ts";
 import { code, markdownTable } from "./markdown-table.ts";
@@ -38,7 +38,7 @@ const ofOperator: Descriptions<(typeof settings)[number]["flag"]> = {
   ],
 };
 
-const ofDemo: Descriptions<(typeof demoFlags)[number]> = {
+const ofDemo: Descriptions<keyof DemoFlags> = {
   nodes: ["`3`", "number of nodes"],
   "osds-per-node": ["`2`", "empty disks on each node"],
   upgrade: [
@@ -53,7 +53,7 @@ const ofDemo: Descriptions<(typeof demoFlags)[number]> = {
 export function settingsPage(): string {
   const flags = settings.map((each) => [code(`--${each.flag}`), "env" in each ? code(each.env) : "–", ...ofOperator[each.flag]]);
   const idle = Object.entries(idleKeys).map(([key, { instead }]) => [code(key), instead]);
-  const demo = demoFlags.map((flag) => [code(`--${flag}`), ...ofDemo[flag]]);
+  const demo = Object.entries(ofDemo).map(([flag, description]) => [code(`--${flag}`), ...description]);
   return `# Settings of the operator
 
 For administrators: flags and variables of the operator and of the demo.

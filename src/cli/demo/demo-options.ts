@@ -1,4 +1,4 @@
-import { readFlags, SettingsError } from "../read-flags.ts";
+import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 
 /** The options of `jackdaw demo`. */
 export interface DemoOptions {
@@ -12,36 +12,34 @@ export interface DemoOptions {
   readonly timeoutMs: number;
 }
 
-/** The demo's flags, as docs/reference/settings.md lists them. */
-export const demoFlags = ["nodes", "osds-per-node", "upgrade", "once", "timeout"] as const;
+type Valued = "nodes" | "osds-per-node" | "upgrade" | "timeout";
 
-type Given = Partial<Record<(typeof demoFlags)[number], string>>;
+export type DemoFlags = Texts<Valued> & Switches<"once">;
 
 /** Maximum number of OSDs for an upgrade by default: more would take too long for a demo. */
 const largestUpgrade = 30;
 
 /** Reads `--nodes 5 --osds-per-node=2 --once --timeout 60`. @throws SettingsError */
-export function readDemoOptions(args: readonly string[]): DemoOptions {
-  const given = readFlags(args, "the demo's flags", demoFlags, ["once"]);
+export function readDemoOptions(given: DemoFlags): DemoOptions {
   const nodes = whole(given, "nodes", 3, 1, 1000);
   const osdsPerNode = whole(given, "osds-per-node", 2, 0, 60);
   return {
     nodes,
     osdsPerNode,
     upgrade: yesOrNo(given, "upgrade", nodes * osdsPerNode <= largestUpgrade),
-    once: given.once === "true",
+    once: given.once,
     timeoutMs: whole(given, "timeout", Math.max(60, Math.ceil((nodes * osdsPerNode) / 2)), 1, 86_400) * 1000,
   };
 }
 
-function yesOrNo(given: Given, flag: (typeof demoFlags)[number], usual: boolean): boolean {
+function yesOrNo(given: DemoFlags, flag: Valued, usual: boolean): boolean {
   const text = given[flag];
   if (text === undefined) return usual;
   if (text !== "yes" && text !== "no") throw new SettingsError(`--${flag} is "${text}"; it must be yes or no`);
   return text === "yes";
 }
 
-function whole(given: Given, flag: (typeof demoFlags)[number], usual: number, least: number, most: number): number {
+function whole(given: DemoFlags, flag: Valued, usual: number, least: number, most: number): number {
   const text = given[flag];
   if (text === undefined) return usual;
   const value = Number(text);

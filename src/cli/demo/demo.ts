@@ -6,7 +6,7 @@ import { type Clock, createHttpKube, type HttpKube, loadCredentials, monotonicMs
 import { createRuntimeMetrics } from "../../runtime/index.ts";
 import { version } from "../../version.ts";
 import { demoCluster, demoImages } from "./demo-cluster.ts";
-import { type DemoOptions, readDemoOptions } from "./demo-options.ts";
+import { type DemoFlags, type DemoOptions, readDemoOptions } from "./demo-options.ts";
 import { type EmbeddedCluster, startEmbeddedCluster } from "./embedded-cluster.ts";
 import { createNarrator, type Happening } from "./narrator.ts";
 import { pictureOf } from "./picture-of.ts";
@@ -23,8 +23,8 @@ const pictureMs = 250;
  * Then it upgrades Ceph, deletes a Pod during the upgrade, and claims a bucket. It runs until `stop` aborts, or exits then with `--once`.
  * Resolves to the exit code.
  */
-export async function runDemo(args: readonly string[], out: NodeJS.WriteStream, stop: AbortSignal): Promise<number> {
-  const options = readDemoOptions(args);
+export async function runDemo(flags: DemoFlags, out: NodeJS.WriteStream, stop: AbortSignal): Promise<number> {
+  const options = readDemoOptions(flags);
   const disks = Array.from({ length: options.osdsPerNode }, (_, index) => `sd${diskLetters(index + 1)}`).join(" ");
   const clock = systemClock;
   const startedAt = monotonicMs(clock);

@@ -2,33 +2,18 @@ import { readFile } from "node:fs/promises";
 import { stringify } from "yaml";
 import type { CephConnector, CephIdentity } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
-import { createSessionConnector } from "../../ceph/exec/session-connector.ts";
 import { parseKeyring } from "../../ceph/keyring.ts";
 import { createRadosConnector } from "../../ceph/librados/rados-connector.ts";
-import { asStored, createHttpKube, createPodSessions, Deployment, loadCredentials, silentLogger, systemClock } from "../../kube/index.ts";
-import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
-import { version } from "../../version.ts";
-import { readFlags, SettingsError } from "../read-flags.ts";
+import { silentLogger, systemClock } from "../../kube/index.ts";
+import { identityIn, withKubernetes } from "../connect.ts";
+import { SettingsError, type Texts } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";
 import { type Export, exportCluster } from "./export-cluster.ts";
 
-const flags = [
-  "namespace",
-  "name",
-  "pools",
-  "filesystem",
-  "operator-namespace",
-  "from-namespace",
-  "kubeconfig",
-  "context",
-  "conf",
-  "keyring",
-] as const;
-type Given = Partial<Record<(typeof flags)[number], string>>;
+type Given = Texts<
+  "namespace" | "name" | "pools" | "filesystem" | "operator-namespace" | "from-namespace" | "kubeconfig" | "context" | "conf" | "keyring"
+>;
 type Env = Readonly<Record<string, string | undefined>>;
-
-const clock = systemClock;
-const log = silentLogger;
 
 /**
  * Runs `jackdaw export-external`. Resolves to the objects for the consumer, as YAML. The provider is a CephCluster, or, with `--conf`, the
@@ -36,8 +21,7 @@ const log = silentLogger;
  *
  * @throws SettingsError, ConfigurationError, KubeError
  */
-export async function runExport(args: readonly string[], env: Env): Promise<string> {
-  const given = readFlags(args, "the flags of export-external", flags);
+export async function runExport(given: Given, env: Env): Promise<string> {
   const namespace = namespaceOf("--namespace", given.namespace ?? "rook-ceph-external");
   const wanted: Export = {
     namespace,
@@ -49,25 +33,17 @@ export async function runExport(args: readonly string[], env: Env): Promise<stri
   if (!/^[\w-]{1,63}$/.test(wanted.name))
     throw new SettingsError(`--name is "${wanted.name}"; it must have at most 63 letters, digits, hyphens and underscores`);
   if (given.conf === undefined && given.keyring === undefined) return fromCephCluster(given, env, wanted);
-  return exportThrough(createRadosConnector({ clock, log }), await identityInFiles(given), wanted);
+  return exportThrough(createRadosConnector({ clock: systemClock, log: silentLogger }), await identityInFiles(given), wanted);
 }
 
 async function fromCephCluster(given: Given, env: Env, wanted: Export): Promise<string> {
   const namespace = namespaceOf("--from-namespace", given["from-namespace"] ?? "rook-ceph");
-  const credentials = await loadCredentials({ kubeconfig: given.kubeconfig, context: given.context, env, clock });
-  const kube = createHttpKube({ credentials, clock, log, userAgent: `jackdaw/${version}` });
-  try {
-    const identity = await cephIdentity(
-      kube,
-      namespace,
-      await asStored(kube).list(Deployment, { namespace, labels: { rook_cluster: namespace } }),
-    );
+  return withKubernetes(given, { env }, async ({ kube, connector }) => {
+    const identity = await identityIn(kube, namespace);
     if (identity === undefined)
       throw new SettingsError(`namespace ${namespace} has no Ceph cluster; name another with --from-namespace, or a ceph.conf with --conf`);
-    return await exportThrough(createSessionConnector({ open: createPodSessions(credentials), kube, clock }), identity, wanted);
-  } finally {
-    await kube.close();
-  }
+    return exportThrough(connector, identity, wanted);
+  });
 }
 
 async function exportThrough(connector: CephConnector, identity: CephIdentity, wanted: Export): Promise<string> {

@@ -3,6 +3,8 @@ import { describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../kube/index.ts";
 import { namespaceObjects, type Right } from "../../rights.ts";
+import { commands } from "../commands.ts";
+import { readFlags } from "../read-flags.ts";
 import { readManifestOptions } from "./read-options.ts";
 import { renderManifests } from "./render.ts";
 
@@ -16,7 +18,8 @@ const files = {
   protection: textOf("protection"),
   ...{ crds: "kind: CephCrds\n", csiCrds: "kind: CsiCrds\n" },
 };
-const printed = (...args: string[]) => objectsIn(renderManifests(files, readManifestOptions(args)));
+const read = (args: readonly string[]) => readManifestOptions(readFlags(commands.manifests, args).flags);
+const printed = (...args: string[]) => objectsIn(renderManifests(files, read(args)));
 const image = ["--image", "jackdaw/operator:dev"];
 
 describe("jackdaw manifests", () => {
@@ -79,11 +82,11 @@ describe("jackdaw manifests", () => {
     [[...image, "--no-csi=no"], '--no-csi is "no"; it must be true or false'],
     [[...image, "--csi"], 'unknown argument "--csi"; the flags are --image, --namespace, --crds, --no-csi, --bucket-claims'],
   ])("refuses %j", (args, sentence) => {
-    expect(() => readManifestOptions(args)).toThrow(sentence);
+    expect(() => read(args)).toThrow(sentence);
   });
 
   test("accepts a long namespace without the drivers", () => {
-    expect(readManifestOptions([...image, "--no-csi", "--namespace", "a".repeat(63)]).namespace).toHaveLength(63);
+    expect(read([...image, "--no-csi", "--namespace", "a".repeat(63)]).namespace).toHaveLength(63);
   });
 });
 

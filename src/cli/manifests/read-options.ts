@@ -1,4 +1,4 @@
-import { readFlags, SettingsError } from "../read-flags.ts";
+import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";
 
 /** What `jackdaw manifests` prints. */
@@ -12,7 +12,7 @@ export interface ManifestOptions {
   readonly hasProtection: boolean;
 }
 
-const switches = ["crds", "no-csi", "bucket-claims", "no-protection"] as const;
+export type ManifestFlags = Texts<"image" | "namespace"> & Switches<"crds" | "no-csi" | "bucket-claims" | "no-protection">;
 
 /** `[HOST[:PORT]/]NAME[:TAG][@DIGEST]`. Of the parts of the name, only a host may have upper-case letters. */
 const imageReference =
@@ -22,31 +22,25 @@ const imageReference =
 const longestCsiNamespace = 63 - ".cephfs.csi.ceph.com-ctrlplugin".length;
 
 /** Reads the flags of `jackdaw manifests`. `--crds` accepts all others, so that both steps can have the same ones. @throws SettingsError */
-export function readManifestOptions(args: readonly string[]): ManifestOptions {
-  const given = readFlags(args, "the flags", ["image", "namespace", ...switches], switches);
-  const isOn = (flag: (typeof switches)[number]) => {
-    const value = given[flag] ?? "false";
-    if (value !== "true" && value !== "false") throw new SettingsError(`--${flag} is ${JSON.stringify(value)}; it must be true or false`);
-    return value === "true";
-  };
+export function readManifestOptions(given: ManifestFlags): ManifestOptions {
   const { image } = given;
-  if (image === undefined && !isOn("crds"))
+  if (image === undefined && !given.crds)
     throw new SettingsError(
       "--image is required: the operator's image, such as registry.example.com/jackdaw:0.1.0; only --crds needs none",
     );
   if (image !== undefined && !imageReference.test(image))
     throw new SettingsError(`--image is ${JSON.stringify(image)}; it must name an image, such as registry.example.com/jackdaw:0.1.0`);
   const namespace = namespaceOf("--namespace", given.namespace ?? "rook-ceph");
-  const hasCsi = !isOn("no-csi");
+  const hasCsi = !given["no-csi"];
   if (hasCsi && namespace.length > longestCsiNamespace)
     throw new SettingsError(
       `--namespace is "${namespace}"; the names of the CSI drivers begin with it, so it must have at most ${longestCsiNamespace} characters`,
     );
   return {
-    image: isOn("crds") ? undefined : image,
+    image: given.crds ? undefined : image,
     namespace,
     hasCsi,
-    hasBucketClaims: isOn("bucket-claims"),
-    hasProtection: !isOn("no-protection"),
+    hasBucketClaims: given["bucket-claims"],
+    hasProtection: !given["no-protection"],
   };
 }

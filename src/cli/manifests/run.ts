@@ -5,10 +5,10 @@ import csi from "../../../manifests/csi.yaml" with { type: "text" };
 import csiCrds from "../../../manifests/csi-crds.yaml" with { type: "text" };
 import operator from "../../../manifests/operator.yaml" with { type: "text" };
 import protection from "../../../manifests/protection.yaml" with { type: "text" };
-import { readManifestOptions } from "./read-options.ts";
+import { type ManifestFlags, readManifestOptions } from "./read-options.ts";
 import { renderManifests } from "./render.ts";
 
 /** What `jackdaw manifests` prints. The files are part of the bundle, so the command also works in the operator's image. @throws SettingsError */
-export function runManifests(args: readonly string[]): string {
-  return renderManifests({ bucketClaims, common, crds, csi, csiCrds, operator, protection }, readManifestOptions(args));
+export function runManifests(flags: ManifestFlags): string {
+  return renderManifests({ bucketClaims, common, crds, csi, csiCrds, operator, protection }, readManifestOptions(flags));
 }

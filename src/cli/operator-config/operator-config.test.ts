@@ -8,7 +8,8 @@ import { logValue } from "../../runtime/logging/log-value.ts";
 import { createFakeKube } from "../../simkube/api/fake-kube.ts";
 import { createKubeStore } from "../../simkube/api/store.ts";
 import { createVirtualClock } from "../../simkube/virtual-clock.ts";
-import { readSettings } from "../settings.ts";
+import { readFlags } from "../read-flags.ts";
+import { readSettings, settingFlags } from "../settings.ts";
 import { actingKeys, idleKeys } from "./keys.ts";
 import { configName, createOperatorConfig } from "./operator-config.ts";
 
@@ -24,7 +25,7 @@ function setUp(args: readonly string[] = [], env: Record<string, string> = {}) {
   const keep = (message: string, fields: object = {}) => void logged.push(`${message} ${JSON.stringify(logValue(fields))}`);
   const log: Logger = { debug: () => {}, info: keep, warn: keep, error: keep, child: () => log };
   const config = createOperatorConfig({
-    read: (more) => readSettings(args, { ROOK_LOG_LEVEL: "ERROR", ...more }),
+    read: (more) => readSettings(readFlags({ flags: settingFlags }, args).flags, { ROOK_LOG_LEVEL: "ERROR", ...more }),
     env,
     kube: { get },
     clock,

@@ -1,7 +1,7 @@
 import { isTrue } from "../../api/shared/is-true.ts";
 import type { CephIdentity } from "../../ceph/ceph.ts";
 import { formatMonHost, monAddressAt, parseMonEndpoints } from "../../ceph/mon-host.ts";
-import { readFlags, SettingsError } from "../read-flags.ts";
+import { SettingsError, type Texts } from "../read-flags.ts";
 
 /** The input of `rook ceph osd remove`, as Rook's Job `osd-purge.yaml` and its kubectl plugin provide it. */
 export interface RemovalOptions {
@@ -11,7 +11,7 @@ export interface RemovalOptions {
   readonly identity: CephIdentity;
 }
 
-const flags = ["osd-ids", "force-osd-removal", "preserve-pvc"] as const;
+export type RemovalFlags = Texts<"osd-ids" | "force-osd-removal">;
 
 /** Where the Job mounts the admin's key. */
 export const secretFile = "/var/lib/rook-ceph-mon/secret.keyring";
@@ -22,11 +22,10 @@ export const secretFile = "/var/lib/rook-ceph-mon/secret.keyring";
  * @throws SettingsError if an id is no number, or the environment names no mons or no key
  */
 export function readRemovalOptions(
-  args: readonly string[],
+  given: RemovalFlags,
   env: Readonly<Record<string, string | undefined>>,
   readFile: (path: string) => string | undefined,
 ): RemovalOptions {
-  const given = readFlags(args, "the flags of osd remove", flags);
   const ids = (given["osd-ids"] ?? "").split(",").map((id) => id.trim());
   const wrong = ids.find((id) => !/^\d+$/.test(id));
   if (wrong !== undefined) throw new SettingsError(`--osd-ids contains "${wrong}"; it must be a list of numbers, such as 0,3`);

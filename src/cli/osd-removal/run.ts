@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { createRadosConnector } from "../../ceph/librados/rados-connector.ts";
 import { createHttpKube, loadCredentials, silentLogger, systemClock } from "../../kube/index.ts";
 import { version } from "../../version.ts";
-import { readRemovalOptions } from "./read-options.ts";
+import { type RemovalFlags, readRemovalOptions } from "./read-options.ts";
 import { removeOsds } from "./remove-osds.ts";
 
 /**
@@ -11,12 +11,12 @@ import { removeOsds } from "./remove-osds.ts";
  * @throws SettingsError, ConfigurationError, CephError, KubeError
  */
 export async function runOsdRemoval(
-  args: readonly string[],
+  flags: RemovalFlags,
   env: Readonly<Record<string, string | undefined>>,
   { stdout, stderr }: Readonly<Record<"stdout" | "stderr", { write(text: string): unknown }>>,
   signal: AbortSignal,
 ): Promise<number> {
-  const options = readRemovalOptions(args, env, contentOf);
+  const options = readRemovalOptions(flags, env, contentOf);
   const [clock, log] = [systemClock, silentLogger];
   const kube = createHttpKube({ credentials: await loadCredentials({ env, clock }), clock, log, userAgent: `jackdaw/${version}` });
   const connector = createRadosConnector({ clock, log });

@@ -2,13 +2,14 @@ import { expect, test } from "@jest/globals";
 import { ConfigMap, Deployment } from "../../kube/kinds.ts";
 import { createFakeKube, createKubeStore, createVirtualClock } from "../../simkube/index.ts";
 import { configName } from "../operator-config/operator-config.ts";
-import { readSettings } from "../settings.ts";
+import { readFlags } from "../read-flags.ts";
+import { readSettings, settingFlags } from "../settings.ts";
 import { planSettings, settingsWarnings } from "./plan-settings.ts";
 
 test("a plan uses the settings in the operator's ConfigMap, and its own way to Ceph", async () => {
   const kube = createFakeKube({ store: createKubeStore() });
   const settings = (args: readonly string[] = []) =>
-    planSettings((config) => readSettings(args, config), { kube, clock: createVirtualClock() });
+    planSettings((config) => readSettings(readFlags({ flags: settingFlags }, args).flags, config), { kube, clock: createVirtualClock() });
   expect(await settings()).toMatchObject({ hostAccess: { privileged: false } });
 
   await kube.create(ConfigMap, {
@@ -22,7 +23,8 @@ test("a plan uses the settings in the operator's ConfigMap, and its own way to C
 
 test("a plan names the settings that are invalid or without effect, and the operator's variables that it does not use", async () => {
   const kube = createFakeKube({ store: createKubeStore() });
-  const warnings = (args: readonly string[] = []) => settingsWarnings((config) => readSettings(args, config), kube);
+  const warnings = (args: readonly string[] = []) =>
+    settingsWarnings((config) => readSettings(readFlags({ flags: settingFlags }, args).flags, config), kube);
   expect(await warnings()).toEqual([]);
   await kube.create(ConfigMap, {
     ...{ apiVersion: "v1", kind: "ConfigMap", metadata: { namespace: "rook-ceph", name: configName } },

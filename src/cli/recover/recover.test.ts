@@ -3,6 +3,8 @@ import { createRecoveryScene, patchSpec, type RecoveryScene } from "../../../tes
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { identityOf } from "../../daemons/identity.ts";
 import { ConfigMap, Deployment, Node, PersistentVolumeClaim, Pod, Secret, Service } from "../../kube/index.ts";
+import { commands } from "../commands.ts";
+import { readFlags } from "../read-flags.ts";
 import { readRecoveryFlags } from "./run.ts";
 
 const namespace = "rook-ceph";
@@ -273,7 +275,8 @@ describe("the command refuses", () => {
   });
 
   test("a switch with a value that could mean no", () => {
-    expect(() => readRecoveryFlags(["--yes=no"])).toThrow('--yes is "no"; give it without a value');
-    expect(readRecoveryFlags(["--without", "node1,osd.2"])).toMatchObject({ namespace, without: ["node1", "osd.2"], isConfirmed: false });
+    const read = (args: readonly string[]) => readRecoveryFlags(readFlags(commands.recover, args).flags);
+    expect(() => read(["--yes=no"])).toThrow('--yes is "no"; it must be true or false');
+    expect(read(["--without", "node1,osd.2"])).toMatchObject({ namespace, without: ["node1", "osd.2"], isConfirmed: false });
   });
 });

@@ -1,13 +1,12 @@
 import { createInterface } from "node:readline/promises";
-import { asStored, createHttpKube, createPodExec, loadCredentials, silentLogger, systemClock } from "../../kube/index.ts";
-import { version } from "../../version.ts";
-import { readFlags, SettingsError } from "../read-flags.ts";
+import { asStored, createPodExec } from "../../kube/index.ts";
+import { withKubernetes } from "../connect.ts";
+import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";
 import { recover } from "./recover.ts";
 import type { RecoveryOptions } from "./recovery.ts";
 
-const switches = ["rebuild", "dry-run", "yes"] as const;
-const flags = ["namespace", "fsid", "without", "kubeconfig", "context", ...switches] as const;
+type Given = Texts<"namespace" | "fsid" | "without" | "kubeconfig" | "context"> & Switches<"rebuild" | "dry-run" | "yes">;
 
 /** The command line of `jackdaw recover`. */
 export interface RecoveryFlags extends RecoveryOptions {
@@ -17,20 +16,14 @@ export interface RecoveryFlags extends RecoveryOptions {
 }
 
 /** @throws SettingsError */
-export function readRecoveryFlags(args: readonly string[]): RecoveryFlags {
-  const given = readFlags(args, "the flags of recover", flags, switches);
-  const isOn = (flag: (typeof switches)[number]) => {
-    const { [flag]: value = "false" } = given;
-    if (value !== "true" && value !== "false") throw new SettingsError(`--${flag} is "${value}"; give it without a value`);
-    return value === "true";
-  };
+export function readRecoveryFlags(given: Given): RecoveryFlags {
   return {
     namespace: namespaceOf("--namespace", given.namespace ?? "rook-ceph"),
     fsid: given.fsid,
     without: (given.without ?? "").split(",").filter((name) => name !== ""),
-    mayRebuild: isOn("rebuild"),
-    isDryRun: isOn("dry-run"),
-    isConfirmed: isOn("yes"),
+    mayRebuild: given.rebuild,
+    isDryRun: given["dry-run"],
+    isConfirmed: given.yes,
     kubeconfig: given.kubeconfig,
     context: given.context,
   };
@@ -41,16 +34,10 @@ export function readRecoveryFlags(args: readonly string[]): RecoveryFlags {
  *
  * @throws SettingsError, ConfigurationError, KubeError
  */
-export async function runRecover(
-  args: readonly string[],
-  { env, stdin, stdout }: Pick<NodeJS.Process, "env" | "stdin" | "stdout">,
-): Promise<number> {
-  const options = readRecoveryFlags(args);
+export async function runRecover(given: Given, { env, stdin, stdout }: Pick<NodeJS.Process, "env" | "stdin" | "stdout">): Promise<number> {
+  const options = readRecoveryFlags(given);
   if (!options.isConfirmed && !options.isDryRun && !stdin.isTTY)
     throw new SettingsError("the command asks before it changes anything, but has no terminal; run it with --dry-run, then with --yes");
-  const clock = systemClock;
-  const credentials = await loadCredentials({ kubeconfig: options.kubeconfig, context: options.context, env, clock });
-  const kube = createHttpKube({ credentials, clock, log: silentLogger, userAgent: `jackdaw-recover/${version}` });
   const confirm = async () => {
     if (options.isConfirmed) return true;
     const terminal = createInterface({ input: stdin, output: stdout });
@@ -58,10 +45,8 @@ export async function runRecover(
     terminal.close();
     return answer.trim() === "yes";
   };
-  try {
+  return withKubernetes(options, { env, agent: "jackdaw-recover" }, async ({ kube, credentials, clock }) => {
     const say = (line: string) => void stdout.write(`${line}\n`);
     return (await recover({ kube: asStored(kube), exec: createPodExec(credentials), clock, say, confirm }, options)) ? 0 : 1;
-  } finally {
-    await kube.close();
-  }
+  });
 }

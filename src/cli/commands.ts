@@ -1,0 +1,162 @@
+// All commands. The operator loads this file too, so a command imports its code and its libraries in `run`.
+import { commit, version } from "../version.ts";
+import { type Command, defineCommand, kubeFlags, outputFlag } from "./command.ts";
+import { type Flags, SettingsError } from "./read-flags.ts";
+import { namespaceOf, readSettings, settingFlags } from "./settings.ts";
+
+const namespaceFlag = (about: string) => ({ namespace: { short: "n", value: "NAME", about } }) as const satisfies Flags;
+
+/** The commands by their names. The help and docs/reference/commands.md list those of a group in this order. */
+export const commands = {
+  manifests: defineCommand({
+    group: "Install and run",
+    summary: "print the objects that install the operator",
+    details: "It prints the CRDs, the operator with its rights, and the CSI drivers. Apply the CRDs first.",
+    flags: {
+      image: { value: "IMAGE", about: "the operator's image; required without --crds" },
+      ...namespaceFlag("the operator's namespace; default: rook-ceph"),
+      crds: { about: "print only the CRDs" },
+      "no-csi": { about: "leave out the CSI drivers" },
+      "bucket-claims": { about: "add the rights for bucket claims in all namespaces" },
+      "no-protection": { about: "leave out the policy that keeps the namespace and the CRDs while a CephCluster exists" },
+    },
+    examples: [
+      ["manifests --crds | kubectl apply --server-side -f -", "install the CRDs"],
+      ["manifests --image IMAGE | kubectl apply --server-side -f -", "then install everything else"],
+    ],
+    run: async ({ flags }, { print }) => print((await import("./manifests/run.ts")).runManifests(flags)),
+  }),
+
+  plan: defineCommand({
+    group: "Install and run",
+    summary: "print what the operator would do, and do nothing",
+    details: "It takes the flags of the operator, and exits with 2 if there is something to do.",
+    flags: { ...outputFlag, ...settingFlags },
+    examples: [
+      ["plan", "before an update, or before the operator takes over from Rook"],
+      ["plan --watch-namespace storage -o json", "the plan for one namespace, for a script"],
+    ],
+    run: async ({ flags }, io) => (await import("./plan/run.ts")).runPlan(flags, io),
+  }),
+
+  operator: defineCommand({
+    group: "Install and run",
+    summary: "run the operator",
+    details: "docs/reference/settings.md has the default of each flag.",
+    flags: settingFlags,
+    examples: [["operator --context test --log-level debug", "run it on this machine, for the cluster of a context"]],
+    run: async ({ flags }, { env, untilStopped }) =>
+      (await import("./operator.ts")).runOperator((config) => readSettings(flags, { ...env, ...config }), env, untilStopped()),
+  }),
+
+  crds: defineCommand({
+    group: "Install and run",
+    summary: "print the CustomResourceDefinitions of Ceph's kinds",
+    flags: { write: { value: "FILE", about: "write them to this file" } },
+    examples: [["crds --write crds.yaml", "save them"]],
+    run: async ({ flags }, { print }) => print(await (await import("./crds.ts")).runCrds(flags.write)),
+  }),
+
+  rights: defineCommand({
+    group: "Install and run",
+    summary: "print the objects that a CephCluster's namespace needs",
+    operands: "NAMESPACE",
+    examples: [["rights storage | kubectl apply -f -", "prepare the namespace storage"]],
+    run: async ({ operands: [namespace, ...more] }, { env, print }) => {
+      if (namespace === undefined || more.length > 0)
+        throw new SettingsError("jackdaw rights requires exactly one argument: the namespace of a CephCluster");
+      const { renderRights } = await import("../rights.ts");
+      return print(renderRights(namespaceOf("the argument", namespace), readSettings({}, env).namespace));
+    },
+  }),
+
+  "export-external": defineCommand({
+    group: "Install and run",
+    summary: "let another Kubernetes use a Ceph cluster",
+    details: "It creates users in the Ceph cluster, and prints the objects for the other Kubernetes. These contain keys.",
+    flags: {
+      ...namespaceFlag("the namespace of the printed objects; default: rook-ceph-external"),
+      name: { value: "NAME", about: "a part of the users' names; default: that namespace" },
+      pools: { value: "A,B", about: "the pools for block volumes" },
+      filesystem: { value: "NAME", about: "the file system for shared volumes" },
+      "operator-namespace": { value: "NAME", about: "the operator's namespace in the other Kubernetes; default: rook-ceph" },
+      "from-namespace": { value: "NAME", about: "the namespace of the CephCluster that provides the storage; default: rook-ceph" },
+      ...kubeFlags,
+      conf: { value: "FILE", about: "the ceph.conf of a cluster outside Kubernetes" },
+      keyring: { value: "FILE", about: "the admin's keyring of that cluster" },
+    },
+    examples: [
+      ["export-external --pools replicapool >external.yaml", "share a pool of a CephCluster"],
+      ["export-external --conf /etc/ceph/ceph.conf --pools rbd", "share a pool of this machine's cluster"],
+    ],
+    run: async ({ flags }, { env, print }) => print(await (await import("./export-external/run.ts")).runExport(flags, env)),
+  }),
+
+  version: defineCommand({
+    group: "Install and run",
+    summary: "print the version and the commit; the same as --version",
+    passesOn: true,
+    examples: [["version", "for a bug report"]],
+    run: async (_given, { print }) => print(`rook: v${version}\njackdaw: v${version}\nnode: ${process.version}\ncommit: ${commit}\n`),
+  }),
+
+  recover: defineCommand({
+    group: "Repair",
+    summary: "bring back a cluster after a disaster",
+    details:
+      "It helps a cluster that has lost Kubernetes, its quorum, its Secret or its mon stores, and asks before it changes anything. See docs/disasters.md.",
+    flags: {
+      ...namespaceFlag("the namespace of the CephCluster; default: rook-ceph"),
+      fsid: { value: "FSID", about: "the cluster to bring back, if the nodes have data of several" },
+      without: { value: "A,B", about: "the nodes, OSDs and file systems to leave out, such as node3,osd.2,fs.NAME" },
+      ...kubeFlags,
+      rebuild: { about: "allow it to rebuild the mons' store from the OSDs" },
+      "dry-run": { about: "print what it would do" },
+      yes: { about: "do not ask" },
+    },
+    examples: [
+      ["recover --dry-run", "see what is lost, and what would bring it back"],
+      ["recover -n storage", "bring back the cluster in the namespace storage"],
+    ],
+    run: async ({ flags }, io) => (await import("./recover/run.ts")).runRecover(flags, io),
+  }),
+
+  "ceph osd remove": defineCommand({
+    group: "Repair",
+    summary: "remove OSDs that are down",
+    details: "It runs in a Pod of the operator's image: Rook's Job and Rook's kubectl plugin call it. It exits with 1 if an OSD is up.",
+    flags: {
+      "osd-ids": { value: "0,3", about: "the OSDs to remove" },
+      "force-osd-removal": { value: "BOOL", about: "true: remove them even if Ceph says that data would be lost" },
+      "preserve-pvc": { value: "BOOL", about: "accepted for Rook's Job; it has no effect" },
+    },
+    examples: [["ceph osd remove --osd-ids 0,3", "remove osd.0 and osd.3"]],
+    run: async ({ flags }, io) => (await import("./osd-removal/run.ts")).runOsdRemoval(flags, io.env, io, io.untilStopped()),
+  }),
+
+  demo: defineCommand({
+    group: "Try and develop",
+    summary: "start a simulated cluster, and show the operator at work",
+    flags: {
+      nodes: { value: "N", about: "the number of nodes; default: 3" },
+      "osds-per-node": { value: "N", about: "the empty disks on each node; default: 2" },
+      upgrade: { value: "yes|no", about: "show an upgrade of Ceph and a bucket; default: yes up to 30 OSDs" },
+      once: { about: "exit at the end of the demo" },
+      timeout: { value: "SECONDS", about: "the time that --once allows for each part; default: 60, more for many OSDs" },
+    },
+    examples: [
+      ["demo", "three nodes with two OSDs each"],
+      ["demo --nodes 50 --osds-per-node 4 --once", "bring up 200 OSDs, and exit"],
+    ],
+    run: async ({ flags }, io) => (await import("./demo/demo.ts")).runDemo(flags, io.stdout, io.untilStopped()),
+  }),
+
+  init: defineCommand({
+    group: "Try and develop",
+    summary: "create a project for a controller of your own",
+    operands: "NAME",
+    examples: [["init backups", "create the folder backups"]],
+    run: async ({ operands }, { print }) =>
+      print((await import("./init/run.ts")).runInit(operands, { cwd: process.cwd(), program: process.argv[1] ?? "" })),
+  }),
+} satisfies Readonly<Record<string, Command>>;

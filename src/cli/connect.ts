@@ -1,0 +1,89 @@
+import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
+import { unlessKubeError } from "../api/if-installed.ts";
+import type { Ceph, CephConnector, CephIdentity } from "../ceph/ceph.ts";
+import { createSessionConnector } from "../ceph/exec/session-connector.ts";
+import {
+  type Clock,
+  type ClusterCredentials,
+  createHttpKube,
+  createPodSessions,
+  Deployment,
+  type HttpKube,
+  type KubeReader,
+  loadCredentials,
+  type StoredReader,
+  silentLogger,
+  systemClock,
+} from "../kube/index.ts";
+import { cephIdentity } from "../reconcile/cluster/ceph-identity.ts";
+import { version } from "../version.ts";
+import { SettingsError, type Texts } from "./read-flags.ts";
+import { namespaceOf } from "./settings.ts";
+
+/** A command's way to a Kubernetes cluster, and to the Ceph clusters in it. */
+export interface Connection {
+  readonly kube: HttpKube;
+  readonly credentials: ClusterCredentials;
+  /** Reaches Ceph through `exec` in a mon's Pod, so it works outside the cluster. */
+  readonly connector: CephConnector;
+  readonly clock: Clock;
+}
+
+/**
+ * Calls `use` with a connection to the cluster that `kubeFlags` select, and closes it afterwards. Sends no request by itself. `agent` is
+ * the name in the API server's audit log.
+ *
+ * @throws ConfigurationError if there is no usable kubeconfig
+ */
+export async function withKubernetes<T>(
+  { kubeconfig, context }: Texts<"kubeconfig" | "context">,
+  { env, agent = "jackdaw" }: { readonly env: Readonly<Record<string, string | undefined>>; readonly agent?: string },
+  use: (connection: Connection) => Promise<T>,
+): Promise<T> {
+  const clock = systemClock;
+  const credentials = await loadCredentials({ kubeconfig, context, env, clock });
+  const kube = createHttpKube({ credentials, clock, log: silentLogger, userAgent: `${agent}/${version}` });
+  const connector = createSessionConnector({ open: createPodSessions(credentials), kube, clock });
+  try {
+    return await use({ kube, credentials, connector, clock });
+  } finally {
+    await connector.close();
+    await kube.close();
+  }
+}
+
+/**
+ * The namespace that a command is about: `given`, the value of `-n`; else that of the context, if it has a CephCluster; else the only one
+ * that has a CephCluster; else rook-ceph. A missing CRD or right counts as no CephCluster.
+ *
+ * @throws SettingsError if `given` is invalid, or if several namespaces have a CephCluster and rook-ceph has none; KubeError
+ */
+export async function chooseNamespace(
+  { kube, credentials }: { readonly kube: KubeReader; readonly credentials: Pick<ClusterCredentials, "namespace"> },
+  given: string | undefined,
+): Promise<string> {
+  if (given !== undefined) return namespaceOf("--namespace", given);
+  const own = credentials.namespace;
+  const list = (where: { readonly namespace?: string }) =>
+    unlessKubeError((kube as StoredReader).list(CephCluster, where), "forbidden", "notFound");
+  const clusters = (await list({})) ?? (own === undefined ? undefined : await list({ namespace: own })) ?? [];
+  const found = [...new Set(clusters.flatMap(({ metadata }) => metadata.namespace ?? []))].sort();
+  if (own !== undefined && found.includes(own)) return own;
+  if (found.length > 1 && !found.includes("rook-ceph"))
+    throw new SettingsError(`the namespaces ${found.join(", ")} each have a CephCluster; choose one with -n`);
+  return (found.length === 1 ? found[0] : undefined) ?? "rook-ceph";
+}
+
+/** The admin's access to the Ceph cluster of a namespace; undefined if it has no Secret or no mons yet. @throws KubeError */
+export async function identityIn(kube: KubeReader, namespace: string): Promise<CephIdentity | undefined> {
+  return cephIdentity(kube, namespace, await (kube as StoredReader).list(Deployment, { namespace, labels: { rook_cluster: namespace } }));
+}
+
+/** The Ceph cluster of a namespace; undefined as with `identityIn`. Only its first command waits for Ceph. @throws KubeError */
+export async function reachCeph(
+  { kube, connector }: { readonly kube: KubeReader; readonly connector: CephConnector },
+  namespace: string,
+): Promise<Ceph | undefined> {
+  const identity = await identityIn(kube, namespace);
+  return identity && connector.connect(identity);
+}

@@ -1,0 +1,54 @@
+import { Command as Commander, CommanderError, Help, Option } from "commander";
+import { type Command, groups } from "./command.ts";
+import { commands } from "./commands.ts";
+import { type Screen, wrap } from "./terminal.ts";
+
+/** The help of a command; without a name, the list of all commands. `program` is how the user starts the program. */
+export function helpOf(name: string | undefined, program: string, { width, paint }: Screen): string {
+  const root = treeOf(program);
+  const help = Object.assign(new Help(), {
+    helpWidth: width,
+    minWidthToWrap: 30,
+    styleTitle: (title: string) => paint("bold", title),
+    subcommandTerm: (each: Commander) => each.name(),
+  });
+  const text = help.formatHelp(root.commands.find((each) => each.name() === name) ?? root, help);
+  const command = entries().find(([each]) => each === name)?.[1];
+  if (command === undefined) return `${text}\n"${program} COMMAND --help" shows the flags and examples of a command.\n`;
+  const examples = command.examples.map(([line, about]) => `${paint("dim", wrap(about, width, "  # "))}\n  ${program} ${line}\n`);
+  return `${text}\n${paint("bold", "Examples:")}\n${examples.join("\n")}`;
+}
+
+/** `Did you mean …?` for an unknown command, or for an unknown flag of the command `name`; undefined if nothing is similar. */
+export function suggestionFor(typo: string, name?: string): string | undefined {
+  try {
+    treeOf("jackdaw").parse(name === undefined ? [typo] : [name, typo], { from: "user" });
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    return /\n\((Did you mean .*)\)$/.exec(error.message)?.[1];
+  }
+}
+
+/** The commands in the order of the help. */
+export function entries(): (readonly [name: string, command: Command])[] {
+  return groups.flatMap((group) => Object.entries<Command>(commands).filter(([, command]) => command.group === group));
+}
+
+function treeOf(program: string): Commander {
+  const root = new Commander(program).usage("COMMAND [FLAGS]").description("Jackdaw runs Ceph on Kubernetes.");
+  root.helpCommand(false).helpOption("-h, --help", "print this help");
+  root.exitOverride().configureOutput({ writeOut: () => {}, writeErr: () => {} });
+  for (const [name, { group, summary, details, flags = {}, operands }] of entries()) {
+    const sentence = `${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`;
+    const command = root.createCommand(name).copyInheritedSettings(root).helpGroup(`${group}:`).summary(summary);
+    command.description(details === undefined ? sentence : `${sentence} ${details}`);
+    command.usage([...(Object.keys(flags).length > 0 ? ["[FLAGS]"] : []), operands ?? []].flat().join(" ") || " ");
+    for (const [flag, { short, value, about }] of Object.entries(flags))
+      command.addOption(
+        new Option(`${short === undefined ? "" : `-${short}, `}--${flag}${value === undefined ? "" : ` <${value}>`}`, about),
+      );
+    root.addCommand(command);
+  }
+  return root;
+}

@@ -91,6 +91,31 @@ withPython("the program of jackdaw recover", () => {
     ]);
   });
 
+  describe("with a claim", () => {
+    const ofMon = `
+import scripts.recover_node as node
+node.MON_CLAIM, node.CLAIM = DATA + "/claim", {"mon": "c", "devices": []}
+write(DATA + "/claim/data/store.db/LOCK", "on the claim")
+`;
+
+    test("sees only that", () => {
+      expect(answer('[survey({})["folders"], survey({})["stores"]]', ofMon)).toEqual([
+        ["c"],
+        [{ name: "c", state: "stopped", preparedBy: "" }],
+      ]);
+    });
+
+    test("prepares the new mon on the node, and sets the original aside on its volume", () => {
+      const steps = `${ofMon}prepare({**new, "store": "c"}); set_aside({**aside, "stores": ["c"]})`;
+      expect(answer("stores()", steps)).toEqual({ "mon-a": "original", "mon-d": "d", "claim/set-aside/now/mon-c": "on the claim" });
+    });
+
+    test("says whether it is encrypted", () => {
+      const ofOsd = (header: string) => `${ofMon}node.CLAIM, node.header_of = {"devices": [DATA]}, lambda device: ${header}`;
+      expect(['{"UUID": "u"}', "None"].map((header) => answer('survey({})["isLocked"]', ofOsd(header)))).toEqual([true, false]);
+    });
+  });
+
   test("reads the addresses of a monmap", () => {
     const monmap = "epoch 3\n0: [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0] mon.a\n1: v2:[fd00::2]:3300/0 mon.b; crush_location {zone=x}\n";
     expect(answer(`mons_in(${JSON.stringify(monmap)})`)).toEqual({ a: "10.0.0.1", b: "fd00::2" });

@@ -1,6 +1,7 @@
 """
 What `jackdaw recover` does on a node. It reads one request (JSON) from standard input, and prints the answer as its last line; the types
-are in src/cli/recover/node-program.ts. The node's dataDirHostPath is mounted at /data-dir.
+are in src/cli/recover/node-program.ts. The node's dataDirHostPath is mounted at /data-dir. If WANTED has a `claim`, the program looks only
+at that: at the store of its `mon` in /mon-claim, or at the `devices` of an OSD.
 
 It deletes nothing but its own copies. It can be killed at any point: a folder gets its name only when it is complete.
 """
@@ -21,11 +22,14 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Callable, Optional
 
-from .devices import ceph_json, devices, labels, last_error, read, run
+from .devices import WANTED, Device, Refused, ceph_json, devices, labels, last_error, read, run
+from .luks import header_of
 from .mon_stores import LOOPBACK, SCRATCH, copy_of, facts_of, make_only_mon, osdmap_of, osds_in, running_alone, tool, write_keyring
 from .program import CLAIM_MARK, GivesUp, Json
 
 DATA = "/data-dir"
+MON_CLAIM = "/mon-claim"
+CLAIM = WANTED.get("claim")
 # the file next to a prepared store that names the recovery which made it
 MARK = "prepared-by"
 # the name of a device in an OSD's folder, by the description in its label
@@ -45,8 +49,18 @@ def ask_daemon(path: str, prefix: str) -> Json:
             return ceph_json(answer.read(int.from_bytes(answer.read(4), "big")))
 
 
+def folder_of(name: str) -> str:
+    return MON_CLAIM if CLAIM else f"{DATA}/mon-{name}"
+
+
 def store_of(name: str) -> str:
-    return f"{DATA}/mon-{name}/data"
+    return f"{folder_of(name)}/data"
+
+
+def mon_names() -> list[str]:
+    if CLAIM:
+        return [CLAIM["mon"]] if "mon" in CLAIM else []
+    return sorted(os.path.basename(path)[len("mon-") :] for path in glob.glob(f"{DATA}/mon-*"))
 
 
 def state_of(name: str) -> str:
@@ -86,13 +100,19 @@ def on_copy(name: str, work: Callable[[str], Json]) -> Json:
 def look_at_store(name: str) -> Json:
     known = {"name": name, "state": state_of(name)}
     try:
-        return {**known, **on_copy(name, facts_of), "preparedBy": read(f"{DATA}/mon-{name}/{MARK}")}
+        return {**known, **on_copy(name, facts_of), "preparedBy": read(f"{folder_of(name)}/{MARK}")}
     except (GivesUp, OSError, ValueError) as why:
         return {**known, "unreadable": str(why)}
 
 
+def claimed_devices() -> list[Device]:
+    return [Device(path) for path in CLAIM["devices"]] if CLAIM else []
+
+
 def osd_labels() -> list[Json]:
-    """The labels on this node's devices, each with its `path` and `kind`. A volume claim belongs to its Pod, on whichever node it is."""
+    """The labels on the devices, each with its `path` and `kind`. A volume claim belongs to its Pod, on whichever node it is."""
+    if CLAIM:
+        return [{**own, "path": path, "kind": "claim"} for path, own in zip(CLAIM["devices"], labels(claimed_devices())) if own]
     present = [device for device in devices() if not device.is_served() and not device.holders()]
     found = [{**own, "path": device.path, "kind": device.kind()} for device, own in zip(present, labels(present)) if own]
     return [own for own in found if own.get("osdspec_affinity") != CLAIM_MARK]
@@ -136,7 +156,7 @@ def epoch_of(own: Json, found: list[Json]) -> int:
 
 def survey(request: Json) -> Json:
     running, found = running_osds(), osd_labels()
-    osds = dict(running)
+    osds = {uuid: osd for uuid, osd in running.items() if not CLAIM or any(own["osd_uuid"] == uuid for own in found)}
     for own in found:
         if own.get("ceph_fsid") and "whoami" in own and own["osd_uuid"] not in osds:
             osd = osds[own["osd_uuid"]] = {"id": int(own["whoami"]), "uuid": own["osd_uuid"], "fsid": own["ceph_fsid"]}
@@ -148,9 +168,9 @@ def survey(request: Json) -> Json:
     for own in found:
         if own["kind"] == "crypt" and own["osd_uuid"] in osds:
             osds[own["osd_uuid"]]["isEncrypted"] = True
-    names = sorted(os.path.basename(path)[len("mon-") :] for path in glob.glob(f"{DATA}/mon-*"))
+    names = mon_names()
     stores = [look_at_store(name) for name in names if os.path.isdir(f"{store_of(name)}/store.db")]
-    return {"folders": names, "stores": stores, "osds": list(osds.values())}
+    return {"folders": names, "stores": stores, "osds": list(osds.values()), "isLocked": any(map(header_of, claimed_devices()))}
 
 
 def keys_in(copy: str) -> Json:
@@ -171,7 +191,7 @@ def keys(request: Json) -> Json:
 
 
 def make_mon(copy: str, request: Json) -> None:
-    """Makes a copy the store of a new mon."""
+    """Makes a copy the store of a new mon, in a folder of the node."""
     make_only_mon(copy, request["name"], request["addresses"])
     new = f"{DATA}/recovery-unfinished"
     shutil.rmtree(new, ignore_errors=True)
@@ -198,12 +218,15 @@ def prepare(request: Json) -> Json:
 
 
 def set_aside(request: Json) -> Json:
-    folder = f"{DATA}/{request['folder']}"
+    top = MON_CLAIM if CLAIM else DATA
     for name in request["stores"]:
         require_stopped(name)
-        os.makedirs(folder, mode=0o700, exist_ok=True)
-        os.rename(f"{DATA}/mon-{name}", f"{folder}/mon-{name}")
-    tool("sync", DATA)
+        aside = f"{top}/{request['folder']}/mon-{name}"
+        # the folder of a claim is its mount point, which cannot move
+        old, new = (store_of(name), f"{aside}/data") if CLAIM else (folder_of(name), aside)
+        os.makedirs(os.path.dirname(new), mode=0o700, exist_ok=True)
+        os.rename(old, new)
+    tool("sync", top)
     return {}
 
 
@@ -279,7 +302,7 @@ def main() -> None:
     fcntl.flock(os.open(DATA, os.O_RDONLY), fcntl.LOCK_EX)
     try:
         answer = ACTIONS[request["action"]](request)
-    except (GivesUp, OSError) as why:
+    except (GivesUp, OSError, Refused) as why:
         sys.exit(str(why))
     print(json.dumps(answer))
 

@@ -1,9 +1,10 @@
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { parseMonEndpoints, parseMonHost } from "../../src/ceph/mon-host.ts";
+import { podName } from "../../src/cli/recover/node-pods.ts";
 import type { FoundOsd, MonStore, NewMon, NodeActions } from "../../src/cli/recover/node-program.ts";
 import { recover } from "../../src/cli/recover/recover.ts";
 import type { PodExec, RecoveryOptions } from "../../src/cli/recover/recovery.ts";
-import { asStored, ConfigMap, type Kube, Pod, Secret, secretText } from "../../src/kube/index.ts";
+import { asStored, ConfigMap, type Kube, PersistentVolumeClaim, Pod, Secret, secretText } from "../../src/kube/index.ts";
 import { createSettledWorld, type TestWorld } from "./test-world.ts";
 
 const namespace = "rook-ceph";
@@ -12,11 +13,12 @@ const hostnames = ["node1", "node2", "node3"];
 /** The keys in every store of the scene. */
 export const storedKeys = { "mon.": ["key-of-mons"], "client.admin": ["key-of-admin"], "mgr.a": ["key-of-mgr"] };
 
-/** What a node has; the simulated Ceph has no stores, so the scene keeps them. */
+/** What a node or a claim has; the simulated Ceph has no stores, so the scene keeps them. */
 export interface SceneNode {
   stores: MonStore[];
   readonly aside: string[];
   osds: FoundOsd[];
+  isLocked?: boolean;
   /** The uuids of the OSDs whose maps are in its rebuilt store. */
   rebuiltFrom?: string;
 }
@@ -24,7 +26,11 @@ export interface SceneNode {
 /** A simulated Kubernetes with a Ready CephCluster, and stand-ins for the command's program on its nodes. */
 export interface RecoveryScene {
   readonly world: TestWorld;
-  readonly node: (hostname: string) => SceneNode;
+  /** By the name of the place. */
+  readonly node: (place: string) => SceneNode;
+  /** The names of the places that have had the stores, and the OSDs. */
+  readonly monPlaces: readonly string[];
+  readonly osdPlaces: readonly string[];
   /** What the command has printed. */
   readonly said: string[];
   /** Its writes to Kubernetes and to the nodes, without those for its own Pods. */
@@ -33,19 +39,38 @@ export interface RecoveryScene {
   run(how?: Partial<RecoveryOptions> & { killAfter?: number; confirm?: () => Promise<boolean>; hasOperator?: boolean }): Promise<boolean>;
 }
 
-/** Each node has the store of its mon and an OSD, of the cluster `fsid`; by default that of the CephCluster. */
-export async function createRecoveryScene(fsid?: string): Promise<RecoveryScene> {
-  const world = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+const template = { spec: { storageClassName: "local", resources: { requests: { storage: "10Gi" } } } };
+const deviceSet = {
+  name: "set",
+  count: 3,
+  volumeClaimTemplates: [{ metadata: { name: "data" }, spec: { ...template.spec, volumeMode: "Block" } }],
+};
+const onClaims = { mon: { count: 3, volumeClaimTemplate: template }, storage: { storageClassDeviceSets: [deviceSet] } };
+
+/** Three mons and three OSDs, on the nodes or on claims, have the data of the cluster `fsid`; by default that of the CephCluster. */
+export async function createRecoveryScene(fsid?: string, isOnClaims = false): Promise<RecoveryScene> {
+  const world = await createSettledWorld(
+    isOnClaims ? { devices: {}, spec: onClaims } : { devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } },
+  );
   const secret = await world.kube.get(Secret, { namespace, name: "rook-ceph-mon" });
   const endpoints = await world.kube.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" });
   const mons = Object.fromEntries(parseMonEndpoints(endpoints?.data?.["data"] ?? "").map(({ id, address }) => [id, address]));
   const cluster = fsid ?? (secret && secretText(secret, "fsid")) ?? "";
   const osds = hostnames.map((_, id) => ({ id, uuid: `u${id}`, isIn: true }));
   const content = { state: "stopped", fsid: cluster, mons, version: 900, osdEpoch: 50, osds, isStretched: false, preparedBy: "" } as const;
-  const nodes = Object.keys(mons).map(
-    (name, id): SceneNode => ({ stores: [{ ...content, name }], aside: [], osds: [{ id, uuid: `u${id}`, fsid: cluster, epoch: 50 }] }),
-  );
-  const node = (hostname: string) => nodes[hostnames.indexOf(hostname)] ?? { stores: [], aside: [], osds: [] };
+  const claims = (await world.names(PersistentVolumeClaim)).map((name) => `pvc/${name}`).sort();
+  const placesOf = (part: string) => (isOnClaims ? claims.filter((name) => name.includes(part)) : hostnames);
+  const [monPlaces, osdPlaces] = [placesOf("-mon-"), placesOf("set-")];
+  const nodes = new Map<string, SceneNode>();
+  const node = (place: string): SceneNode => {
+    const found = nodes.get(place) ?? { stores: [], aside: [], osds: [] };
+    nodes.set(place, found);
+    return found;
+  };
+  for (const [id, name] of Object.keys(mons).entries()) {
+    node(monPlaces[id] ?? "").stores.push({ ...content, name });
+    node(osdPlaces[id] ?? "").osds.push({ id, uuid: `u${id}`, fsid: cluster, epoch: 50 });
+  }
   const [said, writes]: [string[], string[]] = [[], []];
   const run: RecoveryScene["run"] = ({ killAfter = Infinity, confirm = async () => true, hasOperator = true, ...options } = {}) => {
     const end = writes.length + killAfter;
@@ -56,11 +81,12 @@ export async function createRecoveryScene(fsid?: string): Promise<RecoveryScene>
       if (writes.length >= end) throw new Error("killed");
       return result;
     };
-    const exec: PodExec = ({ pod, stdin = "" }) => {
-      const hostname = hostnames.find((each) => pod.endsWith(each)) ?? "";
+    const exec: PodExec = async ({ pod, stdin = "" }) => {
+      const place = [...hostnames, ...claims].find((each) => pod.endsWith(podName("x", each).slice(1))) ?? "";
+      const host = node((await world.kube.get(Pod, { namespace, name: pod }))?.spec?.nodeName ?? "");
       const request = JSON.parse(stdin) as { action: keyof NodeActions };
-      const answer = async () => JSON.stringify(actionsOn(node(hostname), { ...content, name: "" })[request.action](request as never));
-      const what = ["survey", "keys", "collect"].includes(request.action) ? undefined : `${request.action} on ${hostname}`;
+      const answer = async () => JSON.stringify(actionsOn(node(place), host, { ...content, name: "" })[request.action](request as never));
+      const what = ["survey", "keys", "collect"].includes(request.action) ? undefined : `${request.action} on ${place}`;
       return noting(what, async () => ({ stdout: await answer(), stderr: "", exitCode: 0 }));
     };
     const sleep = async (ms: number) => {
@@ -75,7 +101,7 @@ export async function createRecoveryScene(fsid?: string): Promise<RecoveryScene>
       { namespace, without: [], mayRebuild: false, isDryRun: false, ...options },
     );
   };
-  return { world, node, said, writes, run };
+  return { world, node, monPlaces, osdPlaces, said, writes, run };
 }
 
 function notingWrites(kube: Kube, noting: <T>(what: string | undefined, act: () => Promise<T>) => Promise<T>): Kube {
@@ -88,20 +114,25 @@ function notingWrites(kube: Kube, noting: <T>(what: string | undefined, act: () 
   };
 }
 
-function actionsOn(node: SceneNode, content: MonStore): NodeActions {
+/** `host` is the node of the Pod. */
+function actionsOn(node: SceneNode, host: SceneNode, content: MonStore): NodeActions {
   const install = ({ name, addresses, recovery }: NewMon) => {
-    if (node.stores.some((store) => store.name === name)) throw new Error(`the folder of mon ${name} exists`);
-    node.stores.push({ ...content, name, mons: { [name]: parseMonHost(addresses)[0]?.host ?? "" }, preparedBy: recovery });
+    if (host.stores.some((store) => store.name === name)) throw new Error(`the folder of mon ${name} exists`);
+    host.stores.push({ ...content, name, mons: { [name]: parseMonHost(addresses)[0]?.host ?? "" }, preparedBy: recovery });
     return {};
   };
   return {
     survey: ({ opensOsdsOf }) => ({
       folders: node.stores.map(({ name }) => name),
       stores: node.stores,
+      isLocked: node.isLocked === true,
       // the OSDs count as stopped, so only an opened one shows its epoch
       osds: node.osds.map(({ epoch, ...osd }) => (epoch !== undefined && osd.fsid === opensOsdsOf ? { ...osd, epoch } : osd)),
     }),
-    keys: () => storedKeys,
+    keys: ({ store }) => {
+      if (!node.stores.some(({ name }) => name === store)) throw new Error(`mon ${store} has no store here`);
+      return storedKeys;
+    },
     prepare: install,
     setAside: ({ stores }) => {
       node.aside.push(...stores);

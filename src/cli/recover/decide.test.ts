@@ -1,17 +1,17 @@
 import { describe, expect, test } from "@jest/globals";
-import { decide, type Located, lostFilesystems, type Survey, storesToSetAside } from "./decide.ts";
+import { decide, isQuorumInDoubt, type Located, lostFilesystems, type Survey, storesToSetAside } from "./decide.ts";
 import { explainRefusal } from "./explain.ts";
 import type { FoundOsd, MonStore } from "./node-program.ts";
 
 const mapped = [0, 1].map((id) => ({ id, uuid: `u${id}`, isIn: true }));
-const osd = (id: number, more: Partial<FoundOsd> = {}) => ({ id, uuid: `u${id}`, fsid: "old", epoch: 50, node: `node${id + 1}`, ...more });
+const osd = (id: number, more: Partial<FoundOsd> = {}) => ({ id, uuid: `u${id}`, fsid: "old", epoch: 50, place: `node${id + 1}`, ...more });
 const store = (name: string, more: Partial<Located<MonStore>> = {}): Located<MonStore> => ({
-  ...{ name, node: "node1", state: "stopped", fsid: "old", mons: { a: "10.0.0.1", b: "10.0.0.2", c: "10.0.0.3" } },
+  ...{ name, place: "node1", state: "stopped", fsid: "old", mons: { a: "10.0.0.1", b: "10.0.0.2", c: "10.0.0.3" } },
   ...{ version: 900, osdEpoch: 50, osds: mapped, isStretched: false, preparedBy: "", ...more },
 });
-const damaged = [{ name: "b", node: "node2", state: "stopped", unreadable: "bad checksum" }] as const;
+const damaged = [{ name: "b", place: "node2", state: "stopped", unreadable: "bad checksum" }] as const;
 const usual: Survey = {
-  ...{ stores: [store("a")], damaged: [], osds: [osd(0), osd(1)], folders: ["a"], hasOpened: true },
+  ...{ stores: [store("a")], damaged: [], osds: [osd(0), osd(1)], folders: ["a"], hasOpened: true, locked: [], monNode: "node1" },
   ...{ fsid: undefined, otherFsids: [], reachable: [], listed: { count: 0, lastIndex: -1 }, recovery: undefined },
 };
 
@@ -84,7 +84,7 @@ describe("the store", () => {
   });
 
   test("is refused while an OSD is missing or unreadable", () => {
-    const unread = [osd(0), { id: 1, uuid: "u1", fsid: "old", node: "node2" }];
+    const unread = [osd(0), { id: 1, uuid: "u1", fsid: "old", place: "node2" }];
     expect(outcome({ osds: [osd(0)] })).toMatch(/^the command cannot read osd.1, .* --without osd.1$/);
     expect(outcome({ osds: unread })).toMatch(/^the command cannot read osd.1/);
     expect(outcome({ osds: unread, hasOpened: false })).toBe("restore old from a as d");
@@ -110,11 +110,24 @@ describe("the store", () => {
     expect(outcome({ osds })).toBe("restore old from a as d");
   });
 
+  test("is not rebuilt without the OSDs on encrypted claims", () => {
+    const refusal = /cannot rebuild one from the encrypted pvc\/x; .* --without pvc\/x$/;
+    expect(outcome({ stores: [], locked: ["pvc/x"] })).toMatch(refusal);
+    expect(outcome({ stores: [], osds: [], locked: ["pvc/x"] })).toMatch(refusal);
+    expect(outcome({ locked: ["pvc/x"] })).toBe("restore old from a as d");
+  });
+
   test("is rebuilt next to a damaged one only on request", () => {
     expect(outcome({ stores: [], damaged })).toMatch(/cannot read that of mon b on node2; .* --rebuild$/);
     expect(outcome({ stores: [], damaged }, { mayRebuild: true })).toBe("rebuild old from 0,1 as b");
     expect(outcome({ damaged })).toBe("restore old from a as d");
   });
+});
+
+test("a quorum is in doubt unless most mons of its monmap say that they are in it", () => {
+  const serving = (name: string, fsid = "old") => store(name, { state: "inQuorum", fsid });
+  const cases = [[store("a")], [serving("a"), serving("b")], [serving("a"), store("b")], [serving("a"), serving("b", "new")]];
+  expect(cases.map((stores) => isQuorumInDoubt({ stores }))).toEqual([false, false, true, true]);
 });
 
 test("only stores of the cluster and of its empty successor are set aside", () => {

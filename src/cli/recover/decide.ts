@@ -3,16 +3,20 @@ import type { KnownMon } from "../../daemons/known-mons.ts";
 import type { DamagedStore, FoundOsd, LostFilesystem, MappedOsd, MonStore, TaggedPool } from "./node-program.ts";
 import type { RecoveryOptions } from "./recovery.ts";
 
-/** Something on the node with this hostname. */
-export type Located<T> = T & { readonly node: string };
+/** Something in the place of this name: on a node, or on a claim. */
+export type Located<T> = T & { readonly place: string };
 
-/** What the nodes and Kubernetes have. */
+/** What the nodes, the claims and Kubernetes have. */
 export interface Survey {
   readonly stores: readonly Located<MonStore>[];
   readonly damaged: readonly Located<DamagedStore>[];
   readonly osds: readonly Located<FoundOsd>[];
-  /** The names of all mon folders, also of those without a store. */
+  /** The names of all mons with a folder or a claim, also of those without a store. */
   readonly folders: readonly string[];
+  /** The places with the encrypted claims of an OSD. */
+  readonly locked: readonly string[];
+  /** The hostname of a node that takes mons. */
+  readonly monNode: string;
   /** Whether the stopped OSDs were opened. */
   readonly hasOpened: boolean;
   /** The fsid in the namespace's Secret. */
@@ -34,6 +38,7 @@ export type Refusal =
   | { readonly type: "unknownFsid"; readonly fsid: string; readonly fsids: readonly string[] }
   | { readonly type: "clusterInUse"; readonly fsid: string }
   | { readonly type: "stretched" }
+  | { readonly type: "claimsEncrypted"; readonly places: readonly string[] }
   | { readonly type: "osdsMissing" | "osdsEncrypted"; readonly ids: readonly number[] }
   | { readonly type: "storeTooOld"; readonly store: Located<MonStore>; readonly osd: Located<FoundOsd> }
   | { readonly type: "storesDamaged" | "quorumUnread"; readonly stores: readonly Located<DamagedStore>[] }
@@ -63,7 +68,8 @@ type Choices = Pick<RecoveryOptions, "fsid" | "without" | "mayRebuild">;
 /** Chooses the cluster, and the way to get its mons back. */
 export function decide(survey: Survey, choices: Choices): Plan | { readonly refusal: Refusal } {
   const fsid = chooseCluster(survey, choices);
-  if (typeof fsid !== "string") return { refusal: fsid };
+  const locked = survey.locked.length === 0 ? undefined : ({ type: "claimsEncrypted", places: survey.locked } as const);
+  if (typeof fsid !== "string") return { refusal: fsid.type === "nothingFound" ? (locked ?? fsid) : fsid };
   const osds = survey.osds.filter((osd) => osd.fsid === fsid && !choices.without.includes(`osd.${osd.id}`));
   const stores = storesOf(survey, fsid);
   const prepared = stores.find(({ preparedBy }) => preparedBy === survey.recovery);
@@ -87,10 +93,17 @@ export function decide(survey: Survey, choices: Choices): Plan | { readonly refu
   // a rebuild loses users and settings, which these stores may still have
   if (store !== undefined && !choices.mayRebuild) return { refusal: { type: "storeTooOld", store, osd: newest } };
   if (survey.damaged.length > 0 && !choices.mayRebuild) return { refusal: { type: "storesDamaged", stores: survey.damaged } };
+  if (locked !== undefined) return { refusal: locked };
   // the unlocked devices are the last access to their data, so their OSDs must not stop
   const encrypted = survey.osds.filter((osd) => osd.fsid === fsid && osd.isEncrypted === true).map(({ id }) => id);
   if (encrypted.length > 0) return { refusal: { type: "osdsEncrypted", ids: encrypted } };
-  return { type: "rebuild", fsid, osds, node: osds.map(({ node }) => node).sort()[0] ?? newest.node, name };
+  return { type: "rebuild", fsid, osds, node: survey.monNode, name };
+}
+
+/** Whether mons count themselves in quorum, and too few others confirm it. A mon that has lost the others does so until its lease ends. */
+export function isQuorumInDoubt({ stores }: Pick<Survey, "stores">): boolean {
+  const serving = stores.filter(({ state }) => state === "inQuorum");
+  return serving.some(({ fsid, mons }) => 2 * serving.filter((other) => other.fsid === fsid).length <= Object.keys(mons).length);
 }
 
 /** A cluster counts if it has OSDs, on the nodes or in a store: the one that GitOps forms on used disks has none. */
@@ -116,7 +129,7 @@ function storesOf({ stores, osds }: Survey, fsid: string): Located<MonStore>[] {
 /** Whether the store is that of the only mon, which the operator starts without help. */
 function startsAsItIs({ fsid, reachable, listed }: Survey, store: Located<MonStore>): boolean {
   const isListed = reachable.some(
-    ({ id, address, hostname }) => id === store.name && address === store.mons[id] && hostname === store.node,
+    ({ id, address, hostname }) => id === store.name && address === store.mons[id] && hostname === store.place,
   );
   return (fsid ?? store.fsid) === store.fsid && Object.keys(store.mons).length === 1 && listed.count === 1 && isListed;
 }

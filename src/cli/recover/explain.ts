@@ -1,13 +1,13 @@
-import { names } from "../../daemons/names.ts";
+import { names } from "../../kinds/ceph-cluster/for-recovery.ts";
 import type { Located, Plan, Refusal, Survey } from "./decide.ts";
 import type { MonStore } from "./node-program.ts";
 
-const sayStore = ({ name, node }: Located<{ readonly name: string }>) => `mon ${name} on ${node}`;
+const sayStore = ({ name, place }: Located<{ readonly name: string }>) => `mon ${name} on ${place}`;
 
 const states = { stopped: "stopped", running: "running without a quorum", inQuorum: "in quorum" } as const;
 
 /** One line for the Secret, and for each store and OSD. */
-export function explainSurvey({ fsid, stores, damaged, osds }: Survey): string[] {
+export function explainSurvey({ fsid, stores, damaged, osds, locked }: Survey): string[] {
   return [
     `Secret ${names.identity}: ${fsid === undefined ? "missing" : `cluster ${fsid}`}`,
     ...stores.map((store) => {
@@ -15,10 +15,11 @@ export function explainSurvey({ fsid, stores, damaged, osds }: Survey): string[]
       return `${sayStore(store)}: ${store.fsid === "" ? "empty" : content}, ${states[store.state]}`;
     }),
     ...damaged.map((store) => `${sayStore(store)}: unreadable (${store.unreadable})`),
-    ...osds.map(({ id, node, fsid, epoch, unreadable }) => {
+    ...osds.map(({ id, place, fsid, epoch, unreadable }) => {
       const more = epoch === undefined ? (unreadable === undefined ? "" : `, unreadable (${unreadable})`) : `, OSD map ${epoch}`;
-      return `osd.${id} on ${node}: cluster ${fsid}${more}`;
+      return `osd.${id} on ${place}: cluster ${fsid}${more}`;
     }),
+    ...locked.map((place) => `${place}: encrypted`),
   ].map((line) => `  ${line}`);
 }
 
@@ -29,10 +30,19 @@ export const lostInRebuild: readonly string[] = [
   "config-key: the dashboard's users, access to mirror peers, and the passphrases of encrypted disks",
 ].map((line) => `  - ${line}`);
 
+/** What follows for mons on claims; `mons` are those that had one. */
+export function explainClaims(mons: readonly string[]): string[] {
+  if (mons.length === 0) return [];
+  return [
+    "The recovered mon starts in dataDirHostPath. If the spec asks for claims, the operator replaces it by mons on new claims, which need free volumes.",
+    `No mon uses these claims any more; delete them once Ceph has your data: ${mons.map((id) => names.mon(id)).join(", ")}`,
+  ];
+}
+
 /** The steps of a plan, for the user to confirm. */
 export function explainPlan(plan: Plan, { stores }: Pick<Survey, "stores">): string[] {
   const identity = `write the fsid and keys to Secret ${names.identity}`;
-  const rest = ["move the other mon folders to set-aside/ in dataDirHostPath", identity, "let the operator start that mon and add others"];
+  const rest = ["move the other mon stores to set-aside/ next to them", identity, "let the operator start that mon and add others"];
   const steps = (...lines: string[]) => [`To recover cluster ${plan.fsid}, the command will:`, ...lines.map((line) => `  - ${line}`)];
   switch (plan.type) {
     case "identity":
@@ -69,7 +79,7 @@ function sayUnseen({ fsid, mons }: MonStore, stores: readonly MonStore[]): strin
 export function explainRefusal(refusal: Refusal): string {
   switch (refusal.type) {
     case "nothingFound":
-      return "the nodes have neither OSDs nor a mon store with OSDs; check dataDirHostPath, and that all nodes have joined Kubernetes";
+      return "the nodes have neither OSDs nor a mon store with OSDs; check dataDirHostPath, that all nodes have joined Kubernetes, and that claims are Bound and have their former names and labels";
     case "severalClusters":
       return `the nodes have data of the clusters ${refusal.fsids.join(" and ")}; choose one with --fsid`;
     case "unknownFsid":
@@ -78,14 +88,16 @@ export function explainRefusal(refusal: Refusal): string {
       return `Secret ${names.identity} belongs to cluster ${refusal.fsid}, which has OSDs too; the command does not replace a cluster that may have data; if nobody needs it, delete the CephCluster, and run the command before you create it again`;
     case "stretched":
       return "the store is that of a stretch cluster; this command cannot recover such a cluster";
+    case "claimsEncrypted":
+      return `no mon store can be used, and the command cannot rebuild one from the encrypted ${refusal.places.join(", ")}; restore a mon's volume from a backup, or rebuild from the other OSDs with --without ${refusal.places.join(",")}`;
     case "osdsMissing": {
       const osds = refusal.ids.map((id) => `osd.${id}`);
-      return `the command cannot read ${osds.join(", ")}, so a newer map or mon store may exist; bring back the nodes and disks, or go on with --without ${osds.join(",")}`;
+      return `the command cannot read ${osds.join(", ")}, so a newer map or mon store may exist; bring back the nodes, disks and claims, or go on with --without ${osds.join(",")}`;
     }
     case "osdsEncrypted":
       return `only the mon stores had the passphrases of ${refusal.ids.map((id) => `osd.${id}`).join(", ")}, so the command rebuilds none; do not reboot their nodes, where the devices are still unlocked, and restore a mon's folder from a backup`;
     case "storeTooOld":
-      return `the freshest store, that of ${sayStore(refusal.store)}, has OSD map ${refusal.store.osdEpoch}, but osd.${refusal.osd.id} on ${refusal.osd.node} has ${refusal.osd.epoch}; bring back the node with a newer store, or rebuild one from the OSDs with --rebuild`;
+      return `the freshest store, that of ${sayStore(refusal.store)}, has OSD map ${refusal.store.osdEpoch}, but osd.${refusal.osd.id} on ${refusal.osd.place} has ${refusal.osd.epoch}; bring back the node with a newer store, or rebuild one from the OSDs with --rebuild`;
     case "quorumUnread":
       return `the command cannot read a copy of the store of ${refusal.stores.map(sayStore).join(", ")}, and stops no mon that is in quorum; check that the nodes have room for a copy, and run the command again`;
     case "storesDamaged":

@@ -2,25 +2,36 @@ import { serviceAccounts } from "../../daemons/names.ts";
 import { nodeObjectName } from "../../daemons/pod/node-object-name.ts";
 import { hostFolder, imageOf } from "../../daemons/pod/pod-parts.ts";
 import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
-import { Pod } from "../../kube/index.ts";
+import { Pod, type PodSpec } from "../../kube/index.ts";
 import { container } from "./node-program.ts";
 import type { Site } from "./observe.ts";
+import type { Place } from "./places.ts";
 import { awaitNo, type RecoveryOptions, type RecoveryTools } from "./recovery.ts";
 
 /** The label `app` of the command's Pods. A dry run has its own, so that it does not disturb a recovery that it looks at. */
 export const appFor = ({ isDryRun }: Pick<RecoveryOptions, "isDryRun">): string => (isDryRun ? "jackdaw-dry-run" : "jackdaw-recover");
 
+/** The name of the Pod for a place. */
+export const podName = (app: string, place: string): string => nodeObjectName(app, place.replace("/", "."));
+
+const hostnameLabel = "kubernetes.io/hostname";
+
 /** Seconds after which the Pods of a killed command end. */
 const lifeSeconds = 12 * 3600;
 
 /** A Pod that waits for the command's requests. It is never on the host network, because it runs mons without authentication. */
-function nodePod({ context, image }: Site, app: string, hostname: string): Pod {
+function podFor(site: Site, app: string, place: Place): Pod {
+  const { context, image } = site;
+  const { claims, mon } = place;
+  const volumes = claims.map((claimName, index) => ({ name: `claim-${index}`, persistentVolumeClaim: { claimName } }));
+  const volumeDevices = mon === undefined ? volumes.map(({ name }) => ({ name, devicePath: `/osd-claim-devices/${name}` })) : [];
+  const wanted = claims.length === 0 ? {} : { claim: { mon, devices: volumeDevices.map(({ devicePath }) => devicePath) } };
   return {
     apiVersion: "v1",
     kind: "Pod",
-    metadata: { namespace: context.namespace, name: nodeObjectName(app, hostname), labels: { app } },
+    metadata: { namespace: context.namespace, name: podName(app, place.name), labels: { app } },
     spec: {
-      nodeSelector: { "kubernetes.io/hostname": hostname },
+      ...schedulingOf(site, place),
       // a store may be on any node, whatever the placement says now
       tolerations: [{ operator: "Exists" }],
       serviceAccountName: serviceAccounts.default,
@@ -33,42 +44,72 @@ function nodePod({ context, image }: Site, app: string, hostname: string): Pod {
           name: container,
           ...imageOf(context, image),
           command: ["sleep", String(lifeSeconds)],
-          env: [{ name: "WANTED", value: "{}" }],
+          env: [{ name: "WANTED", value: JSON.stringify(wanted) }],
           securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false },
           volumeMounts: [
             { name: "data-dir", mountPath: "/data-dir" },
-            { name: "devices", mountPath: "/dev" },
+            // the runtime creates no device of a claim in a container that mounts the node's /dev
+            ...(claims.length === 0 ? [{ name: "devices", mountPath: "/dev" }] : []),
+            ...(mon === undefined ? [] : [{ name: "claim-0", mountPath: "/mon-claim" }]),
             { name: "scratch", mountPath: "/scratch" },
           ],
+          volumeDevices,
         },
       ],
-      volumes: [hostFolder("data-dir", context.spec.dataDirHostPath), hostFolder("devices", "/dev"), { name: "scratch", emptyDir: {} }],
+      volumes: [
+        hostFolder("data-dir", context.spec.dataDirHostPath),
+        hostFolder("devices", "/dev"),
+        { name: "scratch", emptyDir: {} },
+        ...volumes,
+      ],
     },
   };
 }
 
-/** Starts a Pod on each node, and waits until all run. Those of a killed command may have another image or folder, so they go first. */
-export async function startPods(tools: RecoveryTools, site: Site, app: string): Promise<void> {
-  const { context, image } = site;
-  const hostnames = site.nodes.map(hostnameOf);
+/** A claim that no Pod uses goes to a node that takes mons if its volume allows it: a copy of its store may become a mon there. */
+function schedulingOf({ nodes, monNodes }: Site, { hostname }: Place): Pick<PodSpec, "nodeSelector" | "affinity"> {
+  if (hostname !== undefined) return { nodeSelector: { [hostnameLabel]: hostname } };
+  const among = (values: readonly string[]) => ({ matchExpressions: [{ key: hostnameLabel, operator: "In", values: [...values] }] });
+  const nodeAffinity = {
+    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [among(nodes.map(hostnameOf))] },
+    preferredDuringSchedulingIgnoredDuringExecution: monNodes.length === 0 ? [] : [{ weight: 100, preference: among(monNodes) }],
+  };
+  return { affinity: { nodeAffinity } };
+}
+
+/**
+ * Starts a Pod for each place, and waits until all run. Those of a killed command may have another image or folder, so they go first.
+ * Resolves to a function that gives the hostname of the node with a place's Pod.
+ */
+export async function startPods(tools: RecoveryTools, site: Site, app: string): Promise<(place: string) => string> {
+  const { context, image, places, nodes } = site;
   const { kube, clock } = tools;
   const own = () => kube.list(Pod, { namespace: context.namespace, labels: { app } });
-  const onThese = async () => (await own()).filter(({ metadata }) => hostnames.some((each) => nodeObjectName(app, each) === metadata.name));
+  const podOf = (pods: readonly Pod[], place: string) => pods.find(({ metadata }) => metadata.name === podName(app, place));
+  const awaitNoPod = (seconds: number, isLate: (pod: Pod) => boolean, what: string) =>
+    awaitNo(clock, seconds, async () => {
+      const late = (await own()).filter(isLate);
+      const name = places.find((place) => podOf(late, place.name) !== undefined)?.name;
+      return name && `Pod ${podName(app, name)} ${what}, or go on with --without ${name}`;
+    });
   await removePods(tools, context.namespace, app);
-  await awaitNo(clock, 120, async () => sayPods(await onThese(), "of an earlier run has not ended"));
-  for (const hostname of hostnames) await kube.create(Pod, nodePod(site, app, hostname));
-  const waiting = async () => (await onThese()).filter(({ status }) => status?.phase !== "Running");
-  await awaitNo(clock, 600, async () =>
-    sayPods(await waiting(), `does not run; check that its node can pull ${image}, or name the node in --without`),
+  await awaitNoPod(120, () => true, "of an earlier run has not ended; check its node");
+  for (const place of places) await kube.create(Pod, podFor(site, app, place));
+  await awaitNoPod(60, ({ spec }) => spec?.nodeName === undefined, "finds no node; see its events, and bring back the node of its volume");
+  await awaitNoPod(
+    600,
+    ({ status }) => status?.phase !== "Running",
+    `does not run; check that its node can pull ${image} and attach its volumes`,
   );
+  const pods = await own();
+  return (place) => {
+    const node = nodes.find(({ metadata }) => metadata.name === podOf(pods, place)?.spec?.nodeName);
+    return node === undefined ? place : hostnameOf(node);
+  };
 }
 
 /** Deletes the command's Pods, and does not wait for their end. */
 export async function removePods({ kube }: Pick<RecoveryTools, "kube">, namespace: string, app: string): Promise<void> {
   for (const { metadata } of await kube.list(Pod, { namespace, labels: { app } }))
     await kube.delete(Pod, { namespace, name: metadata.name });
-}
-
-function sayPods([first]: readonly Pod[], what: string): string | undefined {
-  return first && `Pod ${first.metadata.name} ${what}`;
 }

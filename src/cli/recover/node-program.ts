@@ -37,7 +37,7 @@ export interface DamagedStore extends MonFolder {
   readonly unreadable: string;
 }
 
-/** An OSD that runs on a node, or whose label is on one of its devices. */
+/** An OSD that runs on a node, or whose label is on a device or claim. */
 export interface FoundOsd {
   readonly id: number;
   readonly uuid: string;
@@ -78,8 +78,15 @@ export type StoredKeys = Readonly<Record<string, readonly string[]>>;
 /** The requests and answers of recover_node.py. */
 export interface NodeActions {
   /** Opening a stopped OSD writes to it, as its start does; so only those of the cluster `opensOsdsOf` are opened. */
-  survey(request: { opensOsdsOf?: string | undefined }): { folders: string[]; stores: (MonStore | DamagedStore)[]; osds: FoundOsd[] };
+  survey(request: { opensOsdsOf?: string | undefined }): {
+    folders: string[];
+    stores: (MonStore | DamagedStore)[];
+    osds: FoundOsd[];
+    /** Whether the place is a claim, and encrypted. */
+    isLocked: boolean;
+  };
   keys(request: { store: string }): StoredKeys;
+  /** The new mon is always in a folder of the Pod's node. */
   prepare(request: NewMon & { store: string }): object;
   setAside(request: { stores: readonly string[]; folder: string }): object;
   /** `maps` is a packed store, to which each node adds. */
@@ -93,9 +100,9 @@ export interface NodeActions {
   ): object;
 }
 
-/** Runs an action on the node with this hostname. @throws RecoveryError if it fails */
+/** Runs an action in the Pod of a place. @throws RecoveryError if it fails */
 export type OnNode = <Action extends keyof NodeActions>(
-  hostname: string,
+  place: string,
   action: Action,
   request: Parameters<NodeActions[Action]>[0],
 ) => Promise<ReturnType<NodeActions[Action]>>;
@@ -107,12 +114,12 @@ export const ownModules = { recover_node: recoverNode, mon_stores: monStores } a
 export const container = "recover";
 
 /** Runs the actions by exec and not as Jobs: keys must not be in the status of a Pod, and maps are too large for it. */
-export function onNodeBy(exec: PodExec, namespace: string, podOn: (hostname: string) => string): OnNode {
+export function onNodeBy(exec: PodExec, namespace: string, podOf: (place: string) => string): OnNode {
   const command = ["python3", "-c", pythonProgram("recover_node", ownModules)];
-  return async (hostname, action, request) => {
+  return async (place, action, request) => {
     const stdin = JSON.stringify({ ...request, action });
-    const { stdout, stderr, exitCode } = await exec({ namespace, pod: podOn(hostname), container, command, stdin }, {});
-    if (exitCode !== 0) throw new RecoveryError(`the step "${action}" failed on node ${hostname}: ${lastLine(stderr)}`);
+    const { stdout, stderr, exitCode } = await exec({ namespace, pod: podOf(place), container, command, stdin }, {});
+    if (exitCode !== 0) throw new RecoveryError(`the step "${action}" failed on ${place}: ${lastLine(stderr)}`);
     return JSON.parse(lastLine(stdout)) as ReturnType<NodeActions[typeof action]>;
   };
 }

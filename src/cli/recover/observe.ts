@@ -8,46 +8,38 @@ import { appLabels } from "../../daemons/labels.ts";
 import type { BuildContext } from "../../daemons/pod/context.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { hostnameOf, isNodeReady } from "../../daemons/pod/schedulable-nodes.ts";
-import { apps, names, nodeAddresses } from "../../kinds/ceph-cluster/for-recovery.ts";
-import {
-  ConfigMap,
-  Node,
-  PersistentVolume,
-  PersistentVolumeClaim,
-  Pod,
-  Secret,
-  Service,
-  type Stored,
-  type StoredReader,
-  secretText,
-} from "../../kube/index.ts";
+import { apps, names, nodeAddresses, placementOf, takesMon, zonesIn } from "../../kinds/ceph-cluster/for-recovery.ts";
+import { ConfigMap, Node, PersistentVolume, Pod, Secret, Service, type Stored, type StoredReader, secretText } from "../../kube/index.ts";
 import type { DeclaredFilesystem, Survey } from "./decide.ts";
 import type { OnNode } from "./node-program.ts";
+import { claimPlaces, type Place } from "./places.ts";
 import { RecoveryError, type RecoveryOptions } from "./recovery.ts";
 
-/** The CephCluster, and the nodes to look at. */
+/** The CephCluster, and the places to look at. */
 export interface Site {
   readonly context: BuildContext;
   readonly image: string;
   readonly nodes: readonly Stored<Node>[];
+  /** The nodes first. */
+  readonly places: readonly Place[];
+  /** The hostnames of the nodes that take mons. */
+  readonly monNodes: readonly string[];
+  /** The mons that have a claim. */
+  readonly monsOnClaims: readonly string[];
 }
 
 /**
  * Reads where the recovery takes place.
  *
- * @throws RecoveryError for a cluster that the command does not support, and for a node that does not answer
+ * @throws RecoveryError for a cluster that the command does not support, and for a node or a mon's claim that does not answer
  */
 export async function siteOf(kube: StoredReader, cluster: Stored<CephCluster>, { namespace, without }: RecoveryOptions): Promise<Site> {
   const { name, deletionTimestamp } = cluster.metadata;
   const spec = withDefaults(cluster.spec);
   const image = cluster.spec.cephVersion?.image;
-  // the spec may have changed since the mons were created
-  const claims = await kube.list(PersistentVolumeClaim, { namespace, labels: appLabels(apps.mon, namespace) });
-  const hasClaims = claims.length > 0 || spec.mon.claim !== undefined || Object.keys(spec.mon.zones?.claims ?? {}).length > 0;
   const unsupported = [
     isExternal(cluster) && "is external",
     deletionTimestamp !== undefined && "is being deleted",
-    hasClaims && "has its mons on volume claims",
     spec.mon.stretch !== undefined && "is a stretch cluster",
     spec.mon.externalIds.length > 0 && "has external mons",
   ].find((why) => why !== false);
@@ -55,18 +47,24 @@ export async function siteOf(kube: StoredReader, cluster: Stored<CephCluster>, {
     throw new RecoveryError(`CephCluster ${name} ${unsupported ?? "has no cephVersion.image"}; this command cannot recover such a cluster`);
 
   const all = (await kube.list(Node)).filter(({ metadata }) => metadata.labels?.["kubernetes.io/os"] !== "windows");
-  const unknown = without.find((each) => !/^(?:osd\.\d+|fs\..+)$/.test(each) && !all.map(hostnameOf).includes(each));
-  if (unknown !== undefined)
-    throw new RecoveryError(
-      `--without has "${unknown}", which is no Node; give hostnames of Nodes, OSDs as osd.3, or file systems as fs.NAME`,
-    );
   const nodes = all.filter((node) => !without.includes(hostnameOf(node)));
   const silent = nodes.filter((node) => !isNodeReady(node)).map(hostnameOf);
   if (silent.length > 0)
     throw new RecoveryError(
       `a node that is not Ready may have the freshest mon store; bring back ${silent.join(", ")}, or go on with --without ${silent.join(",")}`,
     );
-  return { context: { namespace, clusterName: name, operatorNamespace: namespace, owner: ownerReference(cluster), spec }, image, nodes };
+  const claims = await claimPlaces(kube, namespace, new Map(nodes.map((node) => [node.metadata.name, hostnameOf(node)])), without);
+  const known = [...all.map(hostnameOf), ...claims.known];
+  const unknown = without.find((each) => !/^(?:osd\.\d+|fs\..+)$/.test(each) && !known.includes(each));
+  if (unknown !== undefined)
+    throw new RecoveryError(
+      `--without has "${unknown}", which is no Node; give hostnames of Nodes, claims of mons and OSDs as pvc/NAME, OSDs as osd.3, or file systems as fs.NAME`,
+    );
+  const context = { namespace, clusterName: name, operatorNamespace: namespace, owner: ownerReference(cluster), spec };
+  const rules = { placement: placementOf(context, "mon"), zones: zonesIn(context) };
+  const monNodes = nodes.filter((node) => takesMon(node, rules)).map(hostnameOf);
+  const ofNodes = nodes.map(hostnameOf).map((hostname) => ({ name: hostname, hostname, claims: [] }));
+  return { context, image, nodes, places: [...ofNodes, ...claims.places], monNodes: monNodes.sort(), monsOnClaims: claims.mons };
 }
 
 /**
@@ -83,13 +81,15 @@ export async function requireStoppableMons(kube: StoredReader, namespace: string
       );
 }
 
-/** Looks at all nodes and at the cluster's objects. `opensOsdsOf`: the fsid whose stopped OSDs may be opened. */
-export async function survey(kube: StoredReader, onNode: OnNode, { context, nodes }: Site, opensOsdsOf?: string): Promise<Survey> {
+/** Looks at all places and at the cluster's objects. `opensOsdsOf`: the fsid whose stopped OSDs may be opened. */
+export async function survey(kube: StoredReader, onNode: OnNode, site: Site, opensOsdsOf?: string): Promise<Survey> {
+  const { context, nodes, places } = site;
   const { namespace } = context;
-  const found = await Promise.all(
-    nodes.map(hostnameOf).map(async (node) => ({ node, ...(await onNode(node, "survey", { opensOsdsOf })) })),
-  );
-  const stores = found.flatMap(({ node, stores }) => stores.map((store) => ({ ...store, node })));
+  const found = await Promise.all(places.map(async ({ name }) => ({ place: name, ...(await onNode(name, "survey", { opensOsdsOf })) })));
+  const stores = found.flatMap(({ place, stores }) => stores.map((store) => ({ ...store, place })));
+  const osds = found.flatMap(({ place, osds }) => osds.map((osd) => ({ ...osd, place })));
+  // a node also sees the OSDs of claims that run on it, and Rook's local volumes as its disks
+  const distinct = new Map(osds.toSorted((a, b) => (a.epoch ?? 0) - (b.epoch ?? 0)).map((osd) => [osd.uuid, osd]));
   const endpoints = await kube.get(ConfigMap, { namespace, name: names.endpoints });
   const services = await kube.list(Service, { namespace, labels: appLabels(apps.mon, namespace) });
   const mons = knownMons(endpoints, [], []);
@@ -101,8 +101,10 @@ export async function survey(kube: StoredReader, onNode: OnNode, { context, node
   return {
     stores: stores.flatMap((store) => ("unreadable" in store ? [] : [store])),
     damaged: stores.flatMap((store) => ("unreadable" in store ? [store] : [])),
-    osds: found.flatMap(({ node, osds }) => osds.map((osd) => ({ ...osd, node }))),
-    folders: found.flatMap(({ folders }) => folders),
+    osds: [...distinct.values()].sort((a, b) => a.id - b.id),
+    folders: [...found.flatMap(({ folders }) => folders), ...site.monsOnClaims],
+    locked: found.filter(({ isLocked }) => isLocked).map(({ place }) => place),
+    monNode: site.monNodes[0] ?? places[0]?.name ?? "",
     hasOpened: opensOsdsOf !== undefined,
     fsid: await fsidIn(kube, namespace),
     otherFsids: otherFsids.flatMap((fsid) => fsid ?? []),

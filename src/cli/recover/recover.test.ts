@@ -12,11 +12,14 @@ const hostnames = ["node1", "node2", "node3"];
 const old = "11111111-2222-4333-8444-555555555555";
 const pause = "create ConfigMap jackdaw-recovery";
 
-async function changed(change: (scene: RecoveryScene) => unknown, fsid?: string): Promise<RecoveryScene> {
-  const scene = await createRecoveryScene(fsid);
+async function changed(change: (scene: RecoveryScene) => unknown, fsid?: string, isOnClaims = false): Promise<RecoveryScene> {
+  const scene = await createRecoveryScene(fsid, isOnClaims);
   await change(scene);
   return scene;
 }
+
+const onClaims = (change: (scene: RecoveryScene) => unknown = () => {}, fsid?: string) => changed(change, fsid, true);
+const monClaims = ["a", "b", "c"].map((id) => `pvc/rook-ceph-mon-${id}`);
 
 const loseStores =
   (...lost: string[]) =>
@@ -24,14 +27,14 @@ const loseStores =
     for (const hostname of lost) node(hostname).stores = [];
   };
 
-async function loseSecret({ world: { kube }, node }: RecoveryScene): Promise<void> {
-  for (const each of hostnames.map(node)) each.stores = each.stores.map((store) => ({ ...store, state: "inQuorum" }));
+async function loseSecret({ world: { kube }, node, monPlaces }: RecoveryScene): Promise<void> {
+  for (const each of monPlaces.map(node)) each.stores = each.stores.map((store) => ({ ...store, state: "inQuorum" }));
   await kube.mergePatch(Secret, { namespace, name: "rook-ceph-mon" }, { metadata: { finalizers: null } });
   await kube.delete(Secret, { namespace, name: "rook-ceph-mon" });
 }
 
 /** All that the command decides about. */
-async function endOf({ world, node }: RecoveryScene) {
+async function endOf({ world, node, monPlaces }: RecoveryScene) {
   const secret = await world.kube.get(Secret, { namespace, name: "rook-ceph-mon" });
   const services = await world.kube.list(Service, { namespace, labels: { app: "rook-ceph-mon" } });
   return {
@@ -44,7 +47,8 @@ async function endOf({ world, node }: RecoveryScene) {
       .map(({ metadata }) => metadata.name),
     isPaused: (await world.names(ConfigMap)).includes("jackdaw-recovery"),
     stores: hostnames.map((hostname) => node(hostname).stores.map(({ name, mons }) => ({ name, mons }))),
-    aside: hostnames.flatMap((hostname) => node(hostname).aside),
+    aside: monPlaces.flatMap((place) => node(place).aside),
+    claims: await world.names(PersistentVolumeClaim),
   };
 }
 
@@ -57,6 +61,10 @@ const disasters = {
   "a lost quorum": () => changed(loseStores("node1", "node2")),
   "an empty cluster in place of the old one": () => changed(() => {}, old),
   "lost stores": () => changed(loseStores(...hostnames)),
+  "a lost Secret, on claims": () => onClaims(loseSecret),
+  "a lost quorum, on claims": () => onClaims(loseStores(...monClaims.slice(0, 2))),
+  "restored claims of another cluster": () => onClaims(() => {}, old),
+  "lost stores, on claims": () => onClaims(loseStores(...monClaims)),
 };
 
 describe.each(Object.entries(disasters))("the recovery from %s", (_name, happen) => {
@@ -177,6 +185,99 @@ test("a rebuild stops an OSD with Rook's arguments, and starts none that a user 
   expect((await endOf(scene)).stopped).toEqual(["rook-ceph-osd-1"]);
 });
 
+describe("on claims", () => {
+  const podsOf = ({ world }: RecoveryScene, app: string) => world.kube.list(Pod, { namespace, labels: { app } });
+  const claimOf = ({ spec }: Pod) => spec?.volumes?.find((volume) => volume.persistentVolumeClaim)?.persistentVolumeClaim?.claimName;
+  const placesOf = (pods: Pod[]) => pods.flatMap((pod) => (claimOf(pod) ? [`${claimOf(pod)} on ${pod.spec?.nodeName}`] : [])).sort();
+
+  test("each claim is read on the node that has it attached", async () => {
+    const scene = await disasters["a lost quorum, on claims"]();
+    const daemons = [...(await podsOf(scene, "rook-ceph-mon")), ...(await podsOf(scene, "rook-ceph-osd"))];
+
+    await expect(scene.run({ killAfter: 1 })).rejects.toThrow("killed");
+
+    expect(placesOf(daemons)).toHaveLength(6);
+    expect(placesOf(await podsOf(scene, "jackdaw-recover"))).toEqual(placesOf(daemons));
+  });
+
+  test("the operator starts the new mon in the folder that has its store, and all claims stay", async () => {
+    const scene = await disasters["a lost quorum, on claims"]();
+    const { claims } = await endOf(scene);
+
+    await scene.run();
+    await scene.world.reconcile({ namespace, name: "rook-ceph" });
+
+    const pod = (await scene.world.kube.get(Deployment, { namespace, name: "rook-ceph-mon-d" }))?.spec?.template.spec;
+    expect(pod?.volumes).toContainEqual(
+      expect.objectContaining({ hostPath: expect.objectContaining({ path: "/var/lib/rook/mon-d/data" }) }),
+    );
+    expect(scene.node(pod?.nodeSelector?.["kubernetes.io/hostname"] ?? "").stores).toMatchObject([{ name: "d" }]);
+    expect(await endOf(scene)).toMatchObject({ claims, aside: ["c"] });
+    expect(scene.said.at(-1)).toMatch(/delete them once .*: rook-ceph-mon-a, rook-ceph-mon-b, rook-ceph-mon-c$/);
+  });
+
+  test("a rebuild takes each OSD once, although a node sees Rook's local volume as its disk", async () => {
+    const scene = await disasters["lost stores, on claims"]();
+    scene.node("node2").osds = scene.node(scene.osdPlaces[0] ?? "").osds;
+
+    await scene.run();
+
+    expect(scene.node("node1").rebuiltFrom).toBe("u0u1u2");
+  });
+
+  test("a mon's claim without a volume is refused, also without labels, and no new mon gets its name", async () => {
+    const scene = await disasters["a lost quorum, on claims"]();
+    const spec = { storageClassName: "missing", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+    const metadata = { namespace, name: "rook-ceph-mon-f" };
+    await scene.world.kube.create(PersistentVolumeClaim, { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec });
+    await expect(scene.run()).rejects.toThrow("pvc/rook-ceph-mon-f may have the freshest mon store, but is not Bound");
+
+    await scene.run({ without: ["pvc/rook-ceph-mon-f"] });
+
+    expect((await endOf(scene)).endpoints).toMatch(/^g=/);
+  });
+
+  test("a mon's claim that is being deleted is refused while its Pod still keeps it", async () => {
+    const scene = await onClaims(({ world }) => world.kube.delete(PersistentVolumeClaim, { namespace, name: "rook-ceph-mon-c" }));
+    await expect(scene.run()).rejects.toThrow("is being deleted; set the reclaim policy of its PersistentVolume to Retain");
+  });
+
+  test("no daemon stops for a rebuild that lacks an encrypted claim", async () => {
+    const scene = await disasters["lost stores, on claims"]();
+    Object.assign(scene.node(scene.osdPlaces[1] ?? ""), { osds: [], isLocked: true });
+    await expect(scene.run()).rejects.toThrow(`cannot rebuild one from the encrypted ${scene.osdPlaces[1]}`);
+    expect(scene.writes).toEqual([]);
+  });
+
+  test("on the host network, the spec must not ask for claims", async () => {
+    const scene = await onClaims((each) => patchSpec(each, { network: { provider: "host" } }));
+    await expect(scene.run()).rejects.toThrow("remove each volumeClaimTemplate below spec.mon");
+    await patchSpec(scene, { mon: { volumeClaimTemplate: null } });
+    expect(await scene.run()).toBe(true);
+  });
+});
+
+test("the last mon's belief in its quorum counts only if it outlasts the lease", async () => {
+  const scene = await disasters["a lost quorum"]();
+  const last = scene.node("node3");
+  const { stores } = last;
+  last.stores = stores.map((store) => ({ ...store, state: "inQuorum" }));
+  scene.world.clock.after(15_000, () => Object.assign(last, { stores }));
+
+  await scene.run();
+
+  expect((await endOf(scene)).endpoints).toMatch(/^d=/);
+});
+
+test("a rebuilt store is on a node that takes mons", async () => {
+  const scene = await disasters["lost stores"]();
+  await scene.world.kube.mergePatch(Node, { name: "node1" }, { spec: { taints: [{ key: "disks-only", effect: "NoSchedule" }] } });
+
+  await scene.run();
+
+  expect((await endOf(scene)).stores.map(({ length }) => length)).toEqual([0, 1, 0]);
+});
+
 test("a dry run leaves the Pods of a recovery alone", async () => {
   const scene = await disasters["a lost quorum"]();
   const pods = async () => (await scene.world.names(Pod)).filter((name) => name.startsWith("jackdaw-recover"));
@@ -203,20 +304,9 @@ describe("the command refuses", () => {
       { subresource: "status" },
     );
 
-  test.each([
-    ["has its mons on volume claims", { mon: { volumeClaimTemplate: { spec: { storageClassName: "local" } } } }],
-    ["has external mons", { mon: { externalMonIDs: ["x"] } }],
-  ])("a cluster that %s", async (why, spec) => {
-    const scene = await changed((each) => patchSpec(each, spec));
-    await expect(scene.run()).rejects.toThrow(`CephCluster rook-ceph ${why}; this command cannot recover such a cluster`);
-  });
-
-  test("a cluster that still has the claim of a mon", async () => {
-    const metadata = { namespace, name: "rook-ceph-mon-a", labels: { app: "rook-ceph-mon", rook_cluster: namespace } };
-    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-    const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec };
-    const scene = await changed(({ world }) => world.kube.create(PersistentVolumeClaim, claim));
-    await expect(scene.run()).rejects.toThrow("has its mons on volume claims");
+  test("a cluster that has external mons", async () => {
+    const scene = await changed((each) => patchSpec(each, { mon: { externalMonIDs: ["x"] } }));
+    await expect(scene.run()).rejects.toThrow("CephCluster rook-ceph has external mons; this command cannot recover such a cluster");
   });
 
   test("a name in --without that it does not know", async () => {
@@ -227,12 +317,6 @@ describe("the command refuses", () => {
   test("a cluster that is being deleted", async () => {
     const scene = await changed(({ world }) => world.kube.delete(CephCluster, { namespace, name: "rook-ceph" }));
     await expect(scene.run()).rejects.toThrow("is being deleted");
-  });
-
-  test("a rebuild with OSDs on claims", async () => {
-    const scene = await disasters["lost stores"]();
-    await patchSpec(scene, { storage: { storageClassDeviceSets: [{ name: "set", count: 1, volumeClaimTemplates: [] }] } });
-    await expect(scene.run()).rejects.toThrow("cannot rebuild one for a cluster with storageClassDeviceSets");
   });
 
   test("while a node is not Ready", async () => {

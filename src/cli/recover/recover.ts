@@ -1,13 +1,22 @@
 import { formatMonHost, monAddressAt } from "../../ceph/mon-host.ts";
 import { identityOf } from "../../daemons/identity.ts";
 import { names } from "../../daemons/names.ts";
-import { nodeObjectName } from "../../daemons/pod/node-object-name.ts";
 import { type PlacedMon } from "../../kinds/ceph-cluster/for-recovery.ts";
 import { ConfigMap, Secret, type Stored } from "../../kube/index.ts";
 import { tenantOf } from "../../reconcile/cluster/tenant.ts";
-import { decide, type Located, lostFilesystems, missingOsds, type Plan, type Refusal, type Survey, storesToSetAside } from "./decide.ts";
-import { explainPlan, explainRefusal, explainSurvey, lostInRebuild } from "./explain.ts";
-import { appFor, removePods, startPods } from "./node-pods.ts";
+import {
+  decide,
+  isQuorumInDoubt,
+  type Located,
+  lostFilesystems,
+  missingOsds,
+  type Plan,
+  type Refusal,
+  type Survey,
+  storesToSetAside,
+} from "./decide.ts";
+import { explainClaims, explainPlan, explainRefusal, explainSurvey, lostInRebuild } from "./explain.ts";
+import { appFor, podName, removePods, startPods } from "./node-pods.ts";
 import { type FoundOsd, type NewMon, type NodeActions, type OnNode, onNodeBy } from "./node-program.ts";
 import { declaredFilesystems, requireStoppableMons, type Site, siteOf, survey } from "./observe.ts";
 import { RecoveryError, type RecoveryOptions, type RecoveryTools } from "./recovery.ts";
@@ -18,6 +27,8 @@ interface Run extends RecoveryTools {
   readonly options: RecoveryOptions;
   readonly site: Site;
   readonly onNode: OnNode;
+  /** The hostname of the node on which a place is read. */
+  readonly hostOf: (place: string) => string;
 }
 
 /**
@@ -34,13 +45,15 @@ export async function recover(tools: RecoveryTools, options: RecoveryOptions): P
   const site = await siteOf(kube, cluster, options);
   const app = appFor(options);
   try {
-    say(`Looking at ${site.nodes.length} nodes …`);
-    await startPods(tools, site, app);
+    const claims = site.places.flatMap((place) => place.claims);
+    say(`Looking at ${site.nodes.length} nodes${claims.length === 0 ? "" : ` and ${claims.length} claims`} …`);
+    const hostOf = await startPods(tools, site, app);
     return await recoverAt({
       ...tools,
       options,
       site,
-      onNode: onNodeBy(tools.exec, namespace, (hostname) => nodeObjectName(app, hostname)),
+      onNode: onNodeBy(tools.exec, namespace, (place) => podName(app, place)),
+      hostOf,
     });
   } finally {
     await removePods(tools, namespace, app);
@@ -57,9 +70,9 @@ async function pauseInAdvance({ kube, say, confirm }: RecoveryTools, { namespace
 }
 
 async function recoverAt(run: Run): Promise<boolean> {
-  const { kube, say, options, site, onNode } = run;
+  const { kube, say, options, site } = run;
   const { namespace } = options;
-  const found = await survey(kube, onNode, site);
+  const found = await surveyRunning(run);
   for (const line of explainSurvey(found)) say(line);
   const plan = planFor(run, found);
   if (
@@ -81,22 +94,40 @@ async function recoverAt(run: Run): Promise<boolean> {
   await startOsds(kube, namespace);
   await kube.delete(ConfigMap, { namespace, name: names.recovery });
   say(`Cluster ${plan.fsid} is recovered, and the operator starts its daemons; watch it with: kubectl -n ${namespace} get cephcluster -w`);
+  if (done.type !== "identity") for (const line of explainClaims(site.monsOnClaims)) say(line);
   if (options.without.length > 0) say(`The recovery has left out: ${options.without.join(", ")}`);
   if (done.type === "rebuild") for (const line of ["The command could not bring back:", ...lostInRebuild]) say(line);
   return true;
 }
 
+/** With Ceph's defaults, a mon leaves its quorum 10 s after the last answer of the others. */
+const leaseMs = 20_000;
+
+/** Looks at daemons that may run. A mon that is still in quorum after its lease has had an answer from a majority. */
+async function surveyRunning({ kube, onNode, site, clock, say }: Run): Promise<Survey> {
+  const found = await survey(kube, onNode, site);
+  if (!isQuorumInDoubt(found)) return found;
+  say("Waiting whether the quorum lasts …");
+  await clock.sleep(leaseMs);
+  return survey(kube, onNode, site);
+}
+
 function planFor({ options, site }: Run, found: Survey): Plan {
   const plan = decide(found, options);
   if ("refusal" in plan) throw refused(plan.refusal);
-  if (plan.type === "rebuild" && site.context.spec.storage.deviceSets.length > 0)
-    throw new RecoveryError("no mon store is left, and the command cannot rebuild one for a cluster with storageClassDeviceSets");
+  const { mon, network } = site.context.spec;
+  const asksForClaims = mon.claim !== undefined || Object.keys(mon.zones?.claims ?? {}).length > 0;
+  // there, the operator would start the new mon on an empty claim
+  if (plan.type !== "identity" && asksForClaims && network.hostNetwork)
+    throw new RecoveryError(
+      "on the host network, the operator cannot start a recovered mon while the spec asks for claims; remove each volumeClaimTemplate below spec.mon, run the command again, and then add them again",
+    );
   return plan;
 }
 
 const refused = (refusal: Refusal) => new RecoveryError(explainRefusal(refusal));
 
-const keysOf = ({ onNode }: Run, { node, name }: { readonly node: string; readonly name: string }) => onNode(node, "keys", { store: name });
+const keysOf = ({ onNode }: Run, { place, name }: Located<{ readonly name: string }>) => onNode(place, "keys", { store: name });
 
 type NewMons = Exclude<Plan, { type: "identity" }>;
 
@@ -110,7 +141,7 @@ async function carryOut(run: Run, confirmed: Plan, sign: Stored<ConfigMap>): Pro
   const { kube, say, site, onNode } = run;
   const { fsid } = confirmed;
   // the quorum may have returned while the user was asked
-  let plan = confirmed.type === "identity" ? confirmed : await planAgain(run, confirmed, await survey(kube, onNode, site));
+  let plan = confirmed.type === "identity" ? confirmed : await planAgain(run, confirmed, await surveyRunning(run));
   while (plan.type !== "identity") {
     const { type } = plan;
     say(type === "rebuild" ? "Stopping all daemons …" : "Stopping the mons …");
@@ -120,7 +151,9 @@ async function carryOut(run: Run, confirmed: Plan, sign: Stored<ConfigMap>): Pro
     for (const line of explainSurvey(found)) say(line);
     const running = [...found.stores, ...found.damaged].find(({ state }) => state !== "stopped");
     if (running !== undefined)
-      throw new RecoveryError(`mon ${running.name} still runs on node ${running.node}, without a Pod of this cluster; stop it`);
+      throw new RecoveryError(
+        `mon ${running.name} still runs on node ${run.hostOf(running.place)}, without a Pod of this cluster; stop it`,
+      );
     plan = await planAgain(run, plan, found);
     if (plan.type === type) return replaceMons(run, plan, found, sign).then(() => plan);
   }
@@ -143,11 +176,11 @@ async function replaceMons(run: Run, plan: NewMons, found: Survey, sign: Stored<
   const { fsid } = plan;
   const mon = await (plan.type === "rebuild" ? rebuild(run, plan, found, sign) : restore(run, plan, sign));
   // this also proves that a mon starts on the new store, before the old ones move
-  const keys = await keysOf(run, { node: plan.type === "rebuild" ? plan.node : plan.store.node, name: mon.id });
+  const keys = await keysOf(run, { place: plan.type === "rebuild" ? plan.node : run.hostOf(plan.store.place), name: mon.id });
   const folder = `set-aside/${sign.metadata.creationTimestamp.replaceAll(":", "")}`;
-  for (const { node, name } of storesToSetAside(found, fsid, mon.id)) {
-    say(`Moving the folder of mon ${name} on ${node} to ${site.context.spec.dataDirHostPath}/${folder} …`);
-    await onNode(node, "setAside", { stores: [name], folder });
+  for (const { place, name } of storesToSetAside(found, fsid, mon.id)) {
+    say(`Moving the store of mon ${name} on ${place} to ${folder} …`);
+    await onNode(place, "setAside", { stores: [name], folder });
   }
   say("Writing the endpoints and the identity …");
   await writeEndpoints(kube, site, mon);
@@ -159,10 +192,10 @@ function newMon({ id, address, port }: PlacedMon, { metadata }: Stored<ConfigMap
 }
 
 async function restore(run: Run, { store, name }: Extract<Plan, { type: "restore" }>, sign: Stored<ConfigMap>): Promise<PlacedMon> {
-  const mon = await placeMon(run.kube, run.site, name, store.node, store.mons[store.name]);
+  const mon = await placeMon(run.kube, run.site, name, run.hostOf(store.place), store.mons[store.name]);
   if (name !== store.name) {
-    run.say(`Preparing mon ${name} at ${mon.address} from a copy of mon ${store.name} on ${store.node} …`);
-    await run.onNode(store.node, "prepare", { ...newMon(mon, sign), store: store.name });
+    run.say(`Preparing mon ${name} at ${mon.address} from a copy of mon ${store.name} on ${store.place} …`);
+    await run.onNode(store.place, "prepare", { ...newMon(mon, sign), store: store.name });
   } else if (mon.address !== store.mons[name]) {
     const remedy = `delete ConfigMap ${names.recovery} while the operator is stopped, and run the command again`;
     throw new RecoveryError(`mon ${name} was prepared for the address ${store.mons[name]}, but now has ${mon.address}; ${remedy}`);
@@ -191,7 +224,7 @@ async function rebuild(run: Run, plan: Extract<Plan, { type: "rebuild" }>, found
   return mon;
 }
 
-/** Sends one store from node to node, and lets each add the maps and keys of its OSDs. */
+/** Sends one store from place to place, and lets each add the maps and keys of its OSDs. */
 async function collect(
   { say, onNode }: Run,
   fsid: string,
@@ -199,9 +232,9 @@ async function collect(
 ): Promise<ReturnType<NodeActions["collect"]>> {
   const readable = osds.filter(({ epoch }) => epoch !== undefined);
   let collected: ReturnType<NodeActions["collect"]> | undefined;
-  for (const [node, own] of Map.groupBy(readable, (osd) => osd.node)) {
-    say(`Collecting the maps of the OSDs on ${node} …`);
-    collected = await onNode(node, "collect", { fsid, maps: collected?.maps, uuids: own.map(({ uuid }) => uuid) });
+  for (const [place, own] of Map.groupBy(readable, (osd) => osd.place)) {
+    say(`Collecting the maps of the OSDs on ${place} …`);
+    collected = await onNode(place, "collect", { fsid, maps: collected?.maps, uuids: own.map(({ uuid }) => uuid) });
   }
   if (collected === undefined) throw refused({ type: "osdsMissing", ids: osds.map(({ id }) => id) });
   return collected;

@@ -67,6 +67,9 @@ export async function stopDaemons({ kube, clock }: RecoveryTools, namespace: str
     else if (scaledDown(deployment) === undefined) await scale(kube, deployment, 0);
   }
   const runs = ({ status }: Pod) => status?.phase !== "Succeeded" && status?.phase !== "Failed";
+  // a backup tool restores Pods without their owners
+  for (const { metadata } of (await kube.list(Pod, selection)).filter((pod) => mustStop(pod) && runs(pod)))
+    if ((metadata.ownerReferences ?? []).length === 0) await kube.delete(Pod, { namespace, name: metadata.name });
   await awaitNo(clock, 300, async () => {
     const left = (await kube.list(Pod, selection)).find((pod) => mustStop(pod) && runs(pod));
     return left && `Pod ${left.metadata.name} has not ended; if its node is lost, power it off and delete its Node`;

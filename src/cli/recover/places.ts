@@ -1,0 +1,84 @@
+import { appOf } from "../../daemons/labels.ts";
+import { apps, claimLabels, names } from "../../kinds/ceph-cluster/for-recovery.ts";
+import { PersistentVolumeClaim, Pod, type Stored, type StoredReader } from "../../kube/index.ts";
+import { RecoveryError } from "./recovery.ts";
+
+/** Where mon stores or OSDs may be: a node with its folders and disks, the claim of a mon, or the claims of an OSD. */
+export interface Place {
+  /** For messages and `--without`: a node's hostname, or `pvc/NAME`. */
+  readonly name: string;
+  /** The node for its Pod; undefined for claims that no Pod uses, which may be attached anywhere. */
+  readonly hostname: string | undefined;
+  /** Empty for a node. */
+  readonly claims: readonly string[];
+  /** The mon whose claim it is. */
+  readonly mon?: string | undefined;
+}
+
+/** The claims of a namespace's mons and OSDs. */
+export interface ClaimPlaces {
+  readonly places: readonly Place[];
+  /** The names that `--without` may have. */
+  readonly known: readonly string[];
+  /** The mons that have a claim, also those that the user does without. */
+  readonly mons: readonly string[];
+}
+
+type Claim = Stored<PersistentVolumeClaim>;
+
+const placeName = ({ metadata }: Claim) => `pvc/${metadata.name}`;
+
+/** The operator finds a mon's claim by its name, so one that a user has written again may lack the labels. */
+function monOf(claim: Claim): string | undefined {
+  const { name } = claim.metadata;
+  const id = name.slice(names.mon("").length);
+  return name === names.mon(id) && (appOf(claim) === apps.mon ? /^[a-z]+$/ : /^[a-z]{1,2}$/).test(id) ? id : undefined;
+}
+
+/** The same for all claims of one OSD; undefined for a claim that is in no device set. */
+function slotOf({ metadata: { labels = {} }, spec }: Claim): string | undefined {
+  const isInSet = labels[claimLabels.id] !== undefined && spec?.volumeMode === "Block";
+  return isInSet ? `${labels[claimLabels.set]}/${labels[claimLabels.index]}` : undefined;
+}
+
+/**
+ * Finds the claims, whatever the spec asks for now. It skips those of an OSD that no Pod can use: the OSD map shows if they had data.
+ * `hostnames` are those of the usable nodes, by the Nodes' names.
+ *
+ * @throws RecoveryError for a mon's claim that no Pod can use
+ */
+export async function claimPlaces(
+  kube: StoredReader,
+  namespace: string,
+  hostnames: ReadonlyMap<string, string>,
+  without: readonly string[],
+): Promise<ClaimPlaces> {
+  const all = (await kube.list(PersistentVolumeClaim, { namespace })).sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
+  const claims = all.filter((claim) => (monOf(claim) ?? slotOf(claim)) !== undefined);
+  const pods = await kube.list(Pod, { namespace });
+  const places: Place[] = [];
+  for (const group of Map.groupBy(claims, (claim) => monOf(claim) ?? slotOf(claim)).values()) {
+    const [first] = group;
+    if (first === undefined || group.some((claim) => without.includes(placeName(claim)))) continue;
+    const [name, mon] = [placeName(first), monOf(first)];
+    // most volumes can be attached to only one node
+    const nodeName = pods.find((pod) => group.some((claim) => holds(pod, claim)))?.spec?.nodeName;
+    const hostname = hostnames.get(nodeName ?? "");
+    const obstacle = [
+      group.some(({ metadata }) => metadata.deletionTimestamp !== undefined) &&
+        "is being deleted; set the reclaim policy of its PersistentVolume to Retain, and bind that to a new claim of the same name",
+      group.some(({ status }) => status?.phase !== "Bound") && "is not Bound; restore its PersistentVolume",
+      nodeName !== undefined && hostname === undefined && `is in use on node ${nodeName}; power that node off and delete its Node`,
+    ].find((why) => why !== false);
+    if (obstacle === undefined) places.push({ name, hostname, mon, claims: group.map(({ metadata }) => metadata.name) });
+    else if (mon !== undefined)
+      throw new RecoveryError(`${name} may have the freshest mon store, but ${obstacle}, or go on with --without ${name}`);
+  }
+  return { places, known: claims.map(placeName), mons: claims.flatMap((claim) => monOf(claim) ?? []) };
+}
+
+/** Whether a Pod keeps the claim's volume on its node. */
+function holds({ spec, status }: Pod, { metadata }: Claim): boolean {
+  const isUser = spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === metadata.name) === true;
+  return isUser && spec.nodeName !== undefined && status?.phase !== "Succeeded" && status?.phase !== "Failed";
+}

@@ -5,8 +5,9 @@ import { isCephError } from "../ceph/ceph-error.ts";
 import type { CephStatus } from "../ceph/commands/cluster.ts";
 import { type CrushRule, crushDump } from "../ceph/commands/crush.ts";
 import { inactivePgs, type StuckPg, undersizedPgs } from "../ceph/commands/pg.ts";
-import type { PoolDetail } from "../ceph/commands/pool.ts";
+import { hasFlag, type PoolDetail } from "../ceph/commands/pool.ts";
 import { gate, nothing, type Permission, type Refusal } from "../reconcile/deletion/gate.ts";
+import { inactiveSeconds } from "../reconcile/health/observe.ts";
 import { done, recheckDelay, type StepOutcome } from "../reconcile/pass/outcome.ts";
 import type { Act } from "../reconcile/pass/pass.ts";
 import { countDomains, failureDomainOf, isPlain, placesOf } from "./crush-places.ts";
@@ -16,7 +17,7 @@ import { sayLeftovers, sayRemark } from "./explain.ts";
 import { leftoversOf } from "./leftovers.ts";
 import { lookAtPool, type PoolMaps, type PoolView } from "./look-at-pool.ts";
 import { planCreation } from "./plan-creation.ts";
-import { hasFlag, planSettings } from "./plan-settings.ts";
+import { planSettings } from "./plan-settings.ts";
 import { type PoolAction, perform } from "./pool-action.ts";
 import type { NeededDomains, PoolPgs, PoolTrouble, RejectedAction } from "./pool-trouble.ts";
 import type { PoolReason } from "./reasons.ts";
@@ -48,9 +49,6 @@ export interface PoolFindings {
 }
 
 const absent = { pool: undefined, serves: false, failureDomain: undefined, remarks: [] } as const;
-
-/** Seconds for which PGs may be inactive before the operator reports it. An OSD restart takes less. */
-const inactiveSeconds = 10;
 
 /**
  * Reconciles one pool with its CRUSH rule or erasure code profile, its settings, quotas and application, as far as possible now.

@@ -1,6 +1,6 @@
 import { isErasureCoded, type PoolSpec, sizeOf, type WantedPool } from "../api/shared/pool-spec.ts";
 import type { ErasureCodeProfile } from "../ceph/commands/erasure-code.ts";
-import type { PoolDetail } from "../ceph/commands/pool.ts";
+import { hasFlag, type PoolDetail } from "../ceph/commands/pool.ts";
 import { sameValue } from "../ceph/config-value.ts";
 import { parseQuantity } from "../kube/index.ts";
 import { copiesEachOf, placesOf } from "./crush-places.ts";
@@ -101,11 +101,6 @@ function unsafeSize({ crush }: PoolView, pool: PoolDetail, spec: PoolSpec): Sett
 /** The service that owns a pool, if it is not the wanted application. */
 export function otherService({ application_metadata: apps }: PoolDetail, application: string): string | undefined {
   return apps[application] === undefined ? services.find((app) => apps[app] !== undefined) : undefined;
-}
-
-/** Whether the pool has this flag in Ceph. */
-export function hasFlag({ flags_names }: PoolDetail, flag: string): boolean {
-  return flags_names.split(",").includes(flag);
 }
 
 function conflictOf(pool: PoolDetail, profile: ErasureCodeProfile | undefined, spec: PoolSpec): PoolConflict | undefined {

@@ -1,8 +1,7 @@
 import type { Ceph } from "../ceph/ceph.ts";
 import type { CephStatus } from "../ceph/commands/cluster.ts";
 import { inactivePgs } from "../ceph/commands/pg.ts";
-import { type PoolDetail, type PoolUsage, poolUsage } from "../ceph/commands/pool.ts";
-import { hasFlag } from "./plan-settings.ts";
+import { hasFlag, type PoolDetail, type PoolUsage, poolUsage } from "../ceph/commands/pool.ts";
 import type { Uncounted } from "./say-uncounted.ts";
 
 /**

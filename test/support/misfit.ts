@@ -29,7 +29,8 @@ const ofAll: readonly string[] = ["prefix", "format", "target"];
 function strayed(fact: ArgumentFact, value: ArgumentValue): string | undefined {
   if (fact.type === "bool" ? typeof value !== "boolean" : !fits(fact, value))
     return `is to be ${fact.type}${fact.isMany ? ", a list" : ""}`;
-  if (fact.words !== undefined && !fact.words.includes(String(value))) return `is to be one of ${fact.words.join(", ")}`;
+  const { words } = fact;
+  if (words !== undefined && [value].flat().some((each) => !words.includes(String(each)))) return `is to be one of ${words.join(", ")}`;
   if (typeof value === "number" && (value < (fact.min ?? value) || value > (fact.max ?? value))) return `is out of range`;
   if (fact.characters !== undefined && typeof value === "string" && !new RegExp(`^${asClass(fact.characters)}*$`).test(value))
     return `is to be of ${fact.characters}`;

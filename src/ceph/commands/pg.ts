@@ -10,17 +10,22 @@ export interface StuckPg {
 
 /** PGs that have been inactive for this many seconds. Requires an active mgr. */
 export function inactivePgs(ceph: Ceph, seconds: number): Promise<readonly StuckPg[]> {
-  return stuckPgs(ceph, "inactive", seconds);
+  return stuckPgs(ceph, ["inactive"], seconds);
+}
+
+/** The same, and the stale PGs: all their OSDs are down, so they keep their last state, which may be `active`. */
+export function unservedPgs(ceph: Ceph, seconds: number): Promise<readonly StuckPg[]> {
+  return stuckPgs(ceph, ["inactive", "stale"], seconds);
 }
 
 /** PGs that have had fewer OSDs than their pool's size for this many seconds. Requires an active mgr. */
 export function undersizedPgs(ceph: Ceph, seconds: number): Promise<readonly StuckPg[]> {
-  return stuckPgs(ceph, "undersized", seconds);
+  return stuckPgs(ceph, ["undersized"], seconds);
 }
 
-async function stuckPgs(ceph: Ceph, how: "inactive" | "undersized", seconds: number): Promise<readonly StuckPg[]> {
+async function stuckPgs(ceph: Ceph, stuckops: readonly string[], seconds: number): Promise<readonly StuckPg[]> {
   const { stuck_pg_stats } = await ceph.command<{ readonly stuck_pg_stats: readonly StuckPg[] }>(
-    { prefix: "pg dump_stuck", stuckops: [how], threshold: seconds },
+    { prefix: "pg dump_stuck", stuckops, threshold: seconds },
     { target: "mgr" },
   );
   return stuck_pg_stats;

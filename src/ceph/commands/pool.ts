@@ -9,7 +9,7 @@ export interface PoolDetail {
   readonly pool_name: string;
   /** Creation time: `2026-11-23T22:52:57.850453+0000`. */
   readonly create_time: string;
-  /** Comma-separated: `hashpspool`, `creating` until all its PGs exist, `ec_overwrites`, `nodelete`… */
+  /** Comma-separated: `hashpspool`, `creating` until all its PGs exist, `full`, `full_quota`, `nodelete`… */
   readonly flags_names: string;
   /** 1: replicated, 3: erasure coded. */
   readonly type: number;
@@ -61,6 +61,11 @@ export interface PoolUsage {
   readonly name: string;
   readonly id: number;
   readonly stats: { readonly stored: number; readonly objects: number; readonly bytes_used: number; readonly max_avail: number };
+}
+
+/** Whether the pool has this flag in Ceph. */
+export function hasFlag({ flags_names }: PoolDetail, flag: string): boolean {
+  return flags_names.split(",").includes(flag);
 }
 
 export function poolDetails(ceph: Ceph): Promise<readonly PoolDetail[]> {

@@ -1,8 +1,9 @@
 import { applicationOf, CephBlockPool, poolNameOf, tokenSecretOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { isErasureCoded, type WantedPool } from "../../api/shared/pool-spec.ts";
+import { hasFlag } from "../../ceph/commands/pool.ts";
 import { ensurePool } from "../../pools/ensure-pool.ts";
 import { ownTokenSecret } from "../../pools/mirroring/tokens.ts";
-import { hasFlag, otherService } from "../../pools/plan-settings.ts";
+import { otherService } from "../../pools/plan-settings.ts";
 import { clusterDefaultsOf, poolPassOf } from "../../pools/pool-pass.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { olderOf } from "../../reconcile/older-of.ts";

@@ -2,8 +2,7 @@ import { CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-
 import { type CephNFS, nfsPool, nodeIdOf } from "../../api/ceph-nfs/ceph-nfs.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { ensureNfsConfig, removeGraceNode, removeNfsInclude } from "../../ceph/commands/nfs.ts";
-import { createPool, enablePoolApplication, poolDetails } from "../../ceph/commands/pool.ts";
-import { hasFlag } from "../../pools/plan-settings.ts";
+import { createPool, enablePoolApplication, hasFlag, poolDetails } from "../../ceph/commands/pool.ts";
 import { done, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainNfs } from "./explain.ts";

@@ -2,6 +2,7 @@ import { CephError } from "../../ceph/ceph-error.ts";
 import { pgState } from "../state/placement-groups.ts";
 import { isServed } from "../state/sim-filesystem.ts";
 import { bucketObjects } from "../state/sim-realm-data.ts";
+import { holdsWrites } from "../state/sim-space.ts";
 import { addReplicatedRule } from "./crush-handlers.ts";
 import { rgwAdminHandlers } from "./rgw-admin-handlers.ts";
 import { rgwPeriodHandlers } from "./rgw-period-handlers.ts";
@@ -144,6 +145,8 @@ export function served(handle: (objects: Objects, call: SimCall) => unknown): Si
     if (pool.type === 3 && command.prefix === "rbd namespace create") throw refuse(call, "EOPNOTSUPP", "refused with errno 95");
     const objects = new Map(state.objects.get(pool.pool));
     const answer = handle(objects, call);
+    const needsSpace = command.prefix.startsWith("nfs config") || objects.size > (state.objects.get(pool.pool)?.size ?? 0);
+    if (needsSpace && holdsWrites(state, name)) throw new CephError("timedOut", command.prefix, "no answer within 15 s");
     state.objects.set(pool.pool, objects);
     return answer;
   };

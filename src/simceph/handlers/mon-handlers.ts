@@ -108,6 +108,7 @@ function status({ state, now }: SimCall): unknown {
   const osds = [...state.osds.values()];
   const up = osds.filter((osd) => osd.up);
   const total = up.length * 8 * GiB;
+  const used = Math.round(up.reduce((sum, osd) => sum + (osd.used ?? 0) * 8 * GiB, 0));
   return {
     fsid: state.fsid,
     health: healthOf(state, false),
@@ -129,8 +130,8 @@ function status({ state, now }: SimCall): unknown {
       num_pools: state.pools.length,
       num_objects: 0,
       data_bytes: 0,
-      bytes_used: 0,
-      bytes_avail: total,
+      bytes_used: used,
+      bytes_avail: total - used,
       bytes_total: total,
     },
     fsmap: fsSummary(state),

@@ -1,4 +1,5 @@
 import { pgState } from "../state/placement-groups.ts";
+import { flaggedPools, levelOf } from "../state/sim-space.ts";
 import { fullVersion, releaseName, type SimOsd, type SimState, stamp } from "../state/sim-state.ts";
 
 /** Ids of the CRUSH bucket types. */
@@ -55,8 +56,8 @@ export function osdMap(state: SimState): unknown {
     require_min_compat_client: "luminous",
     min_compat_client: "jewel",
     require_osd_release: state.requireOsdRelease,
-    pools: state.pools,
-    osds: byId(state).map(osdEntry),
+    pools: flaggedPools(state),
+    osds: byId(state).map((osd) => osdEntry(state, osd)),
     crush_node_flags: Object.fromEntries([...state.crushNodeFlags].map(([name, flags]) => [name, [...flags].sort()])),
   };
 }
@@ -64,9 +65,10 @@ export function osdMap(state: SimState): unknown {
 /** Whether an OSD has never been up on its disk. */
 export const isNew = (osd: SimOsd): boolean => osd.upFrom === 0 || osd.isRecreated === true;
 
-function osdEntry(osd: SimOsd): unknown {
+function osdEntry(state: SimState, osd: SimOsd): unknown {
   const states = [
     "exists",
+    ...[levelOf(state, osd) ?? []].flat(),
     ...(osd.up ? ["up"] : []),
     ...(isNew(osd) ? ["new"] : []),
     ...(osd.autoOut ? ["autoout"] : []),
@@ -149,7 +151,7 @@ export function osdUsage(state: SimState): unknown {
     name: `osd.${osd.id}`,
     crush_weight: osd.location.length > 0 ? osd.crushWeight : 0,
     kb: osd.up ? osd.sizeKib : 0,
-    kb_used_data: 0,
+    kb_used_data: osd.up ? Math.round(osd.sizeKib * (osd.used ?? 0)) : 0,
     pgs: osd.up ? pgsOn(state, osd) : 0,
   }));
   return { nodes, stray: [] };

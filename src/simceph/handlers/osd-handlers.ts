@@ -228,9 +228,11 @@ function mark(call: SimCall, isIn: boolean): string {
 function flag(call: SimCall, isSet: boolean): string {
   const name = text(call, "key");
   if (!flagsOfAll.includes(name)) throw refuse(call, "EINVAL", `unrecognized flag '${name}'`);
-  if (call.state.osdFlags.has(name) === isSet) return "";
-  if (isSet) call.state.osdFlags.add(name);
-  else call.state.osdFlags.delete(name);
+  const flags = name === "pause" ? ["pauserd", "pausewr"] : [name];
+  if (flags.every((each) => call.state.osdFlags.has(each) === isSet)) return "";
+  for (const each of flags)
+    if (isSet) call.state.osdFlags.add(each);
+    else call.state.osdFlags.delete(each);
   changeOsdMap(call.state, call.now);
   return "";
 }

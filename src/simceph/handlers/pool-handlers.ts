@@ -3,6 +3,7 @@ import { changeOsdMap } from "../state/observe.ts";
 import { pgState } from "../state/placement-groups.ts";
 import { smallestSize } from "../state/sim-pools.ts";
 import { bucketObjects } from "../state/sim-realm-data.ts";
+import { flaggedPools } from "../state/sim-space.ts";
 import { globalSetting, releaseName, type SimPool, type SimState, stamp } from "../state/sim-state.ts";
 import { parseBytes } from "./config-rules.ts";
 import { addRule } from "./crush-handlers.ts";
@@ -18,7 +19,7 @@ const mostApplications = 4;
 export const poolHandlers: Readonly<SimHandlers> = {
   "osd pool ls": ({ state, command }) =>
     command["detail"] === "detail"
-      ? state.pools.map(({ pool, ...rest }) => ({ pool_id: pool, ...rest }))
+      ? flaggedPools(state).map(({ pool, ...rest }) => ({ pool_id: pool, ...rest }))
       : state.pools.map(({ pool_name }) => pool_name),
   "osd pool create": (call) => create(call),
   "osd pool delete": (call) => remove(call),

@@ -2,12 +2,13 @@ import type { HealthCheck, HealthReport, HealthStatus } from "../../ceph/command
 import { isDegraded, standbysFor } from "./mds.ts";
 import { pgStates } from "./placement-groups.ts";
 import { keyChecks } from "./sim-keys.ts";
+import { spaceChecks } from "./sim-space.ts";
 import { globalSetting, type SimHealthCheck, type SimState } from "./sim-state.ts";
 
 /** `ceph health` of a simulated cluster; with `detail`, including the details of each check. */
 export function healthOf(state: SimState, detail: boolean): HealthReport {
   const checks: Record<string, HealthCheck> = {};
-  for (const [code, check] of [...ownChecks(state), ...keyChecks(state), ...state.extraChecks]) {
+  for (const [code, check] of [...ownChecks(state), ...spaceChecks(state), ...keyChecks(state), ...state.extraChecks]) {
     checks[code] = {
       severity: check.severity,
       summary: { message: check.message, count: check.count ?? 1 },

@@ -44,6 +44,12 @@ export function copiesOf(state: SimState, pool: SimPool, osds: readonly SimOsd[]
   );
 }
 
+/** Those of the OSDs on which CRUSH may place data of the pool. */
+export function osdsOfPool(state: SimState, pool: SimPool, osds: readonly SimOsd[]): SimOsd[] {
+  const rule = state.crushRules.find(({ rule_id }) => rule_id === pool.crush_rule);
+  return osds.filter((osd) => partsOf(rule, pool.size).some((part) => domainsIn(part, [osd]).size > 0));
+}
+
 function domainsIn({ root, deviceClass, failureDomain }: RulePart, osds: readonly SimOsd[]): ReadonlySet<string> {
   const names = osds.flatMap((osd) => {
     const isBelow = osd.location.some(([, name]) => name === root) && (deviceClass === undefined || osd.deviceClass === deviceClass);

@@ -69,6 +69,8 @@ export interface SimState {
   readonly erasureCodeProfiles: Map<string, Readonly<Record<string, string>>>;
   /** By pool id: the omap keys of each object by name, prefixed with its RADOS namespace and a slash. */
   readonly objects: Map<number, Map<string, readonly string[]>>;
+  /** By pool id: the bytes that count against its quota; absent until a test stores some. */
+  storedBytes?: ReadonlyMap<number, number>;
   readonly fsMap: SimFsMap;
   /** Users, buckets and accounts of object stores, by realm; missing until `realmData` is first called. */
   realmData?: Map<string, SimRealmData>;
@@ -150,6 +152,8 @@ export interface SimOsd {
   crushWeight: number;
   /** In KiB. */
   sizeKib: number;
+  /** The share of it that is used, from 0 to 1; 0 if absent. */
+  used?: number;
   /** It has lost its uuid and keys, and keeps its id and place for a new disk. */
   readonly isDestroyed?: true;
   /** It has taken the id of a destroyed OSD, and was not up since. */

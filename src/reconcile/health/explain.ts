@@ -1,0 +1,70 @@
+import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { visible } from "../../ceph/quote.ts";
+import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
+import type { Fault } from "./faults.ts";
+
+/** A fault in words. */
+export interface FaultWords {
+  /** What clients suffer, and why. */
+  readonly what: string;
+  /** What a user can do; it leads to `command`. */
+  readonly help: string;
+  /** A command of Ceph's tools; undefined if the remedy is a change of the spec. */
+  readonly command?: string;
+}
+
+/** Explains a fault of this cluster. */
+export function explainFault(fault: Fault, cluster: Pick<CephCluster, "spec">): FaultWords {
+  const pools = `${fault.pools.length === 1 ? "pool" : "pools"} ${sayObjects(fault.pools.map(visible))}`;
+  const osds = sayObjects(fault.osds.map((id) => `osd.${id}`));
+  const are = `${osds} ${fault.osds.length === 1 ? "is" : "are"}`;
+  const bringBack = { help: `bring back ${osds}`, command: "ceph osd tree down" };
+  switch (fault.code) {
+    case "paused":
+      return { what: "Clients cannot read or write: a user has paused all OSDs", help: "resume them", command: "ceph osd unset pause" };
+    case "inactive": {
+      const { count, total, first } = fault;
+      const what = `Clients of ${pools} cannot read or write: ${count} of ${total} placement groups are inactive`;
+      return { what, ...(osds === "" ? { help: `see why one is ${first.state}`, command: `ceph pg ${first.pgid} query` } : bringBack) };
+    }
+    case "osdsFull":
+      return {
+        what: `Clients cannot write${fault.isClusterWide ? "" : ` to ${pools}`}: ${are} full`,
+        ...helpWhenFull(fault.ratio, cluster),
+      };
+    case "quotaReached":
+      return {
+        what: `Clients cannot write to ${pools}: ${fault.pools.length === 1 ? "it is full by its quota" : "they are full by their quotas"}`,
+        help: "raise quotas in the spec, or delete data; see the usage",
+        command: "ceph df detail",
+      };
+    case "degraded":
+      return { what: `some data in ${pools} has fewer copies than requested`, ...bringBack };
+    case "nearlyFull":
+      return {
+        what: `${are} nearly full${fault.stopsRecovery ? ", which holds up recovery" : ""}, and one full OSD stops all writes to its pools`,
+        help: "add OSDs, or delete data; see the usage",
+        command: "ceph osd df",
+      };
+  }
+}
+
+/** The same as one sentence for a status. */
+export function formatFault(fault: Fault, cluster: Pick<CephCluster, "spec">): string {
+  const { what, help, command } = explainFault(fault, cluster);
+  return `${what}; ${help}${command === undefined ? "" : `: ${command}`}`;
+}
+
+/** Ceph's default, and the ratio above which OSDs refuse writes whatever the map says, in percent. */
+const usualPercent = 95;
+const failsafePercent = 97;
+
+/** Applications must write to delete their data, so they need a higher limit first. */
+function helpWhenFull(ratio: number, { spec }: Pick<CephCluster, "spec">): Omit<FaultWords, "what"> {
+  const percent = Math.max(usualPercent, Math.round(ratio * 100) + 1);
+  if (percent >= failsafePercent) return { help: "add OSDs, because a higher limit is not safe; see the usage", command: "ceph osd df" };
+  // the operator would undo the command
+  if (typeof spec?.storage?.fullRatio === "number")
+    return { help: `add OSDs, or raise the CephCluster's storage.fullRatio to ${percent / 100} and delete data` };
+  return { help: "add OSDs, or raise the limit and delete data", command: `ceph osd set-full-ratio ${percent / 100}` };
+}

@@ -1,0 +1,24 @@
+import type { Meanings } from "../status/meanings.ts";
+
+/** Condition reasons of every kind that serves data. They report Ceph's health, and hold back nothing. */
+export const healthReasons = {
+  ClientsPaused: {
+    meaning: "a user has stopped all reads and writes with `ceph osd set pause`",
+    helps: "run `ceph osd unset pause`",
+  },
+  PlacementGroupsInactive: {
+    meaning:
+      "placement groups have been inactive for 10 s, usually because too few of their OSDs are up; for a CephCluster, some of every pool",
+    helps: "bring back the OSDs that are down in `ceph osd tree`",
+  },
+  OSDsFull: {
+    meaning: "an OSD is full, and Ceph holds all writes to the pools that use it; for a CephCluster, to every pool. Reads still work",
+    helps: "add OSDs, or [make room](../operating.md#a-full-cluster)",
+  },
+  PoolQuotaReached: {
+    meaning: "a pool has reached its quota, and Ceph holds all writes to it. Reads still work",
+    helps: "raise `quotas` in the pool's spec, or delete data",
+  },
+} as const satisfies Meanings;
+
+export type HealthReason = keyof typeof healthReasons;

@@ -8,7 +8,8 @@ import { childKinds } from "./index.ts";
 
 const folder = new URL("../../manifests/examples/", import.meta.url);
 
-const files = readdirSync(folder);
+// the CronJob has its test next to its command
+const files = readdirSync(folder).filter((file) => file !== "backup.yaml");
 
 function objectsIn(file: string): ManagedObject[] {
   return parseAllDocuments(readFileSync(new URL(file, folder), "utf8")).map((document) => {

@@ -23,3 +23,17 @@ export async function configKeyRemove(ceph: Ceph, key: string): Promise<void> {
 export function configKeyNames(ceph: Ceph): Promise<readonly string[]> {
   return ceph.command({ prefix: "config-key ls" });
 }
+
+/** All values of the mons' store. `binaryKeys` are the keys that it leaves out, because their values do not survive as text. */
+export async function configKeyDump(ceph: Ceph): Promise<{ values: Record<string, string>; binaryKeys: string[] }> {
+  const values: Record<string, string> = {};
+  const binaryKeys: string[] = [];
+  for (const [key, shown] of Object.entries(await ceph.command<Record<string, string>>({ prefix: "config-key dump" }))) {
+    // Ceph shows only the length of a value with other characters than ASCII
+    const length = /^<<< binary blob of length (\d+) >>>$/.exec(shown)?.[1];
+    const value = length === undefined ? shown : await ceph.command<string>({ prefix: "config-key get", key, format: "plain" });
+    if (length === undefined || (Buffer.byteLength(value) === Number(length) && !value.includes("\ufffd"))) values[key] = value;
+    else binaryKeys.push(key);
+  }
+  return { values, binaryKeys };
+}

@@ -26,6 +26,13 @@ export const configHandlers: Readonly<SimHandlers> = {
     return value;
   },
   "config-key ls": ({ state }) => [...state.configKeys.keys()].sort(),
+  "config-key dump": ({ state }) =>
+    Object.fromEntries(
+      [...state.configKeys].map(([key, value]) => [
+        key,
+        /[^\t\n -~]/.test(value) ? `<<< binary blob of length ${Buffer.byteLength(value)} >>>` : value,
+      ]),
+    ),
   "config-key exists": (call) => {
     const key = text(call, "key");
     if (!call.state.configKeys.has(key)) throw refuse(call, "ENOENT", `key '${key}' doesn't exist`);

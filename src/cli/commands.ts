@@ -1,6 +1,6 @@
 // All commands. The operator loads this file too, so a command imports its code and its libraries in `run`.
 import { commit, version } from "../version.ts";
-import { type Command, defineCommand, kubeFlags, outputFlag } from "./command.ts";
+import { type Command, clusterFlags, defineCommand, kubeFlags, outputFlag } from "./command.ts";
 import { type Flags, SettingsError } from "./read-flags.ts";
 import { namespaceOf, readSettings, settingFlags } from "./settings.ts";
 
@@ -98,6 +98,24 @@ export const commands = {
     passesOn: true,
     examples: [["version", "for a bug report"]],
     run: async (_given, { print }) => print(`rook: v${version}\njackdaw: v${version}\nnode: ${process.version}\ncommit: ${commit}\n`),
+  }),
+
+  backup: defineCommand({
+    group: "Repair",
+    summary: "save what a recovery needs in one encrypted file",
+    details:
+      "The file has keys, passphrases of disks, settings, Ceph's objects and PersistentVolumes, but not the data in Ceph. It is encrypted with age. See docs/operating.md.",
+    flags: {
+      to: { value: "KEY", repeats: true, about: "a public key whose private key opens the file; give it once for each" },
+      file: { short: "f", value: "FILE", about: "a new file, or a folder for it; default: standard output" },
+      "new-key": { value: "FILE", about: "only write a new private key to this file, and print its public key" },
+      ...clusterFlags,
+    },
+    examples: [
+      ["backup --new-key backup.key", "create a pair of keys, once"],
+      ["backup --to age1… --file ceph.age", "save the cluster"],
+    ],
+    run: async ({ flags }, io) => (await import("./backup/run.ts")).runBackup(flags, io),
   }),
 
   recover: defineCommand({

@@ -33,7 +33,7 @@ async function scene() {
   const key = `${folder}.key`;
   const publicKey = await writeNewKey(key);
   const [said, written]: [string[], Uint8Array[]] = [[], []];
-  const output = { say: (line: string) => void said.push(line), write: (file: Uint8Array) => void written.push(file) };
+  const output = { say: (line: string) => void said.push(line), write: async (file: Uint8Array) => void written.push(file) };
   const run = (file: string, ...more: string[]) =>
     backUp(
       { kube: world.kube, connector: world.ceph, clock: world.clock, ...output },

@@ -6,7 +6,7 @@ import { newKeyPair, sealerFor } from "./format.ts";
 /** Where the command's results go. */
 export interface BackupOutput {
   /** Standard output. */
-  readonly write: (file: Uint8Array) => void;
+  readonly write: (file: Uint8Array) => Promise<void>;
   /** For messages, which must not mix with a backup on standard output. */
   readonly say: (line: string) => void;
 }
@@ -28,7 +28,7 @@ export async function backUp(tools: BackupTools & BackupOutput, { namespace, pub
   const { content, binaryKeys } = await collectBackup(tools, namespace);
   const sealed = await seal(content);
   const path = file === "-" ? undefined : pathFor(file, content);
-  if (path === undefined) tools.write(sealed);
+  if (path === undefined) await tools.write(sealed);
   else await writeNewFile("--file", path, sealed);
   const passphrases = Object.keys(passphrasesIn(content)).length;
   tools.say(`Saved cluster ${content.identity.fsid} to ${path ?? "standard output"} (${Math.ceil(sealed.length / 1024)} KiB):`);

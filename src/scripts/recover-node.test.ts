@@ -91,6 +91,23 @@ withPython("the program of jackdaw recover", () => {
     ]);
   });
 
+  test("creates a file system on its pools only with --recover, and with its former id", () => {
+    const notingMon = `
+import scripts.recover_node as node
+asked = []
+@contextmanager
+def noting(store):
+    yield lambda *words: asked.append(" ".join(words)) or {"auth_dump": []}
+node.running_alone = noting
+filesystems = [{"name": "fs", "metadataPool": "meta", "dataPools": ["first", "more"], "id": 3}]
+rebuild({**new, "fsid": "own", "maps": None, "keys": {"mon.": "key", "client.admin": "key"}, "filesystems": filesystems})`;
+    expect(answer('[line for line in asked if line.startswith("fs ")]', notingMon)).toEqual([
+      "fs new fs meta first --force --recover --fscid 3",
+      "fs add_data_pool fs more",
+      "fs set fs joinable true",
+    ]);
+  });
+
   describe("with a claim", () => {
     const ofMon = `
 import scripts.recover_node as node

@@ -11,6 +11,9 @@ import recordedOwners from "./fixtures/rook-1.20.6-owners.json" with { type: "js
 
 const { namespace } = clusterKey;
 
+/** What Rook needs of a world. */
+type RooksWorld = Pick<CrashWorld, "sim" | "user"> & { readonly clock: Pick<CrashWorld["clock"], "now"> };
+
 /** The kinds of the recorded objects. */
 export const recordedKinds: readonly Kind[] = [ConfigMap, Deployment, Job, PodDisruptionBudget, Secret, Service];
 const owners: readonly Kind[] = [CephCluster, CephFilesystem, CephClient];
@@ -29,7 +32,7 @@ const rooksUsers = [
  * Replaces the operator's objects by those that Rook 1.20.6 would have created for the same cluster, with its fsid, keys, addresses and
  * disks. Rook writes with updates, as field manager `rook`. Objects for daemons, nodes or file systems that the cluster lacks are left out.
  */
-export function letRookWrite(world: CrashWorld): void {
+export function letRookWrite(world: RooksWorld): void {
   const { store } = world.sim;
   createRooksUsers(world);
   writeOwners(world);
@@ -54,7 +57,7 @@ export function letRookWrite(world: CrashWorld): void {
 }
 
 /** Rook also writes the objects of users: its finalizers, the empty parts of their specs, and their status. */
-function writeOwners({ sim: { store }, user }: CrashWorld): void {
+function writeOwners({ sim: { store }, user }: RooksWorld): void {
   for (const kind of owners)
     for (const { metadata } of user.list(kind, namespace)) {
       const written = recordedOwners.find((each) => each.kind === kind.kind);
@@ -80,7 +83,7 @@ function withMissing(value: unknown, other: unknown): unknown {
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-function createRooksUsers({ sim, clock }: CrashWorld): void {
+function createRooksUsers({ sim, clock }: RooksWorld): void {
   const random = (length: number) => new Uint8Array(length).fill(7);
   for (const entity of rooksUsers)
     sim.ceph
@@ -89,7 +92,7 @@ function createRooksUsers({ sim, clock }: CrashWorld): void {
 }
 
 /** The objects that Rook 1.20.6 would create for this cluster, as it would write them. */
-export const rooksObjects = (world: CrashWorld): SimObject[] => recordedObjects((what) => valueOf(world, what));
+export const rooksObjects = (world: RooksWorld): SimObject[] => recordedObjects((what) => valueOf(world, what));
 
 /** The recorded objects with the cluster's own values, such as the `address of mon a`. Objects with an unknown value are left out. */
 export const recordedObjects = (valueFor: (what: string) => string | undefined, objects: readonly object[] = recorded): SimObject[] =>
@@ -111,7 +114,7 @@ function fill(text: string, valueFor: (what: string) => string | undefined): Sim
 }
 
 /** The value of a placeholder, such as `address of mon a`. */
-function valueOf(world: CrashWorld, what: string): string | undefined {
+function valueOf(world: RooksWorld, what: string): string | undefined {
   const state = world.sim.ceph.state();
   const [, kind = "", name = ""] = /^(uid|uuid|address|key|password) of (.+)$/.exec(what) ?? [];
   switch (kind) {
@@ -141,7 +144,7 @@ function valueOf(world: CrashWorld, what: string): string | undefined {
 }
 
 /** A sentence if a Deployment or Service still has something that Rook wrote. */
-export const hasNothingOfRook = (world: CrashWorld): string | undefined =>
+export const hasNothingOfRook = (world: RooksWorld): string | undefined =>
   [...world.user.list(Deployment, namespace), ...world.user.list(Service, namespace)]
     .filter((object: KubeObject) =>
       /log-collector|rook-version|chown-container|banzaicloud/.test(

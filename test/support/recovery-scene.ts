@@ -19,6 +19,8 @@ export interface SceneNode {
   readonly aside: string[];
   osds: FoundOsd[];
   isLocked?: boolean;
+  /** Whether its OSDs run, and so tell their epochs. */
+  areRunning?: boolean;
   /** The uuids of the OSDs whose maps are in its rebuilt store. */
   rebuiltFrom?: string;
 }
@@ -126,8 +128,10 @@ function actionsOn(node: SceneNode, host: SceneNode, content: MonStore): NodeAct
       folders: node.stores.map(({ name }) => name),
       stores: node.stores,
       isLocked: node.isLocked === true,
-      // the OSDs count as stopped, so only an opened one shows its epoch
-      osds: node.osds.map(({ epoch, ...osd }) => (epoch !== undefined && osd.fsid === opensOsdsOf ? { ...osd, epoch } : osd)),
+      // a stopped OSD shows its epoch only if it is opened
+      osds: node.osds.map(({ epoch, ...osd }) =>
+        epoch !== undefined && (node.areRunning === true || osd.fsid === opensOsdsOf) ? { ...osd, epoch } : osd,
+      ),
     }),
     keys: ({ store }) => {
       if (!node.stores.some(({ name }) => name === store)) throw new Error(`mon ${store} has no store here`);

@@ -83,6 +83,10 @@ describe("the store", () => {
     expect(outcome({ osds }, { mayRebuild: true })).toBe("rebuild old from 0,1 as d");
   });
 
+  test("is refused if it is older than an OSD, although its mon is in quorum", () => {
+    expect(outcome({ stores: [store("a", { state: "inQuorum", osdEpoch: 49 })] })).toMatch(/has OSD map 49, but osd.0 on node1 has 50/);
+  });
+
   test("is refused while an OSD is missing or unreadable", () => {
     const unread = [osd(0), { id: 1, uuid: "u1", fsid: "old", place: "node2" }];
     expect(outcome({ osds: [osd(0)] })).toMatch(/^the command cannot read osd.1, .* --without osd.1$/);
@@ -127,7 +131,7 @@ describe("the store", () => {
 test("a quorum is in doubt unless most mons of its monmap say that they are in it", () => {
   const serving = (name: string, fsid = "old") => store(name, { state: "inQuorum", fsid });
   const cases = [[store("a")], [serving("a"), serving("b")], [serving("a"), store("b")], [serving("a"), serving("b", "new")]];
-  expect(cases.map((stores) => isQuorumInDoubt({ stores }))).toEqual([false, false, true, true]);
+  expect(cases.map((stores) => isQuorumInDoubt({ stores, osds: [] }))).toEqual([false, false, true, true]);
 });
 
 test("only stores of the cluster and of its empty successor are set aside", () => {

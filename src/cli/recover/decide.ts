@@ -75,7 +75,7 @@ export function decide(survey: Survey, choices: Choices): Plan | { readonly refu
   const prepared = stores.find(({ preparedBy }) => preparedBy === survey.recovery);
   if (prepared !== undefined) return { type: "restore", fsid, store: prepared, name: prepared.name };
   const serving = stores.find(({ state }) => state === "inQuorum");
-  if (serving !== undefined) return { type: "identity", fsid, store: serving };
+  if (serving !== undefined && !isBehind(serving, osds)) return { type: "identity", fsid, store: serving };
   // these may be the cluster's own, and healthy: a copy also fails for lack of space
   const unread = survey.damaged.filter(({ state }) => state === "inQuorum");
   if (unread.length > 0) return { refusal: { type: "quorumUnread", stores: unread } };
@@ -100,10 +100,19 @@ export function decide(survey: Survey, choices: Choices): Plan | { readonly refu
   return { type: "rebuild", fsid, osds, node: survey.monNode, name };
 }
 
-/** Whether mons count themselves in quorum, and too few others confirm it. A mon that has lost the others does so until its lease ends. */
-export function isQuorumInDoubt({ stores }: Pick<Survey, "stores">): boolean {
+/** Whether an OSD has a newer map than the store. Mons that were restored from old snapshots form a quorum all the same. */
+function isBehind({ fsid, osdEpoch }: MonStore, osds: readonly FoundOsd[]): boolean {
+  return osds.some((osd) => osd.fsid === fsid && (osd.epoch ?? 0) > osdEpoch);
+}
+
+/**
+ * Whether only a later look shows if the quorum is sound. A mon that has lost the others counts itself in quorum until its lease ends, and
+ * an OSD may have got a new map after the stores were read.
+ */
+export function isQuorumInDoubt({ stores, osds }: Pick<Survey, "stores" | "osds">): boolean {
   const serving = stores.filter(({ state }) => state === "inQuorum");
-  return serving.some(({ fsid, mons }) => 2 * serving.filter((other) => other.fsid === fsid).length <= Object.keys(mons).length);
+  const isMinority = ({ fsid, mons }: MonStore) => 2 * serving.filter((other) => other.fsid === fsid).length <= Object.keys(mons).length;
+  return serving.some((store) => isMinority(store) || isBehind(store, osds));
 }
 
 /** A cluster counts if it has OSDs, on the nodes or in a store: the one that GitOps forms on used disks has none. */

@@ -269,6 +269,22 @@ test("the last mon's belief in its quorum counts only if it outlasts the lease",
   expect((await endOf(scene)).endpoints).toMatch(/^d=/);
 });
 
+test("a quorum stays although its OSDs always get a new map between the looks at the nodes", async () => {
+  const scene = await disasters["a lost Secret"]();
+  const setEpoch = (epoch: number) => {
+    for (const each of hostnames.map(scene.node)) {
+      each.stores = each.stores.map((store) => ({ ...store, osdEpoch: epoch }));
+      Object.assign(each, { areRunning: true, osds: each.osds.map((osd) => ({ ...osd, epoch: epoch + 1 })) });
+    }
+  };
+  setEpoch(50);
+  scene.world.clock.after(15_000, () => setEpoch(60));
+
+  await scene.run({ mayRebuild: true });
+
+  expect(scene.writes.filter((write) => !/Secret|jackdaw-recovery/.test(write))).toEqual([]);
+});
+
 test("a rebuilt store is on a node that takes mons", async () => {
   const scene = await disasters["lost stores"]();
   await scene.world.kube.mergePatch(Node, { name: "node1" }, { spec: { taints: [{ key: "disks-only", effect: "NoSchedule" }] } });

@@ -109,7 +109,8 @@ async function surveyRunning({ kube, onNode, site, clock, say }: Run): Promise<S
   if (!isQuorumInDoubt(found)) return found;
   say("Waiting whether the quorum lasts …");
   await clock.sleep(leaseMs);
-  return survey(kube, onNode, site);
+  // sound mons now have every map that the OSDs had before
+  return { ...(await survey(kube, onNode, site)), osds: found.osds };
 }
 
 function planFor({ options, site }: Run, found: Survey): Plan {

@@ -48,7 +48,7 @@ function letRookRotate(world: CrashWorld): void {
 }
 
 /** Rook writes its objects, and two minutes later the operator starts. Returns the judge of its turn. */
-function takeTurns(world: CrashWorld, said: string[], rooksActs = letRookWrite): () => void {
+function takeTurns(world: CrashWorld, said: string[], rooksActs: (world: CrashWorld) => void = letRookWrite): () => void {
   let identity = "";
   world.stopOperators();
   world.byUser(() => rooksActs(world));

@@ -1,7 +1,17 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Pod, Secret, Service } from "../../../src/kube/kinds.ts";
 import { type CephStatus, ceph, readCephCluster, toolbox, waitForReady } from "../support/ceph-cluster.ts";
-import { applyAll, checksums, loseEtcd, nodes, recover, whenAllIsReady, writeData } from "../support/disasters.ts";
+import {
+  applyAll,
+  checksums,
+  loseEtcd,
+  nodes,
+  recover,
+  recoverToTheEnd,
+  restartMons,
+  whenAllIsReady,
+  writeData,
+} from "../support/disasters.ts";
 import { eventually } from "../support/eventually.ts";
 import { getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
@@ -30,8 +40,7 @@ describe("jackdaw recover", () => {
   /** Runs the command to its end, and expects the same cluster with the same data. Gives what the command printed. */
   async function expectRecovery(what: string): Promise<string> {
     const began = Date.now();
-    const { code, output } = await recover(["--yes"]);
-    expect({ code, output }).toEqual({ code: 0, output: expect.stringContaining(`Cluster ${fsid} is recovered`) });
+    const output = await recoverToTheEnd(fsid);
     const commandMs = Date.now() - began;
     await whenAllIsReady();
     process.stdout.write(`    ${what}: the command took ${commandMs / 1000} s, all was Ready after ${(Date.now() - began) / 1000} s\n`);
@@ -121,11 +130,8 @@ describe("jackdaw recover", () => {
 async function breakMons(lost: readonly number[], script: string): Promise<void> {
   for (const node of lost) await testCluster.exec(node, "sh", "-c", script);
   const pods = await listObjects<Pod>(namespace, "pods", "app=rook-ceph-mon");
-  const names = pods.filter(({ spec }) => lost.some((node) => spec?.nodeName === `node${node}`)).map(({ metadata }) => metadata.name ?? "");
-  await kubectl(["delete", "-n", namespace, "pod", ...names, "--grace-period=1"]);
-  // the last mon counts itself in quorum until its lease ends
-  const hasNoticed = async () => expect((await recover(["--dry-run"])).output).toContain("the command will:");
-  await eventually("no mon is in quorum", hasNoticed, { seconds: 120 });
+  const onLost = pods.filter(({ spec }) => lost.some((node) => spec?.nodeName === `node${node}`));
+  await restartMons(`mon in (${onLost.map(({ metadata }) => metadata.labels?.["mon"]).join(",")})`);
 }
 
 async function monPods(): Promise<unknown[]> {

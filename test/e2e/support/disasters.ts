@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
+import { expect } from "@jest/globals";
 import type { KubeObject } from "../../../src/kube/object.ts";
 import { createCephCluster, deployToolbox, toolbox, waitForReady } from "./ceph-cluster.ts";
 import { fuseClient } from "./fuse-client.ts";
@@ -38,10 +39,16 @@ export async function whenAllIsReady(): Promise<void> {
   await waitForReady(400);
   const objects = Object.keys(specs).map((kind) => `${kind}/${nameOf(kind)}`);
   await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=300s", ...objects], { seconds: 310 });
+  await renewToolbox();
+  await fuseClient.start();
+}
+
+/** Removes the Pods with Ceph's tools, and starts a new toolbox. */
+export async function renewToolbox(): Promise<void> {
   const tools = "app in (rook-ceph-tools,rook-direct-mount)";
   await kubectl(["delete", "-n", namespace, "deployment", "--ignore-not-found", "rook-ceph-tools", "rook-direct-mount"]);
   await kubectl(["delete", "-n", namespace, "pod", "-l", tools, "--grace-period=1"]);
-  await Promise.all([deployToolbox(), fuseClient.start()]);
+  await deployToolbox();
 }
 
 const random = "head -c 3000000 /dev/urandom";
@@ -86,6 +93,18 @@ export async function loseEtcd(): Promise<string[]> {
   }
   await operator.deploy();
   return disks;
+}
+
+/** Restarts the mons with these labels. */
+export async function restartMons(selector: string): Promise<void> {
+  await kubectl(["delete", "-n", namespace, "pod", "-l", `app=rook-ceph-mon,${selector}`, "--grace-period=1"]);
+}
+
+/** Expects that `jackdaw recover` recovers this cluster. Gives what it printed. */
+export async function recoverToTheEnd(fsid: string): Promise<string> {
+  const { code, output } = await recover(["--yes"]);
+  expect({ code, output }).toEqual({ code: 0, output: expect.stringContaining(`Cluster ${fsid} is recovered`) });
+  return output;
 }
 
 /** Runs `jackdaw recover`, and gives its exit code with all that it printed. It is killed as soon as it prints `killAt`. */

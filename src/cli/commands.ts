@@ -6,8 +6,37 @@ import { namespaceOf, readSettings, settingFlags } from "./settings.ts";
 
 const namespaceFlag = (about: string) => ({ namespace: { short: "n", value: "NAME", about } }) as const satisfies Flags;
 
+const listFlags = {
+  ...clusterFlags,
+  output: { ...outputFlag.output, choices: ["text", "wide", "json"], about: "text, wide or json; default: text" },
+} as const satisfies Flags;
+
 /** The commands by their names. The help and docs/reference/commands.md list those of a group in this order. */
 export const commands = {
+  disks: defineCommand({
+    group: "Look at a cluster",
+    summary: "list the disks of OSDs, and why others are unused",
+    details: "It exits with 2 if Ceph does not answer, and then lists what Kubernetes knows.",
+    flags: listFlags,
+    examples: [
+      ["disks", "find the serial number of a failed disk"],
+      ["disks -o wide", "also show what to do about each unused disk"],
+    ],
+    run: async ({ flags }, io) => (await import("./disks/run.ts")).runDisks(flags, io),
+  }),
+
+  volumes: defineCommand({
+    group: "Look at a cluster",
+    summary: "list the claims with their images and subvolumes",
+    details: "It also lists those to which no PersistentVolume refers. It exits with 2 if a pool or file system does not answer.",
+    flags: listFlags,
+    examples: [
+      ["volumes", "see which node uses which volume"],
+      ["volumes -o wide", "with pools and whole names, as rbd takes them"],
+    ],
+    run: async ({ flags }, io) => (await import("./volumes/run.ts")).runVolumes(flags, io),
+  }),
+
   manifests: defineCommand({
     group: "Install and run",
     summary: "print the objects that install the operator",
@@ -137,6 +166,42 @@ export const commands = {
       ["recover -n storage", "bring back the cluster in the namespace storage"],
     ],
     run: async ({ flags }, io) => (await import("./recover/run.ts")).runRecover(flags, io),
+  }),
+
+  "recover volumes": defineCommand({
+    group: "Repair",
+    summary: "print the PersistentVolumes that Kubernetes has lost",
+    details:
+      "It changes nothing. Each has the policy Retain, and is reserved for its former claim; apply them before the claims. Standard error says what the command leaves out, and why. It exits with 2 if a pool or file system does not answer.",
+    flags: {
+      ...clusterFlags,
+      claim: { value: "VOLUME=NS/NAME", repeats: true, about: "the claim of an image or subvolume" },
+      class: { value: "VOLUME=CLASS", repeats: true, about: "its StorageClass, if several fit" },
+      mode: { value: "VOLUME=MODE", repeats: true, about: "the volumeMode of an image: Block or Filesystem" },
+    },
+    examples: [
+      ["recover volumes | kubectl apply -f -", "give the claims their data back"],
+      ["recover volumes --claim IMAGE=apps/data", "name a claim that the driver has not recorded"],
+    ],
+    run: async ({ flags }, io) => (await import("./volumes/run.ts")).runRecoverVolumes(flags, io),
+  }),
+
+  "recover buckets": defineCommand({
+    group: "Repair",
+    summary: "give bucket claims their former buckets and keys",
+    details: "It asks before it changes anything, and deletes nothing. It exits with 2 if a store does not answer.",
+    flags: {
+      ...clusterFlags,
+      only: { value: "NS[/NAME]", repeats: true, about: "only the claims of this namespace, or this claim" },
+      claim: { value: "BUCKET=NS/NAME", repeats: true, about: "the claim of a bucket" },
+      "dry-run": { about: "print what it would do" },
+      yes: { about: "do not ask" },
+    },
+    examples: [
+      ["recover buckets --dry-run", "see which claim would get which bucket"],
+      ["recover buckets --only apps", "give back the buckets of the namespace apps"],
+    ],
+    run: async ({ flags }, io) => (await import("./volumes/run.ts")).runRecoverBuckets(flags, io),
   }),
 
   "ceph osd remove": defineCommand({

@@ -1,4 +1,4 @@
-# Commands that no daemon has: clients run them by themselves. They are in ceph/commands: rbd.ts, object.ts, crush.ts and subvolume-groups.ts.
+# Commands that no daemon has: clients run them by themselves. They are in ceph/commands: rbd.ts, object.ts, crush.ts, csi-volumes.ts and subvolume-groups.ts.
 import json
 from typing import TYPE_CHECKING
 
@@ -14,6 +14,10 @@ if TYPE_CHECKING:
 def run_in_client(cluster, command, data=""):
     if command["prefix"].startswith("rbd mirror "):
         return run_rbd_mirror(cluster, command, data)
+    if command["prefix"].startswith("csi "):
+        # loaded on demand, because the operator never needs it
+        from .csi_volumes import read_volumes
+        return json.dumps(read_volumes(cluster, command))
     if command["prefix"] == "fs pin get":
         return json.dumps(pins_of(cluster, command["vol_name"], command["path"]))
     if command["prefix"] == "rados purge namespaces":

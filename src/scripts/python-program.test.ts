@@ -18,7 +18,7 @@ describe("a Python program", () => {
     // a change of these restarts OSDs
     ["activate_osd", ["activate_osd", "claim_devices", "compare_key", "devices", "luks", "lvm", "passphrases", "program"]],
     ["compare_key", ["compare_key", "devices"]],
-    ["run_command", ["run_command", "client_commands", "send_http", "nfs_objects", "rbd_mirror", "two_step_rule"]],
+    ["run_command", ["run_command", "client_commands", "send_http", "nfs_objects", "rbd_mirror", "two_step_rule", "csi_volumes"]],
   ])("%s contains only the modules that it imports", (main, contained) => {
     expect(pythonProgram(main).match(/(?<=^")\w+(?=": ''')/gm)).toEqual(contained);
   });

@@ -3,6 +3,7 @@ import claimDevices from "./claim_devices.py";
 import cleanHost from "./clean_host.py";
 import clientCommands from "./client_commands.py";
 import compareKey from "./compare_key.py";
+import csiVolumes from "./csi_volumes.py";
 import devices from "./devices.py";
 import findStores from "./find_stores.py";
 import gate from "./gate.py";
@@ -30,6 +31,7 @@ const modules = {
   clean_host: cleanHost,
   client_commands: clientCommands,
   compare_key: compareKey,
+  csi_volumes: csiVolumes,
   devices,
   find_stores: findStores,
   gate,

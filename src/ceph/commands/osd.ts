@@ -95,6 +95,8 @@ export interface OsdUse {
   readonly crush_weight: number;
   /** In KiB; 0 while it is down. */
   readonly kb: number;
+  /** In KiB, with the OSD's own data. */
+  readonly kb_used?: number;
   /** The data of objects in KiB, and the number of PGs that it stores; 0 while it is down. */
   readonly kb_used_data: number;
   readonly pgs: number;
@@ -103,6 +105,23 @@ export interface OsdUse {
 /** `osd df`. Requires an active mgr. */
 export async function osdUse(ceph: Ceph): Promise<readonly OsdUse[]> {
   return (await ceph.command<{ readonly nodes: readonly OsdUse[] }>({ prefix: "osd df" }, { target: "mgr" })).nodes;
+}
+
+/** What an OSD has reported at its last start; only its id if it never ran. */
+export interface OsdMetadata {
+  readonly id: number;
+  readonly hostname?: string;
+  /** The kernel's names of the disks below its data, and below its database, with commas. */
+  readonly bluestore_bdev_devices?: string;
+  readonly bluefs_db_devices?: string;
+  /** In bytes. */
+  readonly bluestore_bdev_size?: string;
+  /** `sdb=VENDOR_MODEL_SERIAL`, with commas, for those disks that tell it. */
+  readonly device_ids?: string;
+}
+
+export function osdMetadata(ceph: Ceph): Promise<readonly OsdMetadata[]> {
+  return ceph.command({ prefix: "osd metadata" });
 }
 
 /** The details of Ceph's verdict on stopping OSDs: the affected PGs (`2.1a`, pool id first) by reason. Absent: no PGs. */

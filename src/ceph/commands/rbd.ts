@@ -47,6 +47,11 @@ export async function rbdNamespaceState(ceph: Ceph, { pool, namespace }: RbdPlac
   return (await omapKeys(ceph, pool, "rbd_directory", namespace)) === undefined ? "incomplete" : "complete";
 }
 
+/** The names of a pool's namespaces, beginning with the default one, which is empty. */
+export async function rbdNamespaces(ceph: Ceph, pool: string): Promise<string[]> {
+  return ["", ...(await listed(ceph, { pool, namespace: "" }, "rbd_namespace", "name_"))];
+}
+
 /** Creates a namespace. `EEXIST` if there is one; `EOPNOTSUPP` in an erasure coded pool. */
 export async function createRbdNamespace(ceph: Ceph, place: RbdPlace): Promise<void> {
   await inClient(ceph, { prefix: "rbd namespace create", ...place });

@@ -94,6 +94,7 @@ async function recoverAt(run: Run): Promise<boolean> {
   await startOsds(kube, namespace);
   await kube.delete(ConfigMap, { namespace, name: names.recovery });
   say(`Cluster ${plan.fsid} is recovered, and the operator starts its daemons; watch it with: kubectl -n ${namespace} get cephcluster -w`);
+  say("If Kubernetes has lost PersistentVolumes or bucket claims, go on with: jackdaw recover volumes, and jackdaw recover buckets");
   if (done.type !== "identity") for (const line of explainClaims(site.monsOnClaims)) say(line);
   if (options.without.length > 0) say(`The recovery has left out: ${options.without.join(", ")}`);
   if (done.type === "rebuild") for (const line of ["The command could not bring back:", ...lostInRebuild]) say(line);

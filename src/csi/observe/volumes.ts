@@ -14,9 +14,12 @@ type Place = Pick<BuildContext, "namespace" | "operatorNamespace">;
  */
 export async function clusterVolumes(live: StoredReader, { namespace, operatorNamespace }: Place): Promise<Stored<PersistentVolume>[]> {
   const ids = [namespace, ...(await profilesFor(live, namespace, operatorNamespace))];
-  return (await live.list(PersistentVolume)).filter(
-    ({ spec }) => spec?.csi?.driver.endsWith(driverSuffix) && ids.includes(spec.csi.volumeAttributes?.["clusterID"] ?? ""),
-  );
+  return (await live.list(PersistentVolume)).filter((volume) => hasClusterId(volume, ids));
+}
+
+/** Whether a volume is of one of Ceph's CSI drivers, and has one of these cluster ids. */
+export function hasClusterId({ spec }: PersistentVolume, ids: readonly string[]): boolean {
+  return spec?.csi?.driver.endsWith(driverSuffix) === true && ids.includes(spec.csi.volumeAttributes?.["clusterID"] ?? "");
 }
 
 /** The names of `clusterVolumes`, sorted. With `fsName`, only those in that file system. */

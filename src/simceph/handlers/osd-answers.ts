@@ -151,6 +151,7 @@ export function osdUsage(state: SimState): unknown {
     name: `osd.${osd.id}`,
     crush_weight: osd.location.length > 0 ? osd.crushWeight : 0,
     kb: osd.up ? osd.sizeKib : 0,
+    kb_used: osd.up ? Math.round(osd.sizeKib * (osd.used ?? 0)) : 0,
     kb_used_data: osd.up ? Math.round(osd.sizeKib * (osd.used ?? 0)) : 0,
     pgs: osd.up ? pgsOn(state, osd) : 0,
   }));

@@ -21,6 +21,7 @@ const alone = [
     "protection",
     "radosgw-admin",
     "rgw-alone",
+    "volumes-alone",
     "zones-and-topics-alone",
   ],
 ];

@@ -109,7 +109,7 @@ export async function foundOsds(act: Act, { looks, claims }: Inspection, { dump,
 }
 
 /** If the maps have never had one of the OSDs that they lack, they may have lost all of them: new OSDs take the lowest ids. */
-function withLostOsds(refused: readonly RefusedDevice[], dump: OsdMap): readonly RefusedDevice[] {
+export function withLostOsds<T extends Pick<RefusedDevice, "refusal">>(refused: readonly T[], dump: OsdMap): readonly T[] {
   if (refused.every(({ refusal }) => refusal.code !== "removed" || hasHadOsd(dump, Number(refusal.id)))) return refused;
   return refused.map((each) => (each.refusal.code === "removed" ? { ...each, refusal: { ...each.refusal, code: "neverKnown" } } : each));
 }
@@ -140,6 +140,16 @@ async function osdClasses({ ceph }: Act): Promise<ReadonlyMap<number, string>> {
   return new Map([...nodes, ...stray].map(({ id, device_class }) => [id, device_class ?? ""]));
 }
 
+/** The unused devices in a Job's answer: those that it has refused, and, if there is a map, those with an OSD that Ceph does not know. */
+export function refusedIn({ refused, more, osds }: Findings, dump: OsdMap | undefined): Findings["refused"] {
+  const unknown = osds.filter((osd) => dump !== undefined && uuidOf(dump, osd) === undefined);
+  return [
+    ...refused,
+    ...(more > 0 ? [{ device: "", refusal: { code: "untold", count: String(more) } } as const] : []),
+    ...unknown.map(({ id, device = "" }) => ({ device, refusal: { code: "removed", id: String(id) } }) as const),
+  ];
+}
+
 /** The OSDs among one node's findings that Ceph knows; refuses those that it does not know. */
 function placed(
   node: StorageNode,
@@ -148,21 +158,12 @@ function placed(
 ): Inspected {
   const named = node.selection.devices.length > 0;
   const { hostname } = node;
-  const { more, at: foundAt } = findings;
-  const refused: RefusedDevice[] = findings.refused.map(({ device, refusal }) => ({ hostname, device, refusal, named, foundAt }));
-  if (more > 0) refused.push({ hostname, device: "", refusal: { code: "untold", count: String(more) }, named, foundAt });
+  const refused = refusedIn(findings, dump).map(({ device, refusal }): RefusedDevice => {
+    return { hostname, device, refusal, named: refusal.code === "removed" ? isNamed(node, device) : named, foundAt: findings.at };
+  });
   const found = findings.osds.flatMap(({ id, uuid: beginning, device = "", deviceClass: told, lvm }): PlacedOsd[] => {
     const uuid = uuidOf(dump, { id, uuid: beginning });
-    if (uuid === undefined) {
-      refused.push({
-        hostname,
-        device,
-        refusal: { code: "removed", id: String(id) },
-        named: isNamed(node, device),
-        foundAt,
-      });
-      return [];
-    }
+    if (uuid === undefined) return [];
     // a device's label has no class: the class comes from the spec, as when the OSD was created
     const deviceClass = told || (device === "" ? (classes.get(id) ?? "") : classOf(node, device));
     const volume = lvm && { volume: `/dev/${lvm.group ?? `ceph-${uuid}`}/${lvm.volume ?? `osd-block-${uuid}`}` };

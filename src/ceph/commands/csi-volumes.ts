@@ -1,0 +1,67 @@
+import type { Ceph } from "../ceph.ts";
+import { orUndefined } from "../or-undefined.ts";
+import type { RbdPlace } from "./rbd.ts";
+
+/** An RBD image. */
+export interface RbdImage {
+  /** In bytes. */
+  readonly size: number;
+  /** `2026-11-23 22:56:19`, in UTC. */
+  readonly created: string;
+  /** The image's own pool, unless it has another one for its data. */
+  readonly dataPool: string;
+  /** Only the keys that begin with `csi.`. */
+  readonly metadata: Readonly<Record<string, string>>;
+  /** What its first bytes show. `ext4` includes ext2 and ext3; an image that begins with `zeros` may have data further on. */
+  readonly content: "ext4" | "xfs" | "btrfs" | "luks" | "other" | "zeros";
+}
+
+/** What the CSI drivers have recorded under the UUID with which the name of an image or subvolume ends. */
+export interface CsiRecord {
+  readonly name: string;
+  /** The omap `csi.volume.UUID`; empty if there is none. */
+  readonly journal: Readonly<Record<string, string>>;
+  /** Whether it holds a VolumeSnapshot, and no volume. */
+  readonly isSnapshot: boolean;
+  /** Only from `csi image get`, and not for a snapshot; null if the image no longer exists. */
+  readonly image?: RbdImage | null;
+}
+
+/** A request has its own connection, and must end within its time limit. */
+const namesPerRequest = 250;
+
+/** Reads the records of these names in a pool and RADOS namespace. `csi image get` also opens the images of these names. */
+export async function csiRecords(
+  ceph: Ceph,
+  prefix: "csi image get" | "csi journal get",
+  place: RbdPlace,
+  all: readonly string[],
+): Promise<CsiRecord[]> {
+  const records: CsiRecord[] = [];
+  for (let at = 0; at < all.length; at += namesPerRequest) {
+    const names = all.slice(at, at + namesPerRequest);
+    records.push(...(await ceph.command<CsiRecord[]>({ prefix, ...place, names }, { target: "client", timeoutMs: 60_000 })));
+  }
+  return records;
+}
+
+/** `ceph fs subvolume info`, only the fields in use, with the subvolume's metadata. */
+export interface Subvolume {
+  readonly bytes_quota: number | "infinite";
+  readonly bytes_used: number;
+  readonly created_at: string;
+  readonly data_pool: string;
+  readonly path: string;
+  readonly metadata: Readonly<Record<string, string>>;
+}
+
+/** Undefined if the subvolume has no files to mount: it is gone, Ceph keeps only its snapshots, or it is a clone that is not complete. */
+export async function completeSubvolume(
+  ceph: Ceph,
+  place: { readonly vol_name: string; readonly group_name: string | undefined; readonly sub_name: string },
+): Promise<Subvolume | undefined> {
+  const ask = <T>(prefix: string) => orUndefined(ceph.command<T>({ prefix, ...place }, { target: "mgr" }), "ENOENT", "EAGAIN");
+  const info = await ask<Omit<Subvolume, "metadata"> & { readonly state: string }>("fs subvolume info");
+  if (info?.state !== "complete") return undefined;
+  return { ...info, metadata: (await ask<Subvolume["metadata"]>("fs subvolume metadata ls")) ?? {} };
+}

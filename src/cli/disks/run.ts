@@ -1,0 +1,24 @@
+import { asStored } from "../../kube/index.ts";
+import type { Io } from "../command.ts";
+import { chooseNamespace, reachCeph, withKubernetes } from "../connect.ts";
+import type { Texts } from "../read-flags.ts";
+import { screenOf, wrap } from "../terminal.ts";
+import { formatDisks, unusedDisks, usedDisks } from "./list.ts";
+import { observeDisks } from "./observe.ts";
+
+/** Runs `jackdaw disks`; resolves to the exit code: 2 if Ceph has not answered everything. */
+export function runDisks(flags: Texts<"namespace" | "kubeconfig" | "context" | "output">, io: Io): Promise<number> {
+  return withKubernetes(flags, io, async (connection) => {
+    const namespace = await chooseNamespace(connection, flags.namespace);
+    const world = await observeDisks(asStored(connection.kube), await reachCeph(connection, namespace), namespace);
+    const [used, unused] = [usedDisks(world), unusedDisks(world)];
+    const note = (text: string) => io.stderr.write(`${wrap(text, screenOf(io.stderr, io.env).width)}\n`);
+    if (flags.output === "json") io.print(`${JSON.stringify({ used, unused }, undefined, 2)}\n`);
+    else if (used.length + unused.length > 0) io.print(formatDisks(used, unused, screenOf(io.stdout, io.env), flags.output === "wide"));
+    else
+      note(`Namespace ${namespace} has no OSDs, and the operator has refused no disk. It inspects only those that spec.storage selects.`);
+    if (world.silence === undefined) return 0;
+    note(`The list lacks what only Ceph knows: ${world.silence}`);
+    return 2;
+  });
+}

@@ -1,0 +1,71 @@
+# Reads what Ceph and its CSI drivers have recorded about images and subvolumes. It changes nothing. See ceph/commands/csi-volumes.ts.
+import struct
+from concurrent.futures import ThreadPoolExecutor
+from typing import TYPE_CHECKING, Optional
+
+if TYPE_CHECKING:
+    import rados
+
+UUID_LENGTH = 36
+# the superblock of btrfs is the last one
+HEADER_BYTES = 68 * 1024
+
+
+def read_volumes(cluster: "rados.Rados", command: dict) -> list:
+    with cluster.open_ioctx(command["pool"]) as pool:
+        pool.set_namespace(command["namespace"])
+
+        def read(name: str) -> dict:
+            uuid = name[-UUID_LENGTH:]
+            found: dict = {"name": name, "journal": journal_of(pool, "csi.volume." + uuid)}
+            found["isSnapshot"] = not found["journal"] and bool(journal_of(pool, "csi.snap." + uuid))
+            if command["prefix"] == "csi image get" and not found["isSnapshot"]:
+                found["image"] = image_of(cluster, pool, name)
+            return found
+
+        with ThreadPoolExecutor(8) as threads:
+            return list(threads.map(read, command["names"]))
+
+
+def journal_of(pool: "rados.Ioctx", name: str) -> dict:
+    import rados
+    with rados.ReadOpCtx() as operation:
+        values, _ = pool.get_omap_vals(operation, "", "csi.", 100)
+        try:
+            pool.operate_read_op(operation, name)
+        except rados.ObjectNotFound:
+            return {}
+        return {key: (value or b"").decode("utf-8", "replace") for key, value in values}
+
+
+# None if the image was deleted meanwhile. A reader takes no lock and sets no watch, so it disturbs no node that has the image mapped.
+def image_of(cluster: "rados.Rados", pool: "rados.Ioctx", name: str) -> Optional[dict]:
+    import rbd
+    try:
+        with rbd.Image(pool, name, read_only=True) as image:
+            size = image.size()
+            return {
+                "size": size,
+                "created": image.create_timestamp().strftime("%Y-%m-%d %H:%M:%S"),
+                "dataPool": cluster.pool_reverse_lookup(image.data_pool_id()),
+                # other keys may hold the key of an encrypted image
+                "metadata": {key: value for key, value in image.metadata_list() if key.startswith("csi.")},
+                "content": content_of(image.read(0, min(size, HEADER_BYTES)) if size else b""),
+            }
+    except rbd.ImageNotFound:
+        return None
+
+
+def content_of(start: bytes) -> str:
+    header = start.ljust(HEADER_BYTES, b"\0")
+    if header.startswith(b"LUKS\xba\xbe"):
+        return "luks"
+    if header.startswith(b"XFSB"):
+        return "xfs"
+    # two bytes could match by chance, so the size of blocks and the revision must be possible, too
+    block_shift, magic, revision = struct.unpack_from("<I28xH18xI", header, 1048)
+    if magic == 0xEF53 and block_shift <= 6 and revision <= 1:
+        return "ext4"
+    if header.startswith(b"_BHRfS_M", 65600):
+        return "btrfs"
+    return "other" if any(header) else "zeros"

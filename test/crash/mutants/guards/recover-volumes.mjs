@@ -1,0 +1,41 @@
+const inFile = (file, test, mutants) =>
+  mutants.map(([name, what, find, put]) => ({
+    name,
+    what,
+    file: `src/cli/volumes/${file}.ts`,
+    test: `src/cli/volumes/${test}.test.ts`,
+    find,
+    put,
+  }));
+
+/** The guards of `jackdaw recover volumes` and `jackdaw recover buckets`. */
+export const mutants = [
+  ...inFile("decide", "volumes", [
+    [
+      "restored-volume-is-formatted",
+      "an image without a file system gets the mode Filesystem",
+      'return "wouldFormat";',
+      'return "Filesystem";',
+    ],
+    [
+      "restored-volume-guesses-mode",
+      "an encrypted image gets the mode Filesystem unasked",
+      'asked === undefined ? "modeUnknown"',
+      'false ? "modeUnknown"',
+    ],
+    [
+      "restored-volume-other-encryption",
+      "a volume gets a class with another encryption",
+      'kms !== journal["csi.volume.encryptKMS"]',
+      "false",
+    ],
+    ["restored-volume-of-two", "two volumes are reserved for one claim", "else if (isContested)", "else if (false)"],
+  ]),
+  ...inFile("build", "volumes", [["restored-volume-is-deleted", "a restored volume goes with its claim", '"Retain",', '"Delete",']]),
+  ...inFile("buckets", "buckets", [
+    ["restored-bucket-changes-namespace", "a bucket goes to another namespace", "key === undefined || isForeign", "key === undefined"],
+    ["restored-bucket-takes-record", "a bucket goes into the ObjectBucket of another claim", "!isBoundTo(record, claim)", "false"],
+    ["restored-bucket-replaces-used", "a bucket replaces one with objects unasked", "objectsIn(replaced) > 0", "false"],
+    ["restored-bucket-is-deleted", "a restored bucket goes with its claim", 'reclaimPolicy: "Retain"', 'reclaimPolicy: "Delete"'],
+  ]),
+];

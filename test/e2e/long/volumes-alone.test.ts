@@ -1,0 +1,126 @@
+import { spawn } from "node:child_process";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { describe, expect, test } from "@jest/globals";
+import type { Ceph, CephCommand, CephCommandOptions } from "../../../src/ceph/ceph.ts";
+import { osdMetadata } from "../../../src/ceph/commands/osd.ts";
+import { decodeScriptAnswer, type ScriptAnswer, scriptProgram, scriptRequest } from "../../../src/ceph/exec/script-call.ts";
+import { formatPlace, observeVolumes } from "../../../src/cli/volumes/observe.ts";
+import type { StoredReader } from "../../../src/kube/index.ts";
+import { top } from "../support/test-cluster.ts";
+
+const uuid = (digit: number) => `${String(digit).repeat(8)}-0000-4000-8000-000000000000`;
+
+/** Makes volumes as the drivers do, prints the admin's key, and then runs its arguments. */
+const setUp = `
+set -euo pipefail
+{
+  ceph osd pool create images; rbd pool init images; rbd namespace create images/team
+  ceph osd pool create bulk; ceph osd pool create meta; ceph osd pool create data
+  record() { # pool, namespace, type, uuid, name
+    rados -p $1 \${2:+-N $2} setomapval csi.$3.$4 csi.volname pvc-$4
+    rados -p $1 \${2:+-N $2} setomapval csi.$3.$4 csi.imagename $5
+  }
+  image() { # namespace, uuid, the command that fills it
+    rm -f /tmp/disk; truncate -s 320M /tmp/disk; eval "$3 /tmp/disk"
+    head -c 1M /tmp/disk >/tmp/start; truncate -s 320M /tmp/start
+    rbd import --no-progress /tmp/start images/\${1:+$1/}csi-vol-$2 \${4:-}
+    record images "$1" volume $2 csi-vol-$2
+  }
+  image "" ${uuid(1)} "mkfs.ext4 -q"
+  image team ${uuid(2)} "mkfs.xfs -q" --data-pool=bulk
+  image "" ${uuid(3)} "echo secret | cryptsetup luksFormat -q --pbkdf pbkdf2 --pbkdf-force-iterations 1000"
+  image "" ${uuid(4)} "echo data | dd conv=notrunc status=none of=/tmp/disk; true"
+  image "" ${uuid(5)} true
+  rbd image-meta set images/csi-vol-${uuid(1)} csi.storage.k8s.io/pvc/name data
+  rbd image-meta set images/csi-vol-${uuid(3)} rbd.csi.ceph.com/dek wrapped
+  for name in csi-snap-${uuid(6)} csi-vol-${uuid(1)}-temp deleted by-hand; do rbd create -s 8M images/$name; done
+  record images "" snap ${uuid(6)} csi-snap-${uuid(6)}
+  rbd trash mv images/deleted
+
+  mkdir -p /var/lib/ceph/mds/ceph-a
+  ceph auth get-or-create mds.a mon 'allow profile mds' mgr 'allow profile mds' osd 'allow *' mds allow -o /var/lib/ceph/mds/ceph-a/keyring
+  ceph fs new shared meta data; ceph-mds -i a
+  ceph fs subvolumegroup create shared csi
+  for each in ${uuid(7)} ${uuid(8)}; do
+    ceph fs subvolume create shared csi-vol-$each --size 1073741824 --group_name csi
+    record meta csi volume $each csi-vol-$each
+  done
+  ceph fs subvolume metadata set shared csi-vol-${uuid(7)} csi.storage.k8s.io/pvc/name files --group_name csi
+  ceph fs subvolume snapshot create shared csi-vol-${uuid(8)} kept --group_name csi
+  ceph fs subvolume rm shared csi-vol-${uuid(8)} --group_name csi --retain-snapshots
+  ceph fs subvolume create shared by-hand
+} >&2 </dev/null
+ceph auth get-key client.admin </dev/null; echo
+exec "$@"
+`;
+
+/** Sends commands to the program of an `exec` session, one after the other. */
+async function startCeph(suite: string): Promise<Ceph> {
+  const child = spawn(join(top, "test/cluster/rgw-alone"), [suite, "bash", "-c", setUp, "start", ...scriptProgram]);
+  let errors = "";
+  child.stderr.on("data", (text: Buffer) => (errors += String(text)));
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+  const next = async () => {
+    const line = await lines.next();
+    if (line.done === true) throw new Error(`Ceph has ended: ${errors.slice(-2000)}`);
+    return line.value;
+  };
+  const identity = { namespace: "rook-ceph", fsid: "", monHost: "v2:127.0.0.1:3300", user: "client.admin", key: await next() };
+  let turn: Promise<unknown> = Promise.resolve();
+  return {
+    command: async <T>(command: CephCommand, options: CephCommandOptions = {}) => {
+      const answer = turn.then(() => {
+        child.stdin.write(`${JSON.stringify({ id: 1, ...scriptRequest(identity, command, options) })}\n`);
+        return next();
+      });
+      turn = answer;
+      return decodeScriptAnswer(command, JSON.parse(await answer) as ScriptAnswer) as T;
+    },
+    close: () => new Promise((resolve) => child.stdin.end(resolve)),
+  };
+}
+
+describe.each(["sid", "trixie"])("with the Ceph of Debian %s", (suite) => {
+  test("the commands find the volumes and what they contain, but neither snapshots, nor the trash, nor keys", async () => {
+    const ceph = await startCeph(suite);
+    const emptyKubernetes = { list: async () => [], get: async () => undefined } as StoredReader;
+    try {
+      const { orphans, unread } = await observeVolumes(emptyKubernetes, ceph, "rook-ceph");
+
+      const ofDriver = (digit: number) => ({ journal: { "csi.volname": `pvc-${uuid(digit)}`, "csi.imagename": `csi-vol-${uuid(digit)}` } });
+      const image = (digit: number, content: string) => ({
+        ...ofDriver(digit),
+        content,
+        size: 320 * 2 ** 20,
+        dataPool: "images",
+        metadata: {},
+      });
+      const found = orphans.map((it) => {
+        const { journal, content, size, dataPool, metadata } = it;
+        return [formatPlace(it), { journal, content, size, dataPool, metadata }];
+      });
+      expect(unread).toEqual([]);
+      expect(Object.fromEntries(found)).toEqual({
+        [`images/csi-vol-${uuid(1)}`]: { ...image(1, "ext4"), metadata: { "csi.storage.k8s.io/pvc/name": "data" } },
+        [`images/team/csi-vol-${uuid(2)}`]: { ...image(2, "xfs"), dataPool: "bulk" },
+        [`images/csi-vol-${uuid(3)}`]: image(3, "luks"),
+        [`images/csi-vol-${uuid(4)}`]: image(4, "other"),
+        [`images/csi-vol-${uuid(5)}`]: image(5, "zeros"),
+        "images/by-hand": { ...image(0, "zeros"), journal: {}, size: 8 * 2 ** 20 },
+        [`shared/csi/csi-vol-${uuid(7)}`]: {
+          ...ofDriver(7),
+          size: 2 ** 30,
+          dataPool: "data",
+          metadata: { "csi.storage.k8s.io/pvc/name": "files" },
+        },
+        "shared/by-hand": { journal: {}, size: 0, dataPool: "data", metadata: {} },
+      });
+      expect(orphans.map(({ created }) => created)).toEqual(orphans.map(() => expect.stringMatching(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/)));
+      expect(orphans.filter(({ parentId }) => !(parentId > 0))).toEqual([]);
+      expect(await osdMetadata(ceph)).toMatchObject([{ id: 0, hostname: expect.any(String), device_ids: expect.any(String) }]);
+    } finally {
+      await ceph.close();
+    }
+  }, 600_000);
+});

@@ -1,7 +1,7 @@
 # Reads what Ceph and its CSI drivers have recorded about images and subvolumes. It changes nothing. See ceph/commands/csi-volumes.ts.
 import struct
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING, Optional
+from typing import TYPE_CHECKING, Any, Optional
 
 if TYPE_CHECKING:
     import rados
@@ -11,13 +11,13 @@ UUID_LENGTH = 36
 HEADER_BYTES = 68 * 1024
 
 
-def read_volumes(cluster: "rados.Rados", command: dict) -> list:
+def read_volumes(cluster: "rados.Rados", command: dict[str, Any]) -> list[dict[str, Any]]:
     with cluster.open_ioctx(command["pool"]) as pool:
         pool.set_namespace(command["namespace"])
 
-        def read(name: str) -> dict:
+        def read(name: str) -> dict[str, Any]:
             uuid = name[-UUID_LENGTH:]
-            found: dict = {"name": name, "journal": journal_of(pool, "csi.volume." + uuid)}
+            found: dict[str, Any] = {"name": name, "journal": journal_of(pool, "csi.volume." + uuid)}
             found["isSnapshot"] = not found["journal"] and bool(journal_of(pool, "csi.snap." + uuid))
             if command["prefix"] == "csi image get" and not found["isSnapshot"]:
                 found["image"] = image_of(cluster, pool, name)
@@ -27,7 +27,7 @@ def read_volumes(cluster: "rados.Rados", command: dict) -> list:
             return list(threads.map(read, command["names"]))
 
 
-def journal_of(pool: "rados.Ioctx", name: str) -> dict:
+def journal_of(pool: "rados.Ioctx", name: str) -> dict[str, str]:
     import rados
     with rados.ReadOpCtx() as operation:
         values, _ = pool.get_omap_vals(operation, "", "csi.", 100)
@@ -39,7 +39,7 @@ def journal_of(pool: "rados.Ioctx", name: str) -> dict:
 
 
 # None if the image was deleted meanwhile. A reader takes no lock and sets no watch, so it disturbs no node that has the image mapped.
-def image_of(cluster: "rados.Rados", pool: "rados.Ioctx", name: str) -> Optional[dict]:
+def image_of(cluster: "rados.Rados", pool: "rados.Ioctx", name: str) -> Optional[dict[str, Any]]:
     import rbd
     try:
         with rbd.Image(pool, name, read_only=True) as image:

@@ -23,6 +23,7 @@ export { createPodSessions, type OpenPodSession } from "./client/pod-session.ts"
 export { rejectionOf } from "./client/rejection-of.ts";
 export type { RequestInfo } from "./client/request-path.ts";
 export { requestedDelayMs } from "./client/retry.ts";
+export { createTextReader, type TextReader } from "./client/text-reader.ts";
 export { type Clock, monotonicMs, sleepBy, systemClock } from "./clock.ts";
 export type { ClusterCredentials, TlsOptions } from "./credentials/cluster-credentials.ts";
 export { ConfigurationError } from "./credentials/configuration-error.ts";

@@ -4,8 +4,10 @@
  */
 export { authorizedKube } from "./api/authorized-kube.ts";
 export { type Change } from "./api/change-log.ts";
+export { resourceOfDefinition } from "./api/custom-resources.ts";
 export { createFakeKube, type FakeKube, type FakeKubeOptions } from "./api/fake-kube.ts";
 export type { FakeWrite, Interception } from "./api/fake-writes.ts";
+export { type Inspection, inspectCustom } from "./api/inspect-custom.ts";
 export { type SimResource } from "./api/resources.ts";
 export type { SimObject } from "./api/sim-object.ts";
 export { fieldsOf } from "./api/sim-object.ts";

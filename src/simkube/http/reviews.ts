@@ -1,4 +1,4 @@
-import { isAllowed, rulesFor } from "../api/authorize.ts";
+import { authorize, isAllowed, rulesFor } from "../api/authorize.ts";
 import { badRequest } from "../api/read-object.ts";
 import { fieldsOf } from "../api/sim-object.ts";
 import type { KubeStore } from "../api/store.ts";
@@ -11,6 +11,8 @@ export function reviewerAt(path: string): Reviewer | undefined {
   switch (path) {
     case "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews":
       return reviewer("authorization.k8s.io/v1", "SelfSubjectAccessReview", accessStatus);
+    case "/apis/authorization.k8s.io/v1/subjectaccessreviews":
+      return reviewer("authorization.k8s.io/v1", "SubjectAccessReview", otherUsersStatus);
     case "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews":
       return reviewer("authorization.k8s.io/v1", "SelfSubjectRulesReview", rulesStatus);
     case "/apis/authentication.k8s.io/v1/selfsubjectreviews":
@@ -38,6 +40,18 @@ function accessStatus(store: KubeStore, user: string | undefined, spec: unknown)
   return {
     allowed: isAllowed(store, user, { ...asked, subresource: textOf(subresource), namespace: textOf(namespace), name: textOf(name) }),
   };
+}
+
+const SubjectAccessReview = {
+  apiVersion: "authorization.k8s.io/v1",
+  kind: "SubjectAccessReview",
+  plural: "subjectaccessreviews",
+  namespaced: false,
+} as const;
+
+function otherUsersStatus(store: KubeStore, user: string | undefined, spec: unknown): object {
+  if (user !== undefined) authorize(store, user, { verb: "create", kind: SubjectAccessReview });
+  return accessStatus(store, textOf(fieldsOf(spec)["user"]) ?? "", spec);
 }
 
 function rulesStatus(store: KubeStore, user: string | undefined, spec: unknown): object {

@@ -8,22 +8,19 @@ body:
     validations:
       required: true
   - type: textarea
-    id: status
+    id: report
     attributes:
-      label: Status and events of the objects
-      description: "`kubectl -n rook-ceph describe cephcluster` and the same for the pool, file system or client. The output contains no keys."
-      render: text
+      label: The report
+      description: >-
+        Run `jackdaw report`, and drag its archive here. It has versions, objects, events, logs and Ceph's state. It withholds secrets, but
+        names nodes, addresses and buckets, so look through it first. If you cannot share it, paste the output of `jackdaw status` and of
+        `kubectl -n rook-ceph logs deploy/rook-ceph-operator --since=1h`.
     validations:
       required: true
-  - type: textarea
-    id: log
-    attributes:
-      label: The operator's log
-      description: "`kubectl -n rook-ceph logs deploy/rook-ceph-operator --since=1h`"
-      render: text
   - type: input
     id: versions
     attributes:
       label: Versions of Jackdaw, Kubernetes and Ceph
+      description: "`jackdaw version` prints Jackdaw's, with its commit."
     validations:
       required: true

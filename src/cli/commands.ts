@@ -37,6 +37,23 @@ export const commands = {
     run: async ({ flags }, io) => (await import("./volumes/run.ts")).runVolumes(flags, io),
   }),
 
+  report: defineCommand({
+    group: "Look at a cluster",
+    summary: "write an archive for a bug report, without secrets",
+    details:
+      "It has versions, objects, events, logs and Ceph's state, and lists the parts that were unavailable. The command changes nothing.",
+    flags: {
+      write: { value: "FILE", about: "a new file for the archive; default: jackdaw-report-TIME.tar.gz" },
+      "log-lines": { value: "N", about: "the newest lines of each log, or 0 for no logs; default: 2000" },
+      ...clusterFlags,
+    },
+    examples: [
+      ["report", "write the archive to this folder"],
+      ["report -n storage --log-lines 0", "for the cluster in the namespace storage, without logs"],
+    ],
+    run: async ({ flags }, io) => (await import("./report/run.ts")).runReport(flags, io),
+  }),
+
   manifests: defineCommand({
     group: "Install and run",
     summary: "print the objects that install the operator",
@@ -54,6 +71,26 @@ export const commands = {
       ["manifests --image IMAGE | kubectl apply --server-side -f -", "then install everything else"],
     ],
     run: async ({ flags }, { print }) => print((await import("./manifests/run.ts")).runManifests(flags)),
+  }),
+
+  check: defineCommand({
+    group: "Install and run",
+    summary: "check an installation, or manifests without a cluster",
+    details:
+      "Before and after an installation, it checks Kubernetes, Rook, CRDs, rights, Pod Security, drivers, snapshots, kernels and nodes. It changes nothing. It exits with 2 if a check fails, and with 1 if it cannot check.",
+    flags: {
+      filename: { short: "f", value: "PATH", repeats: true, about: "check the manifests in these files and folders; - is the input" },
+      strict: { about: "fail on warnings, too" },
+      ...outputFlag,
+      ...namespaceFlag("the namespace in which you will install the operator; default: rook-ceph"),
+      ...kubeFlags,
+    },
+    operands: "[PATH...]",
+    examples: [
+      ["check", "before or after an installation"],
+      ["check -f storage/ --strict", "in the CI of a repository; needs no cluster"],
+    ],
+    run: async ({ flags, operands }, io) => (await import("./check/run.ts")).runCheck(flags, operands, io),
   }),
 
   plan: defineCommand({

@@ -1,0 +1,184 @@
+import { readFileSync } from "node:fs";
+import { afterEach, describe, expect, test } from "@jest/globals";
+import { parseAllDocuments } from "yaml";
+import { giveHomeRights, giveOperatorRights } from "../../../test/support/give-rights.ts";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { crdOf } from "../../api/crd/crd.ts";
+import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
+import { loadCrds } from "../../kinds/index.ts";
+import {
+  ClusterRoleBinding,
+  CustomResourceDefinition,
+  createHttpKube,
+  createTextReader,
+  Deployment,
+  type Kube,
+  KubeError,
+  Namespace,
+  Node,
+  ServiceAccount,
+  silentLogger,
+  systemClock,
+} from "../../kube/index.ts";
+import { namespaceObjects } from "../../rights.ts";
+import { createKubeStore, newNode, runningNodeStatus, startApiServer, typedStore } from "../../simkube/index.ts";
+import { plainScreen } from "../terminal.ts";
+import { checkInstallation } from "./decide.ts";
+import { explainChecks } from "./explain.ts";
+import { type Installation, observeInstallation } from "./observe.ts";
+
+const namespace = "rook-ceph";
+const operator = parseAllDocuments(readFileSync("manifests/operator.yaml", "utf8"))[1]?.toJS() as Deployment;
+const manifests = { cluster: readFileSync("manifests/cluster.yaml", "utf8"), common: readFileSync("manifests/common.yaml", "utf8") };
+const nodeOf = (n: number) => newNode(`node${n}`, { address: `10.0.0.${n}`, disks: "" });
+const closers: (() => Promise<void>)[] = [];
+afterEach(async () => {
+  for (const close of closers.splice(0)) await close();
+});
+
+/** A Kubernetes with three nodes behind its API server. */
+async function kubernetes() {
+  const raw = createKubeStore();
+  const store = typedStore(raw);
+  for (const n of [1, 2, 3]) store.setStatus(Node, store.create(Node, nodeOf(n)), runningNodeStatus([], 0));
+  const server = await startApiServer({ store: raw, clock: systemClock });
+  const observe = async ({ user, wrap = (kube) => kube }: { user?: string; wrap?: (kube: Kube) => Kube } = {}) => {
+    const credentials = {
+      ...{ server: server.url, namespace, tls: async () => ({}), refresh: () => {} },
+      headers: async () => (user === undefined ? {} : { "impersonate-user": user }),
+      kubeConfig: () => Promise.reject(new Error("not needed")),
+    };
+    const options = { credentials, clock: systemClock, log: silentLogger, userAgent: "test" };
+    const [kube, reader] = [createHttpKube(options), createTextReader(options)];
+    closers.unshift(
+      () => kube.close(),
+      () => reader.close(),
+    );
+    return observeInstallation({ kube: wrap(kube), reader, manifests }, namespace);
+  };
+  closers.push(() => server.close());
+  const addCluster = (home: string, spec: CephCluster["spec"] = {}) =>
+    store.create(CephCluster, {
+      apiVersion: CephCluster.apiVersion,
+      kind: CephCluster.kind,
+      metadata: { namespace: home, name: "a" },
+      spec,
+    });
+  const install = async () => {
+    store.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } });
+    for (const crd of await loadCrds()) store.create(CustomResourceDefinition, crdOf(crd));
+    giveOperatorRights(store, namespace);
+    giveHomeRights(store, namespace);
+    for (const each of namespaceObjects(namespace, namespace)) if (each.kind === "ServiceAccount") store.create(ServiceAccount, each);
+    store.setStatus(Deployment, store.create(Deployment, operator), { replicas: 1, readyReplicas: 1 });
+  };
+  return { raw, store, observe, install, addCluster };
+}
+
+/** What is not in order, except for drivers and snapshots, which these clusters lack. */
+const problemsOf = (seen: Installation, without = ["drivers", "snapshots"]) =>
+  checkInstallation(seen)
+    .filter(({ name, result }) => result !== "ok" && !without.includes(name))
+    .map(({ result, message, command }) => `${result}: ${message}${command === undefined ? "" : ` $ ${command}`}`);
+
+describe("the check of an installation", () => {
+  test("passes before and after it, and changes nothing", async () => {
+    const { raw, observe, install } = await kubernetes();
+    const text = explainChecks(checkInstallation(await observe()), plainScreen);
+    expect(text).toMatch(/^ok +Operator +not installed yet$[^]*3 of 3 nodes have room[^]*\n0 failed, 1 warning\n$/m);
+    expect(text.split("\n").filter((line) => line.length > 80)).toEqual([]);
+    await install();
+    const before = raw.version();
+    expect(problemsOf(await observe())).toEqual([]);
+    expect(raw.version()).toBe(before);
+  });
+
+  test("fails for a Rook that runs, and for an old Kubernetes", async () => {
+    const { store, observe } = await kubernetes();
+    const spec = { containers: [{ name: "a", image: "mirror.example.com/operator:v1.20.0" }] };
+    const template = { metadata: { labels: { a: "a" } }, spec };
+    store.create(Deployment, {
+      ...operator,
+      metadata: { ...operator.metadata, namespace: "other" },
+      spec: { selector: { matchLabels: { a: "a" } }, template },
+    });
+    expect(problemsOf({ ...(await observe()), version: "v1.29.9-eks-1" })).toEqual([
+      "failed: v1.29.9-eks-1 is too old; update Kubernetes to 1.30 or later",
+      expect.stringContaining("failed: Rook's operator runs in namespace other"),
+    ]);
+  });
+
+  test("names the rights, service accounts and CRDs that the operator lacks", async () => {
+    const { store, observe, install, addCluster } = await kubernetes();
+    await install();
+    addCluster("second");
+    for (const binding of store.list(ClusterRoleBinding)) store.remove(ClusterRoleBinding, binding);
+    const seen = await observe();
+    const [first, second, ...rest] = "value" in seen.crds ? seen.crds.value : [];
+    if (first === undefined || second === undefined) throw new Error("no CRDs");
+    const crds = { value: [{ ...first, found: undefined }, { ...second, found: first.wanted }, ...rest] };
+    expect(problemsOf({ ...seen, crds })).toEqual([
+      expect.stringMatching(/^failed: 1 of \d+ \(cephclusters.ceph.rook.io\) are missing \$ jackdaw crds/),
+      expect.stringMatching(/^warning: 1 of \d+ \(cephclients.ceph.rook.io\) lack fields/),
+      expect.stringMatching(/^failed: the operator may not list nodes, .* apply the manifests/),
+      expect.stringMatching(/^failed: the operator may not create configmaps, .* in namespace second \$ jackdaw rights second \|/),
+      expect.stringContaining("failed: Ceph's Pods lack the service accounts second/rook-ceph-default"),
+    ]);
+  });
+
+  test("goes on where the user lacks a right", async () => {
+    const problems = problemsOf(await (await kubernetes()).observe({ user: "guest" }), []);
+    expect(problems).toContain("unknown: you may not list nodes");
+    expect(problems.filter((line) => !line.startsWith("unknown"))).toEqual([]);
+  });
+
+  test("finds Pod Security in a label, and in the answer to a dry run", async () => {
+    const { store, observe, install } = await kubernetes();
+    const refusal = new KubeError("forbidden", 'pods "a" is forbidden: violates PodSecurity "baseline:latest": privileged');
+    const wrap = (kube: Kube) => ({ ...kube, apply: () => Promise.reject(refusal) });
+    expect(problemsOf(await observe({ wrap }))).toEqual([expect.stringContaining("warning: a Pod of Ceph in a new namespace violates")]);
+    await install();
+    const remedy = "$ kubectl label --overwrite namespace rook-ceph pod-security.kubernetes.io/enforce=privileged";
+    expect(problemsOf(await observe({ wrap }))).toEqual([
+      `failed: a Pod of Ceph in namespace rook-ceph violates PodSecurity "baseline:latest" ${remedy}`,
+    ]);
+    const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
+    store.change(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }, (each) => ({
+      ...each,
+      metadata: { ...each.metadata, labels },
+    }));
+    expect(problemsOf(await observe())).toEqual([expect.stringContaining('violates PodSecurity "restricted"')]);
+  });
+
+  test("compares kernels, nodes and drivers with what a cluster needs", async () => {
+    const { store, observe, install, addCluster } = await kubernetes();
+    store.setStatus(Node, nodeOf(1), {
+      ...store.get(Node, { name: "node1" })?.status,
+      allocatable: { cpu: "8", memory: "2Gi" },
+      nodeInfo: { kernelVersion: "5.4.0-1" },
+    });
+    expect(problemsOf(await observe())).toEqual([expect.stringMatching(/^warning: 2 of 3 nodes have room .* node1 \(too little memory\)/)]);
+    await install();
+    addCluster(namespace, { mon: { count: 5 }, network: { connections: { requireMsgr2: true } } });
+    const provisioner = "rook-ceph.rbd.csi.ceph.com";
+    store.create(StorageClass, {
+      apiVersion: StorageClass.apiVersion,
+      kind: "StorageClass",
+      metadata: { name: "block" },
+      provisioner,
+      parameters: { clusterID: namespace },
+    });
+    expect(problemsOf(await observe(), ["snapshots"])).toEqual([
+      expect.stringMatching(/^failed: .*block/),
+      "failed: node1 cannot mount volumes over msgr2, which needs Linux 5.11; update the kernel",
+      "warning: mon.count is 5 in namespace rook-ceph, but only 3 of 3 nodes can take a mon",
+    ]);
+    const annotations = { "csi.volume.kubernetes.io/nodeid": `{"${provisioner}":"node2"}` };
+    store.change(Node, nodeOf(2), (each) => ({ ...each, metadata: { ...each.metadata, annotations } }));
+    expect(checkInstallation(await observe())).toContainEqual({
+      name: "drivers",
+      result: "ok",
+      message: `${provisioner} runs on 1 of 3 nodes`,
+    });
+  });
+});

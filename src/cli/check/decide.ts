@@ -1,0 +1,263 @@
+import { isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
+import { classesOf, hasRegistered, lackOfDrivers } from "../../csi/observe/drivers.ts";
+import { schedulingOf } from "../../daemons/pod/placement.ts";
+import { podFit } from "../../daemons/pod/pod-fit.ts";
+import { isReady } from "../../daemons/pod/pods.ts";
+import { isSchedulable } from "../../daemons/pod/schedulable-nodes.ts";
+import { explainCsi, nodesWithOldKernels } from "../../kinds/ceph-cluster/for-commands.ts";
+import { type CustomResourceDefinition, type Node, namespaceOf } from "../../kube/index.ts";
+import { fieldsOf } from "../../simkube/index.ts";
+import { saySome } from "../../text.ts";
+import { type Installation, isJackdaw, type Seen } from "./observe.ts";
+
+/** One line of `jackdaw check`. A check may have several. */
+export interface Check {
+  readonly name: keyof typeof checks;
+  /** `failed`: Ceph or its volumes cannot work. `warning`: a part may not. `unknown`: Kubernetes gave no answer. */
+  readonly result: "ok" | "warning" | "failed" | "unknown";
+  readonly message: string;
+  /** What to run for a remedy. */
+  readonly command?: string | undefined;
+}
+
+type Verdict = Omit<Check, "name">;
+
+const ok = (message: string): Verdict => ({ result: "ok", message });
+const warning = (message: string, command?: string): Verdict => ({ result: "warning", message, command });
+const failed = (message: string, command?: string): Verdict => ({ result: "failed", message, command });
+const orOk = (problems: readonly Verdict[], message: string) => (problems.length > 0 ? problems : [ok(message)]);
+const namesOf = (objects: readonly { readonly metadata: { readonly name?: string } }[]) =>
+  saySome(objects.flatMap(({ metadata }) => metadata.name ?? []));
+
+class Unseen extends Error {}
+
+/** Ends a check as `unknown` if there is no answer. */
+function need<T>(seen: Seen<T>): T {
+  if ("failure" in seen) throw new Unseen(seen.failure);
+  return seen.value;
+}
+
+const checks = { kubernetes, rook, operator, crds, rights, podSecurity, drivers, snapshots, kernels, nodes } as const;
+
+/** The results of all checks, in a fixed order. */
+export function checkInstallation(seen: Installation): Check[] {
+  return Object.entries(checks).flatMap(([key, check]) => {
+    const name = key as Check["name"];
+    try {
+      return check(seen).map((verdict) => ({ name, ...verdict }));
+    } catch (error) {
+      if (!(error instanceof Unseen)) throw error;
+      return [{ name, result: "unknown", message: error.message }];
+    }
+  });
+}
+
+/** Whether a version such as `v1.30.2` or `6.1.0-13` is before another; false if it has no numbers. */
+function isBefore(version: string | undefined, major: number, minor: number): boolean {
+  const [first = Number.NaN, second = Number.NaN] =
+    /^v?(\d+)\.(\d+)/
+      .exec(version ?? "")
+      ?.slice(1)
+      .map(Number) ?? [];
+  return first < major || (first === major && second < minor);
+}
+
+function kubernetes({ version }: Installation): readonly Verdict[] {
+  if (isBefore(version, 1, 30)) return [failed(`${version} is too old; update Kubernetes to 1.30 or later`)];
+  return [isBefore(version, 1, 35) ? ok(version) : warning(`${version} is newer than the tested 1.30 to 1.34`)];
+}
+
+function rook({ operators }: Installation): readonly Verdict[] {
+  const verdicts = need(operators)
+    .filter((each) => !isJackdaw(each))
+    .map((each) =>
+      (each.spec?.replicas ?? 1) + (each.status?.replicas ?? 0) === 0
+        ? warning(`Rook's operator in namespace ${namespaceOf(each)} is scaled to 0; it must not start next to Jackdaw`)
+        : failed(
+            `Rook's operator runs in namespace ${namespaceOf(each)}, and both would manage the same objects; follow docs/moving-from-rook.md`,
+          ),
+    );
+  return orOk(verdicts, "Rook's operator is not installed");
+}
+
+const hasOperator = ({ operators }: Installation) => need(operators).some(isJackdaw);
+
+function operator({ operators, clusters }: Installation): readonly Verdict[] {
+  const verdicts = need(operators)
+    .filter(isJackdaw)
+    .map((each) => {
+      const [namespace, { name }, { spec, status }] = [namespaceOf(each), each.metadata, each];
+      const kubectl = `kubectl -n ${namespace}`;
+      if (spec?.replicas === 0)
+        return failed(`it is scaled to 0 in namespace ${namespace}`, `${kubectl} scale deploy/${name} --replicas=1`);
+      return (status?.readyReplicas ?? 0) > 0
+        ? ok(`${spec?.template.spec?.containers[0]?.image} runs in namespace ${namespace}`)
+        : failed(`it has no ready Pod in namespace ${namespace}`, `${kubectl} describe pods -l app=${name}`);
+    });
+  if (verdicts.length > 0) return verdicts;
+  const isNeeded = need(operators).length === 0 && need(clusters).length > 0;
+  return [
+    isNeeded ? warning("it has no Deployment; only an operator outside Kubernetes can manage the CephCluster") : ok("not installed yet"),
+  ];
+}
+
+function crds(seen: Installation): readonly Verdict[] {
+  const all = need(seen.crds);
+  const isInstalled = hasOperator(seen);
+  const apply = "jackdaw crds | kubectl apply --server-side --force-conflicts -f -";
+  const say = (some: typeof all) => `${some.length} of ${all.length} (${namesOf(some.map(({ wanted }) => wanted))})`;
+  const missing = all.filter(({ found }) => found === undefined);
+  if (!isInstalled && missing.length === all.length) return [ok("not installed yet")];
+  const deleted = all.filter(({ found }) => found?.metadata.deletionTimestamp !== undefined);
+  const other = all.filter(({ wanted, found }) => found !== undefined && !covers(outlineOf(found), outlineOf(wanted)));
+  // the operator of a Rook that runs needs its own CRDs
+  const remedy = need(seen.operators).every(isJackdaw) ? apply : undefined;
+  const problems = [
+    deleted.length > 0 && failed(`${say(deleted)} are being deleted; remove no finalizer, and read docs/disasters.md`),
+    missing.length > 0 && (isInstalled ? failed : warning)(`${say(missing)} are missing`, remedy),
+    other.length > 0 && warning(`${say(other)} lack fields or columns: they are Rook's, or those of another release`, remedy),
+  ];
+  return orOk(
+    problems.filter((each) => each !== false),
+    `all ${all.length} have the fields of this release`,
+  );
+}
+
+/** The fields and columns of a CRD as nested keys, without what the API server may spell differently. */
+function outlineOf({ spec }: CustomResourceDefinition): object {
+  const fields = (schema: unknown): object => {
+    const { properties, items, additionalProperties, "x-kubernetes-preserve-unknown-fields": keepsUnknown } = fieldsOf(schema);
+    const below = Object.entries({ ...fieldsOf(properties), "[]": items, "*": additionalProperties }).filter(([, each]) => each);
+    return { ...Object.fromEntries(below.map(([name, each]) => [name, fields(each)])), ...(keepsUnknown === true && { "*": {} }) };
+  };
+  const versions = (spec?.versions ?? []).map(({ name, schema, additionalPrinterColumns = [] }) => [
+    name,
+    { fields: fields(schema?.openAPIV3Schema), columns: Object.fromEntries(additionalPrinterColumns.map((each) => [each.name, {}])) },
+  ]);
+  return Object.fromEntries(versions);
+}
+
+const covers = (found: unknown, wanted: unknown): boolean =>
+  found !== undefined && Object.entries(fieldsOf(wanted)).every(([name, below]) => covers(fieldsOf(found)[name], below));
+
+function rights(seen: Installation): readonly Verdict[] {
+  const { of, refused, accounts } = need(seen.rights);
+  const giveRights = (home: string) =>
+    `${seen.namespace === "rook-ceph" ? "" : `POD_NAMESPACE=${seen.namespace} `}jackdaw rights ${home} | kubectl apply -f -`;
+  const problems = [...Map.groupBy(refused, ({ namespace }) => namespace)].map(([namespace, some]) => {
+    const what = saySome(some.map(({ verb, resource, group }) => `${verb} ${resource}${group && `.${group}`}`));
+    const lack = `may not ${what}${namespace === undefined ? "" : ` in namespace ${namespace}`}`;
+    if (of === "user") return failed(`you ${lack}; install as an administrator of Kubernetes`);
+    if (namespace !== undefined && namespace !== seen.namespace) return failed(`the operator ${lack}`, giveRights(namespace));
+    return failed(`the operator ${lack}; apply the manifests or the chart of this release again`);
+  });
+  const lacking = [...Map.groupBy(accounts, (account) => account.replace(/\/.*/, ""))].map(([home, some]) =>
+    failed(`Ceph's Pods lack the service accounts ${saySome(some)}`, giveRights(home)),
+  );
+  return orOk([...problems, ...lacking], of === "user" ? "you may install the operator" : "the operator has all that it needs");
+}
+
+function podSecurity({ admissions }: Installation): readonly Verdict[] {
+  return need(admissions).map(({ namespace, exists, refusal }) => {
+    if (refusal === undefined) return ok(`namespace ${namespace} ${exists ? "admits privileged Pods" : "does not exist yet"}`);
+    // another program's policy may exempt Ceph's Pods by their names or service accounts
+    if (!refusal.startsWith("violates")) return warning(`a policy may refuse Ceph's privileged Pods: ${refusal}`);
+    const label = `kubectl label --overwrite namespace ${namespace} pod-security.kubernetes.io/enforce=privileged`;
+    return exists
+      ? failed(`a Pod of Ceph in namespace ${namespace} ${refusal}`, label)
+      : warning(`a Pod of Ceph in a new namespace ${refusal}; label ${namespace} once it exists`, label);
+  });
+}
+
+function drivers(seen: Installation): readonly Verdict[] {
+  const { namespace } = seen;
+  const [all, objects] = [need(seen.nodes), need(seen.drivers)];
+  const classes = need(seen.clusters).flatMap(({ metadata }) => classesOf(need(seen.classes), metadata.namespace));
+  const lack = lackOfDrivers(classes, objects, all);
+  const ofClasses = lack === undefined ? [] : [failed(explainCsi({ type: "classWithoutDriver", ...lack, namespace }))];
+  const registered = all.flatMap(({ metadata }) =>
+    Object.values(metadata.annotations ?? {}).flatMap((text) => text.match(cephDriver) ?? []),
+  );
+  const names = new Set([...(objects ?? []).map(({ metadata }) => metadata.name), ...registered]);
+  const verdicts = [...names].sort().map((name) => {
+    const count = all.filter((node) => hasRegistered(node, name)).length;
+    if (count === 0) return failed(`${name} runs on no node; check ceph-csi-operator and its Pods`, `kubectl -n ${namespace} get pods`);
+    return ok(`${name} runs on ${count} of ${all.length} nodes`);
+  });
+  if (verdicts.length + ofClasses.length > 0) return [...ofClasses, ...verdicts];
+  const isDue = hasOperator(seen) || need(seen.clusters).length > 0;
+  return [
+    isDue ? warning("none is installed, so Pods get no volumes; jackdaw manifests and the chart have them") : ok("not installed yet"),
+  ];
+}
+
+const cephDriver = /(?<=")[\w.-]+\.csi\.ceph\.com(?=":)/g;
+
+function snapshots({ hasSnapshotKinds, pods }: Installation): readonly Verdict[] {
+  const see = 'see "Snapshots" in docs/install.md';
+  if (!need(hasSnapshotKinds)) return [warning(`the CRDs of VolumeSnapshots are missing; volumes work without them; ${see}`)];
+  const found = need(pods).find((pod) => isReady(pod) && pod.spec?.containers.some(({ image }) => image?.includes("snapshot-controller")));
+  if (found !== undefined) return [ok(`the snapshot-controller runs in namespace ${namespaceOf(found)}`)];
+  return [warning(`no Pod runs the snapshot-controller; unless your provider runs it, no snapshot becomes ready; ${see}`)];
+}
+
+const kernelOf = (node: Node) => node.status?.nodeInfo?.kernelVersion;
+
+function kernels(seen: Installation): readonly Verdict[] {
+  const linux = need(seen.nodes).filter(({ status }) => status?.nodeInfo?.operatingSystem !== "windows");
+  const specs = need(seen.clusters).map(({ spec }) => withDefaults(spec));
+  const hasNewKeys = specs.some(({ security }) => security.cephx.csi.type === "aes256k");
+  const oldForKeys = hasNewKeys ? nodesWithOldKernels(linux) : [];
+  const needs = [
+    { from: [5, 11], applies: specs.some(({ network }) => network.requiresMsgr2), say: failed, what: "mount volumes over msgr2" },
+    { from: [4, 17], applies: true, say: warning, what: "limit the size of CephFS volumes" },
+  ] as const;
+  const problems = needs.flatMap(({ from: [major, minor], applies, say, what }) => {
+    const old = applies ? linux.filter((node) => isBefore(kernelOf(node), major, minor)) : [];
+    return old.length === 0 ? [] : [say(`${namesOf(old)} cannot ${what}, which needs Linux ${major}.${minor}; update the kernel`)];
+  });
+  if (oldForKeys.length > 0) problems.unshift(failed(explainCsi({ type: "oldKernels", nodes: oldForKeys })));
+  return orOk(problems, saySome([...new Set(linux.flatMap((node) => kernelOf(node) ?? []))].sort()) || "no node reports its kernel");
+}
+
+function nodes(seen: Installation): readonly Verdict[] {
+  const [all, clusters] = [need(seen.nodes), need(seen.clusters)];
+  if (clusters.length === 0) return [roomForExample(seen)];
+  const problems = clusters.flatMap((cluster) => {
+    const { namespace } = cluster.metadata;
+    const { mon, placement } = withDefaults(cluster.spec);
+    const usable = all.filter((node) => isSchedulable(node, schedulingOf(placement.all, placement["mon"]))).length;
+    const isShort = !isExternal(cluster) && usable < (mon.allowMultiplePerNode ? 1 : mon.count);
+    const pending = need(seen.pods).filter(
+      ({ metadata, status }) => metadata.namespace === namespace && status?.conditions?.some(({ reason }) => reason === "Unschedulable"),
+    );
+    const describe = `kubectl -n ${namespace} describe pod ${pending[0]?.metadata.name}`;
+    return [
+      ...(isShort
+        ? [warning(`mon.count is ${mon.count} in namespace ${namespace}, but only ${usable} of ${all.length} nodes can take a mon`)]
+        : []),
+      ...(pending.length > 0 ? [failed(`no node takes ${namesOf(pending)}`, describe)] : []),
+    ];
+  });
+  return orOk(problems, "no Pod of Ceph waits for a node");
+}
+
+/** How many nodes have room for a mon, a mgr and an OSD of the example, next to the Pods of all namespaces. */
+function roomForExample({ namespace, example, nodes: seenNodes, pods }: Installation): Verdict {
+  const { mon, resources } = withDefaults(example.spec);
+  const containers = ["mon", "mgr", "osd"].map((name) => ({ name, resources: resources[name] ?? {} }));
+  const all = need(seenNodes);
+  const fit = podFit(namespace, all, need(pods));
+  const misfits = all.flatMap((node) => {
+    const misfit = fit({ template: { spec: { containers } } }, node);
+    const why =
+      misfit?.type === "resources" ? `too little ${misfit.resource}` : misfit?.type === "tolerations" ? misfit.taint : misfit?.type;
+    return why === undefined ? [] : [`${node.metadata.name} (${why})`];
+  });
+  const count = all.length - misfits.length;
+  const room = `${count} of ${all.length} nodes have room for a mon, a mgr and an OSD of manifests/cluster.yaml`;
+  if (count >= mon.count) return ok(room);
+  const without = misfits.length > 0 ? `; without room: ${saySome(misfits)}` : "";
+  return warning(`${room}, which needs ${mon.count}${without}; manifests/cluster-test.yaml runs on one small node`);
+}

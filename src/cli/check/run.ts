@@ -1,0 +1,53 @@
+import { createTextReader, silentLogger } from "../../kube/index.ts";
+import { version } from "../../version.ts";
+import type { Io } from "../command.ts";
+import { withKubernetes } from "../connect.ts";
+import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
+import { namespaceOf } from "../settings.ts";
+import { screenOf } from "../terminal.ts";
+import { checkCluster } from "./check-cluster.ts";
+import { checkFiles, loadResources } from "./check-files.ts";
+import { explainChecks, explainFiles } from "./explain.ts";
+import { readManifestFiles } from "./read-files.ts";
+
+type CheckFlags = Texts<"namespace" | "kubeconfig" | "context" | "output"> & Switches<"strict"> & { readonly filename: readonly string[] };
+
+/**
+ * Runs `jackdaw check`. Resolves to 2 if something fails, with `--strict` also for anything else that is not in order, and otherwise to 0.
+ * `more` are the files that a shell makes of `-f *.yaml`.
+ *
+ * @throws SettingsError, ConfigurationError, KubeError if it cannot check at all
+ */
+export async function runCheck(flags: CheckFlags, more: readonly string[], io: Io): Promise<number> {
+  const screen = screenOf(io.stdout, io.env);
+  const end = (result: object, text: string, grades: readonly string[]): number => {
+    const passed = grades.every((grade) => grade === "ok" || (!flags.strict && grade !== "error" && grade !== "failed"));
+    io.print(flags.output === "json" ? `${JSON.stringify({ passed, ...result }, null, 2)}\n` : text);
+    return passed ? 0 : 2;
+  };
+  if (flags.filename.length > 0) {
+    // only `-` opens the input
+    const input = { [Symbol.asyncIterator]: () => io.stdin.iterator() };
+    const result = await checkFiles(await readManifestFiles([...flags.filename, ...more], input), await loadResources());
+    return end(
+      result,
+      explainFiles(result, screen),
+      result.findings.map(({ severity }) => severity),
+    );
+  }
+  if (more.length > 0) throw new SettingsError(`write -f before the files: ${io.program} check -f ${more.join(" ")}`);
+  const checks = await withKubernetes(flags, { env: io.env, agent: "jackdaw-check" }, async ({ kube, credentials }) => {
+    const reader = createTextReader({ credentials, log: silentLogger, userAgent: `jackdaw-check/${version}` });
+    try {
+      // the checks find the operator and all CephClusters themselves
+      return await checkCluster(kube, reader, namespaceOf("--namespace", flags.namespace ?? "rook-ceph"));
+    } finally {
+      await reader.close();
+    }
+  });
+  return end(
+    { checks },
+    explainChecks(checks, screen),
+    checks.map(({ result }) => result),
+  );
+}

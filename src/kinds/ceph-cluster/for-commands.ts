@@ -1,0 +1,3 @@
+// The rules and words of the CephCluster's topics that commands share with the operator. Only this folder may import a topic.
+export { explainCsi } from "./csi/explain.ts";
+export { nodesWithOldKernels } from "./pass/old-kernels.ts";

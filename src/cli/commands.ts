@@ -13,6 +13,27 @@ const listFlags = {
 
 /** The commands by their names. The help and docs/reference/commands.md list those of a group in this order. */
 export const commands = {
+  status: defineCommand({
+    group: "Look at a cluster",
+    summary: "show what is wrong with a cluster, and what to do",
+    details:
+      "It changes nothing. It exits with 0 if there are at most warnings, with 2 if you have to act or to wait, and with 3 if clients cannot read or write. See docs/troubleshooting.md.",
+    flags: {
+      ...clusterFlags,
+      ...outputFlag,
+      all: { about: "show every problem and claim, also beyond one screen" },
+      watch: { short: "w", about: "look again until you stop it" },
+      wait: { about: "wait until there are at most warnings" },
+      timeout: { value: "TIME", about: "how long to wait, such as 90s or 1h; default: 10m" },
+    },
+    examples: [
+      ["status", "the first look when something is wrong"],
+      ["status --watch", "follow an update"],
+      ["status --wait --timeout 30m", "in a script, after kubectl apply"],
+    ],
+    run: async ({ flags }, io) => (await import("./status/run.ts")).runStatus(flags, io),
+  }),
+
   disks: defineCommand({
     group: "Look at a cluster",
     summary: "list the disks of OSDs, and why others are unused",

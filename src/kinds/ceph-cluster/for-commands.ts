@@ -1,3 +1,6 @@
 // The rules and words of the CephCluster's topics that commands share with the operator. Only this folder may import a topic.
 export { explainCsi } from "./csi/explain.ts";
+export { explainMonExit } from "./mon/pod/explain-exit.ts";
+export { explainOsdExit } from "./osd/explain-exit.ts";
+export { apps } from "./pass/names.ts";
 export { nodesWithOldKernels } from "./pass/old-kernels.ts";

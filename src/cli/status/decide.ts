@@ -1,0 +1,254 @@
+import { compareCephVersions, parseCephVersion } from "../../ceph/ceph-version.ts";
+import type { CephStatus } from "../../ceph/commands/cluster.ts";
+import { classesOf, hasRegistered } from "../../csi/observe/drivers.ts";
+import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
+import { sayLabel } from "../../daemons/image/daemon-images.ts";
+import { cephVersionLabel } from "../../daemons/labels.ts";
+import { labelled } from "../../daemons/lookups.ts";
+import { daemonTypes } from "../../kinds/index.ts";
+import type { Deployment } from "../../kube/index.ts";
+import { cephFindings, recordOf } from "./ceph-findings.ts";
+import {
+  daemonsAway,
+  driverFindings,
+  nodeFindings,
+  operatorFindings,
+  operatorState,
+  recoveryFindings,
+  startingFindings,
+  troubleFindings,
+} from "./daemon-findings.ts";
+import { formatTitles, objectFindings, objectStates } from "./object-findings.ts";
+import { isUnready, type Observed } from "./observe.ts";
+import { type Finding, type Problem, problemsOf, type Severity } from "./problems.ts";
+import { type Step, stepsOf, type Target } from "./remedy.ts";
+
+/** All that `jackdaw status` says; `--output json` prints it, and docs/troubleshooting.md describes it. */
+export interface Status {
+  /** The severity of the first problem; `healthy` if there are at most notes. */
+  readonly state: Exclude<Severity, "note"> | "healthy";
+  readonly time: string;
+  readonly namespace: string;
+  /** The CephCluster. */
+  readonly name: string | undefined;
+  /** `isLive` is false if the figures are from the CephCluster's status. Undefined if neither Ceph nor a current status has any. */
+  readonly ceph: { readonly health: string; readonly isLive: boolean } | undefined;
+  /** The versions of Ceph that the daemons' Deployments have, the oldest first. */
+  readonly versions: readonly string[];
+  readonly capacity: { readonly usedBytes: number; readonly totalBytes: number } | undefined;
+  readonly placementGroups: { readonly total: number; readonly clean: number; readonly inactive: number } | undefined;
+  /** Copies of objects that Ceph has yet to make or move; undefined if there are none. */
+  readonly recovery: Recovery | undefined;
+  readonly daemons: readonly DaemonCount[];
+  /** For each type, how many daemons run the newest version; undefined if all do. */
+  readonly update: readonly DaemonCount[] | undefined;
+  readonly operator: "running" | "down" | "unknown";
+  /** The CSI drivers of the cluster's StorageClasses and of ceph-csi-operator, and on how many nodes each is registered. */
+  readonly drivers: readonly { readonly name: string; readonly nodes: number; readonly isMissing: boolean }[];
+  readonly objects: { readonly total: number; readonly notReady: readonly NotReady[] };
+  /** The worst first. */
+  readonly problems: readonly ToldProblem[];
+}
+
+/** Of the daemons of a type. */
+export interface DaemonCount {
+  readonly type: string;
+  readonly ready: number;
+  readonly wanted: number;
+}
+
+interface Recovery {
+  readonly degraded: number;
+  readonly misplaced: number;
+  readonly copies: number;
+  readonly bytesPerSecond: number;
+}
+
+type NotReady = Readonly<Record<"kind" | "namespace" | "name" | "reason" | "message", string>>;
+
+/** A problem in words. */
+export interface ToldProblem extends Pick<Finding, "severity" | "code" | "summary" | "detail"> {
+  readonly since: string | undefined;
+  readonly effects: readonly string[];
+  readonly claims: readonly string[];
+  readonly remedy: readonly Step[];
+}
+
+/** The exit code for scripts: 0 if nobody has to act or wait, 2 if somebody has to, 3 if clients are stopped. */
+export function exitCodeOf({ state }: Pick<Status, "state">): number {
+  return { healthy: 0, warning: 0, progress: 2, fault: 2, outage: 3 }[state];
+}
+
+/** The status of what was observed. `access` has the flags with which the user has reached Kubernetes. */
+export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): Status {
+  const operator = operatorState(seen);
+  const isOperatorDown = operator.type === "down";
+  const away = daemonsAway(seen);
+  const states = objectStates(seen);
+  const ofObjects = objectFindings(seen, states, isOperatorDown);
+  // each finding comes after all that may cause it
+  const findings = [
+    ...clusterFindings(seen),
+    ...recoveryFindings(seen),
+    ...nodeFindings(seen, away),
+    ...troubleFindings(seen, away),
+    ...operatorFindings(seen, operator),
+    ...ofObjects.causes,
+    ...startingFindings(away),
+    ...cephFindings(seen, isOperatorDown),
+    ...driverFindings(seen),
+    ...gapFindings(seen),
+    ...ofObjects.effects,
+  ];
+  const problems = problemsOf(findings).map((problem) => tell(problem, { ...access, namespace: seen.namespace }));
+  const worst = problems[0]?.severity ?? "note";
+  const notReady = states
+    .filter(({ isReady }) => !isReady)
+    .map(({ object: { kind, metadata }, reason, message }) => ({
+      kind,
+      namespace: metadata.namespace,
+      name: metadata.name,
+      reason,
+      message,
+    }));
+  return {
+    state: worst === "note" ? "healthy" : worst,
+    time: new Date(seen.now).toISOString(),
+    namespace: seen.namespace,
+    name: seen.cluster?.metadata.name,
+    ...cephFigures(seen, isOperatorDown),
+    ...daemonFigures(seen),
+    operator: operator.type,
+    drivers: driverFigures(seen),
+    objects: { total: states.length, notReady },
+    problems,
+  };
+}
+
+function clusterFindings({ cluster, clusters, namespace }: Observed): Finding[] {
+  if (cluster !== undefined || clusters === undefined) return [];
+  const others = [...new Set(clusters.map(({ metadata }) => metadata.namespace))].sort().slice(0, 3);
+  const help = others.map((other) => `choose the namespace of one: jackdaw status -n ${other}`);
+  const fallback = "create one, as docs/install.md describes; to check the installation: jackdaw check";
+  return [
+    {
+      severity: "fault",
+      code: "ClusterMissing",
+      summary: `There is no CephCluster in namespace ${namespace}`,
+      help,
+      fallback,
+      explains: ["cluster"],
+    },
+  ];
+}
+
+/** A user who cannot see the CephCluster must not be told that it is well. */
+function gapFindings({ gaps, clusters }: Observed): Finding[] {
+  if (gaps.length === 0) return [];
+  const rights = [...new Set(gaps.flatMap((gap) => ("right" in gap ? `${gap.right.verb} ${gap.right.resource}` : [])))].sort();
+  const [failure] = gaps.flatMap((gap) => ("words" in gap ? gap.words : []));
+  const why = [...(rights.length === 0 ? [] : [`you may not ${sayObjects(rights)}`]), ...(failure === undefined ? [] : [failure])];
+  const help =
+    rights.length === 0 ? "try again: jackdaw status" : "ask an administrator for these rights; to list yours: kubectl auth can-i --list";
+  const isBlind = clusters === undefined || failure !== undefined;
+  return [
+    { severity: isBlind ? "fault" : "warning", code: "Incomplete", summary: `This status is incomplete: ${why.join("; ")}`, help: [help] },
+  ];
+}
+
+function tell({ severity, cause, effects }: Problem, target: Target): ToldProblem {
+  const { code, summary, detail, since, help, fallback } = cause;
+  const own = stepsOf(help, target);
+  const hasCommand = own.some(({ commands }) => commands.length > 0);
+  const more = [
+    ...(hasCommand || fallback === undefined ? [] : [fallback]),
+    ...[cause, ...effects].flatMap(({ lastResort }) => lastResort ?? []),
+  ];
+  const titles = effects.flatMap(({ objects = [] }) => objects);
+  const kinds = [...Map.groupBy(titles, (title) => title.split(" ")[0]).values()].map(formatTitles);
+  const checks = effects.filter(({ isCheck }) => isCheck).map((check) => check.code);
+  const told = effects.filter((each) => each.objects === undefined && (each.isCheck !== true || each.severity === "outage"));
+  return {
+    severity,
+    code,
+    summary,
+    detail: detail || undefined,
+    since: since === undefined ? undefined : new Date(since).toISOString(),
+    effects: [
+      ...(cause.effects ?? []),
+      ...told.map((each) => each.summary),
+      ...(kinds.length === 0 ? [] : [`Not Ready: ${kinds.join("; ")}`]),
+      ...(checks.length === 0 ? [] : [`Ceph reports ${checks.join(", ")}`]),
+    ],
+    claims: [...new Set([cause, ...effects].flatMap(({ claims = [] }) => claims))].sort(),
+    remedy: [...own, ...stepsOf(more, target)],
+  };
+}
+
+/** The fields that `ceph status` has only while there is something to recover. */
+type Recovering = Partial<Record<`${"degraded" | "misplaced"}_${"objects" | "total"}` | "recovering_bytes_per_sec", number>>;
+
+function cephFigures(seen: Observed, isOperatorDown: boolean): Pick<Status, "ceph" | "capacity" | "placementGroups" | "recovery"> {
+  const capacityOf = (usedBytes = 0, totalBytes = 0) => (totalBytes === 0 ? undefined : { usedBytes, totalBytes });
+  if (seen.ceph.type !== "answered") {
+    const hasNoQuorum = seen.ceph.type === "silent" && !seen.ceph.hasMajority;
+    const { health, capacity } = (hasNoQuorum ? undefined : recordOf(seen, isOperatorDown)) ?? {};
+    const ceph = health === undefined ? undefined : { health, isLive: false };
+    return { ceph, capacity: capacityOf(capacity?.bytesUsed, capacity?.bytesTotal), placementGroups: undefined, recovery: undefined };
+  }
+  const { health, mgrmap } = seen.ceph.health.status;
+  const pgmap: CephStatus["pgmap"] & Recovering = seen.ceph.health.status.pgmap;
+  const { degraded_objects: degraded = 0, misplaced_objects: misplaced = 0, recovering_bytes_per_sec: bytesPerSecond = 0 } = pgmap;
+  const copies = pgmap.degraded_total ?? pgmap.misplaced_total ?? 0;
+  const count = (has: (states: readonly string[]) => boolean) =>
+    pgmap.pgs_by_state.reduce((sum, each) => sum + (has(each.state_name.split("+")) ? each.count : 0), 0);
+  const serves = (states: readonly string[]) => states.includes("active") && !states.includes("stale");
+  const pgs = {
+    total: pgmap.num_pgs,
+    clean: count((states) => serves(states) && states.includes("clean")),
+    inactive: count((states) => !serves(states)),
+  };
+  return {
+    ceph: { health: health.status, isLive: true },
+    capacity: capacityOf(pgmap.bytes_used, pgmap.bytes_total),
+    // only an active mgr knows the PGs
+    placementGroups: mgrmap.available && pgs.total > 0 ? pgs : undefined,
+    recovery: degraded + misplaced > 0 ? { degraded, misplaced, copies, bytesPerSecond } : undefined,
+  };
+}
+
+function daemonFigures({ deployments, ceph }: Observed): Pick<Status, "daemons" | "versions" | "update"> {
+  const status = ceph.type === "answered" ? ceph.health.status : undefined;
+  // a daemon may run and still not serve
+  const serving: Readonly<Record<string, number | undefined>> = { mon: status?.quorum.length, osd: status?.osdmap.num_up_osds };
+  const labelOf = ({ metadata }: Deployment) => metadata.labels?.[cephVersionLabel];
+  const versions = [...new Set(deployments.flatMap((each) => labelOf(each) ?? []))]
+    .flatMap((label) => {
+      const version = parseCephVersion(label);
+      return version === undefined ? [] : [{ label, version }];
+    })
+    .sort((a, b) => compareCephVersions(a.version, b.version))
+    .map(({ label }) => label);
+  const countsOf = (readyOf: (deployment: Deployment) => number): DaemonCount[] =>
+    daemonTypes.flatMap(({ type, app }) => {
+      const all = labelled(deployments, "app", app);
+      const wanted = all.reduce((sum, { spec }) => sum + Math.max(spec?.replicas ?? 1, 1), 0);
+      const ready = all.reduce((sum, each) => sum + readyOf(each), 0);
+      return wanted === 0 ? [] : [{ type, ready: Math.min(ready, wanted, serving[type] ?? wanted), wanted }];
+    });
+  const readyOf = (deployment: Deployment) => deployment.status?.readyReplicas ?? 0;
+  const updatedOf = (each: Deployment) => (labelOf(each) === versions.at(-1) && !isUnready(each) ? readyOf(each) : 0);
+  return { versions: versions.map(sayLabel), daemons: countsOf(readyOf), update: versions.length > 1 ? countsOf(updatedOf) : undefined };
+}
+
+function driverFigures({ csi, nodes, namespace }: Observed): Status["drivers"] {
+  const names = [
+    ...classesOf(csi.classes, namespace).map(({ provisioner }) => provisioner),
+    ...csi.drivers.map(({ metadata }) => metadata.name),
+  ];
+  return [...new Set(names)].sort().map((name) => ({
+    name,
+    nodes: nodes.filter((node) => hasRegistered(node, name)).length,
+    isMissing: csi.lack?.provisioners.includes(name) === true,
+  }));
+}

@@ -1,0 +1,61 @@
+/** From the worst to the least. `outage`: clients are stopped. `fault`: a user has to act. `progress`: the operator or Ceph is at work. */
+export const severities = ["outage", "fault", "progress", "warning", "note"] as const;
+
+export type Severity = (typeof severities)[number];
+
+/** One thing that is wrong, as the operator, Ceph or Kubernetes tells it. It may be the effect of another one. */
+export interface Finding {
+  readonly severity: Severity;
+  /** A reason of a condition, a health check of Ceph, or a name in their style. */
+  readonly code: string;
+  readonly summary: string;
+  readonly detail?: string | undefined;
+  /** Milliseconds since 1970. */
+  readonly since?: number | undefined;
+  /** Remedies as messages have them: clauses, which may contain commands. */
+  readonly help: readonly string[];
+  /** A remedy with a command, in case `help` has none. */
+  readonly fallback?: string | undefined;
+  /** A remedy that also applies if this finding is the effect of another one. */
+  readonly lastResort?: string;
+  /** What it causes by itself. */
+  readonly effects?: readonly string[];
+  /** The applications' claims that it affects, as `namespace/name`. */
+  readonly claims?: readonly string[];
+  /** Set if it is about objects that are not Ready: each as `Kind name`. */
+  readonly objects?: readonly string[];
+  /** Set if it is a health check of Ceph. */
+  readonly isCheck?: boolean;
+  /** Topics, such as `osd` or `space`: it is an effect of an earlier finding that `explains` one of those that it `follows`. */
+  readonly explains?: readonly string[];
+  readonly follows?: readonly string[];
+}
+
+/** A cause with its effects. It is as severe as the worst of them. */
+export interface Problem {
+  readonly severity: Severity;
+  readonly cause: Finding;
+  readonly effects: readonly Finding[];
+}
+
+/** The remedy for work in progress. */
+export const helpToWait = "wait; to follow it: jackdaw status --watch";
+
+const rankOf = ({ severity }: { readonly severity: Severity }) => severities.indexOf(severity);
+
+/** Puts each finding under the first earlier one that explains it, and sorts the causes by harm. Causes of equal harm keep their order. */
+export function problemsOf(findings: readonly Finding[]): Problem[] {
+  const problems: { severity: Severity; cause: Finding; effects: Finding[]; topics: Set<string> }[] = [];
+  for (const finding of findings) {
+    const { severity, follows = [], explains = [] } = finding;
+    const problem = follows.length === 0 ? undefined : problems.find(({ topics }) => follows.some((topic) => topics.has(topic)));
+    if (problem === undefined) {
+      problems.push({ severity, cause: finding, effects: [], topics: new Set(explains) });
+      continue;
+    }
+    problem.effects.push(finding);
+    if (rankOf(finding) < rankOf(problem)) problem.severity = severity;
+    for (const topic of explains) problem.topics.add(topic);
+  }
+  return problems.map(({ severity, cause, effects }) => ({ severity, cause, effects })).sort((a, b) => rankOf(a) - rankOf(b));
+}

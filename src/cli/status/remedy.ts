@@ -1,0 +1,70 @@
+// Messages are sentences, because a status has only one line. These functions take them apart for a screen.
+
+import { shellWord } from "../../ceph/quote.ts";
+
+/** A part of a remedy: words, and the commands to which they lead. */
+export interface Step {
+  readonly text: string;
+  readonly commands: readonly string[];
+}
+
+/** What a copied command needs to reach the cluster that the user looks at. */
+export interface Target {
+  readonly namespace: string;
+  /** How the user starts this program; `jackdaw` by default. */
+  readonly program?: string;
+  readonly kubeconfig?: string | undefined;
+  readonly context?: string | undefined;
+}
+
+/** How the operator's remedies begin. */
+const imperative =
+  /^(add|allow|attach|bring|change|check|choose|correct|create|delete|detach|fix|free|give|if|install|keep|kubectl|lower|make|name|raise|reattach|reduce|remove|renew|repair|replace|restore|revert|run|see|set|stop|switch|to|tolerate|uncordon|undo|unmount|update|use|wipe) /;
+
+/** A command at the end of its clause, or before a comma. One that a colon follows is part of an error. */
+const commandPattern = /(?:^|(?<=: )|\b(?:run|see) )(?:"((?:kubectl|ceph|jackdaw) .*)"|((?:kubectl|ceph|jackdaw) (?:(?!: |, ).)+))(?:$|, )/;
+
+/** The clauses of a message before its first remedy, and the rest, which is empty if it has no remedy. */
+export function splitMessage(message: string): { readonly cause: string; readonly help: string } {
+  const clauses = message.split("; ");
+  const at = clauses.findIndex((clause, index) => index > 0 && imperative.test(clause));
+  return at < 0 ? { cause: message, help: "" } : { cause: clauses.slice(0, at).join("; "), help: clauses.slice(at).join("; ") };
+}
+
+/** The steps of remedies, with commands that work as they are. Remedies with the same words share a step. */
+export function stepsOf(remedies: readonly string[], target: Target): Step[] {
+  const steps = new Map<string, Set<string>>();
+  const add = (words: readonly string[], command?: string) => {
+    const text = words.filter((each) => each !== "").join("; ");
+    if (text === "" && command === undefined) return;
+    steps.set(text, new Set([...(steps.get(text) ?? []), ...(command === undefined ? [] : [complete(command, target)])]));
+  };
+  for (const remedy of remedies) {
+    let words: string[] = [];
+    for (const clause of remedy.split("; ")) {
+      const match = commandPattern.exec(clause);
+      if (match === null) {
+        words.push(clause);
+        continue;
+      }
+      const verb = /^(run|see) /.exec(match[0])?.[1] ?? "";
+      add([...words, `${clause.slice(0, match.index)}${verb}`.replace(/:? $/, "")], match[1] ?? match[2]);
+      words = [clause.slice(match.index + match[0].length)];
+    }
+    add(words);
+  }
+  return [...steps].map(([text, commands]) => ({ text, commands: [...commands] }));
+}
+
+/** Without the user's context, a copied command would change another cluster. */
+function complete(command: string, { namespace, program = "jackdaw", kubeconfig, context }: Target): string {
+  const access = [kubeconfig && ` --kubeconfig ${shellWord(kubeconfig)}`, context && ` --context ${shellWord(context)}`].join("");
+  const hasNamespace = / (-n|--namespace) /.test(command);
+  const own = `${hasNamespace || namespace === "rook-ceph" ? "" : ` -n ${namespace}`}${access}`;
+  if (command.startsWith("ceph ")) return `${program} tools${own} ${command}`;
+  if (command.startsWith("jackdaw ")) return `${program}${command.slice("jackdaw".length)}${own}`;
+  const needsNamespace = !hasNamespace && !/ (nodes?|uncordon|storageclass|auth) /.test(command);
+  return command
+    .replace(/^kubectl/, needsNamespace ? `kubectl -n ${namespace}` : "kubectl")
+    .replaceAll(/(^|\| )kubectl/g, (all) => all + access);
+}

@@ -1,0 +1,104 @@
+import { asStored, type Clock, isKubeError } from "../../kube/index.ts";
+import type { Io } from "../command.ts";
+import { chooseNamespace, withKubernetes } from "../connect.ts";
+import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
+import { screenOf } from "../terminal.ts";
+import { decide, exitCodeOf, type Status } from "./decide.ts";
+import { observe } from "./observe.ts";
+import { renderStatus } from "./screen.ts";
+
+/** The command line of `jackdaw status`. */
+export type StatusFlags = Texts<"namespace" | "kubeconfig" | "context" | "output" | "timeout"> & Switches<"watch" | "wait" | "all">;
+
+/** What `follow` needs. */
+export interface Following {
+  readonly look: () => Promise<Status>;
+  readonly clock: Clock;
+  /** Gets each status, or the error of a look that may succeed later. */
+  readonly show: (status: Status | Error) => void;
+  readonly stop: AbortSignal;
+  /** Milliseconds after which to stop waiting for a cluster that needs nothing; undefined to go on until `stop`. */
+  readonly waitMs: number | undefined;
+}
+
+/** Milliseconds between two looks, at least. */
+const pauseMs = 2000;
+/** The lines that the status may fill where no terminal says how many it has. */
+const usualHeight = 50;
+
+/**
+ * Runs `jackdaw status`. Resolves to the exit code; see `exitCodeOf`.
+ *
+ * @throws SettingsError, ConfigurationError, KubeError
+ */
+export async function runStatus(flags: StatusFlags, io: Io): Promise<number> {
+  const waitMs = waitMsOf(flags);
+  return withKubernetes(flags, { env: io.env, agent: "jackdaw-status" }, async (connection) => {
+    const namespace = await chooseNamespace(connection, flags.namespace);
+    const access = { program: io.program, kubeconfig: flags.kubeconfig, context: flags.context };
+    const look = async () => decide(await observe({ ...connection, kube: asStored(connection.kube), namespace }), access);
+    const isLive = flags.watch || flags.wait;
+    const show = isLive ? liveOutput(flags, io) : undefined;
+    const last = show === undefined ? await look() : await follow({ look, show, clock: connection.clock, stop: io.untilStopped(), waitMs });
+    // a watch has shown it already
+    if (!flags.watch && !(flags.wait && redraws(flags, io))) io.print(textOf(last, flags, io));
+    return exitCodeOf(last);
+  });
+}
+
+/** @throws SettingsError */
+function waitMsOf({ wait, timeout }: StatusFlags): number | undefined {
+  if (timeout === undefined) return wait ? 600_000 : undefined;
+  if (!wait) throw new SettingsError("--timeout has no effect without --wait; add that, or leave it out");
+  const [, count, unit = "s"] = /^(\d{1,6})([smh])?$/.exec(timeout) ?? [];
+  if (count === undefined) throw new SettingsError(`--timeout is ${JSON.stringify(timeout)}; it must be a time such as 90s, 10m or 1h`);
+  return Number(count) * (unit === "h" ? 3600 : unit === "m" ? 60 : 1) * 1000;
+}
+
+/**
+ * Looks again and again, and resolves to the last status. It outlasts an API server that is away for a while.
+ *
+ * @throws KubeError if the last look has failed, or one fails for good
+ */
+export async function follow({ look, clock, show, stop, waitMs }: Following): Promise<Status> {
+  const deadline = clock.now() + (waitMs ?? Infinity);
+  for (;;) {
+    const began = clock.now();
+    const result = await look().catch((error: unknown) => {
+      if (isKubeError(error) && error.transient) return error;
+      throw error;
+    });
+    show(result);
+    const isDone = waitMs !== undefined && !(result instanceof Error) && exitCodeOf(result) === 0;
+    const left = deadline - clock.now();
+    // a large cluster gets as much rest as a look takes
+    if (!isDone && left > 0) await clock.sleep(Math.min(left, Math.max(pauseMs, clock.now() - began)), stop).catch(() => {});
+    if (!isDone && left > 0 && !stop.aborted) continue;
+    if (result instanceof Error) throw result;
+    return result;
+  }
+}
+
+const redraws = ({ output }: StatusFlags, { stdout, env }: Io) => output !== "json" && stdout.isTTY && env["TERM"] !== "dumb";
+
+function textOf(status: Status, { output, all, watch }: StatusFlags, { stdout, env }: Io): string {
+  if (output === "json") return `${JSON.stringify(status, null, watch ? undefined : 2)}\n`;
+  // the prompt needs a line
+  const height = all ? undefined : (stdout.rows || usualHeight) - 1;
+  return renderStatus(status, { ...screenOf(stdout, env), height });
+}
+
+/** A terminal is redrawn. Elsewhere, `--watch` prints each status that differs from the last, and `--wait` says what it waits for. */
+function liveOutput(flags: StatusFlags, io: Io): Following["show"] {
+  let last = "";
+  return (result) => {
+    const isError = result instanceof Error;
+    if (redraws(flags, io)) return void io.print(`\u001b[H\u001b[J${isError ? `${result.message}\n` : textOf(result, flags, io)}`);
+    const awaited = isError ? result.message : exitCodeOf(result) === 0 ? "" : result.problems[0]?.summary;
+    const essence = (isError || !flags.watch ? awaited : JSON.stringify({ ...result, time: "", capacity: undefined })) ?? "";
+    if (essence === last) return;
+    last = essence;
+    if (!isError && flags.watch) io.print(`${flags.output === "json" ? "" : `--- ${result.time}\n`}${textOf(result, flags, io)}`);
+    else if (essence !== "") io.stderr.write(`waiting: ${essence}\n`);
+  };
+}

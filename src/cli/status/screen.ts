@@ -1,0 +1,180 @@
+import { stripVTControlCharacters } from "node:util";
+import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
+import { type Screen, saySize, wrap } from "../terminal.ts";
+import type { DaemonCount, Status, ToldProblem } from "./decide.ts";
+import type { Severity } from "./problems.ts";
+
+/** A screen, and how much of it the status may fill. */
+export interface Page extends Screen {
+  /** In lines. The first problem is always whole. Without it, nothing is left out. */
+  readonly height?: number | undefined;
+}
+
+type Style = Parameters<Screen["paint"]>[0];
+
+const labelWidth = 10;
+const barWidth = 20;
+/** Longer lines are hard to read. */
+const widest = 120;
+/** The most problems that get one line each when the page is full. */
+const mostBrief = 5;
+/** A blank at which no line breaks. */
+const glue = "\u00a0";
+
+const styles: Readonly<Record<Severity | "healthy", Style>> = {
+  outage: ["red", "bold", "inverse"],
+  fault: ["red", "bold"],
+  progress: ["cyan", "bold"],
+  warning: ["yellow", "bold"],
+  note: "dim",
+  healthy: ["green", "bold"],
+};
+
+const headlines: Readonly<Record<Status["state"], string>> = {
+  outage: "has an outage",
+  fault: "needs your help",
+  progress: "is changing",
+  warning: "works, with warnings",
+  healthy: "is healthy",
+};
+
+/** The status for a reader: the verdict, the figures, and then the problems. Only commands are wider than the page: a break would spoil them. */
+export function renderStatus(status: Status, given: Page): string {
+  const page = { ...given, width: Math.min(given.width, widest) };
+  const who = status.name === undefined ? `Namespace ${status.namespace}` : `CephCluster ${status.namespace}/${status.name}`;
+  const headline = wrap(`${page.paint("bold", who)} ${page.paint(styles[status.state], headlines[status.state])}`, page.width);
+  const figures = figuresOf(status, page).flatMap(([label, text]) => (text === undefined ? [] : row(label, text, page)));
+  const blocks = [headline, ...(status.name === undefined && status.daemons.length === 0 ? [] : [figures.join("\n")])];
+  const now = Date.parse(status.time);
+  const linesWith = (block: string) => [...blocks, block].join("\n\n").split("\n").length;
+  for (const [index, problem] of status.problems.entries()) {
+    const block = renderProblem(problem, now, page);
+    const later = status.problems.length - index - 1;
+    const roomForLater = later === 0 ? 0 : Math.min(later, mostBrief) + 2;
+    const isFirst = index === 0 && problem.severity !== "note";
+    if (!isFirst && linesWith(block) + roomForLater > (page.height ?? Infinity)) {
+      blocks.push(renderBriefly(status.problems.slice(index), page));
+      break;
+    }
+    blocks.push(block);
+  }
+  return `${blocks.join("\n\n").replaceAll(glue, " ")}\n`;
+}
+
+/** A label, and a text that wraps beside it. */
+function row(label: string, text: string, { width, paint }: Page, style: Style = "dim", bullet = ""): string {
+  const start = (label === "" ? "" : paint(style, label)) + " ".repeat(labelWidth - label.length);
+  return wrap(text, width, start + bullet, " ".repeat(labelWidth + bullet.length));
+}
+
+/** Messages quote the logs of containers and the values of specs, which must not steer the terminal. */
+const clean = (text: string) => stripVTControlCharacters(text).replaceAll(/\p{Cc}/gu, " ");
+
+function renderProblem(problem: ToldProblem, now: number, page: Page): string {
+  const { severity, summary, detail, since, effects, claims, remedy } = problem;
+  const { paint, height } = page;
+  const labelled = (label: string, texts: readonly string[]) =>
+    texts.map((text, index) => row(index === 0 ? label : "", clean(text), page));
+  const age = since === undefined ? "" : `, ${`for ${formatAge(now - Date.parse(since))}`.replaceAll(" ", glue)}`;
+  const title = clean(summary)
+    .split(" ")
+    .map((word) => (severity === "note" ? word : paint("bold", word)));
+  const steps = remedy.flatMap(({ text, commands }, index) => [
+    ...(text === "" && index > 0 ? [] : labelled(index === 0 ? "Remedy" : "", [commands.length === 0 ? text : `${text || "run"}:`])),
+    ...commands.map((command) => `${" ".repeat(labelWidth + 2)}${paint("cyan", clean(command))}`),
+  ]);
+  return [
+    row(severity.toUpperCase(), title.join(" ") + age, page, styles[severity]),
+    ...labelled("", detail === undefined ? [] : [detail]),
+    ...effects.map((text, index) => row(index === 0 ? "Effects" : "", clean(text), page, "dim", "- ")),
+    ...labelled("Claims", claims.length === 0 ? [] : [height === undefined ? claims.join(", ") : sayObjects(claims)]),
+    ...steps,
+  ].join("\n");
+}
+
+function renderBriefly(problems: readonly ToldProblem[], page: Page): string {
+  const room = page.width - labelWidth;
+  const lines = problems.slice(0, mostBrief).map(({ severity, summary }) => {
+    const text = clean(summary);
+    return row(severity.toUpperCase(), text.length <= room ? text : `${text.slice(0, room - 1)}…`, page, styles[severity]);
+  });
+  const more = problems.length > mostBrief ? `and ${formatCount(problems.length - mostBrief)} more; ` : "";
+  return [...lines, row("", page.paint("dim", `${more}--all shows each with its remedy`), page)].join("\n");
+}
+
+function figuresOf(status: Status, page: Page): (readonly [label: string, text: string | undefined])[] {
+  const { daemons, update, versions, operator, objects } = status;
+  const { paint } = page;
+  const counts = (all: readonly DaemonCount[], style: Style) =>
+    all
+      .map(({ type, ready, wanted }) =>
+        ready < wanted ? paint(style, `${type}${glue}${ready}/${wanted}`) : `${type}${glue}${ready}/${wanted}`,
+      )
+      .join(", ");
+  const ready = `${formatCount(objects.total - objects.notReady.length)} of ${formatCount(objects.total)} Ready`;
+  const operatorWords = { running: "running", down: paint("red", "down"), unknown: "not found; it may run outside Kubernetes" };
+  return [
+    ["Ceph", formatCeph(status, page)],
+    ["Capacity", status.capacity && formatCapacity(status.capacity, page)],
+    ["Data", status.placementGroups && formatGroups(status.placementGroups, page)],
+    ["Recovery", status.recovery && formatRecovery(status.recovery)],
+    ["Daemons", daemons.length === 0 ? undefined : counts(daemons, "red")],
+    ["Update", update && `to ${versions.at(-1)}: ${counts(update, "cyan")}`],
+    ["Objects", operator === "down" ? `${ready} when the operator stopped` : objects.notReady.length > 0 ? paint("yellow", ready) : ready],
+    ["Drivers", formatDrivers(status, page)],
+    ["Operator", operatorWords[operator]],
+  ];
+}
+
+function formatCeph({ ceph, versions }: Status, { paint }: Page): string {
+  const version = versions.length === 0 ? "" : `, version ${sayObjects(versions)}`;
+  if (ceph === undefined) return `${paint("red", "health unknown")}${version}`;
+  const style = ceph.health === "HEALTH_OK" ? "green" : ceph.health === "HEALTH_WARN" ? "yellow" : "red";
+  return `${paint(style, ceph.health)}${ceph.isLive ? "" : " at the operator's last look"}${version}`;
+}
+
+function formatCapacity({ usedBytes, totalBytes }: NonNullable<Status["capacity"]>, { paint }: Page): string {
+  const share = Math.min(usedBytes / totalBytes, 1);
+  const filled = Math.round(share * barWidth);
+  const bar = "█".repeat(filled) + paint("dim", "░".repeat(barWidth - filled));
+  return `${bar} ${Math.floor(share * 100)}% used: ${saySize(usedBytes)} of ${saySize(totalBytes)} raw`;
+}
+
+function formatGroups({ total, clean, inactive }: NonNullable<Status["placementGroups"]>, { paint }: Page): string {
+  const all = `${formatCount(total)} placement ${total === 1 ? "group" : "groups"}`;
+  if (clean === total) return `${all}, ${total === 1 ? "" : "all "}active and clean`;
+  const parts = [
+    [inactive, "inactive", "red"],
+    [total - clean - inactive, "active but not clean", "yellow"],
+    [clean, "clean", "reset"],
+  ] as const;
+  return `${all}: ${parts.flatMap(([count, words, style]) => (count === 0 ? [] : paint(style, `${formatCount(count)} ${words}`))).join(", ")}`;
+}
+
+function formatRecovery({ degraded, misplaced, copies, bytesPerSecond }: NonNullable<Status["recovery"]>): string {
+  const done = Math.max(0, Math.floor((1 - (degraded + misplaced) / Math.max(copies, 1)) * 1000) / 10);
+  const left = [
+    ...(degraded === 0 ? [] : [`${formatCount(degraded)} missing`]),
+    ...(misplaced === 0 ? [] : [`${formatCount(misplaced)} to move`]),
+  ];
+  return `${done}% of copies in place, ${left.join(", ")}; ${bytesPerSecond === 0 ? "none moves now" : `${saySize(bytesPerSecond)}/s`}`;
+}
+
+function formatDrivers({ drivers }: Status, { paint }: Page): string {
+  const each = drivers.map(({ name, nodes, isMissing }) => {
+    // the prefix is the same for all drivers of a cluster
+    const type = name.split(".").at(-4) ?? name;
+    return isMissing ? paint("red", `${type} missing`) : `${type} on ${formatCount(nodes)} ${nodes === 1 ? "node" : "nodes"}`;
+  });
+  return each.join(", ") || "none";
+}
+
+const formatCount = (count: number) => count.toLocaleString("en");
+
+/** `40 s`, `12 min`, `5 h`, `3 days` */
+function formatAge(ms: number): string {
+  const seconds = Math.max(0, Math.round(ms / 1000));
+  if (seconds < 120) return `${seconds} s`;
+  if (seconds < 7200) return `${Math.floor(seconds / 60)} min`;
+  return seconds < 172_800 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86_400)} days`;
+}

@@ -214,6 +214,8 @@ export const commands = {
       ...namespaceFlag("the namespace of the CephCluster; default: rook-ceph"),
       fsid: { value: "FSID", about: "the cluster to bring back, if the nodes have data of several" },
       without: { value: "A,B", about: "the nodes, OSDs and file systems to leave out, such as node3,osd.2,fs.NAME" },
+      from: { value: "FILE", about: "a backup, for what neither the disks nor Kubernetes have any more" },
+      key: { value: "FILE", about: "the file with the private key for that backup" },
       ...kubeFlags,
       rebuild: { about: "allow it to rebuild the mons' store from the OSDs" },
       "dry-run": { about: "print what it would do" },
@@ -221,6 +223,7 @@ export const commands = {
     },
     examples: [
       ["recover --dry-run", "see what is lost, and what would bring it back"],
+      ["recover --from ceph.age --key backup.key", "also bring back passphrases, users, objects and PersistentVolumes"],
       ["recover -n storage", "bring back the cluster in the namespace storage"],
     ],
     run: async ({ flags }, io) => (await import("./recover/run.ts")).runRecover(flags, io),

@@ -27,6 +27,8 @@ def make_only_mon(copy, name, addresses):
 def facts_of(copy):
     write(copy + "/store.db/LOCK", "read")
     return {}
+def encrypted_osds(passphrases, unlocks_of):
+    return []
 def osd_labels():
     for fsid in ("own", "other"):
         write(SCRATCH + "/" + fsid, "")

@@ -23,7 +23,9 @@ from contextlib import contextmanager
 from typing import Callable, Optional
 
 from .devices import WANTED, Device, Refused, ceph_json, devices, labels, last_error, read, run
-from .luks import header_of
+from .encrypted_osds import encrypted_osds
+from .from_backup import import_saved
+from .luks import header_of, opens
 from .mon_stores import LOOPBACK, SCRATCH, copy_of, facts_of, make_only_mon, osdmap_of, osds_in, running_alone, tool, write_keyring
 from .program import CLAIM_MARK, GivesUp, Json
 
@@ -155,6 +157,8 @@ def epoch_of(own: Json, found: list[Json]) -> int:
 
 
 def survey(request: Json) -> Json:
+    # first, because it unlocks the devices that have the labels
+    encrypted = [] if CLAIM else encrypted_osds(request.get("passphrases", {}), request.get("opensOsdsOf"))
     running, found = running_osds(), osd_labels()
     osds = {uuid: osd for uuid, osd in running.items() if not CLAIM or any(own["osd_uuid"] == uuid for own in found)}
     for own in found:
@@ -168,9 +172,15 @@ def survey(request: Json) -> Json:
     for own in found:
         if own["kind"] == "crypt" and own["osd_uuid"] in osds:
             osds[own["osd_uuid"]]["isEncrypted"] = True
+    for osd in encrypted:
+        osds[osd["uuid"]] = {**osd, **osds.get(osd["uuid"], {"isLocked": True})}
     names = mon_names()
     stores = [look_at_store(name) for name in names if os.path.isdir(f"{store_of(name)}/store.db")]
     return {"folders": names, "stores": stores, "osds": list(osds.values()), "isLocked": any(map(header_of, claimed_devices()))}
+
+
+def try_on_claims(request: Json) -> Json:
+    return {"fits": all(opens(device, request["passphrase"]) for device in claimed_devices() if header_of(device))}
 
 
 def keys_in(copy: str) -> Json:
@@ -261,7 +271,7 @@ def collect(request: Json) -> Json:
 
 
 def rebuild(request: Json) -> Json:
-    """Makes a store from collected maps, with the file systems that the request names."""
+    """Makes a store from collected maps, with the file systems that the request names, and what a backup has `saved`."""
     given = request.get("keys") or {entity: tool("ceph-authtool", "--gen-print-key").strip() for entity in ("mon.", "client.admin")}
     with unpacked(request["maps"]) as store:
         keyring, monmap = f"{store}/keyring", f"{os.path.dirname(store)}/first-monmap"
@@ -287,11 +297,21 @@ def rebuild(request: Json) -> Json:
                 for pool in others:
                     ask("fs", "add_data_pool", each["name"], pool)
                 ask("fs", "set", each["name"], "joinable", "true")
+            if "saved" in request:
+                import_saved(request["saved"])
         make_mon(store, request)
     return {}
 
 
-ACTIONS = {"survey": survey, "keys": keys, "prepare": prepare, "setAside": set_aside, "collect": collect, "rebuild": rebuild}
+ACTIONS = {
+    "survey": survey,
+    "tryPassphrase": try_on_claims,
+    "keys": keys,
+    "prepare": prepare,
+    "setAside": set_aside,
+    "collect": collect,
+    "rebuild": rebuild,
+}
 
 
 def main() -> None:

@@ -23,6 +23,10 @@ export interface SceneNode {
   areRunning?: boolean;
   /** The uuids of the OSDs whose maps are in its rebuilt store. */
   rebuiltFrom?: string;
+  /** The request that has rebuilt it. */
+  rebuiltWith?: Parameters<NodeActions["rebuild"]>[0];
+  /** That of its encrypted claims, or of its OSDs, which are then locked. */
+  passphrase?: string;
 }
 
 /** A simulated Kubernetes with a Ready CephCluster, and stand-ins for the command's program on its nodes. */
@@ -88,7 +92,7 @@ export async function createRecoveryScene(fsid?: string, isOnClaims = false): Pr
       const host = node((await world.kube.get(Pod, { namespace, name: pod }))?.spec?.nodeName ?? "");
       const request = JSON.parse(stdin) as { action: keyof NodeActions };
       const answer = async () => JSON.stringify(actionsOn(node(place), host, { ...content, name: "" })[request.action](request as never));
-      const what = ["survey", "keys", "collect"].includes(request.action) ? undefined : `${request.action} on ${place}`;
+      const what = ["survey", "tryPassphrase", "keys", "collect"].includes(request.action) ? undefined : `${request.action} on ${place}`;
       return noting(what, async () => ({ stdout: await answer(), stderr: "", exitCode: 0 }));
     };
     const sleep = async (ms: number) => {
@@ -116,6 +120,14 @@ function notingWrites(kube: Kube, noting: <T>(what: string | undefined, act: () 
   };
 }
 
+/** An OSD with a `passphrase` shows its epoch only to a request that has that. */
+function behindLock(osd: FoundOsd, passphrase: string | undefined, given: string | undefined): FoundOsd {
+  if (passphrase === undefined) return osd;
+  const { epoch: _hidden, ...locked } = { ...osd, isEncrypted: true, isLocked: true };
+  if (given === passphrase) return { ...osd, ...locked, passphrase: "fits" };
+  return given === undefined ? locked : { ...locked, passphrase: "wrong" };
+}
+
 /** `host` is the node of the Pod. */
 function actionsOn(node: SceneNode, host: SceneNode, content: MonStore): NodeActions {
   const install = ({ name, addresses, recovery }: NewMon) => {
@@ -124,14 +136,17 @@ function actionsOn(node: SceneNode, host: SceneNode, content: MonStore): NodeAct
     return {};
   };
   return {
-    survey: ({ opensOsdsOf }) => ({
+    tryPassphrase: ({ passphrase }) => ({ fits: passphrase === node.passphrase }),
+    survey: ({ opensOsdsOf, passphrases }) => ({
       folders: node.stores.map(({ name }) => name),
       stores: node.stores,
       isLocked: node.isLocked === true,
       // a stopped OSD shows its epoch only if it is opened
-      osds: node.osds.map(({ epoch, ...osd }) =>
-        epoch !== undefined && (node.areRunning === true || osd.fsid === opensOsdsOf) ? { ...osd, epoch } : osd,
-      ),
+      osds: node.osds
+        .map((osd) => behindLock(osd, node.passphrase, passphrases[osd.uuid]))
+        .map(({ epoch, ...osd }) =>
+          epoch !== undefined && (node.areRunning === true || osd.fsid === opensOsdsOf) ? { ...osd, epoch } : osd,
+        ),
     }),
     keys: ({ store }) => {
       if (!node.stores.some(({ name }) => name === store)) throw new Error(`mon ${store} has no store here`);
@@ -146,6 +161,7 @@ function actionsOn(node: SceneNode, host: SceneNode, content: MonStore): NodeAct
     collect: ({ maps = "", uuids }) => ({ maps: `${maps}${uuids.join("")}`, osds: [...content.osds], pools: [] }),
     rebuild: (request) => {
       node.rebuiltFrom = request.maps;
+      node.rebuiltWith = request;
       return install(request);
     },
   };

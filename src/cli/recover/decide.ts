@@ -39,7 +39,7 @@ export type Refusal =
   | { readonly type: "clusterInUse"; readonly fsid: string }
   | { readonly type: "stretched" }
   | { readonly type: "claimsEncrypted"; readonly places: readonly string[] }
-  | { readonly type: "osdsMissing" | "osdsEncrypted"; readonly ids: readonly number[] }
+  | { readonly type: "osdsMissing" | "osdsEncrypted" | "osdsLocked"; readonly ids: readonly number[] }
   | { readonly type: "storeTooOld"; readonly store: Located<MonStore>; readonly osd: Located<FoundOsd> }
   | { readonly type: "storesDamaged" | "quorumUnread"; readonly stores: readonly Located<DamagedStore>[] }
   | { readonly type: "filesystemUnknown" | "severalRanks" | "firstPoolUnknown"; readonly name: string };
@@ -95,8 +95,10 @@ export function decide(survey: Survey, choices: Choices): Plan | { readonly refu
   if (survey.damaged.length > 0 && !choices.mayRebuild) return { refusal: { type: "storesDamaged", stores: survey.damaged } };
   if (locked !== undefined) return { refusal: locked };
   // the unlocked devices are the last access to their data, so their OSDs must not stop
-  const encrypted = survey.osds.filter((osd) => osd.fsid === fsid && osd.isEncrypted === true).map(({ id }) => id);
+  const encrypted = survey.osds.filter((osd) => osd.fsid === fsid && lacksPassphrase(osd) && osd.isLocked !== true).map(({ id }) => id);
   if (encrypted.length > 0) return { refusal: { type: "osdsEncrypted", ids: encrypted } };
+  const closed = osds.filter(lacksPassphrase).map(({ id }) => id);
+  if (closed.length > 0) return { refusal: { type: "osdsLocked", ids: closed } };
   return { type: "rebuild", fsid, osds, node: survey.monNode, name };
 }
 
@@ -114,6 +116,8 @@ export function isQuorumInDoubt({ stores, osds }: Pick<Survey, "stores" | "osds"
   const isMinority = ({ fsid, mons }: MonStore) => 2 * serving.filter((other) => other.fsid === fsid).length <= Object.keys(mons).length;
   return serving.some((store) => isMinority(store) || isBehind(store, osds));
 }
+
+const lacksPassphrase = ({ isEncrypted, passphrase }: FoundOsd) => isEncrypted === true && passphrase !== "fits";
 
 /** A cluster counts if it has OSDs, on the nodes or in a store: the one that GitOps forms on used disks has none. */
 function chooseCluster({ stores, osds, fsid: own, otherFsids }: Survey, { fsid: chosen }: Choices): string | Refusal {
@@ -153,7 +157,8 @@ function newName({ folders, stores, listed }: Survey): string {
 
 /** Refuses if an OSD with data was not seen: it may have a newer map, and its node a newer store. */
 export function missingOsds(mapped: readonly MappedOsd[], { osds, hasOpened }: Survey, { without }: Choices): Refusal | undefined {
-  const seen = osds.filter(({ epoch }) => epoch !== undefined || !hasOpened).map(({ uuid }) => uuid);
+  const mayOpen = (osd: FoundOsd) => !hasOpened && !(osd.isLocked === true && lacksPassphrase(osd));
+  const seen = osds.filter((osd) => osd.epoch !== undefined || mayOpen(osd)).map(({ uuid }) => uuid);
   const ids = mapped.filter(({ id, uuid, isIn }) => isIn && !seen.includes(uuid) && !without.includes(`osd.${id}`)).map(({ id }) => id);
   return ids.length === 0 ? undefined : { type: "osdsMissing", ids };
 }

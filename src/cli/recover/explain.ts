@@ -6,6 +6,12 @@ const sayStore = ({ name, place }: Located<{ readonly name: string }>) => `mon $
 
 const states = { stopped: "stopped", running: "running without a quorum", inQuorum: "in quorum" } as const;
 
+const encryption = {
+  untried: ", encrypted",
+  fits: ", encrypted, the backup's passphrase fits",
+  wrong: ", encrypted, the backup's passphrase does not fit",
+} as const;
+
 /** One line for the Secret, and for each store and OSD. */
 export function explainSurvey({ fsid, stores, damaged, osds, locked }: Survey): string[] {
   return [
@@ -15,9 +21,9 @@ export function explainSurvey({ fsid, stores, damaged, osds, locked }: Survey): 
       return `${sayStore(store)}: ${store.fsid === "" ? "empty" : content}, ${states[store.state]}`;
     }),
     ...damaged.map((store) => `${sayStore(store)}: unreadable (${store.unreadable})`),
-    ...osds.map(({ id, place, fsid, epoch, unreadable }) => {
+    ...osds.map(({ id, place, fsid, epoch, unreadable, isEncrypted, passphrase }) => {
       const more = epoch === undefined ? (unreadable === undefined ? "" : `, unreadable (${unreadable})`) : `, OSD map ${epoch}`;
-      return `osd.${id} on ${place}: cluster ${fsid}${more}`;
+      return `osd.${id} on ${place}: cluster ${fsid}${isEncrypted ? encryption[passphrase ?? "untried"] : ""}${more}`;
     }),
     ...locked.map((place) => `${place}: encrypted`),
   ].map((line) => `  ${line}`);
@@ -40,7 +46,7 @@ export function explainClaims(mons: readonly string[]): string[] {
 }
 
 /** The steps of a plan, for the user to confirm. */
-export function explainPlan(plan: Plan, { stores }: Pick<Survey, "stores">): string[] {
+export function explainPlan(plan: Plan, { stores }: Pick<Survey, "stores">, lost = lostInRebuild): string[] {
   const identity = `write the fsid and keys to Secret ${names.identity}`;
   const rest = ["move the other mon stores to set-aside/ next to them", identity, "let the operator start that mon and add others"];
   const steps = (...lines: string[]) => [`To recover cluster ${plan.fsid}, the command will:`, ...lines.map((line) => `  - ${line}`)];
@@ -61,7 +67,7 @@ export function explainPlan(plan: Plan, { stores }: Pick<Survey, "stores">): str
           ...rest,
         ),
         "Pools and their data stay. A rebuilt store lacks:",
-        ...lostInRebuild,
+        ...lost,
       ];
   }
 }
@@ -95,7 +101,11 @@ export function explainRefusal(refusal: Refusal): string {
       return `the command cannot read ${osds.join(", ")}, so a newer map or mon store may exist; bring back the nodes, disks and claims, or go on with --without ${osds.join(",")}`;
     }
     case "osdsEncrypted":
-      return `only the mon stores had the passphrases of ${refusal.ids.map((id) => `osd.${id}`).join(", ")}, so the command rebuilds none; do not reboot their nodes, where the devices are still unlocked, and restore a mon's folder from a backup`;
+      return `only the mon stores had the passphrases of ${refusal.ids.map((id) => `osd.${id}`).join(", ")}, so the command rebuilds none; do not reboot their nodes, where the devices are still unlocked, and run the command with --from and a backup that has these passphrases, or restore a mon's folder`;
+    case "osdsLocked": {
+      const osds = refusal.ids.map((id) => `osd.${id}`);
+      return `the command has no passphrase that opens ${osds.join(", ")}; run it with --from and a backup that has these passphrases, or rebuild from the other OSDs with --without ${osds.join(",")}`;
+    }
     case "storeTooOld":
       return `the freshest store, that of ${sayStore(refusal.store)}, has OSD map ${refusal.store.osdEpoch}, but osd.${refusal.osd.id} on ${refusal.osd.place} has ${refusal.osd.epoch}; bring back the node with a newer store, or rebuild one from the OSDs with --rebuild`;
     case "quorumUnread":

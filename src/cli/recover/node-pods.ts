@@ -2,6 +2,7 @@ import { serviceAccounts } from "../../daemons/names.ts";
 import { nodeObjectName } from "../../daemons/pod/node-object-name.ts";
 import { hostFolder, imageOf } from "../../daemons/pod/pod-parts.ts";
 import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
+import { lvmLocks } from "../../kinds/ceph-cluster/for-recovery.ts";
 import { Pod, type PodSpec } from "../../kube/index.ts";
 import { container } from "./node-program.ts";
 import type { Site } from "./observe.ts";
@@ -49,7 +50,7 @@ function podFor(site: Site, app: string, place: Place): Pod {
           volumeMounts: [
             { name: "data-dir", mountPath: "/data-dir" },
             // the runtime creates no device of a claim in a container that mounts the node's /dev
-            ...(claims.length === 0 ? [{ name: "devices", mountPath: "/dev" }] : []),
+            ...(claims.length === 0 ? [{ name: "devices", mountPath: "/dev" }, lvmLocks.mount] : []),
             ...(mon === undefined ? [] : [{ name: "claim-0", mountPath: "/mon-claim" }]),
             { name: "scratch", mountPath: "/scratch" },
           ],
@@ -59,6 +60,7 @@ function podFor(site: Site, app: string, place: Place): Pod {
       volumes: [
         hostFolder("data-dir", context.spec.dataDirHostPath),
         hostFolder("devices", "/dev"),
+        lvmLocks.volume,
         { name: "scratch", emptyDir: {} },
         ...volumes,
       ],

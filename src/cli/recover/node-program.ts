@@ -1,6 +1,9 @@
+import encryptedOsds from "../../scripts/encrypted_osds.py";
+import fromBackup from "../../scripts/from_backup.py";
 import monStores from "../../scripts/mon_stores.py";
 import { pythonProgram } from "../../scripts/python-program.ts";
 import recoverNode from "../../scripts/recover_node.py";
+import type { SavedStore } from "../backup/contents.ts";
 import type { PodExec } from "./recovery.ts";
 import { RecoveryError } from "./recovery.ts";
 
@@ -44,8 +47,11 @@ export interface FoundOsd {
   readonly fsid: string;
   /** Of its newest map; unknown for a stopped OSD that was not opened. */
   readonly epoch?: number;
-  /** Known only while its device is unlocked: a locked one is not found at all. */
   readonly isEncrypted?: boolean;
+  /** Whether it is encrypted and not unlocked, so that only the tags of its logical volume name it. */
+  readonly isLocked?: boolean;
+  /** Whether the request's passphrase opens all its devices; undefined without one, or if that could not be tried. */
+  readonly passphrase?: "fits" | "wrong";
   /** Why it could not be opened. */
   readonly unreadable?: string;
 }
@@ -77,14 +83,16 @@ export type StoredKeys = Readonly<Record<string, readonly string[]>>;
 
 /** The requests and answers of recover_node.py. */
 export interface NodeActions {
-  /** Opening a stopped OSD writes to it, as its start does; so only those of the cluster `opensOsdsOf` are opened. */
-  survey(request: { opensOsdsOf?: string | undefined }): {
+  /** Opening a stopped OSD writes to it, as its start does; so only those of the cluster `opensOsdsOf` are unlocked and opened. */
+  survey(request: { opensOsdsOf?: string | undefined; passphrases: Readonly<Record<string, string>> }): {
     folders: string[];
     stores: (MonStore | DamagedStore)[];
     osds: FoundOsd[];
     /** Whether the place is a claim, and encrypted. */
     isLocked: boolean;
   };
+  /** Whether it opens all encrypted devices of a claim's place. */
+  tryPassphrase(request: { passphrase: string }): { fits: boolean };
   keys(request: { store: string }): StoredKeys;
   /** The new mon is always in a folder of the Pod's node. */
   prepare(request: NewMon & { store: string }): object;
@@ -96,7 +104,13 @@ export interface NodeActions {
     pools: TaggedPool[];
   };
   rebuild(
-    request: NewMon & { fsid: string; maps: string; keys?: Record<string, string> | undefined; filesystems: readonly LostFilesystem[] },
+    request: NewMon & {
+      fsid: string;
+      maps: string;
+      keys?: Record<string, string> | undefined;
+      filesystems: readonly LostFilesystem[];
+      saved?: SavedStore | undefined;
+    },
   ): object;
 }
 
@@ -108,7 +122,12 @@ export type OnNode = <Action extends keyof NodeActions>(
 ) => Promise<ReturnType<NodeActions[Action]>>;
 
 /** The modules that only this command needs; python-program.ts does not list them, so that the operator does not load them. */
-export const ownModules = { recover_node: recoverNode, mon_stores: monStores } as const;
+export const ownModules = {
+  recover_node: recoverNode,
+  mon_stores: monStores,
+  encrypted_osds: encryptedOsds,
+  from_backup: fromBackup,
+} as const;
 
 /** The name of the container in the command's Pods. */
 export const container = "recover";

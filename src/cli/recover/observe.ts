@@ -10,6 +10,8 @@ import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { hostnameOf, isNodeReady } from "../../daemons/pod/schedulable-nodes.ts";
 import { apps, names, nodeAddresses, placementOf, takesMon, zonesIn } from "../../kinds/ceph-cluster/for-recovery.ts";
 import { ConfigMap, Node, PersistentVolume, Pod, Secret, Service, type Stored, type StoredReader, secretText } from "../../kube/index.ts";
+import { passphrasesIn } from "../backup/contents.ts";
+import type { Backup } from "../backup/format.ts";
 import type { DeclaredFilesystem, Survey } from "./decide.ts";
 import type { OnNode } from "./node-program.ts";
 import { claimPlaces, type Place } from "./places.ts";
@@ -26,6 +28,8 @@ export interface Site {
   readonly monNodes: readonly string[];
   /** The mons that have a claim. */
   readonly monsOnClaims: readonly string[];
+  /** Those of a backup for the nodes' disks, by the uuids of the OSDs. */
+  readonly passphrases: Readonly<Record<string, string>>;
 }
 
 /**
@@ -33,7 +37,8 @@ export interface Site {
  *
  * @throws RecoveryError for a cluster that the command does not support, and for a node or a mon's claim that does not answer
  */
-export async function siteOf(kube: StoredReader, cluster: Stored<CephCluster>, { namespace, without }: RecoveryOptions): Promise<Site> {
+export async function siteOf(kube: StoredReader, cluster: Stored<CephCluster>, options: RecoveryOptions): Promise<Site> {
+  const { namespace, without, backup } = options;
   const { name, deletionTimestamp } = cluster.metadata;
   const spec = withDefaults(cluster.spec);
   const image = cluster.spec.cephVersion?.image;
@@ -64,7 +69,16 @@ export async function siteOf(kube: StoredReader, cluster: Stored<CephCluster>, {
   const rules = { placement: placementOf(context, "mon"), zones: zonesIn(context) };
   const monNodes = nodes.filter((node) => takesMon(node, rules)).map(hostnameOf);
   const ofNodes = nodes.map(hostnameOf).map((hostname) => ({ name: hostname, hostname, claims: [] }));
-  return { context, image, nodes, places: [...ofNodes, ...claims.places], monNodes: monNodes.sort(), monsOnClaims: claims.mons };
+  const passphrases = backup === undefined ? {} : passphrasesIn(backup);
+  return {
+    context,
+    image,
+    nodes,
+    places: [...ofNodes, ...claims.places],
+    monNodes: monNodes.sort(),
+    monsOnClaims: claims.mons,
+    passphrases,
+  };
 }
 
 /**
@@ -83,9 +97,11 @@ export async function requireStoppableMons(kube: StoredReader, namespace: string
 
 /** Looks at all places and at the cluster's objects. `opensOsdsOf`: the fsid whose stopped OSDs may be opened. */
 export async function survey(kube: StoredReader, onNode: OnNode, site: Site, opensOsdsOf?: string): Promise<Survey> {
-  const { context, nodes, places } = site;
+  const { context, nodes, places, passphrases } = site;
   const { namespace } = context;
-  const found = await Promise.all(places.map(async ({ name }) => ({ place: name, ...(await onNode(name, "survey", { opensOsdsOf })) })));
+  const found = await Promise.all(
+    places.map(async ({ name }) => ({ place: name, ...(await onNode(name, "survey", { opensOsdsOf, passphrases })) })),
+  );
   const stores = found.flatMap(({ place, stores }) => stores.map((store) => ({ ...store, place })));
   const osds = found.flatMap(({ place, osds }) => osds.map((osd) => ({ ...osd, place })));
   // a node also sees the OSDs of claims that run on it, and Rook's local volumes as its disks
@@ -125,7 +141,7 @@ async function fsidIn(kube: StoredReader, namespace: string): Promise<string | u
 }
 
 /** The CephFilesystems of the namespace, with the ids that their PersistentVolumes rely on. */
-export async function declaredFilesystems(kube: StoredReader, { namespace }: BuildContext): Promise<DeclaredFilesystem[]> {
+export async function declaredFilesystems(kube: StoredReader, { namespace }: BuildContext, backup?: Backup): Promise<DeclaredFilesystem[]> {
   const volumes = await kube.list(PersistentVolume);
   const filesystems = await kube.list(CephFilesystem, { namespace });
   return Promise.all(
@@ -134,7 +150,8 @@ export async function declaredFilesystems(kube: StoredReader, { namespace }: Bui
       // an empty namespace stands for all: the command does not know where the operator runs
       const own = await volumesOf(kube, { namespace, operatorNamespace: "" }, name);
       const ids = volumes.filter(({ metadata }) => own.includes(metadata.name)).flatMap((volume) => filesystemIdOf(volume) ?? []);
-      return { name, firstDataPool: dataPoolsOf(filesystem)[0], activeCount: filesystem.spec.metadataServer?.activeCount ?? 1, id: ids[0] };
+      const id = ids[0] ?? backup?.maps.fs.filesystems.find(({ mdsmap }) => mdsmap.fs_name === name)?.id;
+      return { name, firstDataPool: dataPoolsOf(filesystem)[0], activeCount: filesystem.spec.metadataServer?.activeCount ?? 1, id };
     }),
   );
 }

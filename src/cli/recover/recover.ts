@@ -1,9 +1,13 @@
 import { formatMonHost, monAddressAt } from "../../ceph/mon-host.ts";
 import { identityOf } from "../../daemons/identity.ts";
 import { names } from "../../daemons/names.ts";
+import type { BuildContext } from "../../daemons/pod/context.ts";
+import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { type PlacedMon } from "../../kinds/ceph-cluster/for-recovery.ts";
 import { ConfigMap, Secret, type Stored } from "../../kube/index.ts";
 import { tenantOf } from "../../reconcile/cluster/tenant.ts";
+import { savedStoreOf } from "../backup/contents.ts";
+import { createMissing, missingObjects } from "../backup/restore-objects.ts";
 import {
   decide,
   isQuorumInDoubt,
@@ -16,6 +20,16 @@ import {
   storesToSetAside,
 } from "./decide.ts";
 import { explainClaims, explainPlan, explainRefusal, explainSurvey, lostInRebuild } from "./explain.ts";
+import {
+  clusterOf,
+  explainBackup,
+  explainMissing,
+  lostSince,
+  requireFittingFlags,
+  requireFittingSecrets,
+  restoreClaims,
+  savedCluster,
+} from "./from-backup.ts";
 import { appFor, podName, removePods, startPods } from "./node-pods.ts";
 import { type FoundOsd, type NewMon, type NodeActions, type OnNode, onNodeBy } from "./node-program.ts";
 import { declaredFilesystems, requireStoppableMons, type Site, siteOf, survey } from "./observe.ts";
@@ -39,8 +53,12 @@ interface Run extends RecoveryTools {
  */
 export async function recover(tools: RecoveryTools, options: RecoveryOptions): Promise<boolean> {
   const { kube, say } = tools;
-  const { namespace } = options;
-  const cluster = await tenantOf(kube, namespace);
+  const { namespace, backup, isDryRun } = options;
+  if (backup !== undefined) {
+    requireFittingFlags(backup, options);
+    if (!(await restoreClaims(tools, backup, isDryRun))) return isDryRun;
+  }
+  const cluster = (await tenantOf(kube, namespace)) ?? (backup && savedCluster(backup));
   if (cluster === undefined) return pauseInAdvance(tools, options);
   const site = await siteOf(kube, cluster, options);
   const app = appFor(options);
@@ -71,12 +89,15 @@ async function pauseInAdvance({ kube, say, confirm }: RecoveryTools, { namespace
 
 async function recoverAt(run: Run): Promise<boolean> {
   const { kube, say, options, site } = run;
-  const { namespace } = options;
+  const { namespace, backup } = options;
   const found = await surveyRunning(run);
-  for (const line of explainSurvey(found)) say(line);
+  for (const line of [...explainSurvey(found), ...(backup ? await explainBackup(run, backup, found) : [])]) say(line);
   const plan = planFor(run, found);
+  const missing = backup ? await missingObjects(kube, backup) : [];
+  await requireFittingSecrets(run.onNode, site, missing);
   if (
     plan.type === "identity" &&
+    missing.length === 0 &&
     found.recovery === undefined &&
     (await hasIdentity(kube, namespace, plan.fsid, await keysOf(run, plan.store)))
   ) {
@@ -84,22 +105,34 @@ async function recoverAt(run: Run): Promise<boolean> {
     return true;
   }
   await propose(run, plan, found);
+  for (const line of await explainMissing(run, missing)) say(line);
   if (options.isDryRun) return true;
   if (!(await run.confirm())) return false;
 
   const sign = await pause(kube, namespace);
+  await createMissing(kube, missing);
+  const context = await ownedByLiveCluster(run);
   say("Waiting until the operator leaves the cluster alone …");
-  await awaitOperator(run, site.context, sign);
-  const done = await carryOut(run, plan, sign);
+  await awaitOperator(run, context, sign);
+  const done = await carryOut({ ...run, site: { ...site, context } }, plan, sign);
   await startOsds(kube, namespace);
   await kube.delete(ConfigMap, { namespace, name: names.recovery });
   say(`Cluster ${plan.fsid} is recovered, and the operator starts its daemons; watch it with: kubectl -n ${namespace} get cephcluster -w`);
   say("If Kubernetes has lost PersistentVolumes or bucket claims, go on with: jackdaw recover volumes, and jackdaw recover buckets");
   if (done.type !== "identity") for (const line of explainClaims(site.monsOnClaims)) say(line);
   if (options.without.length > 0) say(`The recovery has left out: ${options.without.join(", ")}`);
-  if (done.type === "rebuild") for (const line of ["The command could not bring back:", ...lostInRebuild]) say(line);
+  if (done.type === "rebuild") for (const line of ["The command could not bring back:", ...lostFor(options)]) say(line);
   return true;
 }
+
+/** The site may be that of the backup's CephCluster. Kubernetes would delete objects whose owner has that one's UID. */
+async function ownedByLiveCluster({ kube, site: { context } }: Run): Promise<BuildContext> {
+  const cluster = await tenantOf(kube, context.namespace);
+  if (cluster === undefined) throw new RecoveryError("somebody has deleted the CephCluster meanwhile; run the command again");
+  return { ...context, clusterName: cluster.metadata.name, owner: ownerReference(cluster) };
+}
+
+const lostFor = ({ backup }: RecoveryOptions) => (backup ? lostSince(backup) : lostInRebuild);
 
 /** With Ceph's defaults, a mon leaves its quorum 10 s after the last answer of the others. */
 const leaseMs = 20_000;
@@ -115,7 +148,7 @@ async function surveyRunning({ kube, onNode, site, clock, say }: Run): Promise<S
 }
 
 function planFor({ options, site }: Run, found: Survey): Plan {
-  const plan = decide(found, options);
+  const plan = decide(found, options.backup ? { ...options, fsid: clusterOf(options.backup, found) } : options);
   if ("refusal" in plan) throw refused(plan.refusal);
   const { mon, network } = site.context.spec;
   const asksForClaims = mon.claim !== undefined || Object.keys(mon.zones?.claims ?? {}).length > 0;
@@ -135,7 +168,7 @@ type NewMons = Exclude<Plan, { type: "identity" }>;
 
 async function propose({ kube, say, options }: Run, plan: Plan, found: Survey): Promise<void> {
   if (plan.type !== "identity") await requireStoppableMons(kube, options.namespace);
-  for (const line of explainPlan(plan, found)) say(line);
+  for (const line of explainPlan(plan, found, lostFor(options))) say(line);
 }
 
 /** Decides again before each step that stops daemons, and after it: only stopped daemons show all. Returns the plan that it has followed. */
@@ -214,15 +247,16 @@ async function rebuild(run: Run, plan: Extract<Plan, { type: "rebuild" }>, found
   if (current.length < osds.length) collected = await collect(run, fsid, current);
   const missing = missingOsds(collected.osds, found, options);
   if (missing !== undefined) throw refused(missing);
-  const filesystems = lostFilesystems(collected.pools, await declaredFilesystems(kube, site.context), options);
+  const filesystems = lostFilesystems(collected.pools, await declaredFilesystems(kube, site.context, options.backup), options);
   if (!Array.isArray(filesystems)) throw refused(filesystems);
 
   const secret = await kube.get(Secret, { namespace: site.context.namespace, name: names.identity });
-  const kept = secret && identityOf(secret);
-  const keys = kept?.fsid === fsid ? { "mon.": kept.monKey, "client.admin": kept.adminKey } : undefined;
+  const kept = [secret && identityOf(secret), options.backup?.identity].find((each) => each?.fsid === fsid);
+  const keys = kept && { "mon.": kept.monKey, "client.admin": kept.adminKey };
+  const saved = options.backup && savedStoreOf(options.backup);
   const mon = await placeMon(kube, site, name, node);
   say(`Rebuilding the store for mon ${name} at ${mon.address} on ${node} …`);
-  await onNode(node, "rebuild", { ...newMon(mon, sign), fsid, maps: collected.maps, keys, filesystems });
+  await onNode(node, "rebuild", { ...newMon(mon, sign), fsid, maps: collected.maps, keys, filesystems, saved });
   return mon;
 }
 

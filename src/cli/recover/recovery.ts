@@ -1,4 +1,5 @@
 import { type Clock, type createPodExec, type StoredKube } from "../../kube/index.ts";
+import type { Backup } from "../backup/format.ts";
 import { SettingsError } from "../read-flags.ts";
 
 export type PodExec = ReturnType<typeof createPodExec>;
@@ -16,6 +17,8 @@ export interface RecoveryOptions {
   /** Whether the OSDs' maps may replace stores that are damaged or too old. */
   readonly mayRebuild: boolean;
   readonly isDryRun: boolean;
+  /** The content of `--from`. */
+  readonly backup?: Backup | undefined;
 }
 
 /** The clients of the command, and its user. */

@@ -1,12 +1,14 @@
 import { createInterface } from "node:readline/promises";
 import { asStored, createPodExec } from "../../kube/index.ts";
+import { readBackup } from "../backup/files.ts";
+import type { Backup } from "../backup/format.ts";
 import { withKubernetes } from "../connect.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";
 import { recover } from "./recover.ts";
 import type { RecoveryOptions } from "./recovery.ts";
 
-type Given = Texts<"namespace" | "fsid" | "without" | "kubeconfig" | "context"> & Switches<"rebuild" | "dry-run" | "yes">;
+type Given = Texts<"namespace" | "fsid" | "without" | "from" | "key" | "kubeconfig" | "context"> & Switches<"rebuild" | "dry-run" | "yes">;
 
 /** The command line of `jackdaw recover`. */
 export interface RecoveryFlags extends RecoveryOptions {
@@ -16,9 +18,10 @@ export interface RecoveryFlags extends RecoveryOptions {
 }
 
 /** @throws SettingsError */
-export function readRecoveryFlags(given: Given): RecoveryFlags {
+export function readRecoveryFlags(given: Given, backup?: Backup): RecoveryFlags {
   return {
-    namespace: namespaceOf("--namespace", given.namespace ?? "rook-ceph"),
+    namespace: namespaceOf("--namespace", given.namespace ?? backup?.namespace ?? "rook-ceph"),
+    backup,
     fsid: given.fsid,
     without: (given.without ?? "").split(",").filter((name) => name !== ""),
     mayRebuild: given.rebuild,
@@ -29,13 +32,19 @@ export function readRecoveryFlags(given: Given): RecoveryFlags {
   };
 }
 
+async function backupIn({ from, key }: Given): Promise<Backup | undefined> {
+  if (from !== undefined && key !== undefined) return readBackup(from, key);
+  if ((from ?? key) === undefined) return undefined;
+  throw new SettingsError("give both --from, the file of a backup, and --key, the file with its private key");
+}
+
 /**
  * Runs `jackdaw recover`. Resolves to the exit code: 1 if the user has declined.
  *
  * @throws SettingsError, ConfigurationError, KubeError
  */
 export async function runRecover(given: Given, { env, stdin, stdout }: Pick<NodeJS.Process, "env" | "stdin" | "stdout">): Promise<number> {
-  const options = readRecoveryFlags(given);
+  const options = readRecoveryFlags(given, await backupIn(given));
   if (!options.isConfirmed && !options.isDryRun && !stdin.isTTY)
     throw new SettingsError("the command asks before it changes anything, but has no terminal; run it with --dry-run, then with --yes");
   const confirm = async () => {

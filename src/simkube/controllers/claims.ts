@@ -27,7 +27,7 @@ export function missingClaim(store: TypedStore, pod: Pod): string | undefined {
 }
 
 /**
- * Gives a new claim a volume of its own, unless it asks for a storage class named `missing`, enlarges it on request, and lets a claim go
+ * Gives a new claim the volume that it names or one of its own, unless it asks for a storage class named `missing`, enlarges it on request, and lets a claim go
  * that is being deleted and that no scheduled Pod uses.
  */
 export function keepClaim({ store }: { readonly store: TypedStore }, claim: PersistentVolumeClaim): void {
@@ -42,7 +42,10 @@ export function keepClaim({ store }: { readonly store: TypedStore }, claim: Pers
   if (!finalizers.includes(protection)) setFinalizers([...finalizers, protection]);
   const isSmaller = sizeOf(claim.status?.capacity) < sizeOf(claim.spec?.resources?.requests);
   if ((claim.status?.phase === "Bound" && !isSmaller) || claim.spec?.storageClassName === "missing") return;
-  const bound = store.change(PersistentVolumeClaim, claim, (now) => ({ ...now, spec: { ...now.spec, volumeName: `pvc-${uid}` } }));
+  const bound = store.change(PersistentVolumeClaim, claim, (now) => ({
+    ...now,
+    spec: { ...now.spec, volumeName: now.spec?.volumeName || `pvc-${uid}` },
+  }));
   store.setStatus(PersistentVolumeClaim, bound, {
     phase: "Bound",
     accessModes: claim.spec?.accessModes,

@@ -197,7 +197,7 @@ export const mutants = [
     name: "recover-races-the-operator",
     what: "the recovery does not wait for the operator",
     ...inScene("recover", "seen the pause"),
-    find: "await awaitOperator(run, site.context, sign);",
+    find: "await awaitOperator(run, context, sign);",
     put: "",
   },
   {

@@ -1,0 +1,125 @@
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { keyOf, PersistentVolume, PersistentVolumeClaim, Secret, type Stored, secretText } from "../../kube/index.ts";
+import { countKinds } from "../backup/contents.ts";
+import type { Backup } from "../backup/format.ts";
+import { claimsWithOtherVolumes, createMissing, type Missing, missingObjects, savedOf } from "../backup/restore-objects.ts";
+import type { Survey } from "./decide.ts";
+import type { OnNode } from "./node-program.ts";
+import type { Site } from "./observe.ts";
+import { awaitNo, RecoveryError, type RecoveryOptions, type RecoveryTools } from "./recovery.ts";
+import { pause } from "./write.ts";
+
+/**
+ * Checks that the backup fits the flags.
+ *
+ * @throws RecoveryError
+ */
+export function requireFittingFlags({ namespace: saved, identity }: Backup, { namespace, fsid = identity.fsid }: RecoveryOptions): void {
+  if (saved !== namespace)
+    throw new RecoveryError(`--namespace is ${namespace}, but the backup is of namespace ${saved}, which its volumes name; use that one`);
+  if (fsid !== identity.fsid) throw new RecoveryError(`--fsid is ${fsid}, but the backup is of cluster ${identity.fsid}`);
+}
+
+/** The backup's CephCluster, which says where to look while Kubernetes has none. */
+export function savedCluster(backup: Backup): Stored<CephCluster> | undefined {
+  const [cluster] = savedOf(backup, CephCluster);
+  if (cluster === undefined) return undefined;
+  const { deletionTimestamp: _blocked, ...metadata } = cluster.metadata;
+  return { ...cluster, metadata } as Stored<CephCluster>;
+}
+
+/**
+ * Creates the missing claims of mons and OSDs, with their volumes: the command can check the backup only against what a Pod can read.
+ * Resolves to whether it may go on.
+ */
+export async function restoreClaims(tools: RecoveryTools, backup: Backup, isDryRun: boolean): Promise<boolean> {
+  const { kube, clock, say, confirm } = tools;
+  const missing = await missingObjects(kube, backup);
+  const claims = missing.filter(({ kind }) => kind === PersistentVolumeClaim).map(({ object }) => object as PersistentVolumeClaim);
+  if (claims.length === 0) return true;
+  const wanted = [...claims, ...missing.flatMap(({ kind, object }) => (kind === PersistentVolume && isOf(claims, object) ? [object] : []))];
+  say(`To read the mons and OSDs on claims, the command will first pause the operator, and create from the backup: ${countKinds(wanted)}`);
+  if (isDryRun || !(await confirm())) return false;
+  await pause(kube, backup.namespace);
+  await createMissing(
+    kube,
+    missing.filter(({ object }) => wanted.includes(object)),
+  );
+  await awaitNo(clock, 120, async () => {
+    for (const claim of claims.filter(({ spec }) => spec?.volumeName))
+      if ((await kube.get(PersistentVolumeClaim, keyOf(claim)))?.status?.phase !== "Bound")
+        return `claim ${claim.metadata.name} is not Bound; see its events and its PersistentVolume, and run the command again`;
+    return undefined;
+  });
+  return true;
+}
+
+const isOf = (claims: readonly PersistentVolumeClaim[], { metadata }: Missing["object"]) =>
+  claims.some(({ spec }) => spec?.volumeName === metadata.name);
+
+/**
+ * The backup's fsid, if the nodes have any cluster.
+ *
+ * @throws RecoveryError if they have only other ones
+ */
+export function clusterOf({ identity: { fsid } }: Backup, { osds, stores }: Survey): string | undefined {
+  const fsids = [...new Set([...osds, ...stores.filter((store) => store.osds.length > 0)].map((each) => each.fsid))];
+  if (fsids.length === 0) return undefined;
+  if (fsids.includes(fsid)) return fsid;
+  throw new RecoveryError(`the backup is of cluster ${fsid}, but the nodes have data of ${fsids.join(" and ")}; use a backup of that one`);
+}
+
+const passphraseIn = (secret: Secret) => secretText(secret, "dmcrypt-key");
+
+/**
+ * Checks the passphrases that would return as Secrets. A wrong one would stay: a run with a later backup overwrites nothing.
+ *
+ * @throws RecoveryError
+ */
+export async function requireFittingSecrets(onNode: OnNode, { places }: Site, missing: readonly Missing[]): Promise<void> {
+  for (const { object } of missing.filter(({ kind }) => kind === Secret)) {
+    const place = places.find(({ claims }) => claims.some((claim) => claim === object.metadata.labels?.["pvc_name"]));
+    const passphrase = passphraseIn(object as Secret);
+    if (place === undefined || passphrase === undefined) continue;
+    if (!(await onNode(place.name, "tryPassphrase", { passphrase })).fits)
+      throw new RecoveryError(
+        `the backup's passphrase does not open ${place.name}; use a backup from after the last rotation, or go on with --without ${place.name}`,
+      );
+  }
+}
+
+/** The backup's age, and what shows that it is outdated. */
+export async function explainBackup({ kube }: RecoveryTools, backup: Backup, { osds }: Survey): Promise<string[]> {
+  const { created, identity, maps } = backup;
+  const unknown = osds.filter(({ fsid, uuid }) => fsid === identity.fsid && !maps.osd.osds.some((osd) => osd.uuid === uuid));
+  const gaps = unknown.map(({ id }) => `osd.${id}`);
+  for (const saved of savedOf(backup, Secret)) {
+    const live = await kube.get(Secret, keyOf(saved));
+    if (live !== undefined && passphraseIn(live) !== passphraseIn(saved)) gaps.push(`the passphrase in Secret ${live.metadata.name}`);
+  }
+  return [
+    `  backup: cluster ${identity.fsid}, ${maps.osd.osds.length} OSDs, written at ${created}`,
+    ...(gaps.length > 0 ? [`The backup is outdated: it does not know ${gaps.join(", ")}. Use a later one if you have it.`] : []),
+  ];
+}
+
+/** What the backup brings back to Kubernetes, for the user to confirm. */
+export async function explainMissing({ kube }: RecoveryTools, missing: readonly Missing[]): Promise<string[]> {
+  if (missing.length === 0) return [];
+  const others = await claimsWithOtherVolumes(kube, missing);
+  return [
+    `From the backup, it will create what Kubernetes lacks: ${countKinds(missing.map(({ object }) => object))}`,
+    missing.some(({ kind }) => kind === PersistentVolume) &&
+      "The PersistentVolumes get the policy Retain, and are reserved for their claims.",
+    others.length > 0 &&
+      `These claims already have another volume, and get their former one only if you create them again: ${others.join(", ")}`,
+  ].filter((line) => line !== false);
+}
+
+/** What a store lacks that was rebuilt with a backup. */
+export function lostSince({ created }: Backup): string[] {
+  return [
+    `  - the changes of users, keys and settings after ${created}; users that were deleted since then are valid again`,
+    "  - settings that were made with `ceph fs set` or `ceph mgr module enable` and are not in your objects",
+  ];
+}

@@ -1,0 +1,106 @@
+const inFile = (file, named) => ({ file: `src/cli/backup/${file}.ts`, test: "src/cli/backup/backup.test.ts", named });
+const inRecovery = (file, named) => ({ file: `src/cli/${file}.ts`, test: "src/cli/recover/from-backup.test.ts", named });
+const ofObjects = inRecovery("backup/restore-objects", "the objects of a backup");
+const onNode = { file: "src/scripts/encrypted_osds.py", test: "src/scripts/encrypted-osds.test.ts" };
+
+/** The guards of `jackdaw backup`, and of a recovery that uses its file. */
+export const mutants = [
+  {
+    name: "backup-overwrites",
+    what: "a backup or a new key replaces an earlier file",
+    ...inFile("files", "overwrites neither"),
+    find: "if (existsSync(path))",
+    put: "if (existsSync(path) && false)",
+  },
+  {
+    name: "backup-replaces-fresher-keys",
+    what: "a rebuilt store gets the backup's keys of OSDs in place of those on their disks",
+    ...inFile("contents", "of format 1 opens"),
+    find: String.raw`osd\..*|`,
+    put: "",
+  },
+  {
+    name: "backup-of-another-cluster",
+    what: "the recovery takes a backup of another cluster",
+    ...inRecovery("recover/from-backup", "of another cluster"),
+    find: "if (fsids.includes(fsid)) return fsid;",
+    put: "if (fsids.length > 0) return fsids[0];",
+  },
+  {
+    name: "backup-of-another-namespace",
+    what: "the recovery takes a backup of another namespace",
+    ...inRecovery("recover/from-backup", "of another namespace"),
+    find: "if (saved !== namespace)",
+    put: "if (false)",
+  },
+  {
+    name: "backup-wrong-passphrase-fits",
+    what: "the recovery stops an unlocked OSD that the backup cannot open again",
+    ...inRecovery("recover/decide", "stops no unlocked OSD"),
+    find: 'passphrase !== "fits"',
+    put: "passphrase === undefined",
+  },
+  {
+    name: "backup-locked-osds-noticed-late",
+    what: "the recovery changes the cluster before it finds that the backup is outdated",
+    ...inRecovery("recover/decide", "with an old passphrase"),
+    find: "closed.length > 0",
+    put: "false",
+  },
+  {
+    name: "backup-restores-wrong-secret",
+    what: "the recovery creates a Secret whose passphrase no longer opens its claim",
+    ...inRecovery("recover/from-backup", "only if it opens the claim"),
+    find: '!(await onNode(place.name, "tryPassphrase", { passphrase })).fits',
+    put: "false",
+  },
+  {
+    name: "backup-volume-keeps-delete",
+    what: "a restored PersistentVolume keeps the policy Delete",
+    ...ofObjects,
+    find: ', persistentVolumeReclaimPolicy: "Retain"',
+    put: "",
+  },
+  {
+    name: "backup-bucket-keeps-delete",
+    what: "a restored ObjectBucket keeps the policy Delete",
+    ...ofObjects,
+    find: ', reclaimPolicy: "Retain"',
+    put: "",
+  },
+  {
+    name: "backup-second-volume-of-image",
+    what: "an image gets a second PersistentVolume",
+    ...ofObjects,
+    find: "csi && !isStatic",
+    put: "csi && isStatic",
+  },
+  {
+    name: "backup-reserves-released-volume",
+    what: "the volume of a deleted claim goes to a later claim of the same name",
+    ...ofObjects,
+    find: 'status?.phase === "Released" || ',
+    put: "",
+  },
+  {
+    name: "backup-restores-deleted-objects",
+    what: "objects return that a user has deleted after the backup",
+    ...ofObjects,
+    find: "isSame ? [Secret] : savedKinds",
+    put: "isSame ? savedKinds : savedKinds",
+  },
+  {
+    name: "backup-unlocks-every-cluster",
+    what: "the recovery unlocks OSDs in a dry run, and those of other clusters",
+    ...onNode,
+    find: "fsid == unlocks_of",
+    put: "True",
+  },
+  {
+    name: "backup-tries-one-device",
+    what: "a passphrase fits if it opens one of an OSD's devices",
+    ...onNode,
+    find: "not all(opens",
+    put: "not any(opens",
+  },
+];

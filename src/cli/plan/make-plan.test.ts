@@ -11,15 +11,17 @@ import {
   setClusterSpec,
 } from "../../../test/crash/user-acts.ts";
 import { exampleFilesystem } from "../../../test/support/example-filesystem.ts";
+import { createStoreScene } from "../../../test/support/store-scene.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import type { CephConnector } from "../../ceph/ceph.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import { isMutation } from "../../ceph/is-mutation.ts";
 import { CephConnection } from "../../csi/configure/ceph-connection.ts";
 import { ServiceMonitor } from "../../kinds/ceph-cluster/metrics/service-monitor.ts";
-import { Deployment, PersistentVolumeClaim, Pod, Secret } from "../../kube/kinds.ts";
+import { ConfigMap, Deployment, PersistentVolumeClaim, Pod, Secret } from "../../kube/kinds.ts";
 import type { Kind } from "../../kube/object.ts";
 import { explainPlan } from "./explain.ts";
 import { exitCodeOf, isEmpty, makePlan, type Plan, type PlanOptions, type Progress } from "./make-plan.ts";
@@ -73,7 +75,7 @@ describe("a plan", () => {
     });
     expect(exitCodeOf(made)).toBe(0);
     expect(explainPlan(made)).toBe(
-      "The operator would change nothing.\nCephCluster rook-ceph/rook-ceph is Ready: Cluster created successfully\n",
+      "The operator would change nothing.\n\nIn the end:\n  CephCluster rook-ceph/rook-ceph is Ready: Cluster created successfully\n",
     );
   });
 
@@ -139,12 +141,12 @@ describe("a plan", () => {
     expect(explainPlan(made)).toContain('  Deployment rook-ceph/rook-ceph-mon-a\n    + spec.template.metadata.labels.tier: "gold"\n');
   });
 
-  test("begins with what cannot be undone", async () => {
+  test("begins with its summary and with what cannot be undone", async () => {
     const spec = { name: ".mgr", replicated: { size: 2 } } as const;
     world.user.create(CephBlockPool, { apiVersion: "ceph.rook.io/v1", kind: "CephBlockPool", metadata: { namespace, name: "mgr" }, spec });
 
     expect(explainPlan(await plan())).toMatch(
-      /^These acts cannot be undone:\n {2}CephBlockPool "rook-ceph\/mgr": The operator will reduce pool .mgr from 3 to 2 copies: .*\n\n/,
+      /^The operator would .*\n\nThese acts cannot be undone:\n {2}CephBlockPool "rook-ceph\/mgr": The operator will reduce pool .mgr from 3 to 2 copies: .*\n\n/,
     );
   });
 
@@ -186,6 +188,26 @@ It would wait for these Jobs; what follows from their results is unknown:
   rook-ceph/rook-ceph-osd-prepare-node1
 `);
   });
+});
+
+test("a plan takes over the Secret and the ConfigMap of Rook's claim in an application's namespace", async () => {
+  const { world, kube, create } = await createStoreScene();
+  await create(ObjectBucketClaim, "apps/one", { storageClassName: "deleted", bucketName: "photos" });
+  const key = { namespace: "apps", name: "one" };
+  for (const kind of [Secret, ConfigMap] as readonly Kind[])
+    await kube.mergePatch(kind, key, { metadata: { finalizers: ["objectbucket.io/finalizer"] } });
+
+  const made = await makePlan({
+    ...{ kube, connector: world.ceph, now: world.clock.now(), random: (count) => new Uint8Array(count).fill(1) },
+    ...{ operatorNamespace: namespace, deviceIntervalMs: 0 },
+  });
+
+  const fields = [{ field: "metadata.finalizers[0]", from: "objectbucket.io/finalizer" }];
+  expect(made.statuses.find(({ name }) => name === "one")).toMatchObject({ isReady: true });
+  expect(made.objects.filter(({ name }) => name === "one")).toEqual(
+    ["Secret", "ConfigMap"].map((kind) => ({ what: "change", kind, ...key, fields })),
+  );
+  expect((await kube.get(Secret, key))?.metadata.finalizers).toHaveLength(1);
 });
 
 test("a plan for a new cluster needs no Ceph", async () => {

@@ -23,6 +23,7 @@ import {
   keyOf,
   type NamespacedObject,
   namespaceOf,
+  type ObjectKey,
   silentLogger,
 } from "../../kube/index.ts";
 import { reachCeph } from "../../reconcile/cluster/reach-ceph.ts";
@@ -125,12 +126,13 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
   store.subscribe((resource, { object }) => void touched.add(idOf(resource, object)));
   const ceph = createPlanningCeph(options.connector);
   const copied = new Set(before.objects.keys());
+  const copiedLater = new Map<string, SimObject>();
   const irreversible = new Set<string>();
   const events: EventRecorder = {
     record: (about, { reason, message }) =>
       void (reason === "Destroying" && irreversible.add(`${whoIs(about as NamespacedObject)}: ${message}`)),
   };
-  const dependencies = dependenciesFor(options, store, { copied, clock, events, connector: ceph.connector });
+  const dependencies = dependenciesFor(options, store, { copied, copiedLater, clock, events, connector: ceph.connector });
   const running = await reachClusters(dependencies, onProgress);
   const warnings = await clusterWarnings(dependencies.kube);
   const restarts: Restart[] = [];
@@ -143,7 +145,7 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
   }
   return {
     irreversible: [...irreversible],
-    objects: changesOf(before.objects, store, [...touched]),
+    objects: changesOf({ first: before.objects, later: copiedLater }, store, [...touched]),
     commands: ceph.commands(),
     restarts,
     unknown: typed
@@ -219,19 +221,33 @@ function dependenciesFor(
   store: KubeStore,
   {
     copied,
+    copiedLater,
     clock,
     events,
     connector,
-  }: Pick<OperatorDependencies, "clock" | "events" | "connector"> & { readonly copied: ReadonlySet<string> },
+  }: Pick<OperatorDependencies, "clock" | "events" | "connector"> & {
+    readonly copied: ReadonlySet<string>;
+    readonly copiedLater: Map<string, SimObject>;
+  },
 ): OperatorDependencies {
   const real = readOnce(live);
   const copy = createFakeKube({ store, share: true, fieldManager });
   const isCopied = ({ apiVersion, plural }: Kind) => copied.has(`${apiVersion}/${plural}`);
-  // only those in the namespaces of clusters are copied
   const isOfApplication = async ({ kind }: Kind, namespace = "") =>
     ["Secret", "ConfigMap"].includes(kind) && (await copy.list(CephCluster, { namespace })).length === 0;
+  // the operator may not list an application's objects, so each enters the copy when a pass first reads it, before that pass writes it
+  const copyLater = async (kind: Kind, key: ObjectKey): Promise<void> => {
+    const found = (await real.get(kind, key)) as SimObject | undefined;
+    const resource = store.resource(kind);
+    if (found === undefined || copiedLater.has(idOf(kind, found)) || store.get(resource, key) !== undefined) return;
+    const { resourceVersion: _, ...metadata } = found.metadata;
+    copiedLater.set(idOf(kind, found), store.create(resource, { ...found, metadata }));
+  };
   const reader: KubeReader = {
-    get: async (kind, key) => (isCopied(kind) && !(await isOfApplication(kind, key.namespace)) ? copy : real).get(kind, key),
+    get: async (kind, key) => {
+      if (isCopied(kind) && (await isOfApplication(kind, key.namespace))) await copyLater(kind, key);
+      return (isCopied(kind) ? copy : real).get(kind, key);
+    },
     list: (kind, selection) => (isCopied(kind) ? copy : real).list(kind, selection),
   };
   const kube = asStored({ ...copy, ...reader });
@@ -268,11 +284,15 @@ async function reconcileAll(dependencies: OperatorDependencies): Promise<void> {
   }
 }
 
-function changesOf(before: ReturnType<typeof stateWith>["objects"], store: KubeStore, touched: readonly string[]): ObjectChange[] {
+function changesOf(
+  before: { readonly first: ReturnType<typeof stateWith>["objects"]; readonly later: ReadonlyMap<string, SimObject> },
+  store: KubeStore,
+  touched: readonly string[],
+): ObjectChange[] {
   const after = store.save().objects;
   return touched.flatMap((id): ObjectChange[] => {
     const [resource = "", key = ""] = id.split(" ");
-    const old = before.get(resource)?.get(key)?.object;
+    const old = before.first.get(resource)?.get(key)?.object ?? before.later.get(id);
     const found = after.get(resource)?.get(key)?.object;
     // Kubernetes keeps a deleted claim until its Pod is gone
     const isDeleted = old?.metadata.deletionTimestamp === undefined && found?.metadata.deletionTimestamp !== undefined;

@@ -5,7 +5,8 @@ import { createPodSessions, silentLogger } from "../../kube/index.ts";
 import type { Io } from "../command.ts";
 import { withKubernetes } from "../connect.ts";
 import { type GivenSettings, readSettings } from "../settings.ts";
-import { explainPlan, explainProgress } from "./explain.ts";
+import { screenOf } from "../terminal.ts";
+import { explainPlan, explainProgress, summarizePlan } from "./explain.ts";
 import { exitCodeOf, makePlan, type Progress } from "./make-plan.ts";
 import { planSettings, settingsWarnings } from "./plan-settings.ts";
 import { readOnce } from "./read-once.ts";
@@ -16,7 +17,10 @@ import { readOnce } from "./read-once.ts";
  *
  * @throws SettingsError, ConfigurationError, KubeError
  */
-export async function runPlan(flags: GivenSettings & { readonly output: "text" | "json" | undefined }, io: Io): Promise<number> {
+export async function runPlan(
+  flags: GivenSettings & { readonly output: "text" | "json" | undefined; readonly details: boolean },
+  io: Io,
+): Promise<number> {
   const { env } = io;
   const read = (config: Readonly<Record<string, string>>) => readSettings(flags, { ...env, ...config });
   return withKubernetes(read({}), { env, agent: "jackdaw-plan" }, async ({ kube: http, credentials, clock }) => {
@@ -34,7 +38,8 @@ export async function runPlan(flags: GivenSettings & { readonly output: "text" |
         claimFields: settings.claimFields,
       });
       const plan = { ...made, warnings: [...(await settingsWarnings(read, kube)), ...made.warnings] };
-      io.print(flags.output === "json" ? `${JSON.stringify(plan, null, 2)}\n` : explainPlan(plan));
+      if (flags.output === "json") io.print(`${JSON.stringify(plan, null, 2)}\n`);
+      else io.print(flags.details ? explainPlan(plan) : summarizePlan(plan, screenOf(io.stdout, env)));
       return exitCodeOf(plan);
     } finally {
       await connector.close();

@@ -7,7 +7,7 @@ COPY package.json package-lock.json .npmrc ./
 COPY tools/node tools/node
 RUN npm ci --ignore-scripts
 COPY . .
-# what `jackdaw version` prints: the context has no .git
+# what `jackdaw version` prints, for sources that are no clone
 ARG JACKDAW_COMMIT
 RUN npm run build && rm -f dist/*.map dist/chunks/*.map \
  && mkdir -p /koffi/build/koffi \

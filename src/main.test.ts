@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
@@ -45,13 +45,42 @@ test.each([
 });
 
 test.each([
+  [["pln"], 'unknown command "pln". Did you mean plan?'],
+  [["ceph", "status"], 'unknown command "status". "jackdaw tools ceph …" runs Ceph\'s own program.'],
+])("%j gets a suggestion", (args, sentence) => {
+  expect(jackdaw(args)).toEqual({ status: 2, stdout: "", stderr: `jackdaw: ${sentence}\n` });
+});
+
+test("as a plugin of kubectl, the program calls itself so", async () => {
+  await symlink("main.mjs", join(folder, "kubectl-jackdaw"));
+  const { stdout } = spawnSync(process.execPath, ["kubectl-jackdaw", "help", "plan"], { cwd: folder, env: {}, encoding: "utf8" });
+  expect(stdout).toMatch(/^Usage: kubectl jackdaw plan [^]*\n {2}kubectl jackdaw plan\n/);
+});
+
+test("shared flags may come before the command", () => {
+  expect(jackdaw(["-n", "storage", "manifests", "--image=a", "--no-csi"]).stdout).toContain("namespace: storage\n");
+});
+
+test.each([[["operator"]], [["ceph", "operator"]]])("%j loads no library of the other commands", async (command) => {
+  const hook = `import { registerHooks } from "node:module";
+    registerHooks({ resolve: (name, context, next) => (console.log(name), next(name, context)) });`;
+  await writeFile(join(folder, "hook.mjs"), hook);
+
+  const { stdout, stderr } = jackdaw([...command, "--log-level=debug"], { NODE_OPTIONS: "--import=./hook.mjs" });
+
+  expect(stderr).toContain("No kubeconfig found");
+  expect(stdout.split("\n")).toContain("prom-client");
+  expect(stdout.match(/^(?:commander|cli-table3|modern-tar|age-encryption)\b/gm)).toBeNull();
+});
+
+test.each([
   [["crds", "--write"], "--write requires a value"],
   [["crds", "--write", "missing/crds.yaml"], 'cannot write "missing/crds.yaml" (ENOENT); --write must name a file in a folder that exists'],
   [["rights", "My NS"], 'the argument is "My NS"; it must be the name of one namespace'],
   [["manifests"], "--image is required"],
   [["plan", "-o"], '--output is ""; it must be text or json'],
   [["plan", "--ouput=secret"], 'unknown argument "--ouput". Did you mean --output?'],
-  [["plan", "--format"], 'unknown argument "--format"; the flags are --output, --kubeconfig'],
+  [["plan", "--format"], 'unknown argument "--format"; the flags are --details, --output, --kubeconfig'],
   [["operator", "--token=secret"], 'unknown argument "--token"; the flags are --kubeconfig'],
 ])("%j fails with one line", (args, sentence) => {
   const { status, stdout, stderr } = jackdaw(args);

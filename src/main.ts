@@ -46,9 +46,14 @@ async function help(name: string | undefined, stream: NodeJS.WriteStream): Promi
 
 /** Says why the arguments name no command, with a similar command or else with all; resolves to the exit code. */
 async function refuse([first, second, third = ""]: readonly string[]): Promise<number> {
-  if (first === "ceph" && second === "osd") throw new SettingsError(`jackdaw ceph osd does not support "${third}"; it supports remove`);
+  if (first === "ceph" && second === "osd")
+    throw new SettingsError(
+      `jackdaw ceph osd does not support "${third}"; it supports remove. "${program} tools ceph osd …" runs Ceph's own program.`,
+    );
   const word = first === "ceph" ? second : first;
-  const suggestion = first === undefined || first === "ceph" ? undefined : (await import("./cli/help.ts")).suggestionFor(first);
+  const isOfCeph = first === "rbd" || (first === "ceph" && second !== undefined);
+  const similar = first === undefined ? undefined : (await import("./cli/help.ts")).suggestionFor(first);
+  const suggestion = isOfCeph ? `"${program} tools ${first} …" runs Ceph's own program.` : similar;
   const more = suggestion === undefined ? `\n${await help(undefined, process.stderr)}` : `. ${suggestion}\n`;
   process.stderr.write(`jackdaw: ${sayUnknown(word)}${more}`);
   return 2;

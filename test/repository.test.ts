@@ -163,7 +163,7 @@ describe("the pages", () => {
       .filter((file) => /\.(?:ts|py|sh|yaml|tpl|txt)$/.test(file))
       .flatMap((file) => [...textOf(file).matchAll(/\bdocs\/[\w/-]+\.md/g)].map(([page]) => ({ file, page })));
 
-    expect(named).toContainEqual({ file: "src/main.ts", page: "docs/reference/settings.md" });
+    expect(named).toContainEqual({ file: "src/cli/commands.ts", page: "docs/reference/settings.md" });
     expect(named.filter(({ page }) => !isThere(page))).toEqual([]);
   });
 

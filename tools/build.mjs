@@ -1,7 +1,8 @@
 // Bundles the command into dist/main.mjs. With --library, also writes the subpaths of the package and their types to lib/.
 import { execFileSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { resolve } from "node:path";
 import { build } from "esbuild";
 import manifest from "../package.json" with { type: "json" };
 
@@ -65,14 +66,15 @@ async function licenseOf(folder) {
   return [`${name} ${version} (${license})`, ...texts].join("\n\n");
 }
 
-/** The image's build has no `.git`, and gets the variable. Without its own `.git`, Git would answer for a repository around this folder. */
+/** Reads Git's files, because the image's build has no Git. A worktree keeps its branches in another folder than its HEAD. */
 function commitOfSources() {
-  if (process.env.JACKDAW_COMMIT || !existsSync(".git")) return process.env.JACKDAW_COMMIT || "unknown";
-  try {
-    return execFileSync("git", ["describe", "--always", "--dirty", "--abbrev=12", "--exclude=*"], { encoding: "utf8", stdio: "pipe" }).trim();
-  } catch {
-    return "unknown";
-  }
+  const read = (...path) => (statSync(resolve(...path), { throwIfNoEntry: false })?.isFile() ? readFileSync(resolve(...path), "utf8").trim() : "");
+  const own = /^gitdir: (.*)/.exec(read(".git"))?.[1] ?? ".git";
+  const [head, shared] = [read(own, "HEAD"), resolve(own, read(own, "commondir"))];
+  const branch = /^ref: (.*)/.exec(head)?.[1];
+  const packed = read(shared, "packed-refs").split("\n").find((line) => line.endsWith(` ${branch}`));
+  const found = branch === undefined ? head : read(shared, branch) || packed;
+  return process.env.JACKDAW_COMMIT || found?.slice(0, 12) || "unknown";
 }
 
 await bundle("dist", {

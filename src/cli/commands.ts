@@ -75,6 +75,22 @@ export const commands = {
     run: async ({ flags }, io) => (await import("./report/run.ts")).runReport(flags, io),
   }),
 
+  tools: defineCommand({
+    group: "Look at a cluster",
+    summary: "run ceph, rbd, rados or radosgw-admin without a toolbox",
+    details:
+      "The program runs as the admin in a mon's Pod, and gets all arguments after its name; its exit code is that of this command. Files are those of the Pod: name \"-\" for standard input or output. It shares the mon's memory, so use a toolbox for benchmarks and large images.",
+    flags: clusterFlags,
+    operands: "PROGRAM [ARGUMENT...]",
+    passesOn: true,
+    examples: [
+      ["tools ceph osd tree", "the OSDs of each node"],
+      ["tools -n storage rbd ls images", "the images of a pool, in the cluster of the namespace storage"],
+      ["tools ceph osd setcrushmap -i - <crush.bin", "give Ceph a file of this machine"],
+    ],
+    run: async ({ flags, operands }, io) => (await import("./tools.ts")).runTool(flags, operands, io),
+  }),
+
   manifests: defineCommand({
     group: "Install and run",
     summary: "print the objects that install the operator",
@@ -118,9 +134,10 @@ export const commands = {
     group: "Install and run",
     summary: "print what the operator would do, and do nothing",
     details: "It takes the flags of the operator, and exits with 2 if there is something to do.",
-    flags: { ...outputFlag, ...settingFlags },
+    flags: { details: { about: "show every object, field and command, not only the summary" }, ...outputFlag, ...settingFlags },
     examples: [
       ["plan", "before an update, or before the operator takes over from Rook"],
+      ["plan --details | less", "all differences"],
       ["plan --watch-namespace storage -o json", "the plan for one namespace, for a script"],
     ],
     run: async ({ flags }, io) => (await import("./plan/run.ts")).runPlan(flags, io),
@@ -173,7 +190,7 @@ export const commands = {
       keyring: { value: "FILE", about: "the admin's keyring of that cluster" },
     },
     examples: [
-      ["export-external --pools replicapool >external.yaml", "share a pool of a CephCluster"],
+      ["export-external --pools images >external.yaml", "share a pool of a CephCluster"],
       ["export-external --conf /etc/ceph/ceph.conf --pools rbd", "share a pool of this machine's cluster"],
     ],
     run: async ({ flags }, { env, print }) => print(await (await import("./export-external/run.ts")).runExport(flags, env)),
@@ -303,4 +320,4 @@ export const commands = {
     run: async ({ operands }, { print }) =>
       print((await import("./init/run.ts")).runInit(operands, { cwd: process.cwd(), program: process.argv[1] ?? "" })),
   }),
-} satisfies Readonly<Record<string, Command>>;
+} as const satisfies Readonly<Record<string, Command>>;

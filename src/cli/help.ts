@@ -1,6 +1,7 @@
 import { Command as Commander, CommanderError, Help, Option } from "commander";
 import { type Command, groups } from "./command.ts";
 import { commands } from "./commands.ts";
+import type { Flag } from "./read-flags.ts";
 import { type Screen, wrap } from "./terminal.ts";
 
 /** The help of a command; without a name, the list of all commands. `program` is how the user starts the program. */
@@ -12,7 +13,10 @@ export function helpOf(name: string | undefined, program: string, { width, paint
     styleTitle: (title: string) => paint("bold", title),
     subcommandTerm: (each: Commander) => each.name(),
   });
-  const text = help.formatHelp(root.commands.find((each) => each.name() === name) ?? root, help);
+  const shown = root.commands.find((each) => each.name() === name) ?? root.helpOption(false);
+  // beside the long names of the operator's flags, there is no room for their variables
+  if (help.padWidth(shown, help) > width / 2 - 6) help.formatItem = (term, _width, about) => `  ${term}\n${wrap(about, width, "      ")}`;
+  const text = help.formatHelp(shown, help);
   const command = entries().find(([each]) => each === name)?.[1];
   if (command === undefined) return `${text}\n"${program} COMMAND --help" shows the flags and examples of a command.\n`;
   const examples = command.examples.map(([line, about]) => `${paint("dim", wrap(about, width, "  # "))}\n  ${program} ${line}\n`);
@@ -35,19 +39,26 @@ export function entries(): (readonly [name: string, command: Command])[] {
   return groups.flatMap((group) => Object.entries<Command>(commands).filter(([, command]) => command.group === group));
 }
 
+/** The sentences about a command. */
+export function descriptionOf({ summary, details }: Command): string {
+  return `${summary.charAt(0).toUpperCase()}${summary.slice(1)}.${details === undefined ? "" : ` ${details}`}`;
+}
+
+/** `-n, --namespace <NAME>` */
+export function flagTerm(name: string, { short, value }: Flag): string {
+  return `${short === undefined ? "" : `-${short}, `}--${name}${value === undefined ? "" : ` <${value}>`}`;
+}
+
 function treeOf(program: string): Commander {
   const root = new Commander(program).usage("COMMAND [FLAGS]").description("Jackdaw runs Ceph on Kubernetes.");
   root.helpCommand(false).helpOption("-h, --help", "print this help");
   root.exitOverride().configureOutput({ writeOut: () => {}, writeErr: () => {} });
-  for (const [name, { group, summary, details, flags = {}, operands }] of entries()) {
-    const sentence = `${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`;
+  for (const [name, entry] of entries()) {
+    const { group, summary, flags = {}, operands } = entry;
     const command = root.createCommand(name).copyInheritedSettings(root).helpGroup(`${group}:`).summary(summary);
-    command.description(details === undefined ? sentence : `${sentence} ${details}`);
+    command.description(descriptionOf(entry));
     command.usage([...(Object.keys(flags).length > 0 ? ["[FLAGS]"] : []), operands ?? []].flat().join(" ") || " ");
-    for (const [flag, { short, value, about }] of Object.entries(flags))
-      command.addOption(
-        new Option(`${short === undefined ? "" : `-${short}, `}--${flag}${value === undefined ? "" : ` <${value}>`}`, about),
-      );
+    for (const [flag, described] of Object.entries(flags)) command.addOption(new Option(flagTerm(flag, described), described.about));
     root.addCommand(command);
   }
   return root;

@@ -10,7 +10,7 @@ export interface Screen {
 }
 
 /** 80 columns without colors, as in a file or a pipe. */
-export const plainScreen: Screen = { width: 80, paint: (_style, text) => text };
+export const plainScreen: Readonly<Screen> = { width: 80, paint: (_style, text) => text };
 
 /** The screen behind a stream. Only a terminal has its own width, and colors unless `NO_COLOR` is set or `TERM` is `dumb`. */
 export function screenOf(
@@ -50,8 +50,10 @@ export function wrap(text: string, width: number, first = "", rest = first): str
 const gap = 2;
 /** Columns below which a table does not shrink a column. */
 const narrowest = 8;
-const borders = ["top", "top-mid", "top-left", "top-right", "bottom", "bottom-mid", "bottom-left", "bottom-right"];
-const chars = Object.fromEntries([...borders, "left", "left-mid", "mid", "mid-mid", "right", "right-mid"].map((name) => [name, ""]));
+const borders: readonly string[] = ["top", "top-mid", "top-left", "top-right", "bottom", "bottom-mid", "bottom-left", "bottom-right"];
+const chars: Readonly<Record<string, string>> = Object.fromEntries(
+  [...borders, "left", "left-mid", "mid", "mid-mid", "right", "right-mid"].map((name) => [name, ""]),
+);
 
 /**
  * A table without borders, as kubectl prints them, with a final newline. If it is wider than the screen, its widest columns shrink and

@@ -15,6 +15,7 @@ export { createScopedKube, type ScopedKubeOptions } from "./cache/scoped-kube.ts
 export type { StoreChange } from "./cache/store.ts";
 export { type Backoff, backoffMs } from "./client/backoff.ts";
 export { type DeleteOutcome, type DeleteTeller, tellsDeletes } from "./client/delete-outcome.ts";
+export { createExecSessions, type ExecRequest, type ExecSession } from "./client/exec-session.ts";
 export { explainFailure } from "./client/explain-failure.ts";
 export { createHttpKube, type HttpKube, type HttpKubeOptions } from "./client/http-kube.ts";
 export { type MissingRight, missingRight } from "./client/missing-right.ts";

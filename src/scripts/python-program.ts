@@ -21,6 +21,7 @@ import program from "./program.py";
 import rbdMirror from "./rbd_mirror.py";
 import rotatePassphrase from "./rotate_passphrase.py";
 import runCommand from "./run_command.py";
+import runTool from "./run_tool.py";
 import sendHttp from "./send_http.py";
 import twoStepRule from "./two_step_rule.py";
 import wipeOsd from "./wipe_osd.py";
@@ -48,6 +49,7 @@ const modules = {
   rbd_mirror: rbdMirror,
   rotate_passphrase: rotatePassphrase,
   run_command: runCommand,
+  run_tool: runTool,
   send_http: sendHttp,
   two_step_rule: twoStepRule,
   wipe_osd: wipeOsd,

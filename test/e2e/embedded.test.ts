@@ -57,6 +57,8 @@ describe("the embedded cluster, with kubectl", () => {
     await expect(ceph("osd pool get none size")).rejects.toThrow(/ended with 2: Error ENOENT/);
     const plan = await run(process.execPath, [join(top, "dist/main.mjs"), "plan", "--kubeconfig", demo.kubeconfig]);
     expect(plan).toContain("The operator would change nothing.");
+    const tools = [join(top, "dist/main.mjs"), "tools", "--kubeconfig", demo.kubeconfig];
+    expect(await run(process.execPath, [...tools, "ceph", "-s"])).toContain("health: HEALTH_OK");
   });
 
   test("create and auth can-i work, and an unknown kind is named", async () => {

@@ -11,12 +11,13 @@ import { expectHealthyCeph } from "./support/expectations.ts";
 import { applyObjects, getObject, kubectl, listObjects } from "./support/kubectl.ts";
 import { LocalOperator } from "./support/local-operator.ts";
 import { namespace, operator } from "./support/operator.ts";
+import { run } from "./support/run.ts";
 import { testCluster, top } from "./support/test-cluster.ts";
 
 /** Runs `jackdaw plan` on this machine. */
 const plan = () =>
   new Promise<{ readonly code: unknown; readonly out: string; readonly errors: string }>((resolve) => {
-    const args = [join(top, "dist/main.mjs"), "plan", `--kubeconfig=${testCluster.kubeconfig}`];
+    const args = [join(top, "dist/main.mjs"), "plan", "--details", `--kubeconfig=${testCluster.kubeconfig}`];
     execFile(process.execPath, args, { timeout: 120_000 }, (error, out, errors) =>
       resolve({ code: error === null ? 0 : error.code, out, errors }),
     );
@@ -85,6 +86,14 @@ describe("the operator outside the cluster", () => {
     const input = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { config: "[global]\n" } });
 
     expect(await kubectl(["apply", "--server-side", "--field-manager=helm", "-f", "-"], { input })).toContain("serverside-applied");
+  });
+
+  test("jackdaw tools runs ceph and rbd without a toolbox", async () => {
+    const tools = (line: string) =>
+      run(process.execPath, [join(top, "dist/main.mjs"), "tools", `--kubeconfig=${testCluster.kubeconfig}`, ...line.split(" ")]);
+
+    expect(await tools("ceph osd tree")).toMatch(/osd\.0 +up/);
+    await expect(tools("rbd ls none")).rejects.toThrow(/ended with 2: .*error opening pool/);
   });
 
   test("plans: jackdaw plan says what the operator would do, and does nothing", async () => {

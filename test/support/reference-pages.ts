@@ -6,6 +6,7 @@ import { finalizerOf } from "../../src/reconcile/deletion/finalizer.ts";
 import { createRuntimeMetrics, registerProcessMetrics } from "../../src/runtime/index.ts";
 import { code, markdownTable } from "./markdown-table.ts";
 import { alertsPage } from "./render-alerts-page.ts";
+import { commandsPage } from "./render-commands-page.ts";
 import { fieldsPage } from "./render-fields-page.ts";
 import { kindsPage } from "./render-kinds-page.ts";
 import { messagesPage } from "./render-messages-page.ts";
@@ -14,6 +15,7 @@ import { settingsPage } from "./render-settings-page.ts";
 /** The text of every generated page, by its path. Reads manifests/ in the working directory. */
 export async function referencePages(): Promise<Record<string, string>> {
   const pages = {
+    commands: commandsPage(),
     fields: fieldsPage(await loadCrds()),
     reasons: kindsPage(operatorKinds),
     messages: messagesPage(),

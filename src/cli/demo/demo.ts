@@ -148,7 +148,12 @@ Watch it in another terminal:
   export KUBECONFIG=${kubeconfig}
   kubectl get cephcluster,cephobjectstore,obc,pods -o wide
   kubectl describe cephcluster rook-ceph
-  kubectl exec deploy/rook-ceph-tools -- ceph status                           # or: osd tree, osd df, health detail
+  alias jackdaw='"${process.execPath}" "${process.argv[1] ?? ""}"'
+  jackdaw status --watch
+  jackdaw check
+  jackdaw disks
+  jackdaw volumes
+  jackdaw tools ceph status                                                    # or: osd tree, osd df, health detail
 
 Try:
   kubectl delete pod -l mon=a                                                  # delete a Pod

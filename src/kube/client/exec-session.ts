@@ -26,9 +26,9 @@ export interface ExecRequest {
 /** A command that is starting or running. */
 export interface ExecSession {
   /** Writes to its standard input, as soon as it has started; no effect after it has exited. */
-  write(input: string): void;
+  readonly write: (input: string | Uint8Array) => void;
   /** Ends its standard input; only for `input: "ending"`. */
-  endInput(): void;
+  readonly endInput: () => void;
   /** Its exit code, after all its output. Rejects with a `KubeError`: `aborted` by the signal, else `unreachable`, with the server's message and status if it refuses. */
   readonly exitCode: Promise<number>;
 }

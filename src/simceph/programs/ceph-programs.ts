@@ -3,6 +3,7 @@ import type { CephAnswer } from "../../ceph/answer.ts";
 import type { CephCommand, CephCommandOptions, CephIdentity } from "../../ceph/ceph.ts";
 import { errnoName, isCephError } from "../../ceph/ceph-error.ts";
 import { scriptProgram } from "../../ceph/exec/script-call.ts";
+import { toolCommand } from "../../ceph/exec/tool-call.ts";
 import type { HttpRequest } from "../../ceph/gateway/exchange.ts";
 import type { Clock } from "../../kube/index.ts";
 import type { SimCommand, SimExec } from "../../simkube/index.ts";
@@ -11,14 +12,20 @@ import { parseCommandLine } from "./command-line.ts";
 import { gatewayAnswer } from "./gateway-answer.ts";
 import { textOf } from "./text-answers.ts";
 
-/** The programs in containers with a Ceph image: `ceph`, and the script with which an operator outside the cluster sends its commands. */
+/**
+ * The programs in containers with a Ceph image: `ceph` and `rbd ls`, also behind the launcher of `jackdaw tools`, and the script with which an
+ * operator outside the cluster sends its commands.
+ */
 export function cephPrograms(ceph: FakeCeph, clock: Clock): SimExec {
   return async (call) => {
-    const { pod, container, command, stderr } = call;
+    const { pod, container, stderr } = call;
     const hasCeph = pod.spec?.containers.find(({ name }) => name === container)?.image?.includes("ceph") === true;
-    if (hasCeph && command[0] === "ceph") return runCeph(ceph, clock, call);
-    if (hasCeph && command.length === scriptProgram.length && command.every((word, index) => word === scriptProgram[index]))
-      return runScript(ceph, call);
+    const startsWith = (words: readonly string[]) => hasCeph && words.every((word, index) => word === call.command[index]);
+    const launcher = toolCommand([]);
+    const command = call.command.slice(startsWith(launcher) ? launcher.length : 0);
+    if (hasCeph && command[0] === "ceph") return runCeph(ceph, clock, { ...call, command });
+    if (hasCeph && command[0] === "rbd") return runRbd(ceph, { ...call, command });
+    if (command.length === scriptProgram.length && startsWith(scriptProgram)) return runScript(ceph, call);
     stderr(`${command[0] ?? ""}: not found: simulated Pods run no processes; those with a Ceph image answer "ceph status" and the like\n`);
     return 127;
   };
@@ -41,6 +48,24 @@ async function runCeph(ceph: FakeCeph, clock: Clock, { pod, command: [, ...words
     stderr(error.unanswered ? `[errno 110] RADOS timed out (${error.words})\n` : `Error ${error.code}: ${error.words}\n`);
     return error.unanswered ? 1 : -refusalOf(error).ret;
   }
+}
+
+function runRbd(ceph: FakeCeph, { pod, command: [, verb = "", ...rest], stdout, stderr }: SimCommand): number {
+  const places = rest.filter((word) => word !== "-p" && word !== "--pool");
+  if (!["ls", "list"].includes(verb) || places.length > 1 || places[0]?.startsWith("-") === true) {
+    stderr('rbd: the simulation answers only "rbd ls POOL"\n');
+    return 22;
+  }
+  const [name = "rbd", namespace = ""] = places.flatMap((place) => place.split("/"));
+  const state = ceph.state(pod.metadata.namespace ?? "");
+  const pool = state?.pools.find(({ pool_name }) => pool_name === name);
+  if (pool === undefined) {
+    stderr(`rbd: error opening pool '${name}': (2) No such file or directory\n`);
+    return 2;
+  }
+  for (const key of state?.objects.get(pool.pool)?.get(`${namespace}/rbd_directory`) ?? [])
+    if (key.startsWith("name_")) stdout(`${key.slice("name_".length)}\n`);
+  return 0;
 }
 
 /** A line of the script's input; see `scriptRequest`. */

@@ -1,0 +1,18 @@
+import { expect, test } from "@jest/globals";
+import { entries, helpOf } from "./help.ts";
+import { readFlags } from "./read-flags.ts";
+import { plainScreen } from "./terminal.ts";
+
+test.each([undefined, ...entries().map(([name]) => name)])("the help of %s fits in 80 columns, apart from commands to copy", (name) => {
+  const lines = helpOf(name, "jackdaw", plainScreen).split("\n");
+  expect(lines.filter((line) => line.length > 80 && !line.startsWith("  jackdaw "))).toEqual([]);
+});
+
+test.each(entries())("%s has examples, and accepts their flags", (name, command) => {
+  expect(command.examples.length).toBeGreaterThan(0);
+  for (const [line] of command.examples) {
+    const [own = ""] = line.split(/ (?:[|<>]|&&)/);
+    expect(`${own} `.startsWith(`${name} `)).toBe(true);
+    expect(() => readFlags(command, own.split(" ").slice(name.split(" ").length))).not.toThrow();
+  }
+});

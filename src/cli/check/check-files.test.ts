@@ -3,11 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { afterAll, describe, expect, test } from "@jest/globals";
+import type { Io } from "../command.ts";
 import { plainScreen } from "../terminal.ts";
 import { satisfies } from "./cel.ts";
 import { checkFiles, loadResources } from "./check-files.ts";
 import { explainFiles } from "./explain.ts";
 import { readManifestFiles } from "./read-files.ts";
+import { runCheck } from "./run.ts";
 
 const head = (kind: string) => `apiVersion: ceph.rook.io/v1\nkind: ${kind}\nmetadata:\n  name: a\n`;
 const pool = `${head("CephBlockPool")}spec:\n  replicated:\n    size: 3\n`;
@@ -77,6 +79,24 @@ describe("the check of manifests", () => {
     expect(await said("apiVersion: example.org/v1\nkind: CephCluster\n")).toEqual([]);
     expect(await said(template)).toEqual([expect.stringContaining("check what Helm renders")]);
     expect((await check(template.replace("Pod", "CephCluster"), true)).findings).toHaveLength(1);
+  });
+
+  test("names non-breaking spaces, also in a folder", async () => {
+    const { findings } = await check(pool.replaceAll(": ", ":\u00a0"), true);
+    expect(findings).toMatchObject([{ message: expect.stringContaining("non-breaking spaces") }]);
+  });
+
+  test.each([
+    ["no finding", pool, true, 0],
+    ["a warning", `${cluster}  mgr: { modules: [{ name: rook, enabled: true }] }\n`, false, 0],
+    ["a warning with --strict", `${cluster}  mgr: { modules: [{ name: rook, enabled: true }] }\n`, true, 2],
+    ["an error", `${pool}  x: 1\n`, false, 2],
+  ])("has the exit code and the JSON for %s", async (_what, text, strict, code) => {
+    const printed: string[] = [];
+    const io = { env: {}, stdout: {}, stdin: Readable.from([text]), print: (json: string) => printed.push(json) } as unknown as Io;
+    const flags = { filename: ["-"], strict, output: "json", namespace: undefined, kubeconfig: undefined, context: undefined };
+    expect(await runCheck(flags, [], io)).toBe(code);
+    expect(JSON.parse(printed.join(""))).toMatchObject({ passed: code === 0, checked: 1 });
   });
 
   test("prints file, line and column", async () => {

@@ -59,13 +59,12 @@ async function checkFile({ name, text, isFound }: ManifestFile, resources: reado
     const { line, col } = lineCounter.linePos(offset);
     findings.push({ file: name, line, column: col, object, ...finding });
   };
-  const isOfInterest = !isFound || resources.some(({ kind }) => text.includes(`kind: ${kind}`) || text.includes(`"${kind}"`));
+  const isOfInterest = !isFound || resources.some(({ kind }) => new RegExp(`kind\\W+${kind}\\b`).test(text));
   let [checked, passedOver] = [0, 0];
   for (const document of parseAllDocuments(text, { ...asKubectl, lineCounter })) {
     const read = objectsIn(document);
     if ("error" in read) {
-      const hint = text.includes("{{") ? "; if this is a template, check what Helm renders from it" : "";
-      if (isOfInterest) add(read.offset, { severity: "error", type: "syntax", message: `Invalid YAML: ${read.error}${hint}` });
+      if (isOfInterest) add(read.offset, { severity: "error", type: "syntax", message: `Invalid YAML: ${read.error}${hintFor(text)}` });
       else passedOver += 1;
       continue;
     }
@@ -78,6 +77,12 @@ async function checkFile({ name, text, isFound }: ManifestFile, resources: reado
     }
   }
   return { checked, passedOver, findings: findings.toSorted((a, b) => a.line - b.line || a.column - b.column) };
+}
+
+/** The usual causes of an error that the parser's words do not show. */
+function hintFor(text: string): string {
+  if (text.includes("{{")) return "; if this is a template, check what Helm renders from it";
+  return text.includes("\u00a0") ? "; the file has non-breaking spaces, as from a web page: replace them with blanks" : "";
 }
 
 interface Written {

@@ -5,7 +5,6 @@ import { withKubernetes } from "../connect.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";
 import { screenOf } from "../terminal.ts";
-import { checkCluster } from "./check-cluster.ts";
 import { checkFiles, loadResources } from "./check-files.ts";
 import { explainChecks, explainFiles } from "./explain.ts";
 import { readManifestFiles } from "./read-files.ts";
@@ -36,6 +35,7 @@ export async function runCheck(flags: CheckFlags, more: readonly string[], io: I
     );
   }
   if (more.length > 0) throw new SettingsError(`write -f before the files: ${io.program} check -f ${more.join(" ")}`);
+  const { checkCluster } = await import("./check-cluster.ts");
   const checks = await withKubernetes(flags, { env: io.env, agent: "jackdaw-check" }, async ({ kube, credentials }) => {
     const reader = createTextReader({ credentials, log: silentLogger, userAgent: `jackdaw-check/${version}` });
     try {

@@ -18,6 +18,9 @@ import { kindsEverywhere, kindsInNamespaces, type ReportedKind, reportedOf } fro
 import { createScrubber, type Scrubber } from "./scrub.ts";
 import { mapTexts, withholdIn } from "./withhold.ts";
 
+/** Makes a text of findings, which it first passes through `scrubbed`: a secret that a line break divides would not be recognized. */
+export type Output = (scrubbed: <T>(findings: T) => T) => string;
+
 /** Where a report comes from. */
 export interface Sources {
   readonly kube: Pick<KubeReader, "list">;
@@ -29,7 +32,7 @@ export interface Sources {
   /** The newest lines of each log; 0 for no logs. */
   readonly logLines: number;
   /** What other commands print, by file name. */
-  readonly outputs: Readonly<Record<string, () => Promise<string>>>;
+  readonly outputs: Readonly<Record<string, () => Promise<Output>>>;
   /** Secrets of this process, such as its token for Kubernetes. */
   readonly ownSecrets: readonly string[];
 }
@@ -58,11 +61,14 @@ export async function collectReport(sources: Sources): Promise<Report> {
     get().catch((error: unknown) => void missing.push(`${part}: ${error instanceof Error ? error.message : String(error)}`));
   const draft = { scrubber, files, missing, attempt };
   for (const secret of sources.ownSecrets) scrubber.add(secret);
-  const outputs = Object.entries(sources.outputs).map(([path, get]) => attempt(path, async () => files.set(path, await get())));
+  const outputs = Object.entries(sources.outputs).map(async ([path, get]) => ({ path, render: await attempt(path, get) }));
   await Promise.all([addVersions(draft, sources), addKubernetes(draft, sources), addCeph(draft, sources), ...outputs]);
   const scrub = scrubber.finish([sources.namespace]);
+  const scrubbed = <T>(findings: T) => mapTexts(findings, scrub) as T;
+  for (const { path, render } of await Promise.all(outputs))
+    if (render !== undefined) await attempt(path, async () => files.set(path, render(scrubbed)));
   const sorted = [...files].sort(([a], [b]) => (a < b ? -1 : 1));
-  return { files: new Map(sorted.map(([path, content]) => [path, mapTexts(content, scrub)])), missing: missing.map(scrub).sort() };
+  return { files: new Map(sorted.map(([path, content]) => [path, scrubbed(content)])), missing: missing.map(scrub).sort() };
 }
 
 async function addVersions({ files, attempt }: Draft, { reader }: Sources): Promise<void> {

@@ -9,6 +9,7 @@ import { createSettledWorld, type TestWorld } from "../../../test/support/test-w
 import type { Ceph, CephCommand } from "../../ceph/ceph.ts";
 import { type Kind, KubeError, type KubeObject, type KubeReader, Secret } from "../../kube/index.ts";
 import { base64 } from "../../text.ts";
+import { wrap } from "../terminal.ts";
 import { writeArchive } from "./archive.ts";
 import { collectReport, type Sources } from "./collect.ts";
 import { createScrubber } from "./scrub.ts";
@@ -173,7 +174,10 @@ describe("a report", () => {
         kube: withObjects(world, { ...objects, Event: [said], CephClient: [said] }),
         reader: { read: async () => `${quoted}\n${base64(token)}\n` },
         reachCeph: async () => ceph,
-        outputs: { "status.txt": async () => quoted, "check.txt": () => Promise.reject(new Error(quoted)) },
+        outputs: {
+          "status.txt": async () => (scrubbed) => wrap(scrubbed(quoted), 30),
+          "check.txt": () => Promise.reject(new Error(quoted)),
+        },
         ownSecrets: [token],
       }),
     );
@@ -220,12 +224,19 @@ describe("a report", () => {
 
   test("drops the last line of a log that the limit has cut", async () => {
     const log = `${"a line\n".repeat(150_000)}the half of a sec`;
-    const world = await createSettledWorld({ nodes: 1, devices: {}, spec: { mon: { count: 1 }, mgr: { count: 1 } } });
+    const world = await settled();
     const { files, missing } = await collectReport(
       sourcesOf(world, { reader: { read: async (path) => (path.includes("=mon&") ? log : "") } }),
     );
     expect([...files].find(([path]) => path.endsWith("/mon.log"))?.[1]).toMatch(/a line\n$/);
     expect(missing.join()).toContain("mon.log: its newest lines are beyond 1 MiB");
+  });
+
+  test("finds a secret with blanks before a command breaks its lines", async () => {
+    const secret = "correct horse battery";
+    const outputs: Sources["outputs"] = { "status.txt": async () => (scrubbed) => wrap(scrubbed(`is ${secret}`), 13) };
+    const { files } = await collectReport(sourcesOf(await settled(), { outputs, ownSecrets: [secret], logLines: 0 }));
+    expect(files.get("status.txt")).toBe("is [withheld]");
   });
 
   test("is readable only by its owner, and replaces no file", async () => {
@@ -246,6 +257,7 @@ describe("a secret that no object has any more", () => {
     ['{"msg":"got {\\"secret_key\\":\\"b c\\"}"}', '{"msg":"got {\\"secret_key\\":[withheld]}"}'],
     ["PUT /admin/user?uid=a&access-key=b HTTP/1.1", "PUT /admin/user?uid=[withheld]&access-key=[withheld] HTTP/1.1"],
     ["push to kafka://me:p@ss/word@broker:9092 failed", "push to kafka://[withheld]@broker:9092 failed"],
+    ["opened with AGE-SECRET-KEY-1ABC", "opened with [withheld]"],
     ["Authorization: AWS a:b", "Authorization: [withheld]"],
     ["mount --secret abc --name a", "mount --secret [withheld] --name a"],
     [

@@ -1,13 +1,16 @@
-import { createTextReader, silentLogger } from "../../kube/index.ts";
+import { asStored, createTextReader, silentLogger } from "../../kube/index.ts";
 import { version } from "../../version.ts";
 import { checkCluster } from "../check/check-cluster.ts";
 import { explainChecks } from "../check/explain.ts";
 import type { Io } from "../command.ts";
 import { type Connection, chooseNamespace, reachCeph, withKubernetes } from "../connect.ts";
 import { SettingsError, type Texts } from "../read-flags.ts";
+import { decide } from "../status/decide.ts";
+import { observe } from "../status/observe.ts";
+import { renderStatus } from "../status/screen.ts";
 import { plainScreen, saySize, screenOf, wrap } from "../terminal.ts";
 import { writeArchive } from "./archive.ts";
-import { collectReport, type Report } from "./collect.ts";
+import { collectReport, type Output, type Report } from "./collect.ts";
 
 /**
  * Runs `jackdaw report`. Resolves to 0 also if parts are missing.
@@ -35,7 +38,14 @@ async function reportOn(connection: Connection, namespace: string, logLines: num
   // the API server waits long for the kubelet of a dead node
   const reader = createTextReader({ credentials, log: silentLogger, userAgent: `jackdaw-report/${version}`, patienceMs: 10_000 });
   const outputs = {
-    "check.txt": async () => explainChecks(await checkCluster(kube, reader, namespace), plainScreen),
+    "status.txt": async (): Promise<Output> => {
+      const status = decide(await observe({ ...connection, kube: asStored(kube), namespace }));
+      return (scrubbed) => renderStatus(scrubbed(status), plainScreen);
+    },
+    "check.txt": async (): Promise<Output> => {
+      const checks = await checkCluster(kube, reader, namespace);
+      return (scrubbed) => explainChecks(scrubbed(checks), plainScreen);
+    },
   };
   try {
     const { authorization = "" } = await credentials.headers();

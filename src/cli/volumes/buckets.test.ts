@@ -111,6 +111,16 @@ describe("a claim gets its bucket and keys back", () => {
   });
 });
 
+test("the bucket of a claim that has only lost its ObjectBucket does not count as replaced", async () => {
+  const { recover, create, kube, data } = await createScene();
+  data.buckets.delete("old");
+  await create(Claim, "apps/one", generated);
+  await kube.mergePatch(ObjectBucket, { name: "obc-apps-one" }, { metadata: { finalizers: null } });
+  await kube.delete(ObjectBucket, { name: "obc-apps-one" });
+
+  expect(await recover()).toEqual([]);
+});
+
 describe("a bucket does not go", () => {
   test("to another namespace, even on request", async () => {
     expect(await (await createScene()).recover({ old: "apps-two/one" })).toEqual(["old: otherNamespace"]);

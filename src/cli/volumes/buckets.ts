@@ -128,8 +128,8 @@ export async function planBuckets(
     const isLeft = origin.namespace !== undefined && origin.name === undefined;
     const isOwn = claim !== undefined && (user.user_id.endsWith(`-${claim.metadata.uid}`) || markOfClaimUser(user) === ownerMark(claim));
     // the operator does the rest; Rook's user is its claim's by the ObjectBucket alone
-    const isSettled =
-      recorded !== undefined && (isOwn || isLeft || (origin.namespace ?? chosen) === undefined) && !isMisnamed(claim, bucket);
+    const isServed = isOwn || (recorded !== undefined && (isLeft || (origin.namespace ?? chosen) === undefined));
+    const isSettled = isServed && !isMisnamed(claim, bucket);
     const isAsked = choices.only.length === 0 || choices.only.some((it) => `${key}/`.startsWith(`${it}/`));
     if (isSettled || !isAsked || (isLeft && key === undefined)) return [];
     const isForeign = origin.namespace !== undefined && key?.startsWith(`${origin.namespace}/`) === false;

@@ -35,7 +35,7 @@ export interface Held {
 export type Mismatch = { readonly claim: string; readonly volume: string } & (
   | { readonly type: "boundToOther"; readonly other: string; readonly isDeletedWithClaim: boolean }
   | { readonly type: "tooSmall"; readonly request: string; readonly capacity: string }
-  | { readonly type: "otherMode" }
+  | { readonly type: "otherMode" | "released" }
 );
 
 export interface VolumePlan {
@@ -92,7 +92,10 @@ export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan 
     }
   }
   const unbound = [...plan.volumes, ...waiting.filter(({ metadata }) => world.referred.has(metadata.name))];
-  return { ...plan, mismatches: unbound.flatMap((volume) => mismatchesOf(volume, claims, existing)) };
+  const released = world.volumes
+    .filter(({ metadata, status }) => status?.phase === "Released" && world.referred.has(metadata.name))
+    .map(({ metadata, spec }): Mismatch => ({ type: "released", claim: keyOf(spec?.claimRef ?? {}), volume: metadata.name }));
+  return { ...plan, mismatches: [...released, ...unbound.flatMap((volume) => mismatchesOf(volume, claims, existing))] };
 }
 
 /** The claim of each orphan. The user's word counts most, then a claim that names the volume, then the driver's record. */

@@ -38,6 +38,8 @@ const obstacles: Readonly<Record<Obstacle["type"], string>> = {
 };
 
 const mismatches: Readonly<Record<Mismatch["type"], string>> = {
+  released:
+    "These PersistentVolumes belong to deleted claims, and bind to no new ones. To get the data of one back, set it to Retain, delete it, and run the command again:",
   otherMode:
     "These claims ask for another volumeMode or other accessModes than their PersistentVolumes have. Delete those PersistentVolumes, which keeps the data, and run the command again:",
   tooSmall: "These claims ask for more than their volumes have, and do not bind. Lower the request, and raise it once they are bound:",
@@ -63,6 +65,7 @@ function formatHeld({ orphan, claim, obstacle }: Held): string {
 function formatMismatch(mismatch: Mismatch): string {
   const { claim, volume } = mismatch;
   switch (mismatch.type) {
+    case "released":
     case "otherMode":
       return `${claim}: PersistentVolume ${volume}`;
     case "tooSmall":

@@ -141,20 +141,21 @@ async function listSubvolumes(ceph: Ceph, parent: string): Promise<Located[]> {
   return (await mapSomeAtOnce(["", ...groups], inGroup)).flat();
 }
 
-/** A handle's UUID counts whatever its cluster id is: the ClientProfile may be missing, and two PersistentVolumes could mean two writers. */
+/** A UUID counts whatever the cluster id is: the ClientProfile may be missing, and two PersistentVolumes could mean two writers. */
 function matchVolumes(volumes: readonly Stored<PersistentVolume>[], all: readonly Located[], profiles: readonly Profile[]) {
-  const byUuid = new Map(all.map((it) => [uuidIn(it.name), it]));
-  const byPlace = new Map(all.map((it) => [`${it.type}:${formatPlace(it)}`, it]));
+  const byName = Map.groupBy(all, ({ name }) => uuidIn(name) ?? name);
   const find = ({ spec }: PersistentVolume): Located | undefined => {
     if (spec?.csi?.driver.endsWith(driverSuffix) !== true) return undefined;
-    const { volumeHandle, volumeAttributes: { clusterID, staticVolume, pool = "", fsName = "", rootPath } = {} } = spec.csi;
-    const uuid = uuidIn(volumeHandle);
-    if (staticVolume !== "true") return uuid === undefined ? undefined : byUuid.get(uuid);
-    const profile = profiles.find(({ id }) => id === clusterID);
-    if (rootPath === undefined)
-      return profile && byPlace.get(`rbd:${formatPlace({ parent: pool, group: profile.rbdNamespace, name: volumeHandle })}`);
-    const [, group = "", name = ""] = /^\/volumes\/([^/]+)\/([^/]+)/.exec(rootPath) ?? [];
-    return profile && byPlace.get(`cephfs:${formatPlace({ parent: fsName, group: group === "_nogroup" ? "" : group, name })}`);
+    const { volumeHandle, volumeAttributes: given = {} } = spec.csi;
+    const [, folder, subvolume] = /^\/volumes\/([^/]+)\/([^/]+)/.exec(given["rootPath"] ?? given["subvolumePath"] ?? "") ?? [];
+    const name = (given["staticVolume"] === "true" ? subvolume : (given["imageName"] ?? given["subvolumeName"])) ?? volumeHandle;
+    const profile = profiles.find(({ id }) => id === given["clusterID"]);
+    const [parent, group] = [given["fsName"] ?? given["pool"], folder?.replace(/^_nogroup$/, "") ?? profile?.rbdNamespace];
+    const uuid = uuidIn(name);
+    const namesakes = byName.get(uuid ?? name) ?? [];
+    // a copy of an image may have its UUID, too
+    const exact = namesakes.find((it) => it.name === name && it.parent === parent && it.group === group);
+    return uuid === undefined ? profile && exact : (exact ?? namesakes[0]);
   };
   const referred = new Map<string, Located>();
   for (const volume of volumes) {

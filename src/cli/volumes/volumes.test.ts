@@ -14,7 +14,7 @@ import { plainScreen } from "../terminal.ts";
 import { decideVolumes, type VolumeWorld } from "./decide.ts";
 import { explainVolumePlan } from "./explain.ts";
 import { formatVolumes, volumeRows } from "./list.ts";
-import { observeVolumes } from "./observe.ts";
+import { formatPlace, observeVolumes } from "./observe.ts";
 import { readPairs } from "./run.ts";
 
 // names, handles and attributes are those that ceph-csi 3.17 has written in a real cluster
@@ -280,6 +280,31 @@ test("the user hears of a claim that has got a new volume or cannot bind, also a
   ]);
   expect([before.volumes.length, after.volumes.length]).toEqual([1, 0]);
   expect(after.mismatches.map(({ type }) => type)).toEqual(["otherMode", "tooSmall", "boundToOther"]);
+});
+
+test("the user hears of a released volume, and a copy of its image does not count as that", async () => {
+  const volumes = (await planOf({})).volumes.map((volume) => ({ ...volume, status: { phase: "Released" } }));
+  const { mismatches, held } = await planOf({ volumes, stored: [{ name: `before-${uuid}` }, {}, { name: `after-${uuid}` }] });
+
+  expect(mismatches).toEqual([{ type: "released", claim: "apps/data", volume: volumeName }]);
+  expect(held.map(({ orphan }) => orphan.name)).toEqual([`before-${uuid}`, `after-${uuid}`]);
+});
+
+test("a static volume refers to the image or subvolume of its name only in its own place and cluster", async () => {
+  const volumeOf = (volumeHandle: string, attributes: object) => ({
+    metadata: { name: volumeHandle },
+    spec: {
+      csi: { driver: "a.csi.ceph.com", volumeHandle, volumeAttributes: { clusterID: "rook-ceph", staticVolume: "true", ...attributes } },
+    },
+  });
+  const stored = [{ name: "one" }, { name: "one", place: "images/team" }, { name: "two" }, { name: "home", place: "shared/csi" }];
+  const { orphans } = await observe(cephWith(stored), [
+    volumeOf("one", { pool: "images", clusterID: teamId }),
+    volumeOf("two", { pool: "images", clusterID: "other" }),
+    volumeOf("any", { fsName: "shared", rootPath: "/volumes/csi/home/x" }),
+  ]);
+
+  expect(new Set(orphans.map(formatPlace))).toEqual(new Set(["images/one", "images/two"]));
 });
 
 test("a thousand images take four requests", async () => {

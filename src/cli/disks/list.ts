@@ -9,7 +9,7 @@ import {
   osdOfDeployment,
   refusedIn,
   withLostOsds,
-} from "../../kinds/ceph-cluster/for-disks.ts";
+} from "../../kinds/ceph-cluster/for-commands.ts";
 import { type Screen, saySize, table } from "../terminal.ts";
 import type { DiskWorld } from "./observe.ts";
 

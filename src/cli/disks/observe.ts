@@ -10,7 +10,7 @@ import {
   osdTree,
   osdUse,
 } from "../../ceph/commands/osd.ts";
-import { apps } from "../../kinds/ceph-cluster/for-disks.ts";
+import { apps } from "../../kinds/ceph-cluster/for-commands.ts";
 import { Deployment, Job, Pod, type Stored, type StoredReader } from "../../kube/index.ts";
 
 /** What Kubernetes and Ceph know about a cluster's disks. An answer that Ceph has not given is undefined, and `silence` says why. */

@@ -94,7 +94,7 @@ export function nodeFindings(seen: Observed, away: readonly Away[]): Finding[] {
 }
 
 /** One finding for each group of troubles that differ only in names and numbers. */
-function groupTroubles<T extends { readonly name: string; readonly trouble: Trouble | undefined }>(
+function groupTroubles<T extends Pick<Away, "name" | "trouble"> & Partial<Pick<Away, "node">>>(
   all: readonly T[],
   rest: (group: readonly T[], first: T) => Pick<Finding, "severity" | "code"> & Partial<Finding>,
 ): Finding[] {
@@ -102,9 +102,13 @@ function groupTroubles<T extends { readonly name: string; readonly trouble: Trou
   return [...Map.groupBy(all, keyOf).values()].flatMap((group) => {
     const [first, ...others] = group;
     if (first?.trouble === undefined) return [];
-    const also = others.length === 0 ? "" : ` (also ${sayObjects(others.map(({ name }) => name))})`;
+    // of many, the first one is the example: a few more remedies would look like all
+    const isMany = group.length > 3;
+    const nodes = [...new Set(others.flatMap(({ node }) => node?.metadata.name ?? []))];
+    const counted = `${others.length} more${nodes.length === 0 ? "" : ` on ${sayObjects(nodes)}`}`;
+    const also = others.length === 0 ? "" : ` (also ${isMany ? counted : sayObjects(others.map(({ name }) => name))})`;
     const { what, detail, since } = first.trouble;
-    const help = group.slice(0, 3).flatMap(({ trouble }) => trouble?.help ?? []);
+    const help = (isMany ? [first] : group).flatMap(({ trouble }) => trouble?.help ?? []);
     return [{ summary: `${first.name}${also} ${what}`, detail, since, help, ...rest(group, first) }];
   });
 }

@@ -271,6 +271,15 @@ Operator  running
     expect(small).toMatch(/--all shows each with its remedy\n$/);
   });
 
+  test("says the trouble of many daemons once", async () => {
+    const { world, after } = await scene();
+    for (const name of ["mgr-a", "osd-0", "osd-1", "osd-2"]) await scale(world, `rook-ceph-${name}`, 0);
+    const status = await after(20);
+
+    expect(summariesOf(status)).toEqual([expect.stringMatching(/^mgr a \(also 3 more on node1, node2 and node3\) is scaled to 0/)]);
+    expect(commandsOf(status)).toHaveLength(1);
+  });
+
   test("does not call a cluster well whose node is lost before Kubernetes has noticed", async () => {
     const { world, look } = await scene();
     await annotate(world, "node3", { [powerAnnotation]: "off" });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
+import { installDriver } from "../../../test/support/csi-drivers.ts";
 import { bucketClass, keyOf, objectOf, storeSpec } from "../../../test/support/store-objects.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
@@ -34,15 +35,17 @@ const driver = "rook-ceph.rbd.csi.ceph.com";
 const image = "quay.io/ceph/ceph:v20.2.4";
 let saved: Promise<TestWorldState> | undefined;
 
+function deploymentOf(app: string): Deployment {
+  const template = { metadata: { labels: { app } }, spec: { containers: [{ name: "main", image }] } };
+  return { apiVersion: "apps/v1", kind: "Deployment", metadata: keyOf(app), spec: { selector: { matchLabels: { app } }, template } };
+}
+
 /** A Ready cluster with the operator's Deployment, the pool `images` with the volume of claim `shop/db`, and a store with `shop/photos`. */
 async function prepare(): Promise<TestWorldState> {
   const world = await createTestWorld(options);
   const { kube } = world;
   makeNamespace(typedStore(world.sim.store), "shop");
-  const labels = { app: "rook-ceph-operator" };
-  const template = { metadata: { labels }, spec: { containers: [{ name: "operator", image }] } };
-  const operator = { metadata: keyOf("rook-ceph-operator"), spec: { selector: { matchLabels: labels }, template } };
-  await kube.create(Deployment, { apiVersion: "apps/v1", kind: "Deployment", ...operator });
+  await kube.create(Deployment, deploymentOf("rook-ceph-operator"));
   await kube.create(CephBlockPool, objectOf(CephBlockPool, "images", { replicated: { size: 3 } }));
   await kube.create(CephObjectStore, objectOf(CephObjectStore, "my-store", storeSpec(3)));
   await kube.create(StorageClass, bucketClass("buckets", "Delete"));
@@ -374,6 +377,36 @@ Operator  running
 
     expect(status.problems.map(({ code }) => code)).toEqual(["Recovering"]);
     expect(commandsOf(status)?.[0]).toBe("jackdaw recover --namespace rook-ceph");
+  });
+
+  test("shows how far Ceph has recovered its data", async () => {
+    const { world } = await scene();
+    const seen = await observe({ kube: world.kube, connector: world.ceph, clock: world.clock, namespace });
+    if (seen.ceph.type !== "answered") throw new Error("Ceph is silent");
+    const { health } = seen.ceph;
+    const recovering = { degraded_objects: 1200, misplaced_objects: 300, degraded_total: 6000, recovering_bytes_per_sec: 40 * 2 ** 20 };
+    const status = { ...health.status, pgmap: { ...health.status.pgmap, ...recovering } };
+
+    expect(screen(decide({ ...seen, ceph: { type: "answered", health: { ...health, status } } }))).toContain(
+      "Recovery  75% of copies in place, 1,200 missing, 300 to move; 40 MiB/s\n",
+    );
+  });
+
+  test("finds a driver without Pods, and then one whose Pod crashes, whose log cannot steer the terminal", async () => {
+    const { world, kube, look } = await scene();
+    for (const [kind, object] of installDriver(namespace)) await kube.create(kind, object);
+    await world.clock.advance(1000);
+    expect(summariesOf(await look())).toEqual(["CSI driver rook-ceph.cephfs.csi.ceph.com has no Pods"]);
+
+    const app = "rook-ceph.cephfs.csi.ceph.com-ctrlplugin";
+    const crash = { type: "crash", exitCode: 1, message: "error: \u001b[2Jno socket\u0007" } as const;
+    world.sim.faults.onStart(({ metadata }) => (metadata.labels?.["app"] === app ? crash : undefined));
+    await kube.create(Deployment, deploymentOf(app));
+    await world.clock.advance(60_000);
+    const printed = screen(await look());
+
+    expect(printed).toMatch(/FAULT +Pod rook-ceph.cephfs.csi.ceph.com-ctrlplugin-\S+ is\s+crash-looping.*no socket/s);
+    expect(printed.replaceAll("\n", "")).not.toMatch(/\p{Cc}/u);
   });
 
   test("names the namespace that has a cluster", async () => {

@@ -11,8 +11,23 @@ import { top } from "../support/test-cluster.ts";
 
 const uuid = (digit: number) => `${String(digit).repeat(8)}-0000-4000-8000-000000000000`;
 
+const subvolumes = `
+  mkdir -p /var/lib/ceph/mds/ceph-a
+  ceph auth get-or-create mds.a mon 'allow profile mds' mgr 'allow profile mds' osd 'allow *' mds allow -o /var/lib/ceph/mds/ceph-a/keyring
+  ceph fs new shared meta data; ceph-mds -i a
+  ceph fs subvolumegroup create shared csi
+  for each in ${uuid(7)} ${uuid(8)}; do
+    ceph fs subvolume create shared csi-vol-$each --size 1073741824 --group_name csi
+    record meta csi volume $each csi-vol-$each
+  done
+  ceph fs subvolume metadata set shared csi-vol-${uuid(7)} csi.storage.k8s.io/pvc/name files --group_name csi
+  ceph fs subvolume snapshot create shared csi-vol-${uuid(8)} kept --group_name csi
+  ceph fs subvolume rm shared csi-vol-${uuid(8)} --group_name csi --retain-snapshots
+  ceph fs subvolume create shared by-hand
+`;
+
 /** Makes volumes as the drivers do, prints the admin's key, and then runs its arguments. */
-const setUp = `
+const setUp = (hasSubvolumes: boolean) => `
 set -euo pipefail
 {
   ceph osd pool create images; rbd pool init images; rbd namespace create images/team
@@ -37,27 +52,15 @@ set -euo pipefail
   for name in csi-snap-${uuid(6)} csi-vol-${uuid(1)}-temp deleted by-hand; do rbd create -s 8M images/$name; done
   record images "" snap ${uuid(6)} csi-snap-${uuid(6)}
   rbd trash mv images/deleted
-
-  mkdir -p /var/lib/ceph/mds/ceph-a
-  ceph auth get-or-create mds.a mon 'allow profile mds' mgr 'allow profile mds' osd 'allow *' mds allow -o /var/lib/ceph/mds/ceph-a/keyring
-  ceph fs new shared meta data; ceph-mds -i a
-  ceph fs subvolumegroup create shared csi
-  for each in ${uuid(7)} ${uuid(8)}; do
-    ceph fs subvolume create shared csi-vol-$each --size 1073741824 --group_name csi
-    record meta csi volume $each csi-vol-$each
-  done
-  ceph fs subvolume metadata set shared csi-vol-${uuid(7)} csi.storage.k8s.io/pvc/name files --group_name csi
-  ceph fs subvolume snapshot create shared csi-vol-${uuid(8)} kept --group_name csi
-  ceph fs subvolume rm shared csi-vol-${uuid(8)} --group_name csi --retain-snapshots
-  ceph fs subvolume create shared by-hand
+  ${hasSubvolumes ? subvolumes : ""}
 } >&2 </dev/null
 ceph auth get-key client.admin </dev/null; echo
 exec "$@"
 `;
 
 /** Sends commands to the program of an `exec` session, one after the other. */
-async function startCeph(suite: string): Promise<Ceph> {
-  const child = spawn(join(top, "test/cluster/rgw-alone"), [suite, "bash", "-c", setUp, "start", ...scriptProgram]);
+async function startCeph(suite: string, hasSubvolumes: boolean): Promise<Ceph> {
+  const child = spawn(join(top, "test/cluster/rgw-alone"), [suite, "bash", "-c", setUp(hasSubvolumes), "start", ...scriptProgram]);
   let errors = "";
   child.stderr.on("data", (text: Buffer) => (errors += String(text)));
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
@@ -81,9 +84,13 @@ async function startCeph(suite: string): Promise<Ceph> {
   };
 }
 
-describe.each(["sid", "trixie"])("with the Ceph of Debian %s", (suite) => {
+// the mgr of Debian trixie cannot load its module for subvolumes
+describe.each([
+  ["sid", true],
+  ["trixie", false],
+])("with the Ceph of Debian %s", (suite, hasSubvolumes) => {
   test("the commands find the volumes and what they contain, but neither snapshots, nor the trash, nor keys", async () => {
-    const ceph = await startCeph(suite);
+    const ceph = await startCeph(suite, hasSubvolumes);
     const emptyKubernetes = { list: async () => [], get: async () => undefined } as StoredReader;
     try {
       const { orphans, unread } = await observeVolumes(emptyKubernetes, ceph, "rook-ceph");
@@ -108,13 +115,15 @@ describe.each(["sid", "trixie"])("with the Ceph of Debian %s", (suite) => {
         [`images/csi-vol-${uuid(4)}`]: image(4, "other"),
         [`images/csi-vol-${uuid(5)}`]: image(5, "zeros"),
         "images/by-hand": { ...image(0, "zeros"), journal: {}, size: 8 * 2 ** 20 },
-        [`shared/csi/csi-vol-${uuid(7)}`]: {
-          ...ofDriver(7),
-          size: 2 ** 30,
-          dataPool: "data",
-          metadata: { "csi.storage.k8s.io/pvc/name": "files" },
-        },
-        "shared/by-hand": { journal: {}, size: 0, dataPool: "data", metadata: {} },
+        ...(hasSubvolumes && {
+          [`shared/csi/csi-vol-${uuid(7)}`]: {
+            ...ofDriver(7),
+            size: 2 ** 30,
+            dataPool: "data",
+            metadata: { "csi.storage.k8s.io/pvc/name": "files" },
+          },
+          "shared/by-hand": { journal: {}, size: 0, dataPool: "data", metadata: {} },
+        }),
       });
       expect(orphans.map(({ created }) => created)).toEqual(orphans.map(() => expect.stringMatching(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/)));
       expect(orphans.filter(({ parentId }) => !(parentId > 0))).toEqual([]);

@@ -1,9 +1,13 @@
-import { spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
+import { createSettledWorld } from "../test/support/test-world.ts";
 import { settings } from "./cli/settings.ts";
+import { systemClock } from "./kube/index.ts";
+import { type SimExec, startApiServer } from "./simkube/index.ts";
 import { version } from "./version.ts";
 
 const top = fileURLToPath(new URL("..", import.meta.url));
@@ -99,6 +103,27 @@ test("manifests prints the files of manifests/", async () => {
   expect(stdout.startsWith(crds.join("---\n"))).toBe(true);
   expect(stdout).toContain("image: example.com/jackdaw:1\n");
   expect(stdout).toContain("name: rook-ceph.rbd.csi.ceph.com\n");
+});
+
+test("a command that fails still prints all of its output to a slow reader", async () => {
+  const { sim } = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  const exec: SimExec = ({ stdout }) => {
+    stdout(`first\n${"x".repeat(500_000)}`);
+    return Promise.resolve(1);
+  };
+  const server = await startApiServer({ store: sim.store, clock: systemClock, exec });
+  const cluster = `{ server: "${server.url}", insecure-skip-tls-verify: true }`;
+  await writeFile(
+    join(folder, "sim"),
+    `{ clusters: [{ name: a, cluster: ${cluster} }], contexts: [{ name: a, context: { cluster: a } }] }`,
+  );
+  // the reader pauses after the first line, so that the pipe is full when the command ends
+  const line = '{ "$0" main.mjs tools --kubeconfig sim --context a ceph; echo $? >&2; } | { read -r first; sleep 1; wc -c; }';
+
+  const { stdout, stderr } = await promisify(execFile)("sh", ["-c", line, process.execPath], { cwd: folder });
+  await server.close();
+
+  expect([stderr, Number(stdout)]).toEqual(["1\n", 500_000]);
 });
 
 test("crds ends quietly if its reader stops early", () => {

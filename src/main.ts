@@ -24,7 +24,10 @@ async function main(args: readonly string[]): Promise<number> {
   const rest = [...args.slice(0, args.length - operands.length), ...words.slice(name.split(" ").length)];
   if (isHelp || asksForHelp(command, rest)) return print(await help(name, process.stdout));
   try {
-    return await command.start(rest, io);
+    const code = await command.start(rest, io);
+    // Node writes to a pipe in the background, and the exit after a failure would drop the rest; the operator must not wait for its reader
+    if (code === 1 && name !== "operator") await Promise.all([flushed(process.stdout), flushed(process.stderr)]);
+    return code;
   } catch (error) {
     if (!(error instanceof UnknownArgumentError)) throw error;
     const suggestion = (await import("./cli/help.ts")).suggestionFor(error.argument, name);
@@ -68,6 +71,10 @@ function print(text: string): number {
   if (!process.stdout.listeners("error").includes(unlessReaderLeft)) process.stdout.on("error", unlessReaderLeft);
   process.stdout.write(text);
   return 0;
+}
+
+function flushed(stream: NodeJS.WriteStream): Promise<unknown> {
+  return new Promise((resolve) => void stream.write("", resolve));
 }
 
 function unlessReaderLeft(error: NodeJS.ErrnoException): void {

@@ -1,5 +1,5 @@
 import { expect, test } from "@jest/globals";
-import { entries, helpOf } from "./help.ts";
+import { entries, helpOf, suggestionFor } from "./help.ts";
 import { readFlags } from "./read-flags.ts";
 import { plainScreen } from "./terminal.ts";
 
@@ -15,4 +15,14 @@ test.each(entries())("%s has examples, and accepts their flags", (name, command)
     expect(`${own} `.startsWith(`${name} `)).toBe(true);
     expect(() => readFlags(command, own.split(" ").slice(name.split(" ").length))).not.toThrow();
   }
+});
+
+test.each([
+  ["stauts", undefined, "Did you mean status?"],
+  ["--dryrun", "recover", "Did you mean --dry-run?"],
+  ["volums", "recover", "Did you mean recover volumes?"],
+  ["x", "recover", undefined],
+  ["--token", "recover", undefined],
+])("the suggestion for %s after %s is %s", (typo, name, suggestion) => {
+  expect(suggestionFor(typo, name)).toBe(suggestion);
 });

@@ -23,10 +23,18 @@ export function helpOf(name: string | undefined, program: string, { width, paint
   return `${text}\n${paint("bold", "Examples:")}\n${examples.join("\n")}`;
 }
 
-/** `Did you mean …?` for an unknown command, or for an unknown flag of the command `name`; undefined if nothing is similar. */
+/** `Did you mean …?` for an unknown command, or for an unknown argument of the command `name`; undefined if nothing is similar. */
 export function suggestionFor(typo: string, name?: string): string | undefined {
+  if (name === undefined) return suggestionOfCommander([typo]);
+  if (typo.startsWith("-")) return suggestionOfCommander([name, typo]);
+  // the second word of a command
+  const suggestion = suggestionOfCommander([`${name} ${typo}`]);
+  return suggestion?.includes(` ${name} `) === true ? suggestion : undefined;
+}
+
+function suggestionOfCommander(args: readonly string[]): string | undefined {
   try {
-    treeOf("jackdaw").parse(name === undefined ? [typo] : [name, typo], { from: "user" });
+    treeOf("jackdaw").parse(args, { from: "user" });
     return undefined;
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;

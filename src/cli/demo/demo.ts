@@ -149,7 +149,7 @@ Watch it in another terminal:
   kubectl get cephcluster,cephobjectstore,obc,pods -o wide
   kubectl describe cephcluster rook-ceph
   alias jackdaw='"${process.execPath}" "${process.argv[1] ?? ""}"'
-  jackdaw status --watch
+  jackdaw status                                                               # --watch follows it
   jackdaw check
   jackdaw disks
   jackdaw volumes

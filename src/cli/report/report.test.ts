@@ -13,6 +13,7 @@ import { wrap } from "../terminal.ts";
 import { writeArchive } from "./archive.ts";
 import { collectReport, type Sources } from "./collect.ts";
 import { createScrubber } from "./scrub.ts";
+import { withholdIn } from "./withhold.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "report-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -272,6 +273,15 @@ describe("a secret that no object has any more", () => {
     scrubber.learn({ apiVersion: "v1", kind: "Secret", metadata: {}, data: { a: base64("true"), b: base64(namespace) } });
     for (const fate of ["secret", "kept"] as const) scrubber.witness("replicapool", fate);
     expect(scrubber.finish([namespace])("true rook-ceph replicapool")).toBe("true rook-ceph replicapool");
+  });
+
+  test("is none of the operator's own notes, paths and ids", () => {
+    const scrubber = createScrubber();
+    const annotations = { "cephx-key-identifier": "pending", "cephx-status": '{"keyType":"aes"}' };
+    const shown = withholdIn({ annotations, args: ["/etc/ceph/keyring"] }, scrubber.witness);
+    expect(shown).toMatchObject({ annotations: { "cephx-status": { keyType: "aes" } }, args: ["/etc/ceph/keyring"] });
+    const text = `pg_num_pending /etc/ceph/keyring-store RGW${"1".repeat(17)}`;
+    expect(scrubber.finish([])(text)).toBe(text);
   });
 
   test("is not seen in digests, paths and Ceph's warnings", () => {

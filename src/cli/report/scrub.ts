@@ -12,8 +12,8 @@ const shapes: readonly RegExp[] = [
   // a value after a name such as `password`, also in quoted JSON, and Ceph's commands in its audit log
   /((?:password|passwd|passphrase|secret|token|credentials?|(?<![a-z])key|(?:access|secret|private|api|user|admin)key|(?:key|secret|role)[_-]?id|\bval(?:ue)?(?=\\?"))\\?["']? ?[:=] ?)(?:\\".*?\\"|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|[^\s,;]+)/gi,
   /(--[\w-]{0,40}(?:password|passphrase|secret|token|key) )[^\s-]\S*/gi,
-  // keys of Ceph, JSON web tokens, tokens of Vault, keys of backups, and access keys of S3
-  /()(?:A[Qg][A-D][A-Za-z0-9+/]{35,}={0,2}|eyJ[\w.=+/-]{16,}|\b(?:hv[sbr]|s)\.[\w-]{24,}|AGE-SECRET-KEY-[\w-]+|\b(?=[A-Z]*\d)(?=\d*[A-Z])[A-Z\d]{20}\b)/g,
+  // keys of Ceph, JSON web tokens, tokens of Vault, keys of backups, and access keys of S3, which are as long as the id of an account
+  /()(?:A[Qg][A-D][A-Za-z0-9+/]{35,}={0,2}|eyJ[\w.=+/-]{16,}|\b(?:hv[sbr]|s)\.[\w-]{24,}|AGE-SECRET-KEY-[\w-]+|\b(?!RGW\d{17})(?=[A-Z]*\d)(?=\d*[A-Z])[A-Z\d]{20}\b)/g,
 ];
 
 /** Random base64 has all three kinds of characters, unlike digests, paths and names. */

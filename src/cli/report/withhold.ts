@@ -10,8 +10,8 @@ export type Witness = (text: string, fate: "kept" | "withheld" | "secret") => vo
 const harmlessWords: ReadonlySet<string> = new Set(
   `account action addr address addresses affinity algorithm application arbiter architecture at backend capacity category changed checked ciphers
   class classes component condition cpu device devices directory domain driver duration effect family families field filter finalizers flag format
-  fsid generation group groups handle health host hostname hostnames id image instance interval ip ips kind label level location manager mask medium
-  memory method mode modes mounter name names namespace namespaces network node operator path paths phase policy pool pools port prefix profile
+  fsid generation group groups handle health host hostname hostnames id identity image instance interval ip ips kind label level location manager mask medium
+  memory method mode modes mounter name names namespace namespaces network node only operator path paths phase policy pool pools port prefix profile
   propagation protocol provider provisioner realm resource root schedule scheme section setgroup setuser severity size socket source state status
   storage store strategy system time timeout timestamp type types uid unsatisfiable updated use uuid version zone zonegroup`.split(/\s+/),
 );
@@ -28,7 +28,7 @@ const harmlessParts: ReadonlySet<string> = new Set(
 const secretName = /pass|pwd|secret|token|key(?!stone|ring)|credential|auth|bearer|salt|signature|(?<![a-z])pin(?![a-z])/i;
 
 /** Words with which the name of a secret only describes it: `secretName`, `keyType`. */
-const aboutSecret = /^(?:names?|namespace|type|policy|version|generation|method|required|path)$/;
+const aboutSecret = /^(?:names?|namespace|type|policy|version|generation|method|required|path|identifier)$/;
 
 /** A switch, an amount with its unit, an address, or a path in a system folder. */
 const plainValue =
@@ -106,9 +106,10 @@ function textIn(text: string, witness: Witness, name: string, parent: string): u
   return allowedValue(name, text, witness);
 }
 
-/** Of a command line, the flags and Ceph's programs stay. An argument without a flag may be a password or a script that contains one. */
+/** Of a command line, the flags, Ceph's programs and paths in system folders stay. An argument without a flag may be a password or a script that contains one. */
 function argumentOf(argument: string, witness: Witness): string {
   const [, flag, value] = /^(--[a-z][a-z_-]*)(?:=(.*))?$/s.exec(argument) ?? [];
+  if (argument.startsWith("/") && plainValue.test(argument)) return allowedValue("", argument, witness);
   if (flag !== undefined) return value === undefined ? flag : `${flag}=${allowedValue(flag, value, witness)}`;
   return /^(?:-[a-z]|(?:\/[a-z/]+\/)?(?:ceph(?:-[a-z]+)?|radosgw|operator|python3|(?:ba)?sh))$/.test(argument)
     ? argument
@@ -119,6 +120,7 @@ function argumentOf(argument: string, witness: Witness): string {
 function annotationsIn(annotations: object, witness: Witness): unknown {
   const entries = Object.entries(annotations).map(([key, value]: [string, unknown]) => {
     if (typeof value !== "string") return [key, annotationsIn(value ?? {}, witness)];
+    if (key.endsWith("cephx-status")) return [key, withholdIn(parseJson(value) ?? value, witness)];
     const isKnown = /^(?:[\w.-]+\.)?(?:rook\.io|jackdaw\.dev|kubernetes\.io|k8s\.io)\//.test(key);
     return [key, allowedValue(isKnown || isSecretName(key) ? key : "", value, witness)];
   });

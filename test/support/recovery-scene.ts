@@ -42,7 +42,9 @@ export interface RecoveryScene {
   /** Its writes to Kubernetes and to the nodes, without those for its own Pods. */
   readonly writes: string[];
   /** Runs the command. It dies after write number `killAfter` of this run, and after that nothing of it takes effect. */
-  run(how?: Partial<RecoveryOptions> & { killAfter?: number; confirm?: () => Promise<boolean>; hasOperator?: boolean }): Promise<boolean>;
+  readonly run: (
+    how?: Partial<RecoveryOptions> & { killAfter?: number; confirm?: () => Promise<boolean>; hasOperator?: boolean },
+  ) => Promise<boolean>;
 }
 
 const template = { spec: { storageClassName: "local", resources: { requests: { storage: "10Gi" } } } };

@@ -38,9 +38,6 @@ const backup = z.object({
 /** The content of a backup. */
 export type Backup = z.infer<typeof backup>;
 
-/** An object as Kubernetes had it, with its status. */
-export type SavedObject = z.infer<typeof savedObject>;
-
 /** A new private key, as the content of a file that `age --identity` reads, and its public key. */
 export async function newKeyPair(): Promise<{ readonly keyFile: string; readonly publicKey: string }> {
   const privateKey = await generateX25519Identity();

@@ -16,8 +16,10 @@ import {
   Secret,
   StorageClass,
 } from "../../kube/index.ts";
-import type { Backup, SavedObject } from "../backup/format.ts";
+import type { Backup } from "../backup/format.ts";
 import { missingObjects } from "../backup/restore-objects.ts";
+
+type SavedObject = Backup["objects"][number];
 
 const namespace = "rook-ceph";
 const hostnames = ["node1", "node2", "node3"];

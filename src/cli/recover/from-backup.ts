@@ -79,7 +79,7 @@ const passphraseIn = (secret: Secret) => secretText(secret, "dmcrypt-key");
 export async function requireFittingSecrets(onNode: OnNode, { places }: Site, missing: readonly Missing[]): Promise<void> {
   for (const { object } of missing.filter(({ kind }) => kind === Secret)) {
     const place = places.find(({ claims }) => claims.some((claim) => claim === object.metadata.labels?.["pvc_name"]));
-    const passphrase = passphraseIn(object as Secret);
+    const passphrase = passphraseIn(object);
     if (place === undefined || passphrase === undefined) continue;
     if (!(await onNode(place.name, "tryPassphrase", { passphrase })).fits)
       throw new RecoveryError(

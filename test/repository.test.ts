@@ -151,8 +151,30 @@ describe("the pages", () => {
     expect(textOf("manifests/operator.yaml")).toContain(`image: ${renamed}:`);
   });
 
-  test("are linked from README.md", () => {
-    expect(docs.filter((name) => !textOf("README.md").includes(`](docs/${name})`))).toEqual([]);
+  test("are all in the index, which README.md links", () => {
+    const unlisted = docs.filter((name) => !textOf("docs/README.md").includes(`](${name})`));
+
+    // fields.md only forwards
+    expect(unlisted.sort()).toEqual(["README.md", "fields.md"]);
+    expect(textOf("README.md")).toContain("](docs/README.md)");
+  });
+
+  test("that the messages, alerts, help, manifests and charts of a release name exist", () => {
+    // users of those releases read these addresses, whatever today's code prints
+    const printed = ["reference", "reference/rights", "reference/settings", "charts", "external-clusters", "keys"];
+    const inComments = [
+      "fields",
+      "install",
+      "mirroring",
+      "monitoring",
+      "nfs",
+      "nvmeof",
+      "object-storage",
+      "reference/alerts",
+      "reference/fields",
+    ];
+
+    expect([...printed, ...inComments].filter((name) => !isThere(`docs/${name}.md`))).toEqual([]);
   });
 
   test("that the code, the manifests and the charts name exist", () => {

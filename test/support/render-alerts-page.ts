@@ -8,7 +8,8 @@ For administrators: every alert, and what to do about it. [Monitoring](../monito
 
 ## Alerts about Ceph
 
-Run the \`ceph\` commands in the toolbox (\`manifests/toolbox.yaml\`): \`kubectl -n rook-ceph exec deploy/rook-ceph-tools -- ceph health detail\`.
+Begin with [\`jackdaw status\`](../troubleshooting.md#start-with-jackdaw-status). Run the \`ceph\` commands with
+[\`jackdaw tools\`](../operating.md#run-cephs-commands), or in the toolbox: \`kubectl -n rook-ceph exec deploy/rook-ceph-tools -- ceph health detail\`.
 
 ${alertTable(alertsOf("prometheus-ceph-rules"))}
 ## Alerts about the operator

@@ -20,6 +20,7 @@ export class Reader {
     const folder = await mkdtemp(join(tmpdir(), "jackdaw-reader-"));
     await mkdir(join(folder, "bin"));
     await writeFile(join(folder, "bin/kubectl"), `#!/bin/sh\nexec ${testCluster.hyperkube} kubectl "$@"\n`, { mode: 0o755 });
+    await writeFile(join(folder, "bin/jackdaw"), `#!/bin/sh\nexec '${process.execPath}' '${top}/dist/main.mjs' "$@"\n`, { mode: 0o755 });
     await symlink(join(testCluster.state, "bin/helm"), join(folder, "bin/helm"));
     for (const name of ["manifests", "charts"]) await cp(join(top, name), join(folder, name), { recursive: true });
     return new Reader(folder);

@@ -25,8 +25,53 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Stop or remove the operator": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/disks.md": {
+    "Select disks": "test/e2e/long/task-pages.test.ts",
     "Replace or remove an OSD": "test/e2e/kernel/logical-volumes.test.ts",
     "Remove an OSD by hand": "test/e2e/long/documented-commands.test.ts",
+  },
+  "docs/keys.md": {
+    "Replace the keys of daemons": "test/e2e/long/task-pages.test.ts",
+    "A CephClient": "test/e2e/long/task-pages.test.ts",
+  },
+  "docs/mirroring.md": {
+    "Create the pool in both clusters": "test/e2e/long/task-pages.test.ts",
+    "Exchange the tokens": "test/e2e/long/task-pages.test.ts",
+    "Mirror an image": "test/e2e/long/task-pages.test.ts",
+    "Fail over": "test/e2e/long/task-pages.test.ts",
+    "Fail over from a lost cluster": "test/e2e/long/task-pages.test.ts",
+    "Remove it": "test/e2e/long/task-pages.test.ts",
+    Status: "test/e2e/long/task-pages.test.ts",
+  },
+  "docs/nfs.md": {
+    "Start a server": "test/e2e/long/task-pages.test.ts",
+    "Export a directory": "test/e2e/long/task-pages.test.ts",
+    "Use it without a mount": "test/e2e/long/task-pages.test.ts",
+    "Remove it": "test/e2e/long/task-pages.test.ts",
+  },
+  "docs/object-storage.md": {
+    "Create a store": "test/e2e/long/task-pages.test.ts",
+    "Connect an application": "test/e2e/long/task-pages.test.ts",
+    "Delete a store": "test/e2e/long/task-pages.test.ts",
+  },
+  "docs/buckets.md": {
+    Claims: "test/e2e/long/task-pages.test.ts",
+    "Use the bucket from a Pod": "test/e2e/long/task-pages.test.ts",
+    "Change a claim": "test/e2e/long/task-pages.test.ts",
+    "Delete a claim": "test/e2e/long/task-pages.test.ts",
+    Users: "test/e2e/long/task-pages.test.ts",
+    Accounts: "test/e2e/long/task-pages.test.ts",
+  },
+  "docs/multisite.md": {
+    "The master zone": "test/e2e/long/task-pages.test.ts",
+    "The second zone": "test/e2e/long/task-pages.test.ts",
+    "Write in one zone, and read in the other": "test/e2e/long/task-pages.test.ts",
+    "See how far a zone is behind": "test/e2e/long/task-pages.test.ts",
+  },
+  "docs/networks.md": {
+    "The host network": "test/e2e/long/host-network.test.ts",
+  },
+  "docs/stretch-clusters.md": {
+    "Create one": "test/e2e/long/stretch.test.ts",
   },
   "docs/disasters.md": {
     "Prevent a deletion": "test/e2e/long/protection.test.ts",

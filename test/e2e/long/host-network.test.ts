@@ -2,9 +2,10 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Service } from "../../../src/kube/kinds.ts";
 import { ceph, cephCluster, clusterName, deployToolbox, readCephCluster, waitForReady } from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
-import { applyObjects, kubectl, listObjects } from "../support/kubectl.ts";
+import { kubectl, listObjects } from "../support/kubectl.ts";
 import { monMap, nodeOfMon } from "../support/mon-map.ts";
 import { namespace, operator } from "../support/operator.ts";
+import { Reader } from "../support/reader.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
 const oneCopy = { osd_pool_default_size: "1", mon_warn_on_pool_no_redundancy: "false" };
@@ -17,8 +18,10 @@ describe("mons on the host network, one on each node", () => {
     const cluster = await cephCluster({ mons: 3, mgrs: 1, devices: { node1: [disk] }, config: oneCopy });
     const healthCheck = { daemonHealth: { mon: { timeout: "20s" } } };
     Object.assign(cluster.spec, { network: { provider: "host" }, healthCheck });
-    await applyObjects(cluster);
-    await waitForReady();
+    const reader = await Reader.create();
+    await reader.write("manifests/cluster.yaml", JSON.stringify(cluster));
+    expect(await reader.follow("docs/networks.md", "The host network")).toMatch(/^a=198\.18\.0\.1\d:6789,b=/m);
+    await reader.leave();
     await deployToolbox();
   });
 

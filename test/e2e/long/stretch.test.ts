@@ -1,11 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { KubeObject } from "../../../src/kube/index.ts";
-import { stretchMons, stretchZones, zoneLabel } from "../../support/stretch-cluster.ts";
-import { type CephStatus, ceph, cephCluster, clusterName, deployToolbox, toolbox, waitForReady } from "../support/ceph-cluster.ts";
+import { stretchMons, zoneLabel } from "../../support/stretch-cluster.ts";
+import { type CephStatus, ceph, cephCluster, clusterName, toolbox, waitForReady } from "../support/ceph-cluster.ts";
 import { applyCeph, whenReady } from "../support/child-objects.ts";
 import { eventually } from "../support/eventually.ts";
 import { applyObjects, kubectl } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
+import { commandsOf, Reader } from "../support/reader.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
 const west = [3, 4];
@@ -26,8 +27,10 @@ describe("a stretch cluster of five nodes", () => {
   beforeAll(async () => {
     await testCluster.up(5);
     const devices: Record<string, string[]> = {};
-    for (const n of [1, 2, 3, 4, 5])
-      await kubectl(["label", "--overwrite", "node", `node${n}`, `${zoneLabel}=${stretchZones[n - 1] ?? ""}`]);
+    const reader = await Reader.create();
+    const [label = "", create = ""] = commandsOf("docs/stretch-clusters.md", "Create one");
+    await kubectl(["label", "node", "--all", `${zoneLabel}-`]);
+    await reader.do(label);
     for (const n of [1, 2, 3, 4]) devices[`node${n}`] = [await testCluster.addDisk(n)];
     await outsideWest(() => operator.deploy());
     const { spec, ...rest } = await cephCluster({ mons: 5, mgrs: 1, devices });
@@ -35,12 +38,11 @@ describe("a stretch cluster of five nodes", () => {
     const placement = { mgr: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: east } } };
     const small = { dashboard: { enabled: false }, crashCollector: { disable: true } };
     const pool = { apiVersion: "ceph.rook.io/v1", kind: "CephBlockPool", metadata: { name: "data", namespace } };
-    await applyObjects(
-      { ...rest, spec: { ...spec, ...small, mon: stretchMons, placement } } as KubeObject,
-      { ...pool, spec: copies } as KubeObject,
-    );
-    await waitForReady(420);
-    await outsideWest(deployToolbox);
+    await applyObjects({ ...pool, spec: copies } as KubeObject);
+    await reader.write("manifests/cluster.yaml", JSON.stringify({ ...rest, spec: { ...spec, ...small, mon: stretchMons, placement } }));
+    await reader.edit("toolbox.yaml", "      tolerations:", `      nodeSelector: { ${zoneLabel}: east }\n      tolerations:`);
+    expect(await reader.do(create)).toMatch(/^true$/m);
+    await reader.leave();
     await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=120s", "cephblockpool/data"], { seconds: 130 });
   }, 900_000);
 

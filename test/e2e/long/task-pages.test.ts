@@ -1,0 +1,164 @@
+import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import { commandBlocks } from "../../support/command-blocks.ts";
+import { cephCluster, clusterName, readCephCluster, toolbox } from "../support/ceph-cluster.ts";
+import { applyCeph, whenReady } from "../support/child-objects.ts";
+import { eventually } from "../support/eventually.ts";
+import { kubectl } from "../support/kubectl.ts";
+import { namespace, operator } from "../support/operator.ts";
+import { commandsOf, filledIn, type Placeholders, Reader } from "../support/reader.ts";
+import { testCluster } from "../support/test-cluster.ts";
+
+const second = "rook-ceph-second";
+const timeout = 1_200_000;
+
+/** The page has two Kubernetes clusters, and the test two namespaces, which stand for its sites. */
+const sites = (a: string, b: string): Placeholders => ({
+  "in site-a site-b": `in ${a} ${b}`,
+  "kubectl --context $site apply -f manifests/examples/mirroring.yaml -f manifests/toolbox.yaml":
+    'for file in examples/mirroring toolbox; do sed "s/namespace: rook-ceph$/namespace: $site/" manifests/$file.yaml | kubectl apply -f -; done',
+  "--context $site -n rook-ceph": "-n $site",
+  "--context site-a -n rook-ceph": `-n ${a}`,
+  "--context site-b -n rook-ceph": `-n ${b}`,
+});
+
+/** A CephCluster of which two fit on one node. */
+async function smallCluster(where: string, disks: readonly string[]) {
+  const config = { osd_pool_default_size: "1", osd_pool_default_pg_num: "4", osd_pool_default_pg_autoscale_mode: "off" };
+  const cluster = await cephCluster({ mons: 1, mgrs: 1, devices: { node1: disks }, config });
+  const small = { dashboard: { enabled: false }, crashCollector: { disable: true }, dataDirHostPath: `/var/lib/${where}` };
+  return { ...cluster, spec: { ...cluster.spec, ...small } };
+}
+
+describe("the examples of the pages for tasks, in two CephClusters on one node", () => {
+  let reader: Reader;
+
+  /** Runs the blocks of these sections, and compares what they print with the page. */
+  async function follow(page: string, sections: readonly string[], placeholders: Placeholders = {}): Promise<void> {
+    for (const section of sections) {
+      const blocks = commandBlocks(page).filter((block) => block.section === section);
+      expect(blocks).not.toEqual([]);
+      for (const { commands, printed = "" } of blocks) {
+        const output = await reader.do(filledIn(commands, placeholders));
+        for (const part of printed.split(/…|\n/)) expect(output).toContain(part);
+      }
+    }
+  }
+
+  beforeAll(async () => {
+    await testCluster.up(1);
+    const disks = [await testCluster.addDisk(1), await testCluster.addDisk(1)];
+    const { spec } = await smallCluster(second, [await testCluster.addDisk(1)]);
+    await operator.deploy();
+    reader = await Reader.create();
+    await reader.write("manifests/cluster.yaml", JSON.stringify(await smallCluster(namespace, disks)));
+    // the nodes reach no registry, and Ceph's image has curl
+    await reader.edit("buckets/pod.yaml", "curlimages/curl:8.11.1", await testCluster.cephImage());
+    await reader.do(`sed -i 's/size: 3/size: 1/' manifests/examples/*.yaml
+      kubectl create namespace ${second}
+      kubectl -n ${namespace} exec deploy/rook-ceph-operator -- rook rights ${second} | kubectl apply -f -`);
+    await applyCeph(second, "CephCluster", clusterName, spec);
+    await follow("docs/disks.md", ["Select disks"]);
+    await whenReady(second, "cephcluster", clusterName, 300);
+  }, timeout);
+
+  afterAll(async () => {
+    await reader.leave();
+    await testCluster.down();
+  });
+
+  test(
+    "a disk is replaced",
+    async () => {
+      const [annotate = "", inspect = ""] = commandsOf("docs/disks.md", "Replace or remove an OSD");
+      await reader.do(annotate);
+      const wipedDisk = async () => {
+        const message = (await readCephCluster()).status?.message ?? "";
+        const [, name] = /(\S+) is the wiped disk of OSD 1; swap it/.exec(message) ?? [];
+        if (name === undefined) throw new Error(message);
+        return name;
+      };
+      const old = await eventually("the disk can be swapped", wipedDisk, { seconds: 300, everyMs: 2000 });
+      await reader.edit("cluster.yaml", `"${old}"`, `"${await testCluster.addDisk(1)}"`);
+      await reader.do("kubectl apply -f manifests/cluster.yaml");
+
+      expect(await reader.do(filledIn(inspect, { node2: "node1" }))).toMatch(/osd\.1 +up/);
+    },
+    timeout,
+  );
+
+  test(
+    "the daemons and a client get new keys",
+    async () => {
+      const keys = () => Promise.all(["osd.0", "client.glance"].map((user) => toolbox(["ceph", "auth", "get-key", user])));
+      await reader.do("kubectl apply -f manifests/examples/client.yaml");
+      await whenReady(namespace, "cephclient", "glance");
+      const before = await keys();
+
+      await follow("docs/keys.md", ["Replace the keys of daemons", "A CephClient"]);
+
+      // the kubelet takes its time with the admin's new key
+      await reader.do(`kubectl -n ${namespace} delete pod -l app=rook-ceph-tools`);
+      const after = await eventually("the toolbox has the admin's new key", keys);
+      expect(after.filter((key) => before.includes(key))).toEqual([]);
+    },
+    timeout,
+  );
+
+  test(
+    "an image is mirrored, fails over and back, and is promoted by force",
+    async () => {
+      const page = "docs/mirroring.md";
+      const setUp = ["Create the pool in both clusters", "Exchange the tokens", "Mirror an image"];
+      await follow(page, [...setUp, "Fail over"], sites(namespace, second));
+
+      await follow(page, ["Fail over"], sites(second, namespace));
+
+      // Ceph promotes an old image without an error, and only the other site tells
+      const status = ["exec", "-n", second, "deploy/rook-ceph-tools", "--", "rbd", "mirror", "image", "status", "mirrored/disk"];
+      const follows = async () => expect(await kubectl(status)).toMatch(/^ {2}state: +up\+replaying/m);
+      await eventually("the second site follows again", follows, { seconds: 180, everyMs: 5000 });
+
+      await follow(page, ["Status", "Fail over from a lost cluster", "Remove it"], sites(namespace, second));
+    },
+    timeout,
+  );
+
+  test(
+    "a client writes to an NFS export",
+    async () => {
+      await reader.do("kubectl apply -f manifests/pools-test.yaml");
+      await whenReady(namespace, "cephfilesystem", "myfs", 300);
+      await follow("docs/nfs.md", ["Start a server", "Export a directory"]);
+
+      // the nodes' kernel has no NFS, and Ceph's image has libnfs
+      const [client = ""] = commandsOf("docs/nfs.md", "Use it without a mount");
+      expect(await toolbox(["sh", "-ec", client], { seconds: 120 })).toBe("copied 16 bytes\nhello from Ceph\n");
+      await follow("docs/nfs.md", ["Remove it"]);
+    },
+    timeout,
+  );
+
+  test(
+    "a Pod stores an object in a bucket",
+    async () => {
+      await follow("docs/object-storage.md", ["Create a store", "Connect an application"]);
+      await follow("docs/buckets.md", ["Claims", "Use the bucket from a Pod", "Change a claim", "Users", "Accounts"]);
+
+      const [, remove = ""] = commandsOf("docs/buckets.md", "Delete a claim");
+      expect(await reader.do(remove)).toContain('"photos" deleted');
+      await follow("docs/object-storage.md", ["Delete a store"]);
+    },
+    timeout,
+  );
+
+  test(
+    "an object arrives in the second zone",
+    async () => {
+      await reader.do("kubectl -n default delete rolebinding rook-ceph-object-bucket --ignore-not-found");
+
+      const setUp = ["The master zone", "The second zone"];
+      await follow("docs/multisite.md", [...setUp, "Write in one zone, and read in the other", "See how far a zone is behind"]);
+    },
+    timeout,
+  );
+});

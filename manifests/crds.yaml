@@ -9,6 +9,8 @@ spec:
     kind: CephCluster
     listKind: CephClusterList
     plural: cephclusters
+    categories:
+      - jackdaw
     singular: cephcluster
     shortNames:
       - ceph
@@ -3017,6 +3019,8 @@ spec:
     kind: CephClient
     listKind: CephClientList
     plural: cephclients
+    categories:
+      - jackdaw
     singular: cephclient
     shortNames:
       - cephcl
@@ -3200,6 +3204,8 @@ spec:
     kind: CephBlockPool
     listKind: CephBlockPoolList
     plural: cephblockpools
+    categories:
+      - jackdaw
     singular: cephblockpool
     shortNames:
       - cephbp
@@ -3561,6 +3567,8 @@ spec:
     kind: CephBlockPoolRadosNamespace
     listKind: CephBlockPoolRadosNamespaceList
     plural: cephblockpoolradosnamespaces
+    categories:
+      - jackdaw
     singular: cephblockpoolradosnamespace
     shortNames:
       - cephbprns
@@ -3750,6 +3758,8 @@ spec:
     kind: CephFilesystem
     listKind: CephFilesystemList
     plural: cephfilesystems
+    categories:
+      - jackdaw
     singular: cephfilesystem
     shortNames:
       - cephfs
@@ -5077,6 +5087,8 @@ spec:
     kind: CephFilesystemSubVolumeGroup
     listKind: CephFilesystemSubVolumeGroupList
     plural: cephfilesystemsubvolumegroups
+    categories:
+      - jackdaw
     singular: cephfilesystemsubvolumegroup
     shortNames:
       - cephfssvg
@@ -5278,6 +5290,8 @@ spec:
     kind: CephObjectStore
     listKind: CephObjectStoreList
     plural: cephobjectstores
+    categories:
+      - jackdaw
     singular: cephobjectstore
     shortNames:
       - cephos
@@ -6992,6 +7006,8 @@ spec:
     kind: CephObjectStoreAccount
     listKind: CephObjectStoreAccountList
     plural: cephobjectstoreaccounts
+    categories:
+      - jackdaw
     singular: cephobjectstoreaccount
     shortNames: []
   scope: Namespaced
@@ -7144,6 +7160,8 @@ spec:
     kind: CephObjectStoreUser
     listKind: CephObjectStoreUserList
     plural: cephobjectstoreusers
+    categories:
+      - jackdaw
     singular: cephobjectstoreuser
     shortNames:
       - rcou
@@ -7527,6 +7545,8 @@ spec:
     kind: CephNFS
     listKind: CephNFSList
     plural: cephnfses
+    categories:
+      - jackdaw
     singular: cephnfs
     shortNames:
       - nfs
@@ -8466,6 +8486,8 @@ spec:
     kind: CephRBDMirror
     listKind: CephRBDMirrorList
     plural: cephrbdmirrors
+    categories:
+      - jackdaw
     singular: cephrbdmirror
     shortNames:
       - cephrbdm
@@ -9102,6 +9124,8 @@ spec:
     kind: CephFilesystemMirror
     listKind: CephFilesystemMirrorList
     plural: cephfilesystemmirrors
+    categories:
+      - jackdaw
     singular: cephfilesystemmirror
     shortNames:
       - cephfsm
@@ -9722,6 +9746,8 @@ spec:
     kind: CephNVMeOFGateway
     listKind: CephNVMeOFGatewayList
     plural: cephnvmeofgateways
+    categories:
+      - jackdaw
     singular: cephnvmeofgateway
     shortNames:
       - nvmeof
@@ -10496,6 +10522,8 @@ spec:
     kind: CephObjectRealm
     listKind: CephObjectRealmList
     plural: cephobjectrealms
+    categories:
+      - jackdaw
     singular: cephobjectrealm
     shortNames:
       - cephor
@@ -10613,6 +10641,8 @@ spec:
     kind: CephObjectZoneGroup
     listKind: CephObjectZoneGroupList
     plural: cephobjectzonegroups
+    categories:
+      - jackdaw
     singular: cephobjectzonegroup
     shortNames:
       - cephozg
@@ -10724,6 +10754,8 @@ spec:
     kind: CephObjectZone
     listKind: CephObjectZoneList
     plural: cephobjectzones
+    categories:
+      - jackdaw
     singular: cephobjectzone
     shortNames:
       - cephoz
@@ -11317,6 +11349,8 @@ spec:
     kind: CephBucketTopic
     listKind: CephBucketTopicList
     plural: cephbuckettopics
+    categories:
+      - jackdaw
     singular: cephbuckettopic
     shortNames:
       - cephbt
@@ -11581,6 +11615,8 @@ spec:
     kind: CephBucketNotification
     listKind: CephBucketNotificationList
     plural: cephbucketnotifications
+    categories:
+      - jackdaw
     singular: cephbucketnotification
     shortNames:
       - cephbn
@@ -11784,6 +11820,8 @@ spec:
     kind: CephCOSIDriver
     listKind: CephCOSIDriverList
     plural: cephcosidrivers
+    categories:
+      - jackdaw
     singular: cephcosidriver
     shortNames:
       - cephcosi
@@ -12395,6 +12433,8 @@ spec:
     kind: ObjectBucketClaim
     listKind: ObjectBucketClaimList
     plural: objectbucketclaims
+    categories:
+      - jackdaw
     singular: objectbucketclaim
     shortNames:
       - obc
@@ -12523,6 +12563,8 @@ spec:
     kind: ObjectBucket
     listKind: ObjectBucketList
     plural: objectbuckets
+    categories:
+      - jackdaw
     singular: objectbucket
     shortNames:
       - ob

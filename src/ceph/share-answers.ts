@@ -4,7 +4,7 @@ import type { Ceph, CephCommand, CephCommandOptions, CephConnector } from "./cep
 import { abortedError } from "./limits.ts";
 
 /** Questions about the whole cluster that the pass of each object asks. Their answers are large, and have readonly types. */
-const shared: ReadonlySet<string> = new Set(["status", "osd pool ls", "osd crush dump", "config dump", "osd dump"]);
+const shared: ReadonlySet<string> = new Set(["status", "osd pool ls", "osd crush dump", "config dump", "osd dump", "pg dump_stuck"]);
 
 /** Milliseconds for which a question waits for the answer to an equal one: that one may be lost. */
 const longestWaitMs = 100;

@@ -1,3 +1,4 @@
+import { healthReasons } from "../reconcile/health/reasons.ts";
 import type { Meanings } from "../reconcile/status/meanings.ts";
 
 /** Condition reasons of every kind with pools. */
@@ -40,10 +41,7 @@ export const poolReasons = {
     helps: "correct or remove the setting; the operator applies the others",
   },
   CreatingPool: { meaning: "Ceph is creating the pool's placement groups", helps: "–" },
-  PlacementGroupsInactive: {
-    meaning: "placement groups of the pool are inactive, because too few of their OSDs are up",
-    helps: "bring back the OSDs that are down in `ceph osd tree`",
-  },
+  ...healthReasons,
   PoolDeletionRefused: {
     meaning: "the mons do not allow the removal of pools",
     helps: "set mon_allow_pool_delete to true in the CephCluster's cephConfig, and remove the pool's parameter nodelete",

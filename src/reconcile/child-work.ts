@@ -1,6 +1,7 @@
 import { type CephCluster, isExternal } from "../api/ceph-cluster/ceph-cluster.ts";
 import type { SpecProblem } from "../api/shared/spec-problem.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
+import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { volumesOf } from "../csi/observe/volumes.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
 import { Deployment, isKubeError, missingRight, type Stored, type StoredReader } from "../kube/index.ts";
@@ -11,6 +12,7 @@ import { tenantOf } from "./cluster/tenant.ts";
 import { type Dependents, sayAllDependents } from "./deletion/dependents.ts";
 import type { Refusal } from "./deletion/gate.ts";
 import { isNamespaceGoing } from "./deletion/is-namespace-going.ts";
+import { checkPoolsHealth } from "./health/step.ts";
 import type { Holding, KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
 import { problemsOf, refusalByCount } from "./limits.ts";
 import { guarded } from "./pass/guarded.ts";
@@ -40,6 +42,11 @@ export interface ChildSteps<T extends ManagedObject> extends Pick<KindDefinition
   problems(object: T): readonly SpecProblem[];
   /** Runs the steps that make Ceph and Kubernetes match the spec, as far as possible now. */
   reconcile(world: ChildWorld<T>, act: Act, steps: HoldingSteps<Stored<T>>): Promise<OwnStatus<T>>;
+  /**
+   * The names of the pools without which the object cannot serve its clients; `all` are the pools in Ceph. The object is not Ready while one of
+   * them is full or inactive, so its kind needs `healthReasons`.
+   */
+  pools?(world: ChildWorld<T>, act: Act, all: readonly PoolDetail[]): readonly string[] | Promise<readonly string[]>;
   /** What still uses an object whose removal destroys nothing, and so does not ask the gate. `remove` runs only once this is empty. */
   dependents?(world: ChildWorld<T>, act: Act): Promise<readonly Dependents[]>;
   /**
@@ -125,6 +132,10 @@ async function runSteps<T extends ManagedObject>(
   const steps = stepsOf(world, act, { patienceMs: holding.deps.cephPatienceMs, needsCeph: true });
   const reconcile = async (): Promise<PassResult> => {
     const status = await kind.reconcile(world, act, { ...steps, hold: holding.hold });
+    if (kind.pools !== undefined) {
+      const poolsOf = (all: readonly PoolDetail[]) => kind.pools?.(world, act, all) ?? [];
+      await steps.run("health", (seen) => checkPoolsHealth(seen, act, { poolsOf, earlier: combine(steps.results()).outcomes }));
+    }
     // a failed step has found nothing, which does not mean that what the status names is gone
     return { ...combine(steps.results()), status: steps.hasFailed() ? undefined : status };
   };
@@ -139,10 +150,10 @@ async function runSteps<T extends ManagedObject>(
     if (dependents === undefined) return isDone(removal) ? await letGo(holding) : { outcomes: [removal.outcome], deletion };
     deletion = heldUp(object, dependents);
     // its users still rely on it; only what is unfinished is reported
-    const { outcomes, status, warnings }: PassResult = problemsOf(kind, object).length > 0 ? { outcomes: [] } : await reconcile();
+    const { outcomes, status, harms, warnings }: PassResult = problemsOf(kind, object).length > 0 ? { outcomes: [] } : await reconcile();
     // not sooner: the object is reconciled completely each time, and Ceph may respond slowly
     const rechecks = [Math.max(recheck.change, recheckDelay(Date.parse(deletionTimestamp), now))];
-    return { outcomes: outcomes.filter(({ state }) => state !== "done"), status, warnings, deletion, rechecks };
+    return { outcomes: outcomes.filter(({ state }) => state !== "done"), status, harms, warnings, deletion, rechecks };
   } catch (error) {
     // no step can run without what precedes it; as for a CephCluster, the queue retries what Kubernetes did not answer
     if (!isCephError(error) && (!isKubeError(error, "invalid", "forbidden") || missingRight(error) !== undefined)) throw error;

@@ -78,6 +78,20 @@ export async function ensureZonePools(world: ChildWorld<ZoneOwner>, act: Act): P
   };
 }
 
+/** The pools that the RGWs of the object's zone need; some may not exist. */
+export function poolsOfZone({ metadata: { name }, spec }: ZoneOwner): string[] {
+  const own = sharesPools(spec) ? [] : [dataPoolOf(name), ...metadataPoolsOf(name)];
+  return [...own, ...namedPools(spec.sharedPools ?? {}).all, rootPool];
+}
+
+/** The same for a store, which may have joined a CephObjectZone. Empty if the store or its zone is missing, or if its RGWs run elsewhere. */
+export async function poolsOfStore(kube: KubeReader, store: CephObjectStore | undefined): Promise<string[]> {
+  if (store === undefined || isExternal(store)) return [];
+  const name = joinedZoneOf(store);
+  const owner = name === undefined ? store : await kube.get(CephObjectZone, { namespace: store.metadata.namespace, name });
+  return owner === undefined ? [] : poolsOfZone(owner);
+}
+
 const reasonOf = (outcome: Outcome) => ("reason" in outcome ? outcome.reason : undefined);
 
 async function lackOf(

@@ -3,6 +3,12 @@ import glob, os, re, shutil, subprocess, sys, time, urllib.request
 
 programs = ["/usr/bin/ceph-mon", "/usr/bin/ceph-mgr", "/usr/lib/*/ceph/libceph-common.so.2", "/usr/share/ceph/mgr/*/module.py"]
 checks = rb"(?<!\w)(?:BLUE(?:FS|STORE)|DEVICE|FS|MDS|MON|NVMEOF|OBJECT|OSD|PG|POOL|RECENT|SLOW|TOO)(?:_[A-Z]+)+(?!\w)"
+# the counters of daemons that alerts and dashboards use
+counters = r"ceph_(%s)\{" % "|".join([
+    "osd_(numpg|stat_bytes|stat_bytes_used|op_[rw]|op_[rw]_latency_(sum|count)|op_r_out_bytes|op_w_in_bytes)",
+    "rgw_(req|failed_req|qlen|qactive)",
+    "mds_(caps|inodes|request|reply_latency_(sum|count)|sessions_session_count)",
+])
 
 
 def run(*command):
@@ -116,8 +122,8 @@ samples = scrape()
 # in a Kubernetes cluster, ceph-exporter serves the counters of the daemons
 ceph("config", "set", "mgr", "mgr/prometheus/exclude_perf_counters", "false")
 ceph("mgr", "fail")
-until("the mgr serves the counters of the daemons", lambda: scraped("ceph_osd_numpg"))
-samples += [line for line in scrape() if line.startswith("ceph_osd_numpg{")]
+until("the mgr serves the counters of the daemons", lambda: scraped("ceph_osd_numpg", "ceph_mds_caps", "ceph_rgw_req"))
+samples += [line for line in scrape() if re.match(counters, line)]
 
 words = set()
 for path in [path for pattern in programs for path in glob.glob(pattern)]:

@@ -9,11 +9,11 @@ import { csiDefinitions } from "../support/csi-definitions.ts";
 import { cephfsDriver, driverDefinitions } from "../support/csi-drivers.ts";
 import {
   ceph,
+  clusterFindings,
   clusterName,
   createCephCluster,
   deployToolbox,
   promptScrubs,
-  readCephCluster,
   waitForReady,
 } from "./support/ceph-cluster.ts";
 import { csiClientOn } from "./support/csi-client.ts";
@@ -80,9 +80,7 @@ describe("what CSI drivers need", () => {
   });
 
   test("is incomplete without a Driver, and the cluster says so", async () => {
-    const message = async () => (await readCephCluster()).status?.conditions?.find(({ type }) => type === "Ready")?.message;
-
-    await eventually("the cluster has its remark", async () => expect(await message()).toContain("contains no Driver"));
+    await eventually("the cluster has its remark", async () => expect(await clusterFindings()).toContain("contains no Driver"));
   });
 
   test("lets the RBD provisioner manage images and fence clients, and the node read them", async () => {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Event } from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
-import { cephCluster, clusterName, readCephCluster, waitForReady } from "./support/ceph-cluster.ts";
+import { cephCluster, clusterFindings, clusterName, readCephCluster, waitForReady } from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { applyObjects, kubectl, listObjects } from "./support/kubectl.ts";
 import { namespace, operator } from "./support/operator.ts";
@@ -155,10 +155,10 @@ describe("a deleted CephCluster on one node", () => {
     const patch = JSON.stringify({ spec: { cleanupPolicy: { wipeDevicesFromOtherClusters: true } } });
     await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", patch]);
     await eventually("the other cluster is named", async () =>
-      expect(await messageOf()).toContain(`it cannot read the fsid of CephCluster ${second}/${clusterName}`),
+      expect(await clusterFindings()).toContain(`it cannot read the fsid of CephCluster ${second}/${clusterName}`),
     );
     expect(await knownBytes()).not.toBe("0");
-    expect(await messageOf()).toContain("contains an OSD of another cluster");
+    expect(await clusterFindings()).toContain("contains an OSD of another cluster");
 
     await kubectl(["delete", "-n", second, "cephcluster", clusterName, "--timeout=30s"]);
     const ready = await timed(() => waitForReady());

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import type { Node, Pod, PodDisruptionBudget } from "../../src/kube/kinds.ts";
-import { ceph, readCephCluster, toolbox, waitForReady } from "./support/ceph-cluster.ts";
+import { ceph, clusterFindings, readCephCluster, toolbox, waitForReady } from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
 import { expectHealthyCeph } from "./support/expectations.ts";
 import { applyObjects, getObject, kubectl, listObjects } from "./support/kubectl.ts";
@@ -54,7 +54,7 @@ describe("draining the nodes of a CephCluster", () => {
     expect(await downOsds()).toHaveLength(before);
     // the drain may have evicted the operator itself
     await eventually("the status explains it", async () =>
-      expect((await readCephCluster()).status?.message).toContain("the OSDs of node3 may be evicted once those of node2 are back"),
+      expect(await clusterFindings()).toContain("the OSDs of node3 may be evicted once those of node2 are back"),
     );
     await kubectl(["uncordon", "node3"]);
   });

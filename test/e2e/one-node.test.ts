@@ -4,6 +4,7 @@ import type { Event, Secret } from "../../src/kube/kinds.ts";
 import {
   type CephStatus,
   ceph,
+  clusterFindings,
   clusterName,
   createCephCluster,
   deployToolbox,
@@ -116,7 +117,7 @@ describe("a CephCluster on one node", () => {
     await createCephCluster(shape(disk, empty, ext4));
     await eventually(`${empty} is an OSD, and ${ext4} is named with its reason`, async () => {
       expect((await ceph<CephStatus>("status")).osdmap).toMatchObject({ num_osds: 2, num_up_osds: 2 });
-      expect((await readCephCluster()).status?.message).toContain(`${ext4} has an ext4 file system`);
+      expect(await clusterFindings()).toContain(`${ext4} has an ext4 file system`);
     });
     await createCephCluster(shape(disk, empty));
     await waitForReady();

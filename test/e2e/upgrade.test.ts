@@ -3,7 +3,7 @@ import type { Deployment, Pod } from "../../src/kube/kinds.ts";
 import { askAll } from "../contract/ask-all.ts";
 import { askCeph } from "./support/ask-ceph.ts";
 import { apiRequests, operatorUser } from "./support/audit.ts";
-import { type CephStatus, ceph, clusterName, readCephCluster } from "./support/ceph-cluster.ts";
+import { type CephStatus, ceph, clusterFindings, clusterName, readCephCluster } from "./support/ceph-cluster.ts";
 import { endClientLoad, startClientLoad } from "./support/client-load.ts";
 import { eventually } from "./support/eventually.ts";
 import { kubectl, listObjects } from "./support/kubectl.ts";
@@ -42,7 +42,7 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
         const { metadata, status } = await readCephCluster();
         const ready = status?.conditions?.find(({ type }) => type === "Ready");
         expect([status?.observedGeneration, ready?.status]).toEqual([metadata.generation, "True"]);
-        expect(ready?.message).toContain("the mgr image has no module dashboard");
+        expect(await clusterFindings()).toContain("the mgr image has no module dashboard");
       });
     } finally {
       await enableDashboard(false);
@@ -72,14 +72,10 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
     await startClientLoad(pool);
     const began = Date.now();
     await setImage(to);
-    await eventually(
-      "one OSD is at the new version",
-      async () => expect((await readCephCluster()).status?.message).toContain("OSDs: 1 of 3 at 20.2.4"),
-      {
-        seconds: 240,
-        everyMs: 200,
-      },
-    );
+    await eventually("one OSD is at the new version", async () => expect(await clusterFindings()).toContain("OSDs: 1 of 3 at 20.2.4"), {
+      seconds: 240,
+      everyMs: 200,
+    });
     // a user deletes Pods during the update
     await kubectl(["delete", "pod", "-n", namespace, "-l", "osd=2", "--wait=false"]);
     await kubectl(["delete", "pod", "-n", namespace, "-l", "mgr=a", "--wait=false"]);

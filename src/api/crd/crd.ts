@@ -53,7 +53,9 @@ export function crdOf(definition: CrdDefinition) {
       status: { ...structuralSchema(status), "x-kubernetes-preserve-unknown-fields": true },
     },
   };
-  return buildCrd({ apiVersion, names: { kind, listKind: `${kind}List`, plural }, shortNames, scope, columns, scale, schema });
+  // the category is not `ceph`, which is the short name of a CephCluster
+  const names = { kind, listKind: `${kind}List`, plural, categories: ["jackdaw"] };
+  return buildCrd({ apiVersion, names, shortNames, scope, columns, scale, schema });
 }
 
 /** The text of manifests/crds.yaml. */

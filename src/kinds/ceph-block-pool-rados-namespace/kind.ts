@@ -21,6 +21,7 @@ export const radosNamespaceKind = defineChildKind<CephBlockPoolRadosNamespace>({
   reads: [],
   problems: namespaceProblems,
   reconcile: reconcileNamespace,
+  pools: ({ object }) => [object.spec.blockPoolName],
   remove: removeNamespace,
   external: { reconcile: referToNamespace, remove: (world, act) => removeProfile(world, act).then(() => done) },
 });

@@ -1,5 +1,6 @@
 import { profileReasons } from "../../csi/configure/reasons.ts";
 import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
+import { healthReasons } from "../../reconcile/health/reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephBlockPoolRadosNamespace's conditions, in addition to those of every kind. */
@@ -29,6 +30,7 @@ export const namespaceReasons = {
     helps: "delete the contents, or see `rook.io/force-deletion`",
   },
   RadosNamespaceEmpty: { meaning: "the RADOS namespace contains no images", helps: "–" },
+  ...healthReasons,
 } as const satisfies Meanings;
 
 export type NamespaceReason = keyof typeof namespaceReasons;

@@ -1,4 +1,4 @@
-import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { blockPoolProblems } from "../../api/ceph-block-pool/problems.ts";
 import { Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
@@ -20,5 +20,6 @@ export const blockPoolKind = defineChildKind<CephBlockPool>({
   reads: [{ kind: Secret, where: "homes" }],
   problems: blockPoolProblems,
   reconcile: reconcileBlockPool,
+  pools: ({ object }) => [poolNameOf(object)],
   remove: removeBlockPool,
 });

@@ -3,6 +3,7 @@ import { daemonVersions } from "../../ceph/commands/cluster.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
 import { type ExternalObstacle, reachExternal, sayExternalObstacle } from "../../reconcile/cluster/reach-external.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
+import { checkClusterHealth } from "../../reconcile/health/step.ts";
 import { guarded } from "../../reconcile/pass/guarded.ts";
 import { recheck } from "../../reconcile/pass/outcome.ts";
 import { stepsOf } from "../../reconcile/pass/steps.ts";
@@ -31,6 +32,7 @@ export async function reconcileExternal(deps: OperatorDependencies, observed: Ob
   await run("csi", (world) => ensureExternalCsi(world, act, mons.found));
   await run("monitoring", (world) => ensureExternalMetrics(world, act, status));
   report({ outcome: done, remarks: ignoredOptions(cluster) });
+  await run("health", (world) => checkClusterHealth(world, act));
 
   return { seen: seen(), steps: results(), identity };
 }

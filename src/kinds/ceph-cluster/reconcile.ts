@@ -1,4 +1,5 @@
 import type { ClusterIdentity } from "../../daemons/identity.ts";
+import { checkClusterHealth } from "../../reconcile/health/step.ts";
 import { isDone, type StepResult, stepsOf } from "../../reconcile/pass/steps.ts";
 import { ensureCrashCollectors } from "./agents/crash-collectors.ts";
 import { ensureExporters } from "./agents/exporters.ts";
@@ -106,6 +107,7 @@ export async function reconcileCluster(
   );
   const cipherInputs = { identity, rotation, isRotated: isDone(generations) && osdsAreDone, hasUsers: isDone(csi, peer) };
   await run("ciphers", (world) => ensureCiphers(world, act, cipherInputs));
+  await run("health", (world) => checkClusterHealth(world, act));
 
   const cephx = { ...generations.found, ...csi.found, ...peer.found };
   return { seen: seen(), steps: results(), identity, versions, osds: osds.found, cephx };

@@ -56,10 +56,11 @@ export async function workOnCluster(holding: Holding<CephCluster>): Promise<Work
   if (findings === "released") return "released";
   const classes = await deviceClassesOf(findings, observed.act);
   const { steps, seen, deletion: how, invalid } = findings;
-  const { outcomes, notes, remarks, additions, warnings } = combine(steps);
+  const { outcomes, notes, harms, remarks, additions, warnings } = combine(steps);
   return {
     latest: cluster,
     outcomes,
+    harms,
     status: statusFields({ ...findings, deviceClasses: classes.found }),
     notes: [...notes, ...(invalid === undefined ? [] : [{ type: "Warning", reason: "InvalidSpec", message: invalid } as const])],
     remarks: [...remarks, ...sayObsolete(obsoleteFields(cluster.spec))],

@@ -2,6 +2,7 @@ import { groupProblems } from "../../api/ceph-filesystem-subvolume-group/problem
 import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { done } from "../../reconcile/pass/outcome.ts";
+import { poolsOfGroup } from "./observe.ts";
 import { removeProfile } from "./profile.ts";
 import { groupReasons } from "./reasons.ts";
 import { reconcileGroup, referToGroup } from "./reconcile.ts";
@@ -18,6 +19,7 @@ export const subvolumeGroupKind = defineChildKind<CephFilesystemSubVolumeGroup>(
   reads: [],
   problems: groupProblems,
   reconcile: reconcileGroup,
+  pools: poolsOfGroup,
   remove: removeGroup,
   external: { reconcile: referToGroup, remove: (world, act) => removeProfile(world, act).then(() => done) },
 });

@@ -1,4 +1,5 @@
 import { profileReasons } from "../../csi/configure/reasons.ts";
+import { healthReasons } from "../../reconcile/health/reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephFilesystemSubVolumeGroup's conditions, in addition to those of every kind. */
@@ -29,6 +30,7 @@ export const groupReasons = {
     meaning: "Ceph rejects a setting, such as a quota below the group's current size, or a pool that does not belong to the file system",
     helps: "correct the spec; the message contains Ceph's error",
   },
+  ...healthReasons,
 } as const satisfies Meanings;
 
 export type GroupReason = keyof typeof groupReasons;

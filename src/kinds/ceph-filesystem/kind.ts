@@ -5,6 +5,7 @@ import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { daemonReads, wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
 import { mdsDaemons } from "./build.ts";
 import { mdsType } from "./daemon-type.ts";
+import { poolsInUse } from "./pools.ts";
 import { filesystemReasons } from "./reasons.ts";
 import { reconcileFilesystem } from "./reconcile.ts";
 import { filesystemDependents, removeFilesystemOf } from "./remove.ts";
@@ -22,6 +23,7 @@ export const filesystemKind = defineChildKind<CephFilesystem>({
   reads: [...daemonReads, { kind: Secret, where: "homes" }, { kind: PodDisruptionBudget, where: "homes" }],
   problems: filesystemProblems,
   reconcile: reconcileFilesystem,
+  pools: poolsInUse,
   dependents: filesystemDependents,
   remove: removeFilesystemOf,
 });

@@ -57,6 +57,13 @@ export async function ensurePools(world: World, act: Act, view: View): Promise<O
   }
 }
 
+/** The pools of the file system in Ceph, and those in its spec. */
+export async function poolsInUse({ object }: World, { ceph }: Act, all: readonly PoolDetail[]): Promise<string[]> {
+  const filesystem = filesystemIn(await fsDump(ceph), nameOf(object));
+  const used = filesystem && poolsOf(filesystem, all);
+  return [used?.metadata ?? metadataPoolOf(object), ...(used?.data ?? []), ...dataPoolsOf(object)];
+}
+
 /** The names of the pools that a file system uses, the data pools in Ceph's order. */
 interface UsedPools {
   readonly metadata: string;

@@ -1,4 +1,4 @@
-import { CephNFS } from "../../api/ceph-nfs/ceph-nfs.ts";
+import { CephNFS, nfsPool } from "../../api/ceph-nfs/ceph-nfs.ts";
 import { nfsProblems } from "../../api/ceph-nfs/problems.ts";
 import { Secret, Service } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
@@ -24,5 +24,6 @@ export const nfsKind = defineChildKind<CephNFS>({
   reads: [...daemonReads, { kind: Service, where: "homes", isLabelled: true }, { kind: Secret, where: "homes" }],
   problems: nfsProblems,
   reconcile: reconcileNfs,
+  pools: () => [nfsPool],
   remove: (world, act) => removeDaemons(world, act, nfsServers(world.name), (id) => forgetServer(world, act, id)),
 });

@@ -1,4 +1,5 @@
 import { removalReasons } from "../../reconcile/daemons/remove-daemons.ts";
+import { healthReasons } from "../../reconcile/health/reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephNFS's conditions, in addition to those of every kind. */
@@ -24,6 +25,7 @@ export const nfsReasons = {
     helps: "fix the problem in the message, if there is one",
   },
   ...removalReasons,
+  ...healthReasons,
 } as const satisfies Meanings;
 
 export type NfsReason = keyof typeof nfsReasons;

@@ -3,7 +3,7 @@ import { type CephNFS, nfsPool, nodeIdOf } from "../../api/ceph-nfs/ceph-nfs.ts"
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { ensureNfsConfig, removeGraceNode, removeNfsInclude } from "../../ceph/commands/nfs.ts";
 import { createPool, enablePoolApplication, hasFlag, poolDetails } from "../../ceph/commands/pool.ts";
-import { done, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
+import { done, notYet, recheck, recheckDelay, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainNfs } from "./explain.ts";
 import { placeOf } from "./ganesha-conf.ts";
@@ -28,6 +28,8 @@ export async function ensureSharedObjects({ object, namespace, now }: World, act
   } else if (pool === undefined) return waiting("PoolMissing", explainNfs({ type: "poolMissing", manager: manager.metadata.name }), later);
   if (pool === undefined) return waiting("PoolNotServed", explainNfs({ type: "poolCreated" }), recheck.settling);
   if (hasFlag(pool, "creating")) return waiting("PoolNotServed", explainNfs({ type: "pgsMissing" }), later);
+  // Ceph would hold even a write that changes nothing
+  if (hasFlag(pool, "full")) return notYet;
   try {
     await ensureNfsConfig(ceph, placeOf(object));
     // Rook keeps the settings of Kerberos in this object; here they are in each server's own file, and a server refuses them twice

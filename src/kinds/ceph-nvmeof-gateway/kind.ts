@@ -1,4 +1,4 @@
-import { CephNVMeOFGateway } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
+import { CephNVMeOFGateway, poolOf } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
 import { nvmeofProblems } from "../../api/ceph-nvmeof-gateway/problems.ts";
 import { Secret, Service } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
@@ -22,5 +22,6 @@ export const nvmeofKind = defineChildKind<CephNVMeOFGateway>({
   reads: [...daemonReads, { kind: Service, where: "homes", isLabelled: true }, { kind: Secret, where: "homes" }],
   problems: nvmeofProblems,
   reconcile: reconcileNvmeof,
+  pools: ({ object }) => [poolOf(object)],
   remove: (world, act) => removeDaemons(world, act, gateways, (id) => forgetGateway(world, act, id)),
 });

@@ -1,4 +1,5 @@
 import { removalReasons } from "../../reconcile/daemons/remove-daemons.ts";
+import { healthReasons } from "../../reconcile/health/reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephNVMeOFGateway's conditions, in addition to those of every kind. */
@@ -25,6 +26,7 @@ export const nvmeofReasons = {
     helps: "fix the problem in the message, if there is one",
   },
   ...removalReasons,
+  ...healthReasons,
 } as const satisfies Meanings;
 
 export type NvmeofReason = keyof typeof nvmeofReasons;

@@ -1,6 +1,7 @@
 import { CephObjectRealm } from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { realmProblems } from "../../api/ceph-object-realm/problems.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
+import { rootPool } from "../../ceph/commands/rgw.ts";
 import { namespaceOf, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { triggerNeighbors } from "../../rgw/joined-site.ts";
@@ -26,6 +27,7 @@ export const realmKind = defineChildKind<CephObjectRealm>({
     triggerNeighbors(CephObjectZoneGroup, context),
   ],
   problems: realmProblems,
+  pools: () => [rootPool],
   reconcile: reconcileRealm,
   dependents: realmDependents,
   remove: removeRealm,

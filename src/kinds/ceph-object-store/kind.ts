@@ -5,6 +5,7 @@ import { namespaceOf, PodDisruptionBudget, Secret, Service } from "../../kube/in
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { daemonReads } from "../../reconcile/daemons/child-daemons.ts";
 import { triggerNeighbors } from "../../rgw/joined-site.ts";
+import { poolsOfStore } from "../../rgw/zone-pools.ts";
 import { triggerViewed } from "../../runtime/index.ts";
 import { rgwType } from "./daemon-type.ts";
 import { wantedRgws } from "./observe.ts";
@@ -40,6 +41,7 @@ export const objectStoreKind = defineChildKind<CephObjectStore>({
   ],
   problems: objectStoreProblems,
   reconcile: reconcileStore,
+  pools: ({ object }, { kube }) => poolsOfStore(kube, object),
   dependents: storeDependents,
   remove: removeStore,
 });

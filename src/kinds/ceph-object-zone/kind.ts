@@ -6,6 +6,7 @@ import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-objec
 import { namespaceOf, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { triggerNeighbors } from "../../rgw/joined-site.ts";
+import { poolsOfZone } from "../../rgw/zone-pools.ts";
 import { triggerMapped, triggerViewed } from "../../runtime/index.ts";
 import { zoneReasons } from "./reasons.ts";
 import { reconcileZone } from "./reconcile.ts";
@@ -31,6 +32,7 @@ export const zoneKind = defineChildKind<CephObjectZone>({
   ],
   problems: zoneProblems,
   reconcile: reconcileZone,
+  pools: ({ object }) => poolsOfZone(object),
   dependents: zoneDependents,
   remove: removeZone,
 });

@@ -1,3 +1,4 @@
+import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { configProblems, unknownFields, usualClaimFields } from "../../api/object-bucket-claim/claim-config.ts";
 import { ObjectBucket, ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
@@ -7,6 +8,7 @@ import { workOnChild } from "../../reconcile/child-work.ts";
 import type { Holding, KindDefinition, Worked } from "../../reconcile/kind-definition.ts";
 import { blocked, done, recheck } from "../../reconcile/pass/outcome.ts";
 import { storeTriggers } from "../../rgw/in-store.ts";
+import { poolsOfStore } from "../../rgw/zone-pools.ts";
 import { triggerMapped, triggerOwner } from "../../runtime/index.ts";
 import { explainClaim } from "./explain.ts";
 import { claimReasons } from "./reasons.ts";
@@ -67,6 +69,7 @@ async function workOnClaim(holding: Holding<ObjectBucketClaim>): Promise<Worked<
       holdsItself: true,
       problems: (claim) => [...nameProblems(claim, source), ...ofConfig],
       reconcile: (world, act, steps) => reconcileClaim(world, act, steps, source).then(() => ({})),
+      pools: async (_world, { kube }) => poolsOfStore(kube, await kube.get(CephObjectStore, source.store)),
       remove: async (_world, act) => (source.bound === undefined ? done : removeClaim(object, act, source, source.bound)),
     },
     { ...holding, release },

@@ -1,4 +1,5 @@
 import { handOutReasons } from "../../reconcile/hand-out.ts";
+import { healthReasons } from "../../reconcile/health/reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { storeReasons } from "../../rgw/find-gateway.ts";
 
@@ -28,4 +29,5 @@ export const claimReasons = {
     helps: "see the message",
   },
   ...handOutReasons,
+  ...healthReasons,
 } as const satisfies Meanings;

@@ -11,7 +11,8 @@ async function createScene() {
   await scene.start([...threeNodes, { node: "node4", deviceClass: "ssd" }]);
   await scene.settle(replicated(3, { deviceClass: "hdd" }));
   await scene.settle(replicated(1, { deviceClass: "ssd" }), { name: "fast" });
-  const { ceph, fake, setUp } = scene.running();
+  const { ceph, fake } = scene.running();
+  const setUp = (id: number, isUp: boolean) => scene.running().setUp(id, isUp);
   const facts = async () => observeHealth(ceph, await clusterStatus(ceph));
   const fill = (id: number, used: number) => Object.assign(fake.state()?.osds.get(id) ?? {}, { used });
   return { ceph, fake, setUp, facts, fill };

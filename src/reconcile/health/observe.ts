@@ -20,7 +20,7 @@ export const inactiveSeconds = 10;
 const undersizedSeconds = 60;
 
 /** Ceph lists a muted check too. */
-const checksOfSpace = ["OSD_FULL", "OSD_BACKFILLFULL", "OSD_NEARFULL", "POOL_FULL"];
+const checksOfSpace: readonly string[] = ["OSD_FULL", "OSD_BACKFILLFULL", "OSD_NEARFULL", "POOL_FULL"];
 
 /** Asks Ceph for the details of what `status` shows, and so nothing in a healthy cluster. A question that Ceph does not answer finds nothing. */
 export async function observeHealth(ceph: Ceph, status: CephStatus): Promise<HealthFacts> {

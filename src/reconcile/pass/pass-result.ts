@@ -7,6 +7,12 @@ export interface KindEvent<Own extends string = never> extends EventNote {
   readonly reason: CommonEvent | Own;
 }
 
+/** A sentence that says what clients cannot do, and why. It replaces the messages of all outcomes with its reason. */
+export interface Harm {
+  readonly reason: string;
+  readonly message: string;
+}
+
 /** Progress of an object's deletion. */
 export type DeletionState<Own extends string = never> =
   /** Something still needs the object, or the operator cannot say whether something does. */
@@ -24,6 +30,8 @@ export interface PassResult<Own extends string = never> {
   readonly status?: object | undefined;
   /** Events that the operator writes after the status. */
   readonly notes?: readonly KindEvent<Own>[] | undefined;
+  /** The worst first. They begin the message; if the object is Ready, they precede its remarks. */
+  readonly harms?: readonly Harm[] | undefined;
   /** Appended to the message when the object is Ready. */
   readonly remarks?: readonly string[] | undefined;
   /** Always appended to the message. */

@@ -7,7 +7,7 @@ import { missingRight, requestedDelayMs } from "../../kube/index.ts";
 import { ObjectGoneError } from "./guarded.ts";
 import { blocked, notYet, recheck, type StepOutcome, waiting } from "./outcome.ts";
 import type { Act, World } from "./pass.ts";
-import type { KindEvent, PassResult } from "./pass-result.ts";
+import type { Harm, KindEvent, PassResult } from "./pass-result.ts";
 import { withoutRight } from "./without-right.ts";
 
 /** The result of a step: its progress, what it found for later steps, and more messages. `R` and `Own` are its kind's reasons and events. */
@@ -18,6 +18,8 @@ export interface StepResult<T = never, R extends string = string, Own extends st
   readonly found?: T | undefined;
   /** Events that the operator records after it has written the pass's status. */
   readonly notes?: readonly KindEvent<Own>[];
+  /** What clients cannot do; the message says it first. */
+  readonly harms?: readonly Harm[];
   /** Remarks that follow the message when all steps are done. */
   readonly remarks?: readonly string[];
   /** Sentences that follow the message in any case. */
@@ -108,6 +110,7 @@ export function combine<Own extends string>(results: readonly StepResult<unknown
   return {
     outcomes: results.flatMap(({ outcome, parts = [outcome] }) => parts),
     notes: results.flatMap(({ notes = [] }) => notes),
+    harms: results.flatMap(({ harms = [] }) => harms),
     remarks: results.flatMap(({ remarks = [] }) => remarks),
     additions: results.flatMap(({ additions = [] }) => additions),
     warnings: results.flatMap(({ warnings = [] }) => warnings),

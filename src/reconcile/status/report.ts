@@ -26,8 +26,8 @@ export async function report<T extends ManagedObject, Own extends string>(
     ...kind.traits.fieldsOf?.(verdict, result.deletion, object),
   };
   if (tellsTheSame(kind, object.status, wanted as NonNullable<T["status"]>)) return;
-  const { isReady, reason, message } = verdict;
-  deps.log.info(message, { kind: kind.kind.kind, namespace, name, ready: isReady ? "True" : "False", reason });
+  const { isReady, reason, details } = verdict;
+  deps.log.info(details, { kind: kind.kind.kind, namespace, name, ready: isReady ? "True" : "False", reason });
   if (!(await patchStatus(deps, kind.kind, object, wanted))) return;
   for (const note of result.notes ?? []) deps.events.record(object, note);
   const [field] = kind.traits.messageFields ?? [];
@@ -62,11 +62,12 @@ function commonStatus<T extends ManagedObject, Own extends string>(
   { deletion }: PassResult<Own>,
   { verdict, now }: { readonly verdict: Verdict; readonly now: number },
 ): ManagedStatus {
-  const { isReady, isProgressing, isBlocked, reason, message } = verdict;
+  const { isReady, isProgressing, isBlocked, reason, message, details } = verdict;
   const observedGeneration = object.metadata.generation ?? 0;
   const ofDeletion = deletion === undefined ? [] : traits.deletionConditions(whoIs(object), deletion);
   const wanted: ConditionUpdate[] = [
-    { type: "Progressing", status: isProgressing ? "True" : "False", reason, message, observedGeneration },
+    // it has all findings, because events with them would expire, and crowd out warnings
+    { type: "Progressing", status: isProgressing ? "True" : "False", reason, message: details, observedGeneration },
     { type: "Ready", status: isReady ? "True" : "False", reason, message, observedGeneration },
     ...ofDeletion.map((condition) => ({ ...condition, message: cut(condition.message ?? ""), observedGeneration })),
   ];
@@ -99,7 +100,7 @@ function eventsOf<T extends ManagedObject, Own extends string>(
 ): KindEvent<Own>[] {
   const { deletion, unsupported, verdict, said, warnings = [] } = told;
   const had = (type: string, status: string) => object.status?.conditions?.some((c) => c.type === type && c.status === status) === true;
-  const { message: bare } = verdictFor({ traits, ...kind }, object, { ...told, additions: [], warnings: [] });
+  const { details: bare } = verdictFor({ traits, ...kind }, object, { ...told, additions: [], warnings: [] });
   const notes: KindEvent<Own>[] = warnings.map((message) => ({ type: "Warning", reason: "AtRisk", message }));
   if (unsupported.length > 0)
     notes.push({

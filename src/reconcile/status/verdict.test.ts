@@ -19,3 +19,29 @@ test("a warning follows the message in every state, however long the message is"
   expect(verdictOf({ outcomes: [waiting("Osds", "x".repeat(2000))], warnings }, words).message).toBe(`${"x".repeat(1023)}…${suffix}`);
   expect(verdictOf({ outcomes: [], deletion, warnings }, words).message).toBe(`pools exist${suffix}`);
 });
+
+test("a harm comes first and replaces the messages of its reason, but the first step keeps the reason", () => {
+  const outcomes = [waiting("Osds", "1 of 3"), waiting("Inactive", "pool a waits"), waiting("Inactive", "pool b waits")];
+  const harms = [{ reason: "Inactive", message: "clients wait" }];
+  expect(verdictOf({ outcomes, harms }, words)).toMatchObject({ reason: "Osds", message: "clients wait; 1 of 3" });
+});
+
+test("equal remarks about several pools are said once", () => {
+  const remarks = ["a", "b", "c", "d", "e", "f"].map((pool) => `pool ${pool} has a quota`);
+  expect(verdictOf({ outcomes: [done], remarks }, words).message).toBe("done; pool a (also b, c, d and 2 more) has a quota");
+});
+
+test("the message omits the findings after the second that would make it longer than 200 characters", () => {
+  const [a, b, c, d] = ["a".repeat(100), "b".repeat(90), "c".repeat(20), "d"] as const;
+  const outcomes = [a, b, c, d].map((message) => waiting("Osds", message));
+
+  expect(verdictOf({ outcomes, additions: ["invalid"] }, words)).toMatchObject({
+    message: `${a}; ${b}; and 2 more, see kubectl describe; invalid`,
+    details: `${a}; ${b}; ${c}; ${d}; invalid`,
+  });
+});
+
+test("the second finding stays at any length, because it may have the remedy for the first", () => {
+  const outcomes = [waiting("Drained", "node2 is cordoned"), waiting("Mons", "x".repeat(300))];
+  expect(verdictOf({ outcomes }, words).message).toBe(`node2 is cordoned; ${"x".repeat(300)}`);
+});

@@ -1,3 +1,4 @@
+import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import type { PassResult } from "../pass/pass-result.ts";
 
 /** The summary of a pass for the conditions. */
@@ -9,7 +10,10 @@ export interface Verdict {
   /** A user has to act. */
   readonly isBlocked: boolean;
   readonly reason: string;
+  /** The worst findings, usually in 200 characters. */
   readonly message: string;
+  /** The same with all findings. */
+  readonly details: string;
 }
 
 /** Messages for when no step has one. */
@@ -26,34 +30,70 @@ export function cut(text: string): string {
   return text.length <= longest ? text : `${text.slice(0, longest - 1)}…`;
 }
 
-/** Combines all steps: the reason of the first unfinished step, the messages of all unfinished ones, and then the warnings. */
+/** The length up to which `message` takes further findings, in characters: what `kubectl get` can show in a wide terminal. */
+const usual = 200;
+
+/** The findings that `message` has at any length. A harm counts as one; the second often has the remedy for the first. */
+const keptAfter = (harms: readonly unknown[]): number => (harms.length === 0 ? 2 : 1);
+
+/** A verdict before it has its messages. */
+type Progress = Omit<Verdict, "message" | "details"> & {
+  /** What `message` has at any length: the harms, and the findings that `keptAfter` counts. */
+  readonly first: readonly string[];
+  readonly further: readonly string[];
+  /** What follows in any case. */
+  readonly last: readonly string[];
+};
+
+/** Combines all steps: the reason of the first unfinished step; then the harms, the messages of the unfinished steps, and the warnings. */
 export function verdictOf(result: PassResult<string>, words: Words): Verdict {
-  const verdict = progressOf(result, words);
+  const { first, further, last, ...state } = progressOf(result, words);
   const { warnings = [] } = result;
   // the warnings have their own room, so that a long message cannot push them out
-  return warnings.length === 0 ? verdict : { ...verdict, message: `${verdict.message}; warning: ${cut(warnings.join("; "))}` };
+  const warning = warnings.length === 0 ? "" : `; warning: ${cut(warnings.join("; "))}`;
+  const join = (middle: readonly string[]) => `${cut([...first, ...middle, ...last].join("; "))}${warning}`;
+  const tooLong = further.findIndex((_, index) => [...first, ...further.slice(0, index + 1)].join("; ").length > usual);
+  const message = join(
+    tooLong === -1 ? further : [...further.slice(0, tooLong), `and ${further.length - tooLong} more, see kubectl describe`],
+  );
+  return { ...state, message, details: join(further) };
 }
 
-function progressOf({ outcomes, remarks = [], additions = [], deletion }: PassResult<string>, { done, unsaid }: Words): Verdict {
+function progressOf(result: PassResult<string>, { done, unsaid }: Words): Progress {
+  const { outcomes, harms = [], remarks = [], additions = [], deletion } = result;
+  const atRest = { isProgressing: false, isBlocked: false, last: [] };
   if (outcomes.length === 0 && deletion?.state === "blocked")
-    return { isReady: false, isProgressing: false, isBlocked: false, reason: deletion.reason, message: cut(deletion.message) };
+    return { ...atRest, isReady: false, reason: deletion.reason, first: [deletion.message], further: [] };
+  const worst = harms.map(({ message }) => message);
+  if (outcomes.every(({ state }) => state === "done")) {
+    const said = sayOnce(remarks);
+    const first = [done.message, ...worst, ...additions, ...said.slice(0, keptAfter(harms))];
+    return { ...atRest, isReady: true, reason: done.reason, first, further: said.slice(keptAfter(harms)) };
+  }
   const open = outcomes.filter((o) => o.state === "waiting" || o.state === "blocked");
-  if (outcomes.every(({ state }) => state === "done"))
-    return {
-      isReady: true,
-      isProgressing: false,
-      isBlocked: false,
-      reason: done.reason,
-      message: cut([done.message, ...additions, ...remarks].join("; ")),
-    };
-  const sentences = [...new Set(open.map(({ message }) => message).filter((message) => message !== ""))];
-  const [first] = open;
+  const others = open.filter(({ reason, message }) => message !== "" && harms.every((harm) => harm.reason !== reason));
+  const said = sayOnce(others.map(({ message }) => message));
+  const first = [...worst, ...said.slice(0, keptAfter(harms))];
   const [fallback = unsaid] = outcomes.flatMap((o) => (o.state === "notYet" ? (o.otherwise ?? []) : []));
   return {
     isReady: false,
-    isProgressing: first === undefined || open.some(({ state }) => state === "waiting"),
+    isProgressing: open.length === 0 || open.some(({ state }) => state === "waiting"),
     isBlocked: open.some(({ state }) => state === "blocked"),
-    reason: first?.reason ?? fallback.reason,
-    message: cut([sentences.join("; ") || fallback.message, ...additions].join("; ")),
+    reason: open[0]?.reason ?? fallback.reason,
+    first: first.length === 0 ? [fallback.message] : first,
+    further: said.slice(keptAfter(harms)),
+    last: additions,
   };
+}
+
+/** Each sentence once. Those that say the same about several pools become one: `pool a (also b, c, d and 4 more) has …`. */
+function sayOnce(sentences: readonly string[]): string[] {
+  const parsed = [...new Set(sentences)].map((sentence) => {
+    const [start = "", pool = ""] = /^[Pp]ool ([^\s:]+)/.exec(sentence) ?? [];
+    return { start, pool, rest: sentence.slice(start.length) };
+  });
+  return [...Map.groupBy(parsed, ({ rest }) => rest)].map(([rest, [first, ...more]]) => {
+    const also = more.length === 0 ? "" : ` (also ${sayObjects(more.map(({ pool }) => pool))})`;
+    return `${first?.start ?? ""}${also}${rest}`;
+  });
 }

@@ -13,7 +13,7 @@ export interface PrinterColumn {
 export interface CrdParts<S extends Structural = Structural> {
   /** `example.org/v1` */
   readonly apiVersion: string;
-  readonly names: { readonly kind: string; readonly listKind?: string; readonly plural: string };
+  readonly names: { readonly kind: string; readonly listKind?: string; readonly plural: string; readonly categories?: string[] };
   readonly shortNames: readonly string[] | undefined;
   readonly scope: "Namespaced" | "Cluster";
   readonly columns: readonly PrinterColumn[];

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Deployment, Pod } from "../../../src/kube/index.ts";
-import { ceph, clusterName, readCephCluster } from "../support/ceph-cluster.ts";
+import { ceph, clusterFindings, clusterName, readCephCluster } from "../support/ceph-cluster.ts";
 import { driverOnKernelNode, upWithCsiImages } from "../support/csi-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { chart, helm } from "../support/helm.ts";
@@ -12,7 +12,6 @@ import { testCluster, top } from "../support/test-cluster.ts";
 import { volumeWriter } from "../support/volume-writer.ts";
 
 const slowly = { seconds: 900, everyMs: 5000 };
-const message = async () => (await readCephCluster()).status?.message;
 const podsOf = (selector: string) => listObjects<Pod>(namespace, "pods", selector);
 const mons = () => listObjects<Deployment>(namespace, "deployments", "app=rook-ceph-mon");
 const monNames = async () => (await mons()).map(({ metadata }) => metadata.labels?.["mon"] ?? "").sort();
@@ -150,9 +149,9 @@ describe("volumes that a Pod keeps writing to", () => {
     await eventually(
       "the status names the node",
       async () => {
-        expect(await message()).toContain("requires msgr2, but");
+        expect(await clusterFindings()).toContain("requires msgr2, but");
         for (const driver of ["rbd", "cephfs"])
-          expect(await message()).toContain(`client.csi-${driver}-node, because it is in use on kernel-node`);
+          expect(await clusterFindings()).toContain(`client.csi-${driver}-node, because it is in use on kernel-node`);
       },
       slowly,
     );
@@ -193,7 +192,7 @@ describe("volumes that a Pod keeps writing to", () => {
 
     await eventually(
       "the status names the volumes",
-      async () => expect(await message()).toContain("while volumes have their data in it"),
+      async () => expect(await clusterFindings()).toContain("while volumes have their data in it"),
       slowly,
     );
     await volumeWriter.verify();

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import { ceph, clusterName, readCephCluster, toolbox } from "../support/ceph-cluster.ts";
+import { ceph, clusterFindings, clusterName, toolbox } from "../support/ceph-cluster.ts";
 import { endClientLoad, startClientLoad } from "../support/client-load.ts";
 import { eventually } from "../support/eventually.ts";
 import { kernelNode } from "../support/kernel-node.ts";
@@ -107,7 +107,7 @@ describe("OSDs on logical volumes", () => {
     await kubectl(annotate.replaceAll("osd-1", `osd-${id}`).trim().split(" ").slice(1));
     await eventually(
       "the disk can be swapped",
-      async () => expect((await readCephCluster()).status?.message).toContain(`is the wiped disk of OSD ${id}`),
+      async () => expect(await clusterFindings()).toContain(`is the wiped disk of OSD ${id}`),
       slowly,
     );
     expect(await volumesOn(ofMetadata)).toEqual(["osd-db"]);

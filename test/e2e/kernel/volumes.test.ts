@@ -3,7 +3,7 @@ import type { CephConnection } from "../../../src/csi/configure/ceph-connection.
 import type { KubeObject, Pod, Secret } from "../../../src/kube/index.ts";
 import { csiDefinitions } from "../../support/csi-definitions.ts";
 import { driverDefinitions } from "../../support/csi-drivers.ts";
-import { clusterName, createCephCluster, readCephCluster, waitForReady } from "../support/ceph-cluster.ts";
+import { clusterFindings, clusterName, createCephCluster, readCephCluster, waitForReady } from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { kernelNode } from "../support/kernel-node.ts";
 import { kernelVolumes } from "../support/kernel-volumes.ts";
@@ -100,7 +100,7 @@ describe("volumes that a node's kernel mounts with what the CSI drivers get", ()
     await change({ network: { connections: { requireMsgr2: true } } });
 
     await eventually("the status names the client", async () =>
-      expect((await readCephCluster()).status?.message).toContain(`client.csi-cephfs-node at ${kernelNode.address}`),
+      expect(await clusterFindings()).toContain(`client.csi-cephfs-node at ${kernelNode.address}`),
     );
     await volumes.writeAndRead();
   });

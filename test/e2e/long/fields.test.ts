@@ -3,7 +3,16 @@ import type { HealthReport } from "../../../src/ceph/commands/health.ts";
 import type { Deployment, PersistentVolumeClaim, Pod } from "../../../src/kube/kinds.ts";
 import type { KubeObject } from "../../../src/kube/object.ts";
 import { serviceMonitorDefinition } from "../../support/service-monitor-definition.ts";
-import { ceph, cephCluster, clusterName, deployToolbox, readCephCluster, toolbox, waitForReady } from "../support/ceph-cluster.ts";
+import {
+  ceph,
+  cephCluster,
+  clusterFindings,
+  clusterName,
+  deployToolbox,
+  readCephCluster,
+  toolbox,
+  waitForReady,
+} from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { applyObjects, execInPod, getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
@@ -282,7 +291,7 @@ describe("fields of a running cluster", () => {
 
   test("monitoring.enabled creates a ServiceMonitor once the Prometheus Operator is installed", async () => {
     await set({ monitoring: { enabled: true }, labels: { monitoring: { release: "prometheus" } } });
-    expect((await readCephCluster()).status?.message).toContain("requires the Prometheus Operator");
+    expect(await clusterFindings()).toContain("requires the Prometheus Operator");
 
     await applyObjects(serviceMonitorDefinition);
     await eventually(

@@ -3,7 +3,7 @@ import { cephxKeyType } from "../../../src/ceph/cephx-key.ts";
 import type { Deployment, KubeObject, Pod, Secret } from "../../../src/kube/index.ts";
 import { csiDefinitions } from "../../support/csi-definitions.ts";
 import { driverDefinitions } from "../../support/csi-drivers.ts";
-import { type CephClusterObject, ceph, clusterName, readCephCluster, toolbox } from "../support/ceph-cluster.ts";
+import { type CephClusterObject, ceph, clusterFindings, clusterName, readCephCluster, toolbox } from "../support/ceph-cluster.ts";
 import { endClientLoad, startClientLoad } from "../support/client-load.ts";
 import { eventually } from "../support/eventually.ts";
 import { fuseClient } from "../support/fuse-client.ts";
@@ -167,7 +167,7 @@ describe("keys of a cluster that goes from Ceph 18.2 to 20.2", () => {
       expect(await fuseClient.run("cat /tmp/errors; cd /mnt; sha256sum --quiet -c /tmp/sums")).toBe("");
       await fuseClient.unmount("/mnt");
       expect([await accepts("client.admin", oldAdmin), await accepts("client.admin", await adminKey())]).toEqual([false, true]);
-      expect((await readCephCluster()).status?.message).toContain("1 key of CephClients (app) has the insecure type aes");
+      expect(await clusterFindings()).toContain("1 key of CephClients (app) has the insecure type aes");
       // old OSDs cannot talk to those with new keys, so the update ends first
       for (const [name, count] of Object.entries(restarts)) if (!name.includes("-mds-")) expect([name, count]).toEqual([name, 2]);
       expect(Math.max(load.longestWrite[0], pause)).toBeLessThan(30);
@@ -205,9 +205,7 @@ describe("keys of a cluster that goes from Ceph 18.2 to 20.2", () => {
         seconds: 120,
         everyMs: 3000,
       });
-      await eventually("the status counts the keys", async () =>
-        expect((await readCephCluster()).status?.message).toContain("4 keys of the CSI drivers"),
-      );
+      await eventually("the status counts the keys", async () => expect(await clusterFindings()).toContain("4 keys of the CSI drivers"));
 
       await patchCluster({ healthCheck: { muteHealthWarning: Object.fromEntries(warnings.map((code) => [code, { policy: "mute" }])) } });
       await eventually("Ceph is healthy", async () => expect((await health())[0]).toBe("HEALTH_OK"), { seconds: 60, everyMs: 3000 });

@@ -1,7 +1,16 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { MonMap } from "../../../src/ceph/commands/mon.ts";
 import type { Pod } from "../../../src/kube/kinds.ts";
-import { ceph, cephCluster, clusterName, deployToolbox, readCephCluster, toolbox, waitForReady } from "../support/ceph-cluster.ts";
+import {
+  ceph,
+  cephCluster,
+  clusterFindings,
+  clusterName,
+  deployToolbox,
+  readCephCluster,
+  toolbox,
+  waitForReady,
+} from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { applyObjects, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
@@ -19,7 +28,7 @@ const uidsOf = async (type: string) => (await podsOf(type)).map(({ metadata }) =
 
 /** Waits until the status contains these words, and prints it. */
 async function expectMessage(words: string): Promise<void> {
-  await eventually(`the status says "${words}"`, async () => expect((await readCephCluster()).status?.message).toContain(words), {
+  await eventually(`the status says "${words}"`, async () => expect(await clusterFindings()).toContain(words), {
     seconds: 120,
   });
   process.stdout.write(`    ${(await readCephCluster()).status?.message ?? ""}\n`);

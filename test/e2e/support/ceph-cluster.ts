@@ -83,6 +83,12 @@ export function readCephCluster(): Promise<CephClusterObject> {
   return getObject<CephClusterObject>(namespace, "cephcluster", clusterName);
 }
 
+/** Its message, and then all its findings: the message has room only for the first ones. */
+export async function clusterFindings(): Promise<string> {
+  const { status } = await readCephCluster();
+  return `${status?.message ?? ""}\n${status?.conditions?.find(({ type }) => type === "Progressing")?.message ?? ""}`;
+}
+
 /** `kubectl wait` for its Ready condition. Rejects with what its status says where it does not become Ready. */
 export async function waitForReady(seconds = 180): Promise<void> {
   try {

@@ -20,21 +20,18 @@ import { overweightOsds, placePortableHosts } from "./crush/misplaced.ts";
 import { outcomeOfOsds } from "./decide-outcome.ts";
 import { overriddenFields } from "./devices/overridden-selection.ts";
 import { remarksOf } from "./devices/prepare.ts";
+import { explainPlaces, explainRisks, explainSets, sayKeyStore } from "./explain.ts";
 import {
   explainLostStore,
-  explainPlaces,
-  explainRisks,
-  explainSets,
   explainSpared,
   explainWipeRisk,
   sayKept,
-  sayKeyStore,
   sayLooksRejected,
   sayNotUsed,
   sayOverridden,
   tellOverridden,
   tellRefused,
-} from "./explain.ts";
+} from "./explain-devices.ts";
 import { foundOsds, inspectStorage } from "./inspect.ts";
 import { mayHaveMoved } from "./is-node-gone.ts";
 import { ensureOsdKeys } from "./keys/keys.ts";

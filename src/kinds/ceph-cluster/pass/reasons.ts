@@ -1,4 +1,5 @@
 import { profileReasons } from "../../../csi/configure/reasons.ts";
+import { healthReasons } from "../../../reconcile/health/reasons.ts";
 import { commonEvents, commonReasons } from "../../../reconcile/status/common-reasons.ts";
 import type { EventMeanings, Meanings } from "../../../reconcile/status/meanings.ts";
 import type { EventNote } from "../../../runtime/index.ts";
@@ -159,6 +160,9 @@ export const clusterReasons = {
     meaning: "Kubernetes is still deleting the objects of an earlier CephCluster in this namespace",
     helps: "wait; if this persists, remove the finalizer from the object that the message names",
   },
+  ClientsPaused: healthReasons.ClientsPaused,
+  PlacementGroupsInactive: healthReasons.PlacementGroupsInactive,
+  OSDsFull: healthReasons.OSDsFull,
   NotReconciled: commonReasons.NotReconciled,
   StepFailed: commonReasons.StepFailed,
 } as const satisfies Meanings;

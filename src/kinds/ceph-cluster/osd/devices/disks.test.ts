@@ -144,6 +144,20 @@ describe("the devices of a node", () => {
     expect(world.ceph.state()?.osds.get(1)?.uuid).not.toBe(uuid);
   });
 
+  test("the status names the remedy for the OSDs of a node that is gone once", async () => {
+    const world = await createTestWorld({ devices: { node1: ["sdb"], node2: ["sdb", "sdc", "sdd"] }, spec: { mon: { count: 1 } } });
+    await world.settle();
+
+    await world.kube.mergePatch(Node, { name: "node2" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.clock.advance(60_000);
+    await world.kube.delete(Node, { name: "node2" });
+    await world.settle();
+
+    const { message = "" } = (await world.conditionOf(CephCluster, "rook-ceph", "Progressing")) ?? {};
+    expect(message).toMatch(/osd\.\d's node node2 is gone \(also for osd\.\d and osd\.\d\): bring it back/);
+    expect(message.split("bring it back with its disks")).toHaveLength(2);
+  });
+
   test("the disks of a node that is gone continue on the node that has them now", async () => {
     const spec = { storage: { useAllNodes: true, useAllDevices: true } };
     const disks = { node1: "sdb", node2: "sdb#one sdc#two", node3: "sdb", node4: "sdb" };

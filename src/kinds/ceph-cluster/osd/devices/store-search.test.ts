@@ -9,7 +9,7 @@ import { createTestWorld, type TestWorld } from "../../../../../test/support/tes
 import { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { Job, Node } from "../../../../kube/kinds.ts";
 import { typedStore } from "../../../../simkube/controllers/sim-kinds.ts";
-import { explainWipeRisk } from "../explain.ts";
+import { explainWipeRisk } from "../explain-devices.ts";
 import { abandonAnnotation, currentStores } from "./store-search.ts";
 
 const earlier = "eeeeeeee-2222-4333-8444-555555555555";

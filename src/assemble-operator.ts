@@ -4,7 +4,7 @@ import { createLane } from "./ceph/lane.ts";
 import { createCsiProbe } from "./csi/configure/csi-probe.ts";
 import type { HostAccess } from "./daemons/pod/host-access.ts";
 import { daemonTypes, dependentKinds, operatorKinds, wantedDaemons } from "./kinds/index.ts";
-import { asStored, type Clock, createScopedKube, type Kube, type KubeReader, type Logger } from "./kube/index.ts";
+import { asStored, type CachedKube, type Clock, createScopedKube, type Kube, type KubeReader, type Logger } from "./kube/index.ts";
 import { createReconciler } from "./reconcile/create-reconciler.ts";
 import { heldKinds } from "./reconcile/deletion/held-kinds.ts";
 import type { OperatorDependencies } from "./reconcile/dependencies.ts";
@@ -43,6 +43,8 @@ export interface OperatorParts {
   readonly randomBytes: (count: number) => Uint8Array;
   readonly log: Logger;
   readonly metrics: RuntimeMetrics;
+  /** Gets the cache, for metrics that each scrape reads from it. */
+  readonly onCache?: (cache: CachedKube) => void;
   /** The operator's own namespace. */
   readonly namespace: string;
   /** The only namespace to watch. Defaults to all. */
@@ -103,6 +105,7 @@ export function assembleOperator(parts: OperatorParts): Operator {
       });
       const ownKinds = operatorKinds.map(({ kind }) => kind);
       metrics.objects(() => readReadiness(cache, ownKinds, { namespace: watchNamespace, now: clock.now() }));
+      parts.onCache?.(cache);
       return cache;
     },
   });

@@ -92,3 +92,16 @@ spec:
           annotations:
             summary: "{{ $labels.kind }} {{ $labels.name }} in namespace {{ $labels.namespace }} has not been Ready for {{ humanizeDuration $value }}"
             description: The column MESSAGE of `kubectl get` says why, and what to do. Large updates also take longer than an hour. If the object has the label `ceph.rook.io/do-not-reconcile`, the operator ignores it; remove the label when your maintenance is over.
+        - alert: JackdawCertificateExpiring
+          # a short-lived certificate gets a sixth of its life, because cert-manager renews it when a third is left
+          expr: |
+            max by (namespace, name, secret) (
+              jackdaw_certificate_not_after_timestamp_seconds - time()
+              < clamp_max((jackdaw_certificate_not_after_timestamp_seconds - jackdaw_certificate_not_before_timestamp_seconds) / 6, 14 * 86400)
+            )
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The certificate of CephObjectStore {{ $labels.name }} in namespace {{ $labels.namespace }} expires soon, or has expired
+            description: Clients refuse an expired certificate. Put a new one into the Secret in the alert's label `secret`, or find out why its issuer has not renewed it; the operator then restarts the RGWs. The alert begins 14 days before the end, or for a short-lived certificate when a sixth of its life is left.

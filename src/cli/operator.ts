@@ -8,6 +8,7 @@ import { clientFiles, writeClientFiles } from "../ceph/client-config.ts";
 import { createSessionConnector } from "../ceph/exec/session-connector.ts";
 import { createRadosConnector } from "../ceph/librados/rados-connector.ts";
 import { shareAnswers } from "../ceph/share-answers.ts";
+import { createCertificateGauges } from "../kinds/ceph-object-store/certificate-metrics.ts";
 import {
   ConfigurationError,
   createHttpKube,
@@ -86,6 +87,7 @@ export async function runOperator(
     randomBytes: (bytes) => randomBytes(bytes),
     log,
     metrics,
+    onCache: createCertificateGauges(registry),
     namespace: settings.namespace,
     watchNamespace: settings.watchNamespace,
     cephPatienceMs: usesLibrados ? 300 : 10_000,

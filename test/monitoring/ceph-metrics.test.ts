@@ -10,6 +10,7 @@ import { labelsIn, recordedScrape, samplesOf } from "./scrape.ts";
 
 const rules = alertsOf("prometheus-ceph-rules");
 const queries = queriesOf("jackdaw-ceph");
+const ofParts = ["osds", "pools", "rgws", "mdss", "mirroring"].flatMap((part) => queriesOf(`jackdaw-ceph-${part}`));
 const ofTargets = ["cluster", "namespace", "job", "pod", "instance"];
 
 test("the dashboard uses only metrics that the newest Ceph has", () => {
@@ -55,6 +56,10 @@ describe.each(["18.2.7", "20.2.4"])("with the metrics of Ceph %s", (release) => 
 
     test("every query of the dashboard has a result", () => {
       expect(emptyAmong(queries, series)).toBe("");
+    });
+
+    test("every query of the dashboards of its parts has a result", () => {
+      expect(emptyAmong(ofParts, [...series, ...constantSeries(samplesOf(mirrorCounters), target)])).toBe("");
     });
   });
 });

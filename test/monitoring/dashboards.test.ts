@@ -1,8 +1,15 @@
+import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { dashboardMaps, dashboardsIn, type Panel } from "./dashboards.ts";
+import { dashboardFiles } from "./detail-dashboards.ts";
 
-test("there is a dashboard for Ceph and one for the operator", () => {
-  expect(dashboardMaps.flatMap(dashboardsIn).map(({ uid }) => uid)).toEqual(["jackdaw-ceph", "jackdaw-operator"]);
+test("there are dashboards for Ceph, for its parts and for the operator", () => {
+  const parts = ["osds", "pools", "rgws", "mdss", "mirroring"].map((part) => `jackdaw-ceph-${part}`);
+  expect(dashboardMaps.flatMap(dashboardsIn).map(({ uid }) => uid)).toEqual(["jackdaw-ceph", ...parts, "jackdaw-operator"]);
+});
+
+test.each(Object.entries(dashboardFiles()))("%s is current; `make manifests` writes it", (path, text) => {
+  expect(readFileSync(path, "utf8")).toBe(text);
 });
 
 const overlap = (a: Panel, b: Panel): boolean =>

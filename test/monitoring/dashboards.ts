@@ -29,5 +29,5 @@ export function queriesOf(uid: string): string[] {
   if (found === undefined) throw new Error(`manifests/monitoring has no dashboard ${uid}`);
   return found.panels
     .flatMap(({ targets = [] }) => targets.map(({ expr = "" }) => expr))
-    .map((query) => query.replaceAll("$cluster", "rook-ceph").replaceAll("$__rate_interval", "5m"));
+    .map((query) => query.replaceAll("$cluster", "rook-ceph").replaceAll("$item", ".*").replaceAll("$__rate_interval", "5m"));
 }

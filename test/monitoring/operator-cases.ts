@@ -9,6 +9,17 @@ const following = 'jackdaw_cache_following{kind="Pod",namespace="rook-ceph"}';
 const notReady = 'jackdaw_object_not_ready_seconds{kind="CephBlockPool",namespace="rook-ceph",name="rbd"}';
 const ofController = (metric: string) => `${metric}{controller="cephcluster"}`;
 
+/** A certificate that is valid between these days; the tests begin at day 0. */
+const certificate = (from: number, until: number): SeriesValues =>
+  withLabels(
+    ofCertificate,
+    fromOperator({
+      jackdaw_certificate_not_before_timestamp_seconds: `${from * 86_400}x200`,
+      jackdaw_certificate_not_after_timestamp_seconds: `${until * 86_400}x200`,
+    }),
+  );
+const ofCertificate = { namespace: "rook-ceph", name: "store", secret: "tls" };
+
 /** A case for each alert in manifests/monitoring/operator-rules.yaml. */
 export const operatorCases: AlertCases = {
   JackdawNoLeader: {
@@ -39,6 +50,11 @@ export const operatorCases: AlertCases = {
     silent: fromOperator({ [following]: "0x5 1x200" }),
     labels: { kind: "Pod", namespace: "rook-ceph" },
   },
+  JackdawCertificateExpiring: [
+    { fires: certificate(-352, 13), silent: certificate(-350, 15), labels: ofCertificate },
+    { fires: certificate(-11, 1), silent: certificate(-8, 4), labels: ofCertificate },
+    { fires: certificate(-366, -1), silent: certificate(-1, 364), labels: ofCertificate },
+  ],
   JackdawObjectNotReady: {
     fires: { ...fromOperator({ [notReady]: "3700x200" }), ...fromOperator({ [notReady]: "3700x200" }, 2) },
     silent: fromOperator({ [notReady]: "3500x200" }),

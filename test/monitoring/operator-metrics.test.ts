@@ -41,6 +41,14 @@ describe("with the metrics of a running operator", () => {
     expect(valueIn(samples)).toBe(0);
   });
 
+  test("the certificate of a store has its validity, which is a year and a minute", () => {
+    const at = (end: string) => {
+      const series = `jackdaw_certificate_not_${end}_timestamp_seconds{namespace="rook-ceph",name="store",secret="tls"}`;
+      return Number(samples.find((sample) => sample.series === series)?.value);
+    };
+    expect(at("after") - at("before")).toBe(365 * 86_400 + 60);
+  });
+
   describeWithPromtool("evaluated by promtool", () => {
     const series = () => constantSeries(samples, { job: "rook-ceph-operator", pod: "rook-ceph-operator-1", instance: "operator:8080" });
 

@@ -1,8 +1,9 @@
 import { writeFile } from "node:fs/promises";
+import { dashboardFiles } from "../monitoring/detail-dashboards.ts";
 import { chartFiles } from "./chart-files.ts";
 import { referencePages } from "./reference-pages.ts";
 
 // `make manifests` writes the reference and the copies in the charts; without --write they are printed
-for (const [path, text] of Object.entries({ ...(await referencePages()), ...(await chartFiles()) }))
+for (const [path, text] of Object.entries({ ...(await referencePages()), ...(await chartFiles()), ...dashboardFiles() }))
   if (process.argv.includes("--write")) await writeFile(path, text);
   else process.stdout.write(text);

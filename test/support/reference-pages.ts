@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { Registry } from "prom-client";
 import { parseAllDocuments } from "yaml";
+import { createCertificateGauges } from "../../src/kinds/ceph-object-store/certificate-metrics.ts";
 import { loadCrds, operatorKinds } from "../../src/kinds/index.ts";
 import { finalizerOf } from "../../src/reconcile/deletion/finalizer.ts";
 import { createRuntimeMetrics, registerProcessMetrics } from "../../src/runtime/index.ts";
@@ -46,6 +47,7 @@ interface Metric {
 function metricsPage(): string {
   const registry = new Registry();
   createRuntimeMetrics(registry);
+  createCertificateGauges(registry);
   registerProcessMetrics(registry);
   const metrics: readonly Metric[] = registry.getMetricsAsArray();
   const rows = metrics.map(({ name, type, labelNames = [], help }) => [code(name), String(type), labelNames.join(", ") || "–", help]);

@@ -74,7 +74,7 @@ test.each([[["operator"]], [["ceph", "operator"]]])("%j loads no library of the 
 
   expect(stderr).toContain("No kubeconfig found");
   expect(stdout.split("\n")).toContain("prom-client");
-  expect(stdout.match(/^(?:commander|cli-table3|modern-tar|age-encryption)\b/gm)).toBeNull();
+  expect(stdout.match(/^(?:commander|cli-table3|modern-tar|age-encryption|@marcbachmann)\b/gm)).toBeNull();
 });
 
 test.each([

@@ -5,8 +5,8 @@ import { Readable } from "node:stream";
 import { afterAll, describe, expect, test } from "@jest/globals";
 import type { Io } from "../command.ts";
 import { plainScreen } from "../terminal.ts";
-import { satisfies } from "./cel.ts";
 import { checkFiles, loadResources } from "./check-files.ts";
+import { satisfies } from "./check-object.ts";
 import { explainFiles } from "./explain.ts";
 import { readManifestFiles } from "./read-files.ts";
 import { runCheck } from "./run.ts";
@@ -127,18 +127,19 @@ describe("the files to check", () => {
 });
 
 describe("CEL", () => {
-  test("is known as far as the CRDs use it for a new object", () => {
+  test("evaluates every rule of the CRDs for a new object", () => {
     const text = JSON.stringify(resources);
     const rules = Array.from(text.matchAll(/"rule":("[^"]*")/g), ([, rule = ""]) => JSON.parse(rule) as string);
     const ofNew = [...new Set(rules)].filter((rule) => !rule.includes("oldSelf"));
     expect(ofNew.length).toBeGreaterThan(5);
     expect(ofNew.filter((rule) => !satisfies(rule, {}))).toEqual([]);
-    expect(() => satisfies("self.exists(a, a)", {})).toThrow("cannot evaluate");
   });
 
   test.each([
     ["size(self.a) <= (has(self.n) && self.n > 0 ? self.n : 1)", { a: [1, 2], n: 2 }, { a: [1, 2], n: 0 }],
     ["(has(self.a) ? 1 : 0) + (has(self.b) ? 1 : 0) <= 1", { a: 0 }, { a: 0, b: 0 }],
+    ["!has(self.a) || self.a + 1 == 2", { a: null }, { a: 2 }],
+    ["size(self.a.b) > 0", { a: { b: "x" } }, { a: {} }],
     ["!self.a || self.b == '' && self.c != 'x'", { a: true, b: "", c: "y" }, { a: true, b: "", c: "x" }],
     ["self.all(k, k.matches('^[A-Z]+$'))", { A: 1 }, { A: 1, b: 1 }],
   ])("evaluates %s", (rule, good, bad) => expect([satisfies(rule, good), satisfies(rule, bad)]).toEqual([true, false]));

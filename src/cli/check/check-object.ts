@@ -1,3 +1,4 @@
+import { EvaluationError, evaluate } from "@marcbachmann/cel-js";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { poolMirroringProblems } from "../../api/ceph-block-pool/problems.ts";
 import { namespaceMirroringProblems } from "../../api/ceph-block-pool-rados-namespace/problems.ts";
@@ -18,7 +19,6 @@ import type { ManagedObject } from "../../reconcile/kind-definition.ts";
 import { problemsOf } from "../../reconcile/limits.ts";
 import { sayProblems } from "../../reconcile/status/say-problems.ts";
 import { fieldsOf, inspectCustom, type SimResource } from "../../simkube/index.ts";
-import { satisfies } from "./cel.ts";
 
 /** What is wrong with one field of a manifest. */
 export interface FieldFinding {
@@ -59,6 +59,18 @@ function celFindings(schema: WithRules | boolean | undefined, value: unknown, pa
         celFindings(schema.properties?.[name] ?? schema.additionalProperties, item, path === "" ? name : `${path}.${name}`),
       );
   return [...broken.map(({ message }) => refused(path, message)), ...below];
+}
+
+/** Whether a value satisfies a CEL rule. As for Kubernetes, a field that is null is absent, and a whole number is an int. */
+export function satisfies(rule: string, value: unknown): boolean {
+  const asCel = (_key: string, each: unknown) => (Number.isInteger(each) ? BigInt(Number(each)) : (each ?? undefined));
+  try {
+    return evaluate(rule, { self: JSON.parse(JSON.stringify(value), asCel) as unknown }) === true;
+  } catch (error) {
+    // the API server refuses a value, too, that lacks a field which the rule reads
+    if (error instanceof EvaluationError) return false;
+    throw error;
+  }
 }
 
 const isOf = <T extends KubeObject>(kind: Kind<T>, object: KubeObject): object is T => object.kind === kind.kind;

@@ -141,6 +141,13 @@ describe("a plan", () => {
     expect(explainPlan(made)).toContain('  Deployment rook-ceph/rook-ceph-mon-a\n    + spec.template.metadata.labels.tier: "gold"\n');
   });
 
+  test.each([
+    [{ operatorNamespace: "other" }, "its operator has run in namespace rook-ceph, but the plan is for one in other; "],
+    [{ namespace: "other" }, "The plan is only for namespace other, which has no CephCluster"],
+  ])("warns of %j, which may be a mistake", async (options, warning) => {
+    expect((await planIn(world, options)).warnings).toEqual([expect.stringContaining(warning)]);
+  });
+
   test("begins with its summary and with what cannot be undone", async () => {
     const spec = { name: ".mgr", replicated: { size: 2 } } as const;
     world.user.create(CephBlockPool, { apiVersion: "ceph.rook.io/v1", kind: "CephBlockPool", metadata: { namespace, name: "mgr" }, spec });

@@ -134,7 +134,7 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
   };
   const dependencies = dependenciesFor(options, store, { copied, copiedLater, clock, events, connector: ceph.connector });
   const running = await reachClusters(dependencies, onProgress);
-  const warnings = await clusterWarnings(dependencies.kube);
+  const warnings = await clusterWarnings(dependencies.kube, options);
   const restarts: Restart[] = [];
   for (let round = 0, seen = -1; round < mostRounds && seen !== store.version() + ceph.commands().length; round += 1) {
     seen = store.version() + ceph.commands().length;

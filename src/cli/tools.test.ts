@@ -55,7 +55,7 @@ describe("jackdaw tools", () => {
   });
 
   test("sends the arguments as they are, and the key and the user's input on standard input", async () => {
-    const line = ["rbd", "import", "-", "a b/$(date)", "-n", "", "--help"];
+    const line = ["rbd", "import", "-", "a b/$(date)", "-n", "", "-n", "client.a", "--help", "--", "--context"];
     const seen = { command: [] as readonly string[], input: Buffer.of() };
     const exec: SimExec = async ({ command, stdin }) => {
       Object.assign(seen, { command, input: await buffer(stdin) });
@@ -85,6 +85,8 @@ describe("jackdaw tools", () => {
     [[], "a program is required; the programs are ceph, rbd, "],
     [["sh"], 'unknown program "sh"; '],
     [["--token=secret", "ceph"], 'unknown program "--token"; '],
+    [["rados", "rm", "a", "--context=test"], "--context would go to rados, and not choose the cluster; write it before rados"],
+    [["ceph", "status", "-n", "storage"], "-n would go to ceph, "],
     [["-n", "default", "ceph"], "namespace default has no Ceph cluster; name another with -n"],
   ])("refuses %j", (args, sentence) => expect(tools(args)).rejects.toThrow(sentence));
 });

@@ -1,6 +1,6 @@
 import { runningMonPods } from "../ceph/exec/mon-pods.ts";
 import { toolCommand, toolRequest } from "../ceph/exec/tool-call.ts";
-import { createExecSessions, isKubeError } from "../kube/index.ts";
+import { createExecSessions, isDnsLabel, isKubeError } from "../kube/index.ts";
 import { chooseNamespace, identityIn, withKubernetes } from "./connect.ts";
 import { quoteArgument, SettingsError, type Texts } from "./read-flags.ts";
 
@@ -28,6 +28,9 @@ export async function runTool(flags: Texts<"namespace" | "kubeconfig" | "context
     const problem = tool === undefined ? "a program is required" : `unknown program ${quoteArgument(tool)}`;
     throw new SettingsError(`${problem}; the programs are ${tools.join(", ")}, as in "jackdaw tools ceph status"`);
   }
+  const misplaced = misplacedFlag(line);
+  if (misplaced !== undefined)
+    throw new SettingsError(`${misplaced} would go to ${tool}, and not choose the cluster; write it before ${tool}`);
   // in a shell's loop, the input belongs to the loop unless the user asks for it
   const hasInput = line.some((word) => /(?:^|=)(?:-|\/dev\/stdin)$/.test(word)) && io.stdin.isTTY !== true;
   return withKubernetes(flags, io, async (connection) => {
@@ -57,4 +60,11 @@ export async function runTool(flags: Texts<"namespace" | "kubeconfig" | "context
       if (hasInput) io.stdin.pause();
     }
   });
+}
+
+/** A flag of this command among the program's arguments, where kubectl's users put it. Ceph's own `-n` takes a name such as `client.a`. */
+function misplacedFlag(line: readonly string[]): string | undefined {
+  const words = line.includes("--") ? line.slice(0, line.indexOf("--")) : line;
+  const isNamespace = (word: string, index: number) => word === "-n" && isDnsLabel(words[index + 1] ?? "");
+  return words.find((word, index) => /^--(?:context|kubeconfig)(?:=|$)/.test(word) || isNamespace(word, index))?.replace(/=.*/s, "");
 }

@@ -6,8 +6,8 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
 import { createSettledWorld } from "../test/support/test-world.ts";
 import { settings } from "./cli/settings.ts";
-import { systemClock } from "./kube/index.ts";
-import { type SimExec, startApiServer } from "./simkube/index.ts";
+import { Deployment, systemClock } from "./kube/index.ts";
+import { type ApiServer, type KubeStore, type SimExec, startApiServer, typedStore } from "./simkube/index.ts";
 import { version } from "./version.ts";
 
 const top = fileURLToPath(new URL("..", import.meta.url));
@@ -50,7 +50,7 @@ test.each([
 
 test.each([
   [["pln"], 'unknown command "pln". Did you mean plan?'],
-  [["ceph", "status"], 'unknown command "status". "jackdaw tools ceph …" runs Ceph\'s own program.'],
+  [["ceph", "status"], 'unknown command "ceph status". "jackdaw tools ceph …" runs Ceph\'s own program.'],
 ])("%j gets a suggestion", (args, sentence) => {
   expect(jackdaw(args)).toEqual({ status: 2, stdout: "", stderr: `jackdaw: ${sentence}\n` });
 });
@@ -105,22 +105,61 @@ test("manifests prints the files of manifests/", async () => {
   expect(stdout).toContain("name: rook-ceph.rbd.csi.ceph.com\n");
 });
 
+/** `$0` is Node. */
+const inShell = (line: string) => promisify(execFile)("sh", ["-c", line, process.execPath], { cwd: folder });
+
+/** Starts an API server, and writes its kubeconfig `sim` with the context `a`. */
+async function serve(store: KubeStore, exec: SimExec): Promise<ApiServer> {
+  const server = await startApiServer({ store, clock: systemClock, exec });
+  const cluster = `{ server: "${server.url}", insecure-skip-tls-verify: true }`;
+  await writeFile(
+    join(folder, "sim"),
+    `{ clusters: [{ name: a, cluster: ${cluster} }], contexts: [{ name: a, context: { cluster: a } }] }`,
+  );
+  return server;
+}
+
+test("with a cluster, the commands follow the user's flags, and end with their reader", async () => {
+  const { sim } = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
+  const metadata = { namespace: "rook-ceph", name: "rook-ceph-operator" };
+  const container = { name: "a", image: "jackdaw", readinessProbe: { httpGet: { path: "/readyz", port: 1 } } };
+  const spec = {
+    replicas: 0,
+    selector: { matchLabels: { a: "b" } },
+    template: { metadata: { labels: { a: "b" } }, spec: { containers: [container] } },
+  };
+  typedStore(sim.store).create(Deployment, { apiVersion: "apps/v1", kind: "Deployment", metadata, spec });
+  const server = await serve(sim.store, () => Promise.resolve(1));
+  const run = (line: string) => inShell(`"$0" main.mjs --kubeconfig sim --context a ${line}`);
+
+  const [check, disks, watch] = await Promise.all([run("check || true"), run("disks -n other || true"), run("status --watch | true")]);
+  await server.close();
+
+  expect(check.stdout).toContain("kubectl --kubeconfig sim --context a -n rook-ceph scale deploy/rook-ceph-operator");
+  expect(disks.stderr).toBe("jackdaw: namespace other has no Ceph cluster with mons; choose another with -n\n");
+  expect(watch.stderr).toBe("");
+});
+
+test("the demo ends quietly if its reader stops early", async () => {
+  expect((await inShell('"$0" main.mjs demo | true')).stderr).toBe("");
+});
+
+test("an output that cannot be written fails with one line", async () => {
+  const { stderr } = await inShell('"$0" main.mjs version 1<main.mjs; echo $? >&2');
+  expect(stderr).toBe("jackdaw: cannot write the output (EBADF); it is incomplete\n1\n");
+});
+
 test("a command that fails still prints all of its output to a slow reader", async () => {
   const { sim } = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } });
   const exec: SimExec = ({ stdout }) => {
     stdout(`first\n${"x".repeat(500_000)}`);
     return Promise.resolve(1);
   };
-  const server = await startApiServer({ store: sim.store, clock: systemClock, exec });
-  const cluster = `{ server: "${server.url}", insecure-skip-tls-verify: true }`;
-  await writeFile(
-    join(folder, "sim"),
-    `{ clusters: [{ name: a, cluster: ${cluster} }], contexts: [{ name: a, context: { cluster: a } }] }`,
-  );
+  const server = await serve(sim.store, exec);
   // the reader pauses after the first line, so that the pipe is full when the command ends
   const line = '{ "$0" main.mjs tools --kubeconfig sim --context a ceph; echo $? >&2; } | { read -r first; sleep 1; wc -c; }';
 
-  const { stdout, stderr } = await promisify(execFile)("sh", ["-c", line, process.execPath], { cwd: folder });
+  const { stdout, stderr } = await inShell(line);
   await server.close();
 
   expect([stderr, Number(stdout)]).toEqual(["1\n", 500_000]);

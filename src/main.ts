@@ -53,8 +53,9 @@ async function refuse([first, second, third = ""]: readonly string[]): Promise<n
     throw new SettingsError(
       `jackdaw ceph osd does not support "${third}"; it supports remove. "${program} tools ceph osd …" runs Ceph's own program.`,
     );
-  const word = first === "ceph" ? second : first;
   const isOfCeph = first === "rbd" || (first === "ceph" && second !== undefined);
+  // `status` alone is a command
+  const word = first !== "ceph" ? first : second !== undefined && Object.hasOwn(commands, second) ? `ceph ${second}` : second;
   const similar = first === undefined ? undefined : (await import("./cli/help.ts")).suggestionFor(first);
   const suggestion = isOfCeph ? `"${program} tools ${first} …" runs Ceph's own program.` : similar;
   const more = suggestion === undefined ? `\n${await help(undefined, process.stderr)}` : `. ${suggestion}\n`;
@@ -68,8 +69,7 @@ function sayUnknown(command: string | undefined): string {
 }
 
 function print(text: string): number {
-  if (!process.stdout.listeners("error").includes(unlessReaderLeft)) process.stdout.on("error", unlessReaderLeft);
-  process.stdout.write(text);
+  watchedOutput().write(text);
   return 0;
 }
 
@@ -77,13 +77,20 @@ function flushed(stream: NodeJS.WriteStream): Promise<unknown> {
   return new Promise((resolve) => void stream.write("", resolve));
 }
 
-function unlessReaderLeft(error: NodeJS.ErrnoException): void {
-  if (error.code !== "EPIPE") throw error;
+/** Standard output, whose reader may stop early. Any other failure ends the process. */
+function watchedOutput(): NodeJS.WriteStream {
+  return process.stdout.off("error", unlessReaderLeft).on("error", unlessReaderLeft);
 }
 
-/** Aborts when the process gets a signal to end. */
-function untilStopped(): AbortSignal {
+function unlessReaderLeft({ code }: NodeJS.ErrnoException): void {
+  if (code === "EPIPE") return;
+  process.stderr.write(`jackdaw: cannot write the output (${code}); it is incomplete\n`);
+  process.exit(1);
+}
+
+function untilStopped(also?: "unread"): AbortSignal {
   const stop = new AbortController();
+  if (also === "unread") watchedOutput().once("error", (error) => stop.abort(error));
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => stop.abort(new Error(`got ${signal}`)));
   return stop.signal;
 }

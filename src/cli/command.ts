@@ -6,8 +6,11 @@ export interface Io extends Pick<NodeJS.Process, "env" | "stdin" | "stdout" | "s
   readonly program: string;
   /** Writes a result to standard output, whose reader may stop early, as `head` does. Returns 0, the exit code of a success. */
   readonly print: (text: string) => number;
-  /** Returns a signal that aborts on SIGINT and SIGTERM, which from then on no longer end the process. */
-  readonly untilStopped: () => AbortSignal;
+  /**
+   * Returns a signal that aborts on SIGINT and SIGTERM, which from then on no longer end the process. With `unread`, it also aborts once
+   * standard output has lost its reader.
+   */
+  readonly untilStopped: (also?: "unread") => AbortSignal;
 }
 
 /** The headings of the help, in its order. */

@@ -309,7 +309,7 @@ export const commands = {
       ["demo", "three nodes with two OSDs each"],
       ["demo --nodes 50 --osds-per-node 4 --once", "bring up 200 OSDs, and exit"],
     ],
-    run: async ({ flags }, io) => (await import("./demo/demo.ts")).runDemo(flags, io.stdout, io.untilStopped()),
+    run: async ({ flags }, io) => (await import("./demo/demo.ts")).runDemo(flags, io.stdout, io.untilStopped("unread")),
   }),
 
   init: defineCommand({

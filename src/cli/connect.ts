@@ -2,6 +2,7 @@ import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../api/if-installed.ts";
 import type { Ceph, CephConnector, CephIdentity } from "../ceph/ceph.ts";
 import { createSessionConnector } from "../ceph/exec/session-connector.ts";
+import { shellWord } from "../ceph/quote.ts";
 import {
   type Clock,
   type ClusterCredentials,
@@ -86,4 +87,9 @@ export async function reachCeph(
 ): Promise<Ceph | undefined> {
   const identity = await identityIn(kube, namespace);
   return identity && connector.connect(identity);
+}
+
+/** The user's `kubeFlags` for a command to copy, each after a space. Without them, it would change another cluster. */
+export function accessFlags({ kubeconfig, context }: Partial<Texts<"kubeconfig" | "context">>): string {
+  return [kubeconfig && ` --kubeconfig ${shellWord(kubeconfig)}`, context && ` --context ${shellWord(context)}`].join("");
 }

@@ -1,7 +1,7 @@
 import { createTextReader, silentLogger } from "../../kube/index.ts";
 import { version } from "../../version.ts";
 import type { Io } from "../command.ts";
-import { withKubernetes } from "../connect.ts";
+import { accessFlags, withKubernetes } from "../connect.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";
 import { screenOf } from "../terminal.ts";
@@ -36,7 +36,7 @@ export async function runCheck(flags: CheckFlags, more: readonly string[], io: I
   }
   if (more.length > 0) throw new SettingsError(`write -f before the files: ${io.program} check -f ${more.join(" ")}`);
   const { checkCluster } = await import("./check-cluster.ts");
-  const checks = await withKubernetes(flags, { env: io.env, agent: "jackdaw-check" }, async ({ kube, credentials }) => {
+  const found = await withKubernetes(flags, { env: io.env, agent: "jackdaw-check" }, async ({ kube, credentials }) => {
     const reader = createTextReader({ credentials, log: silentLogger, userAgent: `jackdaw-check/${version}` });
     try {
       // the checks find the operator and all CephClusters themselves
@@ -45,9 +45,15 @@ export async function runCheck(flags: CheckFlags, more: readonly string[], io: I
       await reader.close();
     }
   });
+  const checks = found.map((check) => ({ ...check, command: check.command && forUser(check.command, io.program, accessFlags(flags)) }));
   return end(
     { checks },
     explainChecks(checks, screen),
     checks.map(({ result }) => result),
   );
+}
+
+/** A remedy as this user must type it. The commands of `jackdaw` in it only print, and need no cluster. */
+function forUser(command: string, program: string, access: string): string {
+  return command.replaceAll(/(?<=^|\| )kubectl/g, (kubectl) => kubectl + access).replace(/(?<=^|=\S+ )jackdaw(?= )/, program);
 }

@@ -1,7 +1,7 @@
 import { asStored } from "../../kube/index.ts";
 import type { Io } from "../command.ts";
 import { chooseNamespace, reachCeph, withKubernetes } from "../connect.ts";
-import type { Texts } from "../read-flags.ts";
+import { SettingsError, type Texts } from "../read-flags.ts";
 import { screenOf, wrap } from "../terminal.ts";
 import { formatDisks, unusedDisks, usedDisks } from "./list.ts";
 import { observeDisks } from "./observe.ts";
@@ -10,8 +10,11 @@ import { observeDisks } from "./observe.ts";
 export function runDisks(flags: Texts<"namespace" | "kubeconfig" | "context" | "output">, io: Io): Promise<number> {
   return withKubernetes(flags, io, async (connection) => {
     const namespace = await chooseNamespace(connection, flags.namespace);
-    const world = await observeDisks(asStored(connection.kube), await reachCeph(connection, namespace), namespace);
+    const ceph = await reachCeph(connection, namespace);
+    const world = await observeDisks(asStored(connection.kube), ceph, namespace);
     const [used, unused] = [usedDisks(world), unusedDisks(world)];
+    if (ceph === undefined && used.length + unused.length === 0)
+      throw new SettingsError(`namespace ${namespace} has no Ceph cluster with mons; choose another with -n`);
     const note = (text: string) => io.stderr.write(`${wrap(text, screenOf(io.stderr, io.env).width)}\n`);
     if (flags.output === "json") io.print(`${JSON.stringify({ used, unused }, undefined, 2)}\n`);
     else if (used.length + unused.length > 0) io.print(formatDisks(used, unused, screenOf(io.stdout, io.env), flags.output === "wide"));

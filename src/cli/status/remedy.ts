@@ -1,6 +1,6 @@
 // Messages are sentences, because a status has only one line. These functions take them apart for a screen.
 
-import { shellWord } from "../../ceph/quote.ts";
+import { accessFlags } from "../connect.ts";
 
 /** A part of a remedy: words, and the commands to which they lead. */
 export interface Step {
@@ -56,9 +56,8 @@ export function stepsOf(remedies: readonly string[], target: Target): Step[] {
   return [...steps].map(([text, commands]) => ({ text, commands: [...commands] }));
 }
 
-/** Without the user's context, a copied command would change another cluster. */
-function complete(command: string, { namespace, program = "jackdaw", kubeconfig, context }: Target): string {
-  const access = [kubeconfig && ` --kubeconfig ${shellWord(kubeconfig)}`, context && ` --context ${shellWord(context)}`].join("");
+function complete(command: string, { namespace, program = "jackdaw", ...flags }: Target): string {
+  const access = accessFlags(flags);
   const hasNamespace = / (-n|--namespace) /.test(command);
   const own = `${hasNamespace || namespace === "rook-ceph" ? "" : ` -n ${namespace}`}${access}`;
   if (command.startsWith("ceph ")) return `${program} tools${own} ${command}`;

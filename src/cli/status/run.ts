@@ -39,7 +39,8 @@ export async function runStatus(flags: StatusFlags, io: Io): Promise<number> {
     const look = async () => decide(await observe({ ...connection, kube: asStored(connection.kube), namespace }), access);
     const isLive = flags.watch || flags.wait;
     const show = isLive ? liveOutput(flags, io) : undefined;
-    const last = show === undefined ? await look() : await follow({ look, show, clock: connection.clock, stop: io.untilStopped(), waitMs });
+    const { clock } = connection;
+    const last = show === undefined ? await look() : await follow({ look, show, clock, stop: io.untilStopped("unread"), waitMs });
     // a watch has shown it already
     if (!flags.watch && !(flags.wait && redraws(flags, io))) io.print(textOf(last, flags, io));
     return exitCodeOf(last);

@@ -15,6 +15,15 @@ describe("keyrings", () => {
     expect(parseKeyring(renderKeyring(entries))).toEqual(entries);
   });
 
+  test("what Ceph would take for a comment is escaped", () => {
+    const odd = [{ entity: "client.a#1", key: "AgA=", caps: { mds: String.raw`allow r; allow rw path="/a\b"` } }];
+
+    expect(renderKeyring(odd).split(/\n\t?/)).toEqual([
+      ...[String.raw`[client.a\#1]`, "key = AgA=", String.raw`caps mds = "allow r\; allow rw path=\"/a\\b\""`, ""],
+    ]);
+    expect(parseKeyring(renderKeyring(odd))).toEqual(odd);
+  });
+
   test("comments, unknown settings, spaces and missing quotes are accepted, and an entity without a key is skipped", () => {
     const text =
       "# made by hand\n [client.a] \r\n  key=K==\n ; more\n auid = 0\n caps mon = allow r\n[client.keyless]\n caps mon = x\nkey without section";

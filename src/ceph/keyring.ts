@@ -5,12 +5,16 @@ export interface KeyringEntry {
   readonly caps: Readonly<Record<string, string>>;
 }
 
+/** Ceph takes `;` and `#` for the beginning of a comment, also between quotes. */
+const escaped = (text: string): string => text.replaceAll(/[\\";#]/g, String.raw`\$&`);
+const unescaped = (text: string): string => text.replaceAll(/\\(.)/g, "$1");
+
 /** Formats a keyring file like `ceph auth export`. */
 export function renderKeyring(entries: readonly KeyringEntry[]): string {
   return entries
     .map(({ entity, key, caps }) => {
-      const lines = Object.entries(caps).map(([service, cap]) => `\tcaps ${service} = "${cap.replaceAll('"', '\\"')}"\n`);
-      return `[${entity}]\n\tkey = ${key}\n${lines.join("")}`;
+      const lines = Object.entries(caps).map(([service, cap]) => `\tcaps ${service} = "${escaped(cap)}"\n`);
+      return `[${escaped(entity)}]\n\tkey = ${key}\n${lines.join("")}`;
     })
     .join("");
 }
@@ -22,7 +26,7 @@ export function parseKeyring(text: string): KeyringEntry[] {
     const line = raw.trim();
     const section = /^\[(.+)\]$/.exec(line)?.[1];
     if (section !== undefined) {
-      entries.push({ entity: section.trim(), key: "", caps: {} });
+      entries.push({ entity: unescaped(section.trim()), key: "", caps: {} });
       continue;
     }
     const entry = entries.at(-1);
@@ -38,5 +42,5 @@ export function parseKeyring(text: string): KeyringEntry[] {
 
 function unquote(value: string): string {
   const quoted = /^"(.*)"$/.exec(value.trim())?.[1];
-  return quoted === undefined ? value.trim() : quoted.replaceAll('\\"', '"');
+  return quoted === undefined ? value.trim() : unescaped(quoted);
 }

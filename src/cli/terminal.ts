@@ -1,5 +1,7 @@
+import { createInterface } from "node:readline/promises";
 import { stripVTControlCharacters, styleText } from "node:util";
 import Table from "cli-table3";
+import { SettingsError, type Switches } from "./read-flags.ts";
 
 /** How to write for a reader. */
 export interface Screen {
@@ -101,4 +103,21 @@ export function saySize(bytes: number): string {
   );
   const amount = bytes / 1024 ** power;
   return `${Number(amount.toFixed(amount < 10 ? 1 : 0))} ${units[power]}`;
+}
+
+/**
+ * Returns what asks the user whether to go on; with `--yes` it does not ask.
+ *
+ * @throws SettingsError if the command would ask without a terminal
+ */
+export function confirmationFor(flags: Switches<"dry-run" | "yes">, io: Pick<NodeJS.Process, "stdin" | "stdout">): () => Promise<boolean> {
+  if (!flags.yes && !flags["dry-run"] && !io.stdin.isTTY)
+    throw new SettingsError("the command asks before it changes anything, but has no terminal; run it with --dry-run, then with --yes");
+  return async () => {
+    if (flags.yes) return true;
+    const terminal = createInterface({ input: io.stdin, output: io.stdout });
+    const answer = await terminal.question('Type "yes" to go on: ').catch(() => "");
+    terminal.close();
+    return answer.trim() === "yes";
+  };
 }

@@ -377,6 +377,6 @@ describe("the command refuses", () => {
   test("a switch with a value that could mean no", () => {
     const read = (args: readonly string[]) => readRecoveryFlags(readFlags(commands.recover, args).flags);
     expect(() => read(["--yes=no"])).toThrow('--yes is "no"; it must be true or false');
-    expect(read(["--without", "node1,osd.2"])).toMatchObject({ namespace, without: ["node1", "osd.2"], isConfirmed: false });
+    expect(read(["--without", "node1,osd.2"])).toMatchObject({ namespace, without: ["node1", "osd.2"], isDryRun: false });
   });
 });

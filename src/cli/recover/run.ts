@@ -1,10 +1,10 @@
-import { createInterface } from "node:readline/promises";
 import { asStored, createPodExec } from "../../kube/index.ts";
 import { readBackup } from "../backup/files.ts";
 import type { Backup } from "../backup/format.ts";
 import { withKubernetes } from "../connect.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";
+import { confirmationFor } from "../terminal.ts";
 import { recover } from "./recover.ts";
 import type { RecoveryOptions } from "./recovery.ts";
 
@@ -12,7 +12,6 @@ type Given = Texts<"namespace" | "fsid" | "without" | "from" | "key" | "kubeconf
 
 /** The command line of `jackdaw recover`. */
 export interface RecoveryFlags extends RecoveryOptions {
-  readonly isConfirmed: boolean;
   readonly kubeconfig: string | undefined;
   readonly context: string | undefined;
 }
@@ -26,7 +25,6 @@ export function readRecoveryFlags(given: Given, backup?: Backup): RecoveryFlags 
     without: (given.without ?? "").split(",").filter((name) => name !== ""),
     mayRebuild: given.rebuild,
     isDryRun: given["dry-run"],
-    isConfirmed: given.yes,
     kubeconfig: given.kubeconfig,
     context: given.context,
   };
@@ -45,15 +43,7 @@ async function backupIn({ from, key }: Given): Promise<Backup | undefined> {
  */
 export async function runRecover(given: Given, { env, stdin, stdout }: Pick<NodeJS.Process, "env" | "stdin" | "stdout">): Promise<number> {
   const options = readRecoveryFlags(given, await backupIn(given));
-  if (!options.isConfirmed && !options.isDryRun && !stdin.isTTY)
-    throw new SettingsError("the command asks before it changes anything, but has no terminal; run it with --dry-run, then with --yes");
-  const confirm = async () => {
-    if (options.isConfirmed) return true;
-    const terminal = createInterface({ input: stdin, output: stdout });
-    const answer = await terminal.question('Type "yes" to go on: ').catch(() => "");
-    terminal.close();
-    return answer.trim() === "yes";
-  };
+  const confirm = confirmationFor(given, { stdin, stdout });
   return withKubernetes(options, { env, agent: "jackdaw-recover" }, async ({ kube, credentials, clock }) => {
     const say = (line: string) => void stdout.write(`${line}\n`);
     return (await recover({ kube: asStored(kube), exec: createPodExec(credentials), clock, say, confirm }, options)) ? 0 : 1;

@@ -1,4 +1,3 @@
-import { createInterface } from "node:readline/promises";
 import { stringify } from "yaml";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
@@ -14,7 +13,7 @@ import {
 import type { Io } from "../command.ts";
 import { chooseNamespace, reachCeph, withKubernetes } from "../connect.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
-import { screenOf, wrap } from "../terminal.ts";
+import { confirmationFor, screenOf, wrap } from "../terminal.ts";
 import { observeBuckets, planBuckets, returnBucket } from "./buckets.ts";
 import { decideVolumes } from "./decide.ts";
 import { explainBucketPlan, explainUnread, explainVolumePlan, type Finding } from "./explain.ts";
@@ -115,8 +114,7 @@ export function runRecoverVolumes(flags: Where & Lists<"claim" | "class" | "mode
 
 /** Runs `jackdaw recover buckets`; resolves to the exit code: 1 if the user has declined. */
 export function runRecoverBuckets(flags: Where & Lists<"claim" | "only"> & Switches<"dry-run" | "yes">, io: Io): Promise<number> {
-  if (!flags.yes && !flags["dry-run"] && !io.stdin.isTTY)
-    throw new SettingsError("the command asks before it changes anything, but has no terminal; run it with --dry-run, then with --yes");
+  const confirm = confirmationFor(flags, io);
   const invalid = flags.only.find((it) => !isDnsLabel(it) && !isClaimKey(it));
   if (invalid !== undefined) throw new SettingsError(`--only is "${invalid}"; write it as NAMESPACE or NAMESPACE/NAME`);
   return inCluster(flags, io, async (kube, ceph, namespace) => {
@@ -128,17 +126,10 @@ export function runRecoverBuckets(flags: Where & Lists<"claim" | "only"> & Switc
     const plan = await planBuckets(kube, world, { claims, only: flags.only });
     write(io.stdout, io, explainBucketPlan(plan));
     if (plan.returns.length > 0 && !flags["dry-run"]) {
-      if (!flags.yes && !(await confirm(io))) return 1;
+      if (!(await confirm())) return 1;
       for (const each of plan.returns) await returnBucket(kube, ceph, each);
       write(io.stdout, io, [{ text: "Done. The operator gives each of these claims its keys as soon as the claim exists.", items: [] }]);
     }
     return world.unread.length > 0 ? incomplete : 0;
   });
-}
-
-async function confirm({ stdin, stdout }: Io): Promise<boolean> {
-  const terminal = createInterface({ input: stdin, output: stdout });
-  const answer = await terminal.question('Type "yes" to go on: ').catch(() => "");
-  terminal.close();
-  return answer.trim() === "yes";
 }

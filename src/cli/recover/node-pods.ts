@@ -25,7 +25,8 @@ function podFor(site: Site, app: string, place: Place): Pod {
   const { context, image } = site;
   const { claims, mon } = place;
   const volumes = claims.map((claimName, index) => ({ name: `claim-${index}`, persistentVolumeClaim: { claimName } }));
-  const volumeDevices = mon === undefined ? volumes.map(({ name }) => ({ name, devicePath: `/osd-claim-devices/${name}` })) : [];
+  // the program opens them there, and a container's root may be mounted with nodev
+  const volumeDevices = mon === undefined ? volumes.map(({ name }) => ({ name, devicePath: `/dev/${name}` })) : [];
   const wanted = claims.length === 0 ? {} : { claim: { mon, devices: volumeDevices.map(({ devicePath }) => devicePath) } };
   return {
     apiVersion: "v1",

@@ -18,7 +18,16 @@ export interface VolumeWorld extends Pick<Inventory, "profiles" | "volumes" | "r
 
 /** Why an image or subvolume gets no PersistentVolume. */
 export type Obstacle =
-  | { readonly type: "notOfDriver" | "claimUnknown" | "modeUnknown" | "wouldFormat" | "beingProvisioned" | "severalVolumes" }
+  | {
+      readonly type:
+        | "notOfDriver"
+        | "claimUnknown"
+        | "otherNamespace"
+        | "modeUnknown"
+        | "wouldFormat"
+        | "beingProvisioned"
+        | "severalVolumes";
+    }
   /** The PersistentVolume `volume` has its name, or is the one of its claim. */
   | { readonly type: "nameTaken" | "claimServed"; readonly volume: string }
   /** `asked` is the class that the user has named. */
@@ -65,7 +74,7 @@ export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan 
   const reserved = new Map(waiting.map(({ metadata, spec }) => [keyOf(spec?.claimRef ?? {}), metadata.name]));
   const plan = { volumes: [] as PersistentVolume[], held: [] as Held[], ambiguous: [] as VolumePlan["ambiguous"][number][] };
 
-  for (const { orphan, key, isContested } of assignClaims(world, choices)) {
+  for (const { orphan, key, isContested, isForeign } of assignClaims(world, choices)) {
     const hold = (obstacle: Obstacle) => plan.held.push({ orphan, claim: key, obstacle });
     const name = orphan.journal["csi.volname"];
     if (name === undefined || key === undefined) {
@@ -82,6 +91,7 @@ export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan 
     const mode = modeOf(orphan, choices.modes.get(orphan.name) ?? (claim && (claim.spec?.volumeMode ?? "Filesystem")));
     if (existing.has(name)) hold({ type: "nameTaken", volume: name });
     else if (!bound && name === `pvc-${claim?.metadata.uid}`) hold({ type: "beingProvisioned" });
+    else if (isForeign) hold({ type: "otherNamespace" });
     else if (served !== undefined) hold({ type: "claimServed", volume: served });
     else if (isContested) hold({ type: "severalVolumes" });
     else if (storageClass === undefined) hold({ type: "noClass", asked: choices.classes.get(orphan.name) });
@@ -98,13 +108,21 @@ export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan 
   return { ...plan, mismatches: [...released, ...unbound.flatMap((volume) => mismatchesOf(volume, claims, existing))] };
 }
 
-/** The claim of each orphan. The user's word counts most, then a claim that names the volume, then the driver's record. */
+/**
+ * The claim of each orphan. The user's word counts most, then a claim that names the volume, then the driver's record. Anybody can write a
+ * claim that names a volume, so it `isForeign` if such a claim is outside the recorded namespace, or not the only one.
+ */
 function assignClaims({ orphans, claims }: VolumeWorld, choices: Choices) {
-  const naming = new Map(claims.flatMap(({ metadata, spec }) => (spec?.volumeName ? [[spec.volumeName, keyOf(metadata)] as const] : [])));
+  const naming = Map.groupBy(claims, ({ spec }) => spec?.volumeName || undefined);
   const assigned = orphans.map((orphan) => {
-    const sources = [choices.claims.get(orphan.name), naming.get(orphan.journal["csi.volname"] ?? ""), recordedClaim(orphan)];
+    const [chosen, recorded] = [choices.claims.get(orphan.name), recordedClaim(orphan)];
+    const home = recorded?.split("/")[0] ?? orphan.journal["csi.volume.owner"];
+    const named = naming.get(orphan.journal["csi.volname"] ?? "") ?? [];
+    const sources = [chosen, named[0] && keyOf(named[0].metadata), recorded];
     const rank = sources.findIndex((key) => key !== undefined);
-    return { orphan, rank, key: sources[rank] };
+    const isForeign =
+      chosen === undefined && (named.length > 1 || named.some(({ metadata }) => metadata.namespace !== (home ?? metadata.namespace)));
+    return { orphan, rank, key: sources[rank], isForeign };
   });
   const rivals = Map.groupBy(assigned, ({ key }) => key);
   return assigned.map((it) => ({

@@ -23,6 +23,8 @@ function findingsOf<Type extends string, Fact extends { readonly type: Type }>(
 
 const obstacles: Readonly<Record<Obstacle["type"], string>> = {
   claimUnknown: "The driver has recorded no claim for these volumes. Name each with --claim VOLUME=NAMESPACE/NAME:",
+  otherNamespace:
+    "Several claims name these volumes in volumeName, or one outside the namespace that the driver has recorded. Choose one with --claim VOLUME=NAMESPACE/NAME:",
   severalVolumes: "Several volumes have recorded the same claim. Choose one with --claim VOLUME=NAMESPACE/NAME:",
   noClass:
     "No StorageClass has the pool or file system, the clusterID and the encryption of these volumes. Create it as it was, also its CephBlockPoolRadosNamespace or CephFilesystemSubVolumeGroup, and run the command again:",
@@ -51,7 +53,8 @@ function formatHeld({ orphan, claim, obstacle }: Held): string {
   const { size, created, content, journal } = orphan;
   const [owner, kms] = [journal["csi.volume.owner"], journal["csi.volume.encryptKMS"]];
   const facts = [
-    claim === undefined ? owner && `namespace ${owner}` : `claim ${claim}`,
+    claim && `claim ${claim}`,
+    (claim === undefined || obstacle.type === "otherNamespace") && owner && `namespace ${owner}`,
     quantityOf(size),
     content === "other" || content === "zeros" ? undefined : content,
     kms && `encryptionKMSID ${kms}`,
@@ -81,6 +84,8 @@ export function explainUnread({ unread }: Pick<Inventory, "unread">): Finding[] 
   return items.length === 0 ? [] : [{ text: "The command cannot read all volumes. Run it again when Ceph serves these:", items }];
 }
 
+const shared = " Apply none whose volume another Kubernetes cluster uses: two writers destroy an image.";
+
 /** All that the user must know beside the printed PersistentVolumes; the summary comes last, where a terminal shows it. */
 export function explainVolumePlan({ volumes, held, mismatches: found, ambiguous }: VolumePlan): Finding[] {
   const guessed = ambiguous.map(({ orphan, classes }) => `${formatPlace(orphan)}: ${classes.join(", ")}`);
@@ -98,7 +103,7 @@ export function explainVolumePlan({ volumes, held, mismatches: found, ambiguous 
       formatHeld,
     ),
     ...findingsOf(mismatches, found, formatMismatch),
-    { text: `${summary}.`, items: [] },
+    { text: `${summary}.${volumes.length === 0 ? "" : shared}`, items: [] },
   ];
 }
 

@@ -258,6 +258,18 @@ describe("an image gets no PersistentVolume", () => {
     expect(await outcomeOf({ stored, volumes: chosen.volumes })).toEqual(["claimServed"]);
   });
 
+  test("for a claim that names it from another namespace, unless the user says so", async () => {
+    const recorded = { "pv/name": volumeName, "pvc/name": "data", "pvc/namespace": "team" };
+    const metadata = Object.fromEntries(Object.entries(recorded).map(([key, value]) => [`csi.storage.k8s.io/${key}`, value]));
+    const claim = { volumeName };
+
+    for (const image of [{ metadata }, { metadata: {}, journal: { "csi.volume.owner": "team" } }]) {
+      expect(await outcomeOf({ stored: [image], claim })).toEqual(["otherNamespace"]);
+      expect(await outcomeOf({ stored: [image], claim, choices: { claims: { [name]: "apps/data" } } })).toEqual(["Filesystem ext4"]);
+    }
+    expect(await outcomeOf({ claim })).toEqual(["Filesystem ext4"]);
+  });
+
   test("while the driver is creating it, or another volume has its name", async () => {
     expect(
       await outcomeOf({ stored: [{ journal: { "csi.volname": "pvc-new" } }], claim: {}, choices: { claims: { [name]: "apps/data" } } }),

@@ -29,6 +29,12 @@ export const mutants = [
       'kms !== journal["csi.volume.encryptKMS"]',
       "false",
     ],
+    [
+      "restored-volume-changes-namespace",
+      "a claim takes another namespace's volume by naming it",
+      "else if (isForeign)",
+      "else if (false)",
+    ],
     ["restored-volume-of-two", "two volumes are reserved for one claim", "else if (isContested)", "else if (false)"],
   ]),
   ...inFile("build", "volumes", [["restored-volume-is-deleted", "a restored volume goes with its claim", '"Retain",', '"Delete",']]),

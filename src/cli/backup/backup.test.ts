@@ -103,6 +103,22 @@ describe("jackdaw backup", () => {
     ]);
   });
 
+  test("saves the passphrase of encrypted volumes, and the Secret of a static one", async () => {
+    const world = await encryptedWorld();
+    for (const [name, key] of Object.entries({ encryption: "encryptionPassphrase", static: "userKey", unrelated: "userKey" }))
+      await world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: { namespace, name }, data: { [key]: btoa("x") } });
+    await world.kube.create(PersistentVolume, boundVolume("own"));
+    await world.kube.mergePatch(
+      PersistentVolume,
+      { name: "pvc-own" },
+      { spec: { csi: { nodeStageSecretRef: { namespace, name: "static" } } } },
+    );
+
+    const secrets = (await backupOf(world)).objects.filter(({ kind }) => kind === "Secret");
+
+    expect(secrets.map(({ metadata }) => metadata.name).sort()).toEqual(["encryption", "static"]);
+  });
+
   test("saves text that Ceph takes for binary, and names what it cannot save", async () => {
     const { world, key, said, written, run } = await scene();
     const identity = await cephIdentity(world.kube, namespace, []);

@@ -94,12 +94,6 @@ async function mapsOf(ceph: Ceph): Promise<object> {
 
 async function objectsOf(kube: StoredReader, namespace: string, cluster: CephCluster): Promise<KubeObject[]> {
   const own = [cluster, ...(await Promise.all(childKinds.map(({ kind }) => listIfInstalled(kube, kind, namespace)))).flat()];
-  const named = new Set(own.flatMap((object) => textsIn(object.spec)));
-  // the operator derives the Secrets that it owns from Ceph
-  const secrets = (await kube.list(Secret, { namespace })).filter(
-    ({ metadata: { name, labels, ownerReferences = [] } }) =>
-      labels?.["pvc_name"] !== undefined || (named.has(name) && ownerReferences.length === 0),
-  );
   const override = await kube.get(ConfigMap, { namespace, name: names.override });
   const claims = (await kube.list(PersistentVolumeClaim, { namespace })).filter(
     ({ metadata: { labels } }) => labels?.["app"] === apps.mon || labels?.["ceph.rook.io/DeviceSet"] !== undefined,
@@ -112,10 +106,20 @@ async function objectsOf(kube: StoredReader, namespace: string, cluster: CephClu
     ({ provisioner, parameters }) =>
       parameters?.["objectStoreNamespace"] === namespace || (provisioner.endsWith(driverSuffix) && ids.has(parameters?.["clusterID"])),
   );
+  const named = new Set(textsIn([[...own, ...volumes].map(({ spec }) => spec), classes.map(({ parameters }) => parameters)]));
+  // the operator derives the Secrets that it owns from Ceph
+  const secrets = (await kube.list(Secret, { namespace })).filter(
+    (secret) => hasPassphrase(secret) || (named.has(secret.metadata.name) && (secret.metadata.ownerReferences ?? []).length === 0),
+  );
   const buckets = (await listIfInstalled(kube, ObjectBucket)).filter((bucket) => bindingOf(bucket)?.store.namespace === namespace);
   return [...secrets, ...(override ? [override] : []), ...disks, ...volumes, ...claims, ...buckets, ...own, ...classes].map(
     ({ metadata: { managedFields: _large, ...metadata }, ...object }) => ({ ...object, metadata }),
   );
+}
+
+/** That of an OSD's claim, or the one with which the CSI drivers encrypt volumes: only their own settings name that Secret. */
+function hasPassphrase({ metadata, data }: Secret): boolean {
+  return metadata.labels?.["pvc_name"] !== undefined || data?.["encryptionPassphrase"] !== undefined;
 }
 
 /** Every string in a value. Specs name Secrets in many fields, and this misses none of them. */

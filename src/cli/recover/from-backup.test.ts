@@ -201,9 +201,29 @@ describe("a backup of a cluster on claims", () => {
     await scene.run({ backup, without: ["osd.0"] });
     expect(scene.writes).toContain("create Secret passphrase");
 
+    scene.node(place).passphrase = "rotated";
     await scene.world.kube.mergePatch(Secret, keyOf(secret), { data: { "dmcrypt-key": btoa("rotated") } });
     await scene.run({ backup, without: ["osd.0"], isDryRun: true });
     expect(scene.said).toContainEqual(expect.stringMatching(/^The backup is outdated: .* the passphrase in Secret passphrase\./));
+  });
+
+  test.each([
+    ["saved", { "dmcrypt-key": btoa("saved"), "former-dmcrypt-key": btoa("live") }, false],
+    ["live", { "dmcrypt-key": btoa("live") }, true],
+    ["third", { "dmcrypt-key": btoa("live") }, true],
+  ])("replaces a Secret's passphrase only if the backup's opens the claim: the %s one opens it", async (right, data, isOutdated) => {
+    const { world, node, run, said, osdPlaces } = await createRecoveryScene(undefined, true);
+    const [place = ""] = osdPlaces;
+    const metadata = { namespace, name: "passphrase", labels: { pvc_name: place.slice("pvc/".length) } };
+    const secretWith = (text: string) => objectOf(Secret, "passphrase", { metadata, data: { "dmcrypt-key": btoa(text) } });
+    const backup = withObjects(await backupOf(world), secretWith("saved"));
+    await world.kube.create(Secret, secretWith("live"));
+    node(place).passphrase = right;
+
+    await run({ backup, without: ["osd.0"] });
+
+    expect((await world.kube.get(Secret, metadata))?.data).toEqual(data);
+    expect(said.some((line) => line.includes("the passphrase in Secret"))).toBe(isOutdated);
   });
 });
 

@@ -1,5 +1,5 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
-import { keyOf, PersistentVolume, PersistentVolumeClaim, Secret, type Stored, secretText } from "../../kube/index.ts";
+import { keyOf, PersistentVolume, PersistentVolumeClaim, Secret, type Stored, type StoredKube, secretText } from "../../kube/index.ts";
 import { countKinds } from "../backup/contents.ts";
 import type { Backup } from "../backup/format.ts";
 import { claimsWithOtherVolumes, createMissing, type Missing, missingObjects, savedOf } from "../backup/restore-objects.ts";
@@ -48,7 +48,7 @@ export async function restoreClaims(tools: RecoveryTools, backup: Backup, isDryR
   await awaitNo(clock, 120, async () => {
     for (const claim of claims.filter(({ spec }) => spec?.volumeName))
       if ((await kube.get(PersistentVolumeClaim, keyOf(claim)))?.status?.phase !== "Bound")
-        return `claim ${claim.metadata.name} is not Bound; see its events and its PersistentVolume, and run the command again`;
+        return `claim ${claim.metadata.name} is not Bound; see its events. If PersistentVolume ${claim.spec?.volumeName} is Released, set it to Retain and remove spec.claimRef.uid; then run the command again`;
     return undefined;
   });
   return true;
@@ -69,16 +69,20 @@ export function clusterOf({ identity: { fsid } }: Backup, { osds, stores }: Surv
   throw new RecoveryError(`the backup is of cluster ${fsid}, but the nodes have data of ${fsids.join(" and ")}; use a backup of that one`);
 }
 
-const passphraseIn = (secret: Secret) => secretText(secret, "dmcrypt-key");
+const passphraseKey = "dmcrypt-key";
+const passphraseIn = (secret: Secret) => secretText(secret, passphraseKey);
+
+const placeOf = ({ places }: Site, { metadata }: Missing["object"]) =>
+  places.find(({ claims }) => claims.some((claim) => claim === metadata.labels?.["pvc_name"]));
 
 /**
- * Checks the passphrases that would return as Secrets. A wrong one would stay: a run with a later backup overwrites nothing.
+ * Checks the passphrases that would return as Secrets.
  *
  * @throws RecoveryError
  */
-export async function requireFittingSecrets(onNode: OnNode, { places }: Site, missing: readonly Missing[]): Promise<void> {
+export async function requireFittingSecrets(onNode: OnNode, site: Site, missing: readonly Missing[]): Promise<void> {
   for (const { object } of missing.filter(({ kind }) => kind === Secret)) {
-    const place = places.find(({ claims }) => claims.some((claim) => claim === object.metadata.labels?.["pvc_name"]));
+    const place = placeOf(site, object);
     const passphrase = passphraseIn(object);
     if (place === undefined || passphrase === undefined) continue;
     if (!(await onNode(place.name, "tryPassphrase", { passphrase })).fits)
@@ -88,15 +92,38 @@ export async function requireFittingSecrets(onNode: OnNode, { places }: Site, mi
   }
 }
 
+/** A Secret that has another passphrase than the backup. */
+export interface OtherSecret {
+  readonly live: Stored<Secret>;
+  readonly saved: Secret;
+  /** Whether only the backup's passphrase opens the claim. The operator gives a new one to a claim that has returned without its Secret. */
+  readonly isWrong: boolean;
+}
+
+/** Finds the Secrets that differ from the backup, and lets their claims show which passphrase is right. */
+export async function otherSecrets(kube: StoredKube, onNode: OnNode, site: Site, backup: Backup): Promise<OtherSecret[]> {
+  const others: OtherSecret[] = [];
+  for (const saved of savedOf(backup, Secret)) {
+    const [live, place] = [await kube.get(Secret, keyOf(saved)), placeOf(site, saved)];
+    if (live === undefined || passphraseIn(live) === passphraseIn(saved)) continue;
+    const opens = async (passphrase = "") => place !== undefined && (await onNode(place.name, "tryPassphrase", { passphrase })).fits;
+    others.push({ live, saved, isWrong: (await opens(passphraseIn(saved))) && !(await opens(passphraseIn(live))) });
+  }
+  return others;
+}
+
+/** Gives a Secret the backup's passphrase, unless it has changed meanwhile. The former one stays under another key. */
+export async function mendSecret(kube: StoredKube, { live, saved }: OtherSecret): Promise<void> {
+  const data = { [passphraseKey]: saved.data?.[passphraseKey], [`former-${passphraseKey}`]: live.data?.[passphraseKey] };
+  await kube.mergePatch(Secret, keyOf(live), { metadata: { resourceVersion: live.metadata.resourceVersion }, data });
+}
+
 /** The backup's age, and what shows that it is outdated. */
-export async function explainBackup({ kube }: RecoveryTools, backup: Backup, { osds }: Survey): Promise<string[]> {
+export function explainBackup(backup: Backup, { osds }: Survey, others: readonly OtherSecret[]): string[] {
   const { created, identity, maps } = backup;
   const unknown = osds.filter(({ fsid, uuid }) => fsid === identity.fsid && !maps.osd.osds.some((osd) => osd.uuid === uuid));
   const gaps = unknown.map(({ id }) => `osd.${id}`);
-  for (const saved of savedOf(backup, Secret)) {
-    const live = await kube.get(Secret, keyOf(saved));
-    if (live !== undefined && passphraseIn(live) !== passphraseIn(saved)) gaps.push(`the passphrase in Secret ${live.metadata.name}`);
-  }
+  for (const { live, isWrong } of others) if (!isWrong) gaps.push(`the passphrase in Secret ${live.metadata.name}`);
   return [
     `  backup: cluster ${identity.fsid}, ${maps.osd.osds.length} OSDs, written at ${created}`,
     ...(gaps.length > 0 ? [`The backup is outdated: it does not know ${gaps.join(", ")}. Use a later one if you have it.`] : []),

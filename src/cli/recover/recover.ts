@@ -25,6 +25,8 @@ import {
   explainBackup,
   explainMissing,
   lostSince,
+  mendSecret,
+  otherSecrets,
   requireFittingFlags,
   requireFittingSecrets,
   restoreClaims,
@@ -91,13 +93,15 @@ async function recoverAt(run: Run): Promise<boolean> {
   const { kube, say, options, site } = run;
   const { namespace, backup } = options;
   const found = await surveyRunning(run);
-  for (const line of [...explainSurvey(found), ...(backup ? await explainBackup(run, backup, found) : [])]) say(line);
+  const others = backup ? await otherSecrets(kube, run.onNode, site, backup) : [];
+  const wrong = others.filter(({ isWrong }) => isWrong);
+  for (const line of [...explainSurvey(found), ...(backup ? explainBackup(backup, found, others) : [])]) say(line);
   const plan = planFor(run, found);
   const missing = backup ? await missingObjects(kube, backup) : [];
   await requireFittingSecrets(run.onNode, site, missing);
   if (
     plan.type === "identity" &&
-    missing.length === 0 &&
+    missing.length + wrong.length === 0 &&
     found.recovery === undefined &&
     (await hasIdentity(kube, namespace, plan.fsid, await keysOf(run, plan.store)))
   ) {
@@ -106,11 +110,14 @@ async function recoverAt(run: Run): Promise<boolean> {
   }
   await propose(run, plan, found);
   for (const line of await explainMissing(run, missing)) say(line);
+  for (const { live } of wrong)
+    say(`Secret ${live.metadata.name} does not open its claim, and will get the backup's passphrase, which does.`);
   if (options.isDryRun) return true;
   if (!(await run.confirm())) return false;
 
   const sign = await pause(kube, namespace);
   await createMissing(kube, missing);
+  for (const secret of wrong) await mendSecret(kube, secret);
   const context = await ownedByLiveCluster(run);
   say("Waiting until the operator leaves the cluster alone …");
   await awaitOperator(run, context, sign);

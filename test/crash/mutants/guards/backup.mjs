@@ -55,6 +55,20 @@ export const mutants = [
     put: "false",
   },
   {
+    name: "backup-replaces-passphrase-untried",
+    what: "a Secret gets a passphrase from the backup that does not open its claim",
+    ...inRecovery("recover/from-backup", "only if the backup's opens the claim"),
+    find: "(await opens(passphraseIn(saved))) && ",
+    put: "",
+  },
+  {
+    name: "backup-lacks-passphrase-of-volumes",
+    what: "a backup has encrypted volumes without their passphrase",
+    ...inFile("collect", "passphrase of encrypted volumes"),
+    find: ' || data?.["encryptionPassphrase"] !== undefined',
+    put: "",
+  },
+  {
     name: "backup-volume-keeps-delete",
     what: "a restored PersistentVolume keeps the policy Delete",
     ...ofObjects,

@@ -21,6 +21,9 @@ import { version } from "../version.ts";
 import { SettingsError, type Texts } from "./read-flags.ts";
 import { namespaceOf } from "./settings.ts";
 
+/** The name of the operator's Deployment and Lease, and its label `app`; Rook's is the same. */
+export const operatorName = "rook-ceph-operator";
+
 /** A command's way to a Kubernetes cluster, and to the Ceph clusters in it. */
 export interface Connection {
   readonly kube: HttpKube;

@@ -7,7 +7,7 @@ import { type CrushRule, crushDump } from "../ceph/commands/crush.ts";
 import { inactivePgs, type StuckPg, undersizedPgs } from "../ceph/commands/pg.ts";
 import { hasFlag, type PoolDetail } from "../ceph/commands/pool.ts";
 import { gate, nothing, type Permission, type Refusal } from "../reconcile/deletion/gate.ts";
-import { inactiveSeconds } from "../reconcile/health/observe.ts";
+import { hasBegunToPeer, inactiveSeconds } from "../reconcile/health/observe.ts";
 import { done, recheckDelay, type StepOutcome } from "../reconcile/pass/outcome.ts";
 import type { Act } from "../reconcile/pass/pass.ts";
 import { countDomains, failureDomainOf, isPlain, placesOf } from "./crush-places.ts";
@@ -193,6 +193,7 @@ async function service(pass: PoolPass, pool: PoolDetail): Promise<PoolTrouble | 
   }
   const { pgs_by_state } = pass.status.pgmap;
   if (pgs_by_state.every(({ state_name }) => state_name.includes("active")) || !pass.status.mgrmap.available) return undefined;
-  const pgs = stuckPgsOf(pool, await inactivePgs(pass.ceph, inactiveSeconds));
+  const stuck = (await inactivePgs(pass.ceph, inactiveSeconds)).filter((pg) => !hasBegunToPeer(pg, pass.now));
+  const pgs = stuckPgsOf(pool, stuck);
   return pgs && { type: "pgsInactive", pgs };
 }

@@ -6,6 +6,8 @@ export interface StuckPg {
   readonly pgid: string;
   /** `undersized+peered`, `unknown` … */
   readonly state: string;
+  /** When it got this state: `2026-01-31T12:00:00.123456+0000`. */
+  readonly last_change?: string;
 }
 
 /** PGs that have been inactive for this many seconds. Requires an active mgr. */

@@ -14,8 +14,9 @@ import { explainCsi, explainMonExit, explainOsdExit } from "../../kinds/ceph-clu
 import { daemonTypes } from "../../kinds/index.ts";
 import type { Deployment, Node, Stored } from "../../kube/index.ts";
 import { explainRecovery } from "../../reconcile/cluster/recovery.ts";
+import { operatorName } from "../connect.ts";
 import { bucketClaims, claimsOfDriver, claimsOnNodes, pathOf } from "./claims.ts";
-import { isUnready, type Observed, operatorName } from "./observe.ts";
+import { isUnready, type Observed } from "./observe.ts";
 import { type Finding, helpToWait } from "./problems.ts";
 import { splitMessage } from "./remedy.ts";
 

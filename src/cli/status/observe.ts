@@ -30,6 +30,7 @@ import {
 import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
 import { type HealthFacts, observeHealth } from "../../reconcile/health/observe.ts";
 import type { KindDefinition, ManagedObject } from "../../reconcile/kind-definition.ts";
+import { operatorName } from "../connect.ts";
 
 /** Where `jackdaw status` looks. */
 export interface Sources {
@@ -92,9 +93,6 @@ export interface CsiObjects {
 
 /** A request that failed: for lack of a right, or with these words. */
 export type Gap = { readonly right: MissingRight } | { readonly words: string };
-
-/** The name of the operator's Deployment and Lease, and its label `app`. */
-export const operatorName = "rook-ceph-operator";
 
 /** Milliseconds for each attempt to reach Ceph. The second one uses another mon's Pod: the first may be on a node that has just died. */
 const attemptsMs = { withMajority: [3000, 4000], withoutMajority: [1500] } as const;
@@ -231,7 +229,7 @@ async function askCeph(look: Look, mons: readonly Stored<Deployment>[]): Promise
     const connection = look.connector.connect(identity);
     const ceph: Ceph = { ...connection, command: (command, options) => connection.command(command, { ...options, timeoutMs }) };
     try {
-      return { type: "answered", health: await observeHealth(ceph, await clusterStatus(ceph)) };
+      return { type: "answered", health: await observeHealth(ceph, await clusterStatus(ceph), look.clock.now()) };
     } catch (error) {
       if (!isCephError(error)) throw error;
       words = error.words;

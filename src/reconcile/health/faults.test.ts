@@ -1,6 +1,7 @@
 import { expect, test } from "@jest/globals";
 import { createPoolScene, replicated, threeNodes } from "../../../test/support/pool-scene.ts";
 import { clusterStatus } from "../../ceph/commands/cluster.ts";
+import { ensurePool } from "../../pools/ensure-pool.ts";
 import { explainFault, formatFault } from "./explain.ts";
 import { healthFaults } from "./faults.ts";
 import { observeHealth } from "./observe.ts";
@@ -13,7 +14,7 @@ async function createScene() {
   await scene.settle(replicated(1, { deviceClass: "ssd" }), { name: "fast" });
   const { ceph, fake } = scene.running();
   const setUp = (id: number, isUp: boolean) => scene.running().setUp(id, isUp);
-  const facts = async () => observeHealth(ceph, await clusterStatus(ceph));
+  const facts = async () => observeHealth(ceph, await clusterStatus(ceph), 0);
   const fill = (id: number, used: number) => Object.assign(fake.state()?.osds.get(id) ?? {}, { used });
   return { ceph, fake, setUp, facts, fill };
 }
@@ -23,7 +24,7 @@ test("a healthy cluster has no faults, and gets no question", async () => {
   const status = await clusterStatus(ceph);
   fake.clearCommands();
 
-  expect(healthFaults(await observeHealth(ceph, status))).toEqual([]);
+  expect(healthFaults(await observeHealth(ceph, status, 0))).toEqual([]);
   expect(fake.commands()).toEqual([]);
 });
 
@@ -50,17 +51,32 @@ test("a pool with one OSD down is degraded, and with two it is inactive, which c
 });
 
 test.each([
-  ["peering", [], []],
-  ["stale+active+clean", ["stale+active+clean"], ["inactive"]],
-])("PGs that are %s are a fault only once Ceph calls them stuck", async (state_name, stuck, codes) => {
+  ["peering", 0, [], []],
+  ["peering", 9, ["peering"], []],
+  ["peering", 11, ["peering"], ["inactive"]],
+  ["down", 1, ["down"], ["inactive"]],
+  ["stale+active+clean", 1, ["stale+active+clean"], ["inactive"]],
+])("PGs that are %s for %d s, of which Ceph calls %j stuck, have the faults %j", async (state_name, seconds, stuck, codes) => {
   const { ceph, fake } = await createScene();
   const status = await clusterStatus(ceph);
   const pgid = `${fake.state()?.pools.at(-1)?.pool}.0`;
+  const [last_change, now] = ["2026-01-31T12:00:00.123456+0000", Date.UTC(2026, 0, 31, 12, 0, seconds)];
   const command: typeof ceph.command = async <T>(asked: Parameters<typeof ceph.command>[0]) =>
-    asked.prefix === "pg dump_stuck" ? ({ stuck_pg_stats: stuck.map((state) => ({ pgid, state })) } as T) : ceph.command<T>(asked);
+    asked.prefix === "pg dump_stuck"
+      ? ({ stuck_pg_stats: stuck.map((state) => ({ pgid, state, last_change })) } as T)
+      : ceph.command<T>(asked);
   const pgmap = { ...status.pgmap, pgs_by_state: [{ state_name, count: 1 }] };
 
-  expect(healthFaults(await observeHealth({ ...ceph, command }, { ...status, pgmap })).map(({ code }) => code)).toEqual(codes);
+  expect(healthFaults(await observeHealth({ ...ceph, command }, { ...status, pgmap }, now)).map(({ code }) => code)).toEqual(codes);
+  // the step of a pool asks Ceph itself, and leaves stale PGs to the last step
+  const pass = { ceph: { ...ceph, command }, status: { ...status, pgmap }, now, isForming: false, record: () => {} };
+  const { outcome } = await ensurePool(pass, {
+    name: "fast",
+    application: "rbd",
+    crushRoot: "default",
+    spec: replicated(1, { deviceClass: "ssd" }),
+  });
+  expect(outcome.state).toBe(codes.length === 0 || state_name.includes("stale") ? "done" : "waiting");
 });
 
 test.each([

@@ -23,17 +23,26 @@ const undersizedSeconds = 60;
 const checksOfSpace: readonly string[] = ["OSD_FULL", "OSD_BACKFILLFULL", "OSD_NEARFULL", "POOL_FULL"];
 
 /** Asks Ceph for the details of what `status` shows, and so nothing in a healthy cluster. A question that Ceph does not answer finds nothing. */
-export async function observeHealth(ceph: Ceph, status: CephStatus): Promise<HealthFacts> {
+export async function observeHealth(ceph: Ceph, status: CephStatus, now: number): Promise<HealthFacts> {
   const { health, pgmap, osdmap, mgrmap } = status;
   // only an active mgr knows the PGs
   const states = mgrmap.available ? pgmap.pgs_by_state.map(({ state_name }) => state_name) : [];
   const hasInactive = states.some((state) => !state.includes("active") || state.includes("stale"));
   const lacksCopies = osdmap.num_up_osds < osdmap.num_osds && states.some((state) => state.includes("undersized"));
-  const [inactive = [], undersized = []] = await Promise.all([
+  const [unserved = [], undersized = []] = await Promise.all([
     hasInactive ? orUndefined(unservedPgs(ceph, inactiveSeconds)) : [],
     lacksCopies ? orUndefined(undersizedPgs(ceph, undersizedSeconds)) : [],
   ]);
+  const inactive = unserved.filter((pg) => !hasBegunToPeer(pg, now));
   const isPaused = health.checks["OSDMAP_FLAGS"]?.summary.message.includes("pause") === true;
   const hasFault = isPaused || inactive.length + undersized.length > 0 || checksOfSpace.some((code) => code in health.checks);
   return { status, osdMap: hasFault ? await orUndefined(osdDump(ceph)) : undefined, inactive, undersized };
+}
+
+/**
+ * Whether a stuck PG has peered for less than `inactiveSeconds`. Only its primary notes when it was last active, so with a new primary Ceph may
+ * call it stuck from the first second.
+ */
+export function hasBegunToPeer({ state, last_change = "" }: StuckPg, now: number): boolean {
+  return /peering|activating/.test(state) && now - Date.parse(last_change) < inactiveSeconds * 1000;
 }

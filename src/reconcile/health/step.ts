@@ -15,7 +15,9 @@ type Result = StepResult<never, HealthReason>;
  */
 export async function checkClusterHealth(world: World, { ceph }: Act): Promise<Result> {
   if (world.ceph === undefined) return { outcome: done };
-  const faults = healthFaults(await observeHealth(ceph, world.ceph.status)).filter((each) => each.osds.length > 0 || each.isClusterWide);
+  const faults = healthFaults(await observeHealth(ceph, world.ceph.status, world.now)).filter(
+    (each) => each.osds.length > 0 || each.isClusterWide,
+  );
   const warnings = faults.filter(({ code }) => code === "nearlyFull").map((fault) => formatFault(fault, world.cluster));
   return { ...resultOf(faults, world, ({ isClusterWide }) => isClusterWide), warnings };
 }
@@ -29,7 +31,7 @@ export async function checkPoolsHealth(
   { ceph }: Act,
   { poolsOf, earlier }: { readonly poolsOf: PoolsOf; readonly earlier: readonly StepOutcome<string>[] },
 ): Promise<Result> {
-  const facts = world.ceph && (await observeHealth(ceph, world.ceph.status));
+  const facts = world.ceph && (await observeHealth(ceph, world.ceph.status, world.now));
   if (facts?.osdMap === undefined) return { outcome: done };
   const lacksDomains = earlier.some((outcome) => "reason" in outcome && outcome.reason === "NotEnoughDomains");
   // that step names the cause of these PGs, and the right remedy

@@ -24,6 +24,7 @@ import {
 import { namespaceObjects } from "../../rights.ts";
 import { fieldsOf } from "../../simkube/index.ts";
 import { parseJson } from "../../text.ts";
+import { operatorName } from "../connect.ts";
 import { type Access, installerAccess, operatorAccess, refusedOf } from "./access.ts";
 
 /** An answer of Kubernetes, or why there is none. */
@@ -91,7 +92,7 @@ export async function observeInstallation({ kube: client, reader, manifests }: S
   const kube = asStored(client);
   const version = String(fieldsOf(parseJson(await reader.read("/version", "get the version of Kubernetes")))["gitVersion"]);
   const [operators, clusters] = await Promise.all([
-    see(kube.list(Deployment, { fields: { "metadata.name": "rook-ceph-operator" } })),
+    see(kube.list(Deployment, { fields: { "metadata.name": operatorName } })),
     see(listIfInstalled(kube, CephCluster)),
   ]);
   const ours = "value" in operators ? operators.value.filter(isJackdaw) : [];

@@ -1,15 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
 import { unlessKubeError } from "../../api/if-installed.ts";
 import { type Clock, ConfigMap, ConfigurationError, Deployment, type KubeReader, silentLogger } from "../../kube/index.ts";
+import { operatorName } from "../connect.ts";
 import { actingKeys, problemsOf } from "../operator-config/keys.ts";
 import { configName, createOperatorConfig } from "../operator-config/operator-config.ts";
 import { SettingsError } from "../read-flags.ts";
 import type { Settings } from "../settings.ts";
 
 type Values = Readonly<Record<string, string>>;
-
-/** Rook's name, which the operator keeps. */
-const operatorName = "rook-ceph-operator";
 
 /**
  * The settings that the operator would use, including those from its ConfigMap. Only the way to Ceph is that of the plan, which may run

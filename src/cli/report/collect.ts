@@ -14,6 +14,7 @@ import {
 } from "../../kube/index.ts";
 import { parseJson } from "../../text.ts";
 import { commit, version } from "../../version.ts";
+import { operatorName } from "../connect.ts";
 import { kindsEverywhere, kindsInNamespaces, type ReportedKind, reportedOf } from "./objects.ts";
 import { createScrubber, type Scrubber } from "./scrub.ts";
 import { mapTexts, withholdIn } from "./withhold.ts";
@@ -87,9 +88,7 @@ const mostEvents = 2000;
 async function addKubernetes(draft: Draft, sources: Sources): Promise<void> {
   const { scrubber, files, missing, attempt } = draft;
   const { kube } = sources;
-  const operators = await attempt("the operator's namespace", () =>
-    kube.list(Deployment, { fields: { "metadata.name": "rook-ceph-operator" } }),
-  );
+  const operators = await attempt("the operator's namespace", () => kube.list(Deployment, { fields: { "metadata.name": operatorName } }));
   const add = ({ kind, isWanted }: ReportedKind, namespace?: string) => {
     const path = `${namespace === undefined ? "cluster" : `namespaces/${namespace}`}/${kind.plural}.yaml`;
     return attempt(path, async () => {
@@ -133,7 +132,7 @@ function rankOf(pod: Stored<Pod>): number {
   const app = pod.metadata.labels?.["app"] ?? "";
   const hasRestarted = pod.status?.containerStatuses?.some(({ restartCount }) => restartCount > 0) === true;
   const isWell = pod.status?.phase === "Succeeded" || (isReady(pod) && !hasRestarted);
-  return [app === "rook-ceph-operator", !isWell, /^rook-ceph-(mon|mgr)$/.test(app), app !== "rook-ceph-osd", true].indexOf(true);
+  return [app === operatorName, !isWell, /^rook-ceph-(mon|mgr)$/.test(app), app !== "rook-ceph-osd", true].indexOf(true);
 }
 
 async function addLogs({ files, missing, attempt }: Draft, { reader, logLines }: Sources, pods: readonly Stored<Pod>[]): Promise<void> {

@@ -82,6 +82,18 @@ withPython("the program of jackdaw recover", () => {
     expect(answer('[survey({"opensOsdsOf": "own"})["osds"][0]["epoch"], opened_osds]')).toEqual([7, ["own"]]);
   });
 
+  test.each([
+    [19, [expect.stringContaining("needs Ceph 20, but cephVersion.image has 19"), []]],
+    [20, [null, ["own"]]],
+  ])("opens no OSD with an earlier release than its own: the image has %i", (release, expected) => {
+    const upgraded = `
+import scripts.recover_node as node
+labelled = [{**own, "require_osd_release": "20"} for own in osd_labels()]
+node.osd_labels = lambda: labelled
+node.run = lambda *command: subprocess.CompletedProcess(command, 0, 'ceph version ${release}.2.3 "current_epoch": 7', "")`;
+    expect(answer('[survey({"opensOsdsOf": "own"})["osds"][0].get("unreadable"), opened_osds]', upgraded)).toEqual(expected);
+  });
+
   test("says which OSDs are encrypted", () => {
     expect(answer('[osd["uuid"] for osd in survey({})["osds"] if osd.get("isEncrypted")]')).toEqual(["other"]);
   });

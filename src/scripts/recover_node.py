@@ -133,9 +133,18 @@ def running_osds() -> dict[str, Json]:
     return found
 
 
+def require_release(own: Json) -> None:
+    """Opening writes, and an earlier release may damage what it does not know. The image may be that of a backup from before an upgrade."""
+    needed = int(own.get("require_osd_release") or 0)
+    present = re.match(r"ceph version (\d+)\.", run("ceph-mon", "--version").stdout) if needed else None
+    if present and int(present.group(1)) < needed:
+        raise GivesUp(f"it needs Ceph {needed}, but cephVersion.image has {present.group(1)}; set the image that the cluster had last")
+
+
 @contextmanager
 def opened(own: Json, found: list[Json]) -> Iterator[list[str]]:
     """Gives the command line of ceph-objectstore-tool for a stopped OSD. Raises OSError if a process uses its device."""
+    require_release(own)
     os.close(os.open(own["path"], os.O_RDONLY | os.O_EXCL))
     with tempfile.TemporaryDirectory(dir=SCRATCH) as folder:
         tool("ceph-bluestore-tool", "prime-osd-dir", "--dev", own["path"], "--path", folder, "--no-mon-config")

@@ -104,6 +104,14 @@ export const mutants = [
     put: "isSame ? savedKinds : savedKinds",
   },
   {
+    name: "backup-opens-osds-with-earlier-release",
+    what: "the image of a backup from before an upgrade writes to the OSDs",
+    file: "src/scripts/recover_node.py",
+    test: "src/scripts/recover-node.test.ts",
+    find: "int(present.group(1)) < needed",
+    put: "False",
+  },
+  {
     name: "backup-unlocks-every-cluster",
     what: "the recovery unlocks OSDs in a dry run, and those of other clusters",
     ...onNode,

@@ -238,7 +238,9 @@ test("the plan and the status name what Rook reads besides the spec, until it is
 
   expect((await plan()).warnings).toEqual(named.map((each) => expect.stringContaining(each)));
   await takeOver();
-  for (const each of named) expect(ready()?.message).toContain(each);
+  // the message of Ready has only the first findings
+  const findings = () => world.user.get(CephCluster, clusterKey)?.status?.conditions?.find(({ type }) => type === "Progressing")?.message;
+  for (const each of named) expect(findings()).toContain(each);
 
   for (const map of maps) world.user.remove(ConfigMap, map);
   editObject(world, CephCluster, clusterKey.name, ({ spec, ...cluster }) => ({
@@ -246,5 +248,5 @@ test("the plan and the status name what Rook reads besides the spec, until it is
     spec: { ...spec, annotations: {}, storage: { ...spec.storage, config: { deviceClass: "ssd" } } },
   }));
   await world.settle();
-  expect(ready()?.message).not.toContain("has no effect");
+  expect(findings()).not.toContain("has no effect");
 });

@@ -201,7 +201,7 @@ test("after an update, the status names each owner of old keys until none is lef
   );
   await change(world, { security: { cephx: { daemon: generation(2), allowedCiphers: ["aes256k"] } } });
   await world.settle();
-  const said = await message(world);
+  const said = (await world.conditionOf(CephCluster, cluster.name, "Progressing"))?.message;
   expect(said).toMatch(
     /4 keys of the CSI drivers \(.*\) have the insecure type aes: aes256k requires Linux 7.0, but node1 runs 6.1.0-18-amd64/,
   );

@@ -184,7 +184,7 @@ describe("a device set", () => {
     const world = await start({ count: 1 });
     await patchSpec(world, { storage: { ...withSet({ count: 1, portable: true }), config: { encryptedDevice: "true" } } });
 
-    expect(await readiness(world)).toMatch(
+    expect((await world.conditionOf(CephCluster, "rook-ceph", "Progressing"))?.message).toMatch(
       /encryptedDevice does not encrypt device set set1.*portable applies only to new OSDs: to make osd.0/,
     );
   });

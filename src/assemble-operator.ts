@@ -4,11 +4,21 @@ import { createLane } from "./ceph/lane.ts";
 import { createCsiProbe } from "./csi/configure/csi-probe.ts";
 import type { HostAccess } from "./daemons/pod/host-access.ts";
 import { daemonTypes, dependentKinds, operatorKinds, wantedDaemons } from "./kinds/index.ts";
-import { asStored, type CachedKube, type Clock, createScopedKube, type Kube, type KubeReader, type Logger } from "./kube/index.ts";
+import {
+  asStored,
+  type CachedKube,
+  type Clock,
+  createScopedKube,
+  type Kube,
+  type KubeReader,
+  type Logger,
+  type Stored,
+} from "./kube/index.ts";
 import { createReconciler } from "./reconcile/create-reconciler.ts";
 import { heldKinds } from "./reconcile/deletion/held-kinds.ts";
 import type { OperatorDependencies } from "./reconcile/dependencies.ts";
-import type { KindDefinition } from "./reconcile/kind-definition.ts";
+import type { KindDefinition, ManagedObject } from "./reconcile/kind-definition.ts";
+import { untilTurn } from "./reconcile/take-turns.ts";
 import {
   type ControllerHandle,
   type ControllerManager,
@@ -133,11 +143,22 @@ function addController(manager: ControllerManager, definition: KindDefinition, d
     .controller(definition.kind, {
       gatherMs,
       maxConcurrentPerNamespace,
-      intervalMs: looksAgain ? (object) => definition.intervalFor(object) : undefined,
+      intervalMs: looksAgain ? intervalOf(manager, definition, dependencies.clock) : undefined,
     })
     .triggeredBy(...triggers)
     .reconcileRequests(createReconciler(definition, dependencies));
   return handle;
+}
+
+/** Returns the function for the milliseconds until an object's periodic pass. */
+function intervalOf(manager: ControllerManager, definition: KindDefinition, clock: Clock): (object: Stored<ManagedObject>) => number {
+  if (definition.takesTurns !== true) return (object) => definition.intervalFor(object);
+  const isSettled = ({ status }: ManagedObject) => status?.conditions?.find(({ type }) => type === "Ready")?.status === "True";
+  const index = manager.index(definition.kind, (object) => (isSettled(object) ? "settled" : undefined));
+  return (object) => {
+    const intervalMs = definition.intervalFor(object);
+    return isSettled(object) ? untilTurn(object.metadata.uid, { intervalMs, count: index.count("settled"), now: clock.now() }) : intervalMs;
+  };
 }
 
 /** The dependencies of the reconcilers. */

@@ -21,7 +21,7 @@ export type ChildReason<Own extends string> = Own | CommonReason;
 /** What a kind that belongs to a CephCluster says of itself. */
 export interface ChildParts<T extends ManagedObject>
   extends ChildSteps<T>,
-    Omit<KindDefinition<T>, "events" | "triggers" | "intervalFor" | "traits" | "withoutEffect" | "work" | "gone"> {
+    Omit<KindDefinition<T>, "events" | "triggers" | "intervalFor" | "takesTurns" | "traits" | "withoutEffect" | "work" | "gone"> {
   /** Rook's equivalent of `DeletionIsBlocked` for this kind, with its two reasons. */
   readonly deletionCondition?: DeletionCondition;
   /** Triggers for objects that it reads and does not own. */
@@ -52,6 +52,7 @@ export function defineChildKind<T extends ManagedObject>(child: ChildParts<T>): 
       ...(child.moreTriggers?.(context) ?? []),
     ],
     intervalFor: ({ status }) => (status?.phase === "Ready" ? 30_000 : 10_000),
+    takesTurns: true,
     traits: childTraits(child),
     withoutEffect: ({ spec }) => fieldsWithoutEffect(spec, fieldTable(child.kind.kind, spec)),
     work: (holding) => workOnChild(child, holding),

@@ -118,6 +118,8 @@ export interface KindDefinition<T extends ManagedObject = ManagedObject, Own ext
   triggers(context: TriggerContext): readonly Trigger[];
   /** Milliseconds until the next pass if no watch triggers one. */
   intervalFor(object: T): number;
+  /** Whether its Ready objects get that pass less often when they are many; see `untilTurn`. */
+  readonly takesTurns?: true;
   readonly traits: StatusTraits<T, Own>;
   /** Paths of fields that are set and have no effect. */
   withoutEffect(object: T): readonly string[];

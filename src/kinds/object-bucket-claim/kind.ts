@@ -37,6 +37,7 @@ export const claimKind: Readonly<KindDefinition<ObjectBucketClaim, never>> = {
     ...storeTriggers(context),
   ],
   intervalFor: ({ status }) => (status?.phase === "Bound" ? 30_000 : 10_000),
+  takesTurns: true,
   traits: {
     ...childTraits({}),
     // applications and Rook know no other phases

@@ -9,6 +9,8 @@ export type IndexValues = string | undefined | readonly (string | undefined)[];
 export interface Index<T extends KubeObject> {
   /** The objects with this value, in no particular order; in all namespaces unless one is given. */
   find(value: string, namespace?: string): Stored<T>[];
+  /** The number of objects with this value, in all namespaces. */
+  count(value: string): number;
 }
 
 /** An index, and the side from which it is filled. */
@@ -28,6 +30,7 @@ export function createIndex<T extends KubeObject>(valuesOf: (object: Stored<T>) 
   return {
     find: (value, namespace) =>
       [...(byValue.get(value)?.values() ?? [])].filter(({ metadata }) => namespace === undefined || metadata.namespace === namespace),
+    count: (value) => byValue.get(value)?.size ?? 0,
     note: (given) => {
       const change = given as StoreChange<Stored<T>>;
       const { object } = change;

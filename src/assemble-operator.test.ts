@@ -1,5 +1,6 @@
 import { expect, test } from "@jest/globals";
 import { Registry } from "prom-client";
+import { objectOf } from "../test/support/store-objects.ts";
 import { createTestWorld, type TestWorld } from "../test/support/test-world.ts";
 import { CephClient } from "./api/ceph-client/ceph-client.ts";
 import { assembleOperator } from "./assemble-operator.ts";
@@ -30,7 +31,8 @@ function noting(kube: Kube, asked: Set<string>): Kube {
 }
 
 /** Runs an operator for one namespace while a node, a setting and a connection to Ceph trigger passes. Returns what it asked for. */
-async function runIn(namespace: string, { kube, ceph, clock, dependencies }: TestWorld): Promise<string[]> {
+async function runIn(namespace: string, world: TestWorld, afterwards?: () => Promise<void>): Promise<string[]> {
+  const { kube, ceph, clock, dependencies } = world;
   const asked = new Set<string>();
   let onConnected: (namespace: string) => void = () => {};
   const operator = assembleOperator({
@@ -49,6 +51,7 @@ async function runIn(namespace: string, { kube, ceph, clock, dependencies }: Tes
   operator.triggerAll();
   onConnected("rook-ceph");
   await clock.advance(60_000);
+  await afterwards?.();
   stop.abort(new Error("the test ends"));
   await clock.advance(10_000);
   await running;
@@ -90,4 +93,26 @@ test("it makes the cluster of its namespace Ready, and reads of others only whic
   expect(await clientStatus(world, "rook-ceph")).toMatchObject({ phase: "Ready" });
   expect(await clientStatus(world, "other")).toBeUndefined();
   expect(asked.filter((each) => !each.startsWith("rook-ceph "))).toEqual(["* CephCluster"]);
+});
+
+test("more than 300 Ready objects take turns, but a changed one and one that is not Ready do not wait", async () => {
+  const world = await twoNamespaces();
+  const { kube, ceph, clock } = world;
+  const commandsIn = async (ms: number) => {
+    ceph.clearCommands();
+    await clock.advance(ms);
+    return ceph.commands();
+  };
+
+  await runIn("rook-ceph", world, async () => {
+    for (let n = 0; n < 300; n += 1) await kube.create(CephClient, objectOf(CephClient, `many-${n}`, { caps: { mon: "allow r" } }));
+    await kube.create(CephClient, objectOf(CephClient, "refused", { caps: { mon: "nonsense" } }));
+    await clock.advance(10_000);
+    const asked = (await commandsIn(60_000)).filter(({ prefix }) => prefix === "auth get").map((command) => String(command["entity"]));
+    expect(asked.filter((entity) => entity.startsWith("client.many-"))).toHaveLength(300);
+    expect(asked.filter((entity) => entity === "client.refused").length).toBeGreaterThanOrEqual(6);
+
+    await kube.mergePatch(CephClient, { namespace: "rook-ceph", name: "app" }, { spec: { caps: { mon: "allow rw" } } });
+    expect(await commandsIn(100)).toContainEqual(expect.objectContaining({ prefix: "auth caps", entity: "client.app" }));
+  });
 });

@@ -108,6 +108,7 @@ export type {
   LabelExpression,
   ListSelection,
   MergePatch,
+  ObjectIndex,
   Selector,
   WatchEvent,
   WatchOptions,

@@ -34,6 +34,14 @@ export interface ListSelection extends Selector {
   ownerUid?: string;
   /** Only events about the object with this UID. Must not be used with other kinds. */
   about?: string;
+  /** Only objects to which the index gives this key. The client filters them; a cache that has the index needs no search. */
+  indexed?: { readonly index: ObjectIndex; readonly key: string };
+}
+
+/** Gives objects a key by which a cache finds them; see `CachedKind.indexes`. */
+export interface ObjectIndex {
+  /** Undefined leaves the object out. Must be pure, and must not throw. */
+  keyOf(object: KubeObject): string | undefined;
 }
 
 /**

@@ -195,3 +195,28 @@ describe("a rule", () => {
     expect(isUsed([{ crush_rule: 2 }, { crush_rule: 3 }], id)).toBe(expected);
   });
 });
+
+test.each([100, 400])("the passes of %d pools that share Ceph's answers read each entry a few times", (count) => {
+  const names = Array.from({ length: count }, (_, n) => `pool-${n}`);
+  const given = maps(
+    names.map((name, n) => rule(n + 1, name)),
+    Object.fromEntries(names.map((name, n) => [name, n + 1])),
+  );
+  let reads = 0;
+  const counting = <T extends object>(entry: T): T =>
+    new Proxy(entry, {
+      get: (target, field): unknown => {
+        reads += 1;
+        return Reflect.get(target, field);
+      },
+    });
+  const view = { pools: given.pools.map(counting), crush: { ...given.crush, rules: given.crush.rules.map(counting) } };
+
+  for (const [n, name] of names.entries()) {
+    expect(ruleOf(view.crush, { crush_rule: n + 1 })?.rule_name).toBe(name);
+    expect(ruleFor(view, name, hosts)).toEqual({ actions: [], rule: name });
+    expect(leftRules(view, name, n + 1)).toEqual([]);
+  }
+
+  expect(reads / count).toBeLessThan(15);
+});

@@ -1,8 +1,9 @@
 import { hybridOf, type WantedPool, wantedFailureDomain, wantedSubDomains } from "../api/shared/pool-spec.ts";
 import type { CrushMap, CrushRule, ReplicatedRule } from "../ceph/commands/crush.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
+import { lookupBy, onceFor } from "../daemons/lookups.ts";
 import { countDomains, hasRoot, hybridPlacesOf, isPlain, type Places, placesOf } from "./crush-places.ts";
-import type { PoolView } from "./look-at-pool.ts";
+import { type PoolView, poolsNamed } from "./look-at-pool.ts";
 import type { PoolAction } from "./pool-action.ts";
 
 /** Why a pool cannot have the CRUSH rule of its spec. `isComing`: the cluster is new, and its OSDs may still add what is missing. */
@@ -23,9 +24,15 @@ export type RuleObstacle =
   /** Another pool uses this rule, which has a different placement. */
   | { readonly type: "ruleTaken"; readonly rule: string };
 
+const rulesWithId = lookupBy(({ rule_id }: CrushRule) => rule_id);
+const poolsWithRule = lookupBy(({ crush_rule }: Pick<PoolDetail, "crush_rule">) => crush_rule);
+
+/** The rules with a name: one or none. */
+export const rulesNamed = lookupBy(({ rule_name }: CrushRule): string | undefined => rule_name);
+
 /** The CRUSH rule of a pool. */
 export function ruleOf({ rules }: Pick<CrushMap, "rules">, { crush_rule }: Pick<PoolDetail, "crush_rule">): CrushRule | undefined {
-  return rules.find(({ rule_id }) => rule_id === crush_rule);
+  return rulesWithId(rules, crush_rule)[0];
 }
 
 /** The placement in the pool's spec. */
@@ -84,7 +91,7 @@ export function ruleFor(
   const { deviceClass, ...rest } = places;
   const asked = (name: string): ReplicatedRule => ({ name, ...rest, ...(deviceClass === undefined ? {} : { deviceClass }) });
   for (const name of [pool, otherRuleName(pool, places)]) {
-    const found = crush.rules.find(({ rule_name }) => rule_name === name);
+    const [found] = rulesNamed(crush.rules, name);
     if (found === undefined) return { actions: [{ type: "createRule", rule: asked(name) }], rule: name };
     const isKnownForm = places.within !== undefined || places.firstClass !== undefined || isPlain(found);
     if (found.type === 1 && isKnownForm && samePlaces(placesOf(found) ?? hybridPlacesOf(found), places)) return { actions: [], rule: name };
@@ -103,14 +110,19 @@ export function ruleFor(
 
 /** Names of earlier rules of the pool that no pool uses any more, except the rule with the ID `keep`. */
 export function leftRules({ crush, pools }: Pick<PoolView, "crush" | "pools">, pool: string, keep?: number): string[] {
-  return crush.rules
+  return unusedRules(pools)(crush.rules)
     .filter((rule) => {
       const { rule_name: name, rule_id: id } = rule;
-      const isAnothers = name !== pool && pools.some(({ pool_name }) => pool_name === name);
-      return isOwnRule(rule, pool) && !isAnothers && id !== keep && !isUsed(pools, id);
+      const isAnothers = name !== pool && poolsNamed(pools, name).length > 0;
+      return isOwnRule(rule, pool) && !isAnothers && id !== keep;
     })
     .map(({ rule_name }) => rule_name);
 }
+
+/** The passes that share Ceph's answers share this search, too. */
+const unusedRules = onceFor((pools: readonly PoolDetail[]) =>
+  onceFor((rules: readonly CrushRule[]) => rules.filter(({ rule_id }) => !isUsed(pools, rule_id))),
+);
 
 /** Whether a rule has one of the names that the operator gives to the rules of this pool. */
 export function isOwnRule(rule: CrushRule, pool: string): boolean {
@@ -128,5 +140,5 @@ const firstRule = 0;
 
 /** Whether the rule with this ID may be needed: a pool uses it, or it is Ceph's default rule. */
 export function isUsed(pools: readonly Pick<PoolDetail, "crush_rule">[], rule: number): boolean {
-  return rule === firstRule || pools.some(({ crush_rule }) => crush_rule === rule);
+  return rule === firstRule || poolsWithRule(pools, rule).length > 0;
 }

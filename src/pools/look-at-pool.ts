@@ -3,6 +3,7 @@ import type { Ceph } from "../ceph/ceph.ts";
 import { type CrushMap, crushDump } from "../ceph/commands/crush.ts";
 import { type ErasureCodeProfile, erasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import { type PoolDetail, type PoolSettings, poolDetails, poolSettings } from "../ceph/commands/pool.ts";
+import { lookupBy } from "../daemons/lookups.ts";
 import { wantedSettings } from "./wanted-settings.ts";
 
 /** A pool in Ceph's maps, with its CRUSH rule and erasure code profile. */
@@ -26,6 +27,9 @@ export function profileNameOf(pool: string): string {
 /** Ceph's maps, which are the same for all pools. */
 export type PoolMaps = Pick<PoolView, "pools" | "crush">;
 
+/** The pools with a name: one or none. */
+export const poolsNamed = lookupBy(({ pool_name }: PoolDetail) => pool_name);
+
 /** Reads the maps. */
 export async function lookAtMaps(ceph: Ceph): Promise<PoolMaps> {
   const [pools, crush] = await Promise.all([poolDetails(ceph), crushDump(ceph)]);
@@ -35,7 +39,7 @@ export async function lookAtMaps(ceph: Ceph): Promise<PoolMaps> {
 /** Queries Ceph: for the maps unless they are given, and once more if the spec has parameters or an erasure code. */
 export async function lookAtPool(ceph: Ceph, { name, spec }: WantedPool, maps?: PoolMaps): Promise<PoolView> {
   const { pools, crush } = maps ?? (await lookAtMaps(ceph));
-  const pool = pools.find(({ pool_name }) => pool_name === name);
+  const [pool] = poolsNamed(pools, name);
   const profile = pool?.erasure_code_profile || profileNameOf(name);
   return {
     pools,

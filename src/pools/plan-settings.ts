@@ -4,7 +4,7 @@ import { hasFlag, type PoolDetail } from "../ceph/commands/pool.ts";
 import { sameValue } from "../ceph/config-value.ts";
 import { parseQuantity } from "../kube/index.ts";
 import { copiesEachOf, placesOf } from "./crush-places.ts";
-import { type RuleObstacle, ruleOf } from "./crush-rules.ts";
+import { type RuleObstacle, ruleOf, rulesNamed } from "./crush-rules.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import { type KeptRule, planRule, type UnnamedRule } from "./plan-rule.ts";
 import type { PoolAction } from "./pool-action.ts";
@@ -88,7 +88,7 @@ export function planSettings(view: PoolView, pool: PoolDetail, wanted: WantedPoo
  */
 function unsafeSize({ crush }: PoolView, pool: PoolDetail, spec: PoolSpec): SettingsObstacle | undefined {
   const size = sizeOf(spec);
-  const named = crush.rules.find(({ rule_name }) => rule_name === spec.parameters?.["crush_rule"]);
+  const [named] = rulesNamed(crush.rules, spec.parameters?.["crush_rule"]);
   for (const rule of [named, ruleOf(crush, pool)]) {
     const places = rule && placesOf(rule);
     const copies = places === undefined ? 1 : copiesEachOf(places);

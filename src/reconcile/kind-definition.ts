@@ -1,6 +1,6 @@
 import type { CrdDefinition } from "../api/crd/crd.ts";
 import type { DaemonType } from "../daemons/daemon-type.ts";
-import type { Kind, KubeObject, NamespacedObject, Stored, StoredReader } from "../kube/index.ts";
+import type { Kind, KubeObject, NamespacedObject, ObjectIndex, Stored, StoredReader } from "../kube/index.ts";
 import type { Condition, Request, Trigger } from "../runtime/index.ts";
 import type { OperatorDependencies, WantedDaemons } from "./dependencies.ts";
 import type { DeletionState, PassResult } from "./pass/pass-result.ts";
@@ -111,6 +111,8 @@ export interface KindDefinition<T extends ManagedObject = ManagedObject, Own ext
   readonly daemonTypes?: readonly DaemonType[];
   /** Lists them, so that daemons of later types can wait for their changes. Required with `daemonTypes`. */
   readonly wantedDaemons?: WantedDaemons;
+  /** The indexes by which passes find other objects of this kind, so that none has to search all of them. */
+  readonly indexes?: readonly ObjectIndex[];
   /** Other kinds that its reconciler reads. */
   readonly reads: readonly ReadKind[];
   /** Kinds whose objects it reads and writes one by one in the namespaces with a CephCluster, without a cache. */

@@ -44,6 +44,8 @@ export function readsContract({ configMap, key, subject }: ContractObjects): voi
     expect((await kube.list(ConfigMap, { namespace, ownerUid: owner.metadata.uid ?? "" })).map((o) => o.metadata.name)).toEqual([
       where.name,
     ]);
+    const indexed = { index: { keyOf: ({ metadata }: ConfigMap) => metadata.name }, key: where.name };
+    expect((await kube.list(ConfigMap, { namespace, indexed })).map((o) => o.metadata.name)).toEqual([where.name]);
     expect(await kube.list(ConfigMap, { namespace, labels: { select: "nothing" } })).toEqual([]);
   });
 

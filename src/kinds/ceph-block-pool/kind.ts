@@ -2,6 +2,7 @@ import { CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-
 import { blockPoolProblems } from "../../api/ceph-block-pool/problems.ts";
 import { Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
+import { byImageMetrics, byPoolName } from "./indexes.ts";
 import { blockPoolReasons } from "./reasons.ts";
 import { reconcileBlockPool } from "./reconcile.ts";
 import { removeBlockPool } from "./remove.ts";
@@ -17,6 +18,7 @@ export const blockPoolKind = defineChildKind<CephBlockPool>({
   reasons: blockPoolReasons,
   deletionCondition: { type: "PoolDeletionIsBlocked", blocked: "PoolNotEmpty", free: "PoolEmpty" },
   isDependent: true,
+  indexes: [byPoolName, byImageMetrics],
   reads: [{ kind: Secret, where: "homes" }],
   problems: blockPoolProblems,
   reconcile: reconcileBlockPool,

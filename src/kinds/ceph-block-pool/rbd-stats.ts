@@ -1,8 +1,10 @@
 import { CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { configDump, configRemove, configSet } from "../../ceph/commands/config.ts";
+import type { KubeReader } from "../../kube/index.ts";
 import { done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainBlockPool } from "./explain.ts";
+import { byImageMetrics, byPoolName } from "./indexes.ts";
 
 /** The mgr option with the pools whose images have metrics, separated by commas. */
 const option = "mgr/prometheus/rbd_stats_pools";
@@ -17,7 +19,7 @@ export async function rbdStats(world: ChildWorld<CephBlockPool>, act: Act): Prom
   if (cluster.spec.cephConfig?.["mgr"]?.[option] !== undefined) return done;
   const current = (await configDump(ceph)).find(({ section, name, mask }) => section === "mgr" && name === option && mask === "")?.value;
   const said = current?.split(",").map((name) => name.trim()) ?? [];
-  if (sameNames(said, wantedNames(said, await kube.list(CephBlockPool, { namespace })))) return done;
+  if (sameNames(said, wantedNames(said, await poolsThatMatter(kube, namespace, said)))) return done;
   // it also depends on other CephBlockPools, which the cache may not contain yet
   const wanted = wantedNames(said, await live.list(CephBlockPool, { namespace }));
   if (sameNames(said, wanted)) return done;
@@ -26,6 +28,15 @@ export async function rbdStats(world: ChildWorld<CephBlockPool>, act: Act): Prom
   // the mons know the options of mgr modules only from the active mgr
   else return waiting("ConfiguringStats", explainBlockPool({ type: "noMgrForStats" }), recheck.slowWork);
   return done;
+}
+
+/** The CephBlockPools on which `wantedNames` depends: those that ask for metrics, and those of the other pools in the option. */
+async function poolsThatMatter(kube: KubeReader, namespace: string, said: readonly string[]): Promise<CephBlockPool[]> {
+  const asking = await kube.list(CephBlockPool, { namespace, indexed: { index: byImageMetrics, key: "on" } });
+  const known = new Set(asking.map(poolNameOf));
+  const others = said.filter((name) => !known.has(name));
+  const named = await Promise.all(others.map((key) => kube.list(CephBlockPool, { namespace, indexed: { index: byPoolName, key } })));
+  return [...asking, ...named.flat()];
 }
 
 /** Pools with per-image metrics: those whose CephBlockPool asks for it, and those without a CephBlockPool. */

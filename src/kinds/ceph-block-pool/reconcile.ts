@@ -11,6 +11,7 @@ import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/o
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type Steps } from "../../reconcile/pass/steps.ts";
 import { explainBlockPool } from "./explain.ts";
+import { byPoolName } from "./indexes.ts";
 import { ensureMirroring } from "./mirroring.ts";
 import { rbdStats } from "./rbd-stats.ts";
 
@@ -45,7 +46,8 @@ export async function reconcileBlockPool(world: World, act: Act, { run }: Steps)
 
 /** Of several objects for one pool, only the oldest manages it. */
 async function checkPoolName({ object, namespace }: World, { kube }: Act): Promise<StepOutcome<"PoolNameTaken">> {
-  const older = olderOf(object, await kube.list(CephBlockPool, { namespace }), poolNameOf);
+  const alike = await kube.list(CephBlockPool, { namespace, indexed: { index: byPoolName, key: poolNameOf(object) } });
+  const older = olderOf(object, alike, poolNameOf);
   if (older === undefined) return done;
   const { name: other, creationTimestamp: since } = older.metadata;
   return blocked("PoolNameTaken", explainBlockPool({ type: "nameTaken", pool: poolNameOf(object), other, since }), recheck.repair);

@@ -1,5 +1,5 @@
 import type { Clock } from "../clock.ts";
-import type { Kube, ListSelection, Selector } from "../kube.ts";
+import type { Kube, ListSelection, ObjectIndex, Selector } from "../kube.ts";
 import { isKubeError } from "../kube-error.ts";
 import type { Logger } from "../logger.ts";
 import type { Kind, KubeObject } from "../object.ts";
@@ -17,6 +17,8 @@ export interface CachedKind<T extends KubeObject = KubeObject> extends Selector 
   namespace?: string;
   /** Labels that selections often use. */
   labelKeys?: readonly string[];
+  /** Indexes that selections name in `indexed`. */
+  indexes?: readonly ObjectIndex[];
   /** Removes unused fields in place, to save memory. `get` and `list` do not return them. */
   trim?: (object: T) => void;
   /**
@@ -78,7 +80,7 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
   const { kind, namespace, trim } = spec;
   const selector = selectorOf(spec);
   const { kube, clock, log, random, freeze, onChange, onProgress } = options;
-  const store = createObjectStore<KubeObject>(spec.labelKeys);
+  const store = createObjectStore<KubeObject>(spec.labelKeys, spec.indexes);
   const compact = createCompactor();
   let synced = false;
   let looked = false;

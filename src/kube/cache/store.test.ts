@@ -23,6 +23,30 @@ describe("the store", () => {
     expect(store.size).toBe(1);
   });
 
+  test("An index finds the objects with a key without a search, and follows their changes", () => {
+    let reads = 0;
+    const index = {
+      keyOf: ({ metadata }: KubeObject) => {
+        reads += 1;
+        return metadata.annotations?.["key"];
+      },
+    };
+    const [store, plain] = [createObjectStore([], [index]), createObjectStore()];
+    const keyed = (namespace: string, name: string, key: string) => object(namespace, name, { annotations: { key }, resourceVersion: key });
+    for (const each of [store, plain]) {
+      for (let n = 0; n < 100; n += 1) each.put(keyed("a", `x${n}`, String(n)));
+      for (const more of [keyed("a", "x1", "7"), keyed("b", "y", "7"), object("a", "z")]) each.put(more);
+      each.remove({ namespace: "a", name: "x2" });
+    }
+    const find = (from: typeof store) =>
+      ["7", "1", "2"].map((key) => from.list({ namespace: "a", indexed: { index, key } }).map(({ metadata }) => metadata.name));
+    reads = 0;
+
+    expect(find(store)).toEqual([["x7", "x1"], [], []]);
+    expect(reads).toBe(2);
+    expect(find(plain)).toEqual([["x1", "x7"], [], []]);
+  });
+
   test("A new UID under the same name is a deletion and an addition", () => {
     const store = createObjectStore();
     const first = object("a", "x");

@@ -1,4 +1,4 @@
-import type { ListSelection } from "../kube.ts";
+import type { ListSelection, ObjectIndex } from "../kube.ts";
 import type { KubeObject, ObjectKey } from "../object.ts";
 import { isSelected } from "../objects/selection.ts";
 
@@ -24,14 +24,18 @@ export interface ObjectStore<T extends KubeObject> {
 
 /**
  * @param labelKeys Labels that selections often use; each requires an index.
+ * @param more Further indexes that selections use.
  * @example
  * const store = createObjectStore<Pod>(["app"]);
  * store.put(pod);
  * const pods = store.list({ namespace: "default", labels: { app: "web" } });
  */
-export function createObjectStore<T extends KubeObject>(labelKeys: readonly string[] = []): ObjectStore<T> {
+export function createObjectStore<T extends KubeObject>(
+  labelKeys: readonly string[] = [],
+  more: readonly ObjectIndex[] = [],
+): ObjectStore<T> {
   const byNamespace = new Map<string, Map<string, T>>();
-  const indexes = createIndexes<T>(labelKeys);
+  const indexes = createIndexes<T>(labelKeys, more);
   let size = 0;
 
   const get = (key: ObjectKey): T | undefined => byNamespace.get(key.namespace ?? "")?.get(key.name);
@@ -46,7 +50,7 @@ export function createObjectStore<T extends KubeObject>(labelKeys: readonly stri
   /** The smallest indexed set that contains all matching objects. */
   const candidates = (selection: ListSelection): Iterable<T> => {
     if (selection.ownerUid !== undefined) return indexes.ownedBy(selection.ownerUid);
-    const best = indexes.labelled(selection.labels ?? {});
+    const best = (selection.indexed && indexes.withKey(selection.indexed)) ?? indexes.labelled(selection.labels ?? {});
     if (best?.size === 0) return best;
     const names = selection.namespace === undefined ? undefined : byNamespace.get(selection.namespace);
     if (selection.namespace !== undefined && names === undefined) return [];
@@ -61,8 +65,8 @@ export function createObjectStore<T extends KubeObject>(labelKeys: readonly stri
     get,
     values,
     list: (selection = {}) => {
-      const { namespace, ...more } = selection;
-      if (Object.keys(more).length === 0) return allIn(namespace);
+      const { namespace, ...rest } = selection;
+      if (Object.keys(rest).length === 0) return allIn(namespace);
       return [...candidates(selection)].filter((object) => isSelected(object, selection));
     },
     put: (object) => {
@@ -75,12 +79,7 @@ export function createObjectStore<T extends KubeObject>(labelKeys: readonly stri
       if (names === undefined) byNamespace.set(namespace, (names = new Map()));
       names.set(name, object);
       indexes.add(object);
-      if (old === undefined) return [{ type: "added", object }];
-      if (old.metadata.uid === object.metadata.uid) return [{ type: "modified", object, old }];
-      return [
-        { type: "deleted", object: old },
-        { type: "added", object },
-      ];
+      return changesOf(old, object);
     },
     remove: (key) => {
       const old = get(key);
@@ -95,18 +94,30 @@ export function createObjectStore<T extends KubeObject>(labelKeys: readonly stri
   };
 }
 
-/** Indexes objects by owner and selected labels. */
+function changesOf<T extends KubeObject>(old: T | undefined, object: T): StoreChange<T>[] {
+  if (old === undefined) return [{ type: "added", object }];
+  if (old.metadata.uid === object.metadata.uid) return [{ type: "modified", object, old }];
+  return [
+    { type: "deleted", object: old },
+    { type: "added", object },
+  ];
+}
+
+/** Indexes objects by owner, selected labels and further keys. */
 interface Indexes<T extends KubeObject> {
   add(object: T): void;
   remove(object: T): void;
   ownedBy(uid: string): ReadonlySet<T>;
+  /** Undefined if the store lacks that index. */
+  withKey(indexed: NonNullable<ListSelection["indexed"]>): ReadonlySet<T> | undefined;
   /** The smallest indexed set that contains all objects with these labels; undefined if none of the labels is indexed. */
   labelled(labels: Readonly<Record<string, string>>): ReadonlySet<T> | undefined;
 }
 
-function createIndexes<T extends KubeObject>(labelKeys: readonly string[]): Indexes<T> {
+function createIndexes<T extends KubeObject>(labelKeys: readonly string[], more: readonly ObjectIndex[]): Indexes<T> {
   const byOwner = new Map<string, Set<T>>();
   const byLabel = new Map<string, Map<string, Set<T>>>(labelKeys.map((key) => [key, new Map()]));
+  const byIndex = new Map<ObjectIndex, Map<string, Set<T>>>(more.map((index) => [index, new Map()]));
   const none: ReadonlySet<T> = new Set();
   const change = (to: typeof addTo<T>, object: T): void => {
     for (const owner of object.metadata.ownerReferences ?? []) to(byOwner, owner.uid, object);
@@ -114,11 +125,16 @@ function createIndexes<T extends KubeObject>(labelKeys: readonly string[]): Inde
       const value = object.metadata.labels?.[key];
       if (value !== undefined) to(values, value, object);
     }
+    for (const [index, keys] of byIndex) {
+      const key = index.keyOf(object);
+      if (key !== undefined) to(keys, key, object);
+    }
   };
   return {
     add: (object) => change(addTo, object),
     remove: (object) => change(removeFrom, object),
     ownedBy: (uid) => byOwner.get(uid) ?? none,
+    withKey: ({ index, key }) => byIndex.get(index)?.get(key) ?? (byIndex.has(index) ? none : undefined),
     labelled: (labels) => {
       let best: ReadonlySet<T> | undefined;
       for (const [key, value] of Object.entries(labels)) {

@@ -59,15 +59,15 @@ export async function listPages<T extends KubeObject>(
 }
 
 /**
- * Lists the objects that match a selection. Filters by owner on the client, because the API server selects only by labels and a few fields.
+ * Lists the objects that match a selection. Filters by owner and index on the client: the API server knows only labels and a few fields.
  *
  * @throws KubeError
  * @example const pods = await listSelected(send, Pod, { namespace: "default", labels: { app: "web" } });
  */
 export async function listSelected<T extends KubeObject>(send: Send, kind: Kind<T>, selection: ListSelection): Promise<T[]> {
-  const { ownerUid, about, ...query } = selection;
+  const { ownerUid, about, indexed, ...query } = selection;
   const fields = { ...query.fields, ...(about === undefined ? {} : { "involvedObject.uid": about }) };
   const { items } = await listPages(send, kind, { ...query, fields });
-  if (ownerUid === undefined) return items;
-  return items.filter((item) => isOwnedBy(item, ownerUid));
+  const owned = ownerUid === undefined ? items : items.filter((item) => isOwnedBy(item, ownerUid));
+  return indexed === undefined ? owned : owned.filter((item) => indexed.index.keyOf(item) === indexed.key);
 }

@@ -10,9 +10,10 @@ import { isOwnedBy } from "./is-owned-by.ts";
  */
 export function isSelected(object: KubeObject, selection: ListSelection): boolean {
   const { namespace, labels } = object.metadata;
-  const { ownerUid, about, expressions, fields } = selection;
+  const { ownerUid, about, indexed, expressions, fields } = selection;
   if (selection.namespace !== undefined && namespace !== selection.namespace) return false;
   if (ownerUid !== undefined && !isOwnedBy(object, ownerUid)) return false;
+  if (indexed !== undefined && indexed.index.keyOf(object) !== indexed.key) return false;
   if (about !== undefined && fieldOf(object, "involvedObject.uid") !== about) return false;
   if (expressions?.every((expression) => meets(labels ?? {}, expression)) === false) return false;
   if (fields !== undefined && !Object.entries(fields).every(([path, value]) => hasField(object, path, value))) return false;

@@ -18,7 +18,11 @@ export function heldKinds(operatorKinds: readonly KindDefinition[], watchNamespa
   const inHomes = merged(reads.filter(({ where }) => where === "homes"));
   return {
     kinds: [
-      ...operatorKinds.map(({ kind }) => ({ kind, ...(watchNamespace === undefined ? {} : { namespace: watchNamespace }) })),
+      ...operatorKinds.map(({ kind, indexes }) => ({
+        kind,
+        ...(indexes && { indexes }),
+        ...(watchNamespace === undefined ? {} : { namespace: watchNamespace }),
+      })),
       ...merged(reads.filter(({ where }) => where === "everywhere")).map(({ kind }) => ({ kind })),
       // an operator that is newer than its CRDs or rights goes on managing the other kinds
     ].map((each) => ({ ...each, isOptional: !required.includes(each.kind.kind) })),

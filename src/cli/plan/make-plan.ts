@@ -326,7 +326,9 @@ function statusOf(
 ): PlannedStatus {
   const ready = object.status?.conditions?.find(({ type }) => type === "Ready");
   const { namespace, name } = object.metadata;
-  return { kind, namespace, name, isReady: ready?.status === "True", reason: ready?.reason ?? "", message: ready?.message ?? "" };
+  // the message of Ready may omit findings
+  const message = (object.status?.conditions?.find(({ type }) => type === "Progressing") ?? ready)?.message ?? "";
+  return { kind, namespace, name, isReady: ready?.status === "True", reason: ready?.reason ?? "", message };
 }
 
 /** The statuses of the clusters that the operator would not take over from Rook. */

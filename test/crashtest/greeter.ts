@@ -4,7 +4,7 @@ import { z } from "zod";
 
 export const Greeting = defineResource({ group: "example.org", kind: "Greeting", spec: z.object({ text: z.string() }) });
 
-/** The operator of docs/crash-tests.md. */
+/** The operator of docs/controllers/crash-tests.md. */
 export const greeter = defineOperator("greeter", (manager) => {
   manager
     .controller(Greeting)

@@ -7,8 +7,8 @@ import { expect, test } from "@jest/globals";
 
 const pathOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
-test("docs/crash-tests.md shows a test that runs", () => {
-  expect(readFileSync(pathOf("../../docs/crash-tests.md"), "utf8")).toContain(readFileSync(pathOf("greeter.test.ts"), "utf8"));
+test("docs/controllers/crash-tests.md shows a test that runs", () => {
+  expect(readFileSync(pathOf("../../docs/controllers/crash-tests.md"), "utf8")).toContain(readFileSync(pathOf("greeter.test.ts"), "utf8"));
 });
 
 test("crashTest runs under node:test without Ceph, and the command that it prints repeats the plan", () => {

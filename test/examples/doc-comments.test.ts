@@ -42,14 +42,14 @@ test("each export of the runtime has a doc comment", () => {
   expect(all.filter(({ library, comments }) => library === "runtime" && comments.length === 0).map(({ name }) => name)).toEqual([]);
 });
 
-test("the examples in the doc comments of the libraries and in docs/runtime.md compile", () => {
+test("the examples in the doc comments of the libraries and in docs/controllers/runtime.md compile", () => {
   const inComments = all.flatMap(({ name, comments }) =>
     comments.flatMap((comment, index) => {
       const [, code] = /@example([^]*?)(?=\n \* @|$)/.exec(comment) ?? [];
       return code === undefined ? [] : [{ name: `${name}-${index}`, code: code.replaceAll(/^ \*/gm, "") }];
     }),
   );
-  const inPage = [...textOf("docs/runtime.md").matchAll(/^```ts\n([^]*?)^```$/gm)].map(([, code = ""], index) => ({
+  const inPage = [...textOf("docs/controllers/runtime.md").matchAll(/^```ts\n([^]*?)^```$/gm)].map(([, code = ""], index) => ({
     name: `page-${index}`,
     code,
   }));

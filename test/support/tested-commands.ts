@@ -80,7 +80,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Install the operator": "test/e2e/manifests.test.ts",
     "The package": "test/e2e/package.test.ts",
   },
-  "docs/tutorial.md": {
+  "docs/controllers/tutorial.md": {
     "Create the project": "test/e2e/long/examples-tutorial.test.ts",
     "Run it": "test/e2e/long/examples-tutorial.test.ts",
     "Test it": "test/e2e/long/examples-tutorial.test.ts",

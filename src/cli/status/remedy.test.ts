@@ -10,6 +10,10 @@ test("a message is split at its first remedy", () => {
     help: "wipe it; inspected at 12:00",
   });
   expect(splitMessage("Updating OSDs: 1 of 3; osd.1 is being changed").help).toBe("");
+  expect(splitMessage("It has expired; renew it; Updating RGWs: 0 of 1")).toEqual({
+    cause: "It has expired; Updating RGWs: 0 of 1",
+    help: "renew it",
+  });
 });
 
 test("a command keeps its condition above it, and what follows it below", () => {

@@ -24,11 +24,17 @@ const imperative =
 /** A command at the end of its clause, or before a comma. One that a colon follows is part of an error. */
 const commandPattern = /(?:^|(?<=: )|\b(?:run|see) )(?:"((?:kubectl|ceph|jackdaw) .*)"|((?:kubectl|ceph|jackdaw) (?:(?!: |, ).)+))(?:$|, )/;
 
-/** The clauses of a message before its first remedy, and the rest, which is empty if it has no remedy. */
+/** Where the message of another step of a pass begins, such as `Updating RGWs: …`. */
+const nextMessage = /; (?=(?:[A-Z][a-z]+ing|Pool|Clients) )/;
+
+/** The clauses of a message that state what is wrong, and those from each remedy on. `help` is empty if it has no remedy. */
 export function splitMessage(message: string): { readonly cause: string; readonly help: string } {
-  const clauses = message.split("; ");
-  const at = clauses.findIndex((clause, index) => index > 0 && imperative.test(clause));
-  return at < 0 ? { cause: message, help: "" } : { cause: clauses.slice(0, at).join("; "), help: clauses.slice(at).join("; ") };
+  const parts = message.split(nextMessage).map((part) => {
+    const clauses = part.split("; ");
+    const at = clauses.findIndex((clause, index) => index > 0 && imperative.test(clause));
+    return { help: at < 0 ? [] : clauses.splice(at), cause: clauses };
+  });
+  return { cause: parts.flatMap(({ cause }) => cause).join("; "), help: parts.flatMap(({ help }) => help).join("; ") };
 }
 
 /** The steps of remedies, with commands that work as they are. Remedies with the same words share a step. */

@@ -47,18 +47,33 @@ export function renderStatus(status: Status, given: Page): string {
   const blocks = [headline, ...(status.name === undefined && status.daemons.length === 0 ? [] : [figures.join("\n")])];
   const now = Date.parse(status.time);
   const linesWith = (block: string) => [...blocks, block].join("\n\n").split("\n").length;
-  for (const [index, problem] of status.problems.entries()) {
-    const block = renderProblem(problem, now, page);
-    const later = status.problems.length - index - 1;
-    const roomForLater = later === 0 ? 0 : Math.min(later, mostBrief) + 2;
-    const isFirst = index === 0 && problem.severity !== "note";
+  const groups = groupByRemedy(status.problems);
+  for (const [index, group] of groups.entries()) {
+    const block = group
+      .map((problem, at) => renderProblem(at === group.length - 1 ? problem : { ...problem, remedy: [] }, now, page))
+      .join("\n");
+    const later = groups.slice(index + 1).flat();
+    const roomForLater = later.length === 0 ? 0 : Math.min(later.length, mostBrief) + 2;
+    const isFirst = index === 0 && status.state !== "healthy";
     if (!isFirst && linesWith(block) + roomForLater > (page.height ?? Infinity)) {
-      blocks.push(renderBriefly(status.problems.slice(index), page));
+      blocks.push(renderBriefly([...group, ...later], page));
       break;
     }
     blocks.push(block);
   }
   return `${blocks.join("\n\n").replaceAll(glue, " ")}\n`;
+}
+
+/** A few problems of one line that are equally severe and have the same remedy, as Ceph's warnings do, stand above one copy of it. */
+function groupByRemedy(problems: readonly ToldProblem[]): ToldProblem[][] {
+  const keyOf = (problem: ToldProblem) => {
+    const { severity, detail, effects, claims, remedy } = problem;
+    const isShort = detail === undefined && effects.length + claims.length === 0;
+    return isShort && remedy.length > 0 ? JSON.stringify([severity, remedy]) : problem;
+  };
+  return [...Map.groupBy(problems, keyOf).values()].flatMap((group) => [
+    ...Map.groupBy(group, (_, index) => Math.floor(index / mostBrief)).values(),
+  ]);
 }
 
 /** A label, and a text that wraps beside it. */

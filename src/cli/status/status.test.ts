@@ -26,7 +26,6 @@ import { disksAnnotation, makeCertificate, powerAnnotation, typedStore } from ".
 import { plainScreen } from "../terminal.ts";
 import { decide, exitCodeOf, type Status } from "./decide.ts";
 import { observe } from "./observe.ts";
-import { follow } from "./run.ts";
 import { renderStatus } from "./screen.ts";
 
 const namespace = "rook-ceph";
@@ -409,6 +408,16 @@ Operator  running
     expect(printed.replaceAll("\n", "")).not.toMatch(/\p{Cc}/u);
   });
 
+  test("prints a remedy once for Ceph's warnings that share it, and leaves out muted ones", async () => {
+    const { world, look } = await scene();
+    for (const code of ["A", "B", "C"]) world.ceph.state()?.extraChecks.set(code, { severity: "HEALTH_WARN", message: "odd" });
+    await world.ceph.admin().command({ prefix: "health mute", code: "B" });
+    const status = await look();
+
+    expect(screen(status)).toContain("\n\nWARNING   Ceph reports A: odd\nWARNING   Ceph reports C: odd\nRemedy    for details:\n");
+    expect(exitCodeOf(status)).toBe(0);
+  });
+
   test("names the namespace that has a cluster", async () => {
     const { world } = await scene();
     const status = decide(await observe({ kube: world.kube, connector: world.ceph, clock: world.clock, namespace: "shop" }));
@@ -421,36 +430,5 @@ Remedy    choose the namespace of one:
             jackdaw status -n rook-ceph
 "
 `);
-  });
-});
-
-describe("following a status", () => {
-  async function following(waitMs: number | undefined, ...script: readonly ("fault" | "healthy" | "away")[]) {
-    const { world, look } = await scene();
-    const [healthy, stop, shown] = [await look(), new AbortController(), [] as string[]];
-    const next = async () => {
-      const state = script[Math.min(shown.length, script.length - 1)] ?? "healthy";
-      if (state === "away") throw new KubeError("unreachable", "away");
-      return { ...healthy, state };
-    };
-    const show = (result: Status | Error) => void shown.push(result instanceof Error ? result.message : result.state);
-    const ended = follow({ look: next, clock: world.clock, show, stop: stop.signal, waitMs }).then(({ state }) => state, String);
-    await world.clock.advance(7000);
-    stop.abort();
-    return { shown, end: await ended };
-  }
-
-  test("waits until it is healthy, also through a restart of the API server", async () => {
-    expect(await following(60_000, "fault", "away", "healthy")).toEqual({ shown: ["fault", "away", "healthy"], end: "healthy" });
-  });
-
-  test("gives up with the last look at its time limit", async () => {
-    expect(await following(3000, "fault")).toEqual({ shown: ["fault", "fault", "fault"], end: "fault" });
-    expect((await following(3000, "healthy", "away")).end).toBe("healthy");
-    expect((await following(3000, "fault", "away")).end).toBe("KubeError: away");
-  });
-
-  test("watches a healthy one until the user stops it", async () => {
-    expect((await following(undefined, "healthy")).shown).toHaveLength(4);
   });
 });

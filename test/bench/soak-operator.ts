@@ -3,7 +3,7 @@
 
 import { randomBytes } from "node:crypto";
 import { EventEmitter, getEventListeners } from "node:events";
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Registry } from "prom-client";
 import { assembleOperator } from "../../src/assemble-operator.ts";
@@ -17,6 +17,8 @@ import { createVirtualClock } from "../../src/simkube/virtual-clock.ts";
 /** What the process holds after its garbage was collected. Megabytes are 10⁶ bytes. */
 export interface Holdings {
   readonly rssMb: number;
+  /** Its memory without the pages of files, which Linux may drop at any time. It shows what native code leaks. */
+  readonly privateMb: number;
   /** JavaScript's objects, with their buffers. */
   readonly heapMb: number;
   readonly timers: number;
@@ -126,6 +128,14 @@ const operator = assembleOperator({
     withAwaitedCommands(shareAnswers(createSessionConnector({ open: createPodSessions(credentials), kube, clock }), clock)),
 });
 
+function privateMb(): number {
+  const status = readFileSync("/proc/self/status", "utf8");
+  const kilobytes = (name: string) => Number(new RegExp(`^${name}:\\s*(\\d+)`, "m").exec(status)?.[1]);
+  const sum = kilobytes("RssAnon") + kilobytes("VmSwap");
+  if (Number.isNaN(sum)) throw new Error("/proc/self/status lacks RssAnon or VmSwap");
+  return (sum * 1024) / 1e6;
+}
+
 async function measure(): Promise<Holdings> {
   const series = (await registry.metrics()).split("\n").filter((line) => line.startsWith("controller_runtime_reconcile_total{"));
   for (let round = 0; round < 3; round += 1) {
@@ -135,6 +145,7 @@ async function measure(): Promise<Holdings> {
   const { rss, heapUsed, external } = process.memoryUsage();
   return {
     rssMb: rss / 1e6,
+    privateMb: privateMb(),
     heapMb: (heapUsed + external) / 1e6,
     timers: timers.size + process.getActiveResourcesInfo().filter((type) => type === "Timeout").length,
     listeners: countListeners(),

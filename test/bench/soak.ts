@@ -26,7 +26,7 @@ if (!Number.isInteger(hours) || hours < 2) {
   process.stderr.write(`make soak: HOURS is ${process.argv[2]}; use a whole number of at least 2\n`);
   process.exit(2);
 }
-const [minute, stepMs, nodes, mostGrowthMb] = [60_000, 5000, 4, 5];
+const [minute, stepMs, nodes, mostGrowthMb, mostPrivateGrowthMb] = [60_000, 5000, 4, 5, 15];
 
 const clock = createVirtualClock(Date.now());
 const cluster = await startEmbeddedCluster({ clock, nodes, disks: () => "sdb sdc" });
@@ -138,13 +138,13 @@ store.create(CephObjectStore, objectOf(CephObjectStore, "my-store", storeSpec(3)
 store.create(StorageClass, bucketClass("buckets", "Delete"));
 await until("the bring-up");
 
-const print = (cells: readonly (string | number)[]) => process.stdout.write(`${cells.map((cell) => String(cell).padStart(10)).join("")}\n`);
-print(["hour", "RSS MB", "heap MB", "timers", "listeners", "handles", "passes"]);
+const print = (cells: readonly (string | number)[]) => process.stdout.write(`${cells.map((cell) => String(cell).padStart(11)).join("")}\n`);
+print(["hour", "RSS MB", "private MB", "heap MB", "timers", "listeners", "handles", "passes"]);
 const measured: Holdings[] = [];
 for (let hour = 1; hour <= hours; hour += 1) {
   const now = await liveThrough(hour);
   measured.push(now);
-  print([hour, now.rssMb.toFixed(1), now.heapMb.toFixed(1), now.timers, now.listeners, now.handles, now.passes]);
+  print([hour, ...[now.rssMb, now.privateMb, now.heapMb].map((mb) => mb.toFixed(1)), now.timers, now.listeners, now.handles, now.passes]);
 }
 operator.off("exit", failOnExit).disconnect();
 await cluster.close();
@@ -152,17 +152,20 @@ await cluster.close();
 /** In fewer hours, an idle connection more or less would look like a leak. */
 const fewestHoursForCounts = 12;
 
-/** Counts go up and down with the idle connections; a leak raises even their minimum. */
-function hasGrown(what: "timers" | "listeners" | "handles"): boolean {
+/** Counts go up and down with the idle connections, and private memory with V8's spare pages; a leak raises even their minimum. */
+function growthOf(what: keyof Holdings): number {
   const counts = measured.map((each) => each[what]);
   const third = Math.ceil(hours / 3);
-  return Math.min(...counts.slice(-third)) > Math.max(...counts.slice(0, third));
+  return Math.min(...counts.slice(-third)) - Math.max(...counts.slice(0, third));
 }
 const grown = [
   ...((measured.at(-1)?.heapMb ?? 0) - (measured[0]?.heapMb ?? 0) > mostGrowthMb ? [`the heap, by more than ${mostGrowthMb} MB`] : []),
-  ...(["timers", "listeners", "handles"] as const).filter((what) => hours >= fewestHoursForCounts && hasGrown(what)),
+  ...(growthOf("privateMb") > mostPrivateGrowthMb ? [`the private memory, by more than ${mostPrivateGrowthMb} MB`] : []),
+  ...(["timers", "listeners", "handles"] as const).filter((what) => hours >= fewestHoursForCounts && growthOf(what) > 0),
 ];
 const fine =
-  hours >= fewestHoursForCounts ? "nothing has grown" : `the heap has not grown; counts are judged after ${fewestHoursForCounts} hours`;
+  hours >= fewestHoursForCounts
+    ? "nothing has grown"
+    : `the memory is within its limits; counts are judged after ${fewestHoursForCounts} hours`;
 process.stdout.write(grown.length === 0 ? `${fine}\n` : `grown: ${grown.join(", ")}\n`);
 process.exitCode = grown.length === 0 ? 0 : 1;

@@ -24,8 +24,8 @@ export interface ScaleCase {
   create(store: TypedStore, size: number): void;
 }
 
-const osdsPerNode = 10;
-const nodesFor = (osds: number) => Math.ceil(osds / osdsPerNode);
+export const osdsPerNode = 10;
+export const nodesFor = (osds: number) => Math.ceil(osds / osdsPerNode);
 
 function smallCluster(store: TypedStore): Kind[] {
   const cluster = demoCluster(3, demoImages.new);

@@ -1,6 +1,7 @@
 // `make scale`: what the operator's process needs for many OSDs, pools, clients and bucket claims. The operator is the real one; Kubernetes and
 // Ceph are simulated, behind HTTPS. It prints and judges nothing. Arguments select cases and sizes: `pools osds=100,400`. With the variable
 // PROFILES, the operator writes CPU profiles into that folder. With RUNS, each row has the medians of so many runs, and their range below it.
+// The case `rounds` only counts: the rounds of restarts in an update of so many OSDs.
 
 import { type EmbeddedCluster, startEmbeddedCluster } from "../../src/cli/demo/embedded-cluster.ts";
 import { type Kind, systemClock } from "../../src/kube/index.ts";
@@ -9,6 +10,7 @@ import { type TypedStore, typedStore } from "../../src/simkube/index.ts";
 import { medianOf, runsAsked } from "./runs.ts";
 import { type ScaleCase, scaleCases } from "./scale-cases.ts";
 import { type MeasuredOperator, notReady, startOperator } from "./scale-operator.ts";
+import { countRounds } from "./scale-rounds.ts";
 
 const main = process.env["OPERATOR"] ?? "dist/main.mjs";
 const idleRounds = 5;
@@ -178,20 +180,33 @@ function printGrowth(small: Figures, large: Figures): void {
   print("  exponent", [exponent("untilReady"), "", "", "", "", exponent("idle")]);
 }
 
+async function printRounds(sizes: readonly number[]): Promise<void> {
+  print("an update of", ["domain", "rounds", "fewest", "ratio"]);
+  for (const size of sizes)
+    for (const domain of ["host", "zone"] as const) {
+      const { rounds, fewest } = await countRounds(size, domain);
+      print(`${size} OSDs`, [domain, String(rounds), String(fewest), (rounds / fewest).toFixed(2)]);
+    }
+}
+
+const cases: Readonly<Record<string, Pick<ScaleCase, "sizes">>> = { ...scaleCases, rounds: { sizes: [1000] } };
 const wanted = runsAsked();
-const asked = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(scaleCases);
+const asked = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(cases);
 const plan = asked.map((argument) => {
   const [name = "", list] = argument.split("=");
-  const scaleCase = scaleCases[name];
-  const sizes = list?.split(",").map(Number) ?? scaleCase?.sizes ?? [];
-  if (scaleCase !== undefined && sizes.every((size) => Number.isInteger(size) && size > 0)) return { name, scaleCase, sizes };
-  process.stderr.write(`make scale: ${argument} is no case; use ${Object.keys(scaleCases).join(", ")}, or with sizes osds=100,400\n`);
+  const sizes = list?.split(",").map(Number) ?? cases[name]?.sizes ?? [];
+  if (name in cases && sizes.every((size) => Number.isInteger(size) && size > 0)) return { name, sizes };
+  process.stderr.write(`make scale: ${argument} is no case; use ${Object.keys(cases).join(", ")}, or with sizes osds=100,400\n`);
   return process.exit(2);
 });
 const columns = ["CPU s", "passes", "requests", "commands", "turn ms"];
-print("", ["until Ready".padStart(50), "an idle pass over each object".padStart(50)]);
-print("", [...columns, ...columns, "peak MB"]);
-for (const { name, scaleCase, sizes } of plan) {
+if (plan.some(({ name }) => name in scaleCases)) {
+  print("", ["until Ready".padStart(50), "an idle pass over each object".padStart(50)]);
+  print("", [...columns, ...columns, "peak MB"]);
+}
+for (const { name, sizes } of plan) {
+  const scaleCase = scaleCases[name];
+  if (scaleCase === undefined) continue;
   let last: Figures | undefined;
   for (const size of sizes) {
     const runs: Figures[] = [];
@@ -203,3 +218,4 @@ for (const { name, scaleCase, sizes } of plan) {
     last = figures;
   }
 }
+for (const { name, sizes } of plan) if (name === "rounds") await printRounds(sizes);

@@ -1,6 +1,7 @@
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 import { appLabels } from "../../../../daemons/labels.ts";
+import { named } from "../../../../daemons/lookups.ts";
 import { applier } from "../../../../daemons/names.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { CronJob, deleteStored, isApplied, type Named, rejectionOf } from "../../../../kube/index.ts";
@@ -75,12 +76,11 @@ export async function ensureRotations(
   const encrypted = osds.filter(({ claims, isEncrypted }) => claims !== undefined && isEncrypted);
   if (encrypted.length === 0 || (keyStore.type === "unusable" && schedule !== undefined)) return [];
   const found = await act.live.list(CronJob, { namespace });
-  const named = (name: string | undefined) => found.find(({ metadata }) => metadata.name === name);
   const rejected: Troubled[] = [];
   for (const osd of encrypted.filter(({ id }) => !unmanaged.has(`osd.${id}`))) {
-    const deployment = deployments.find(({ metadata }) => metadata.name === names.osd(osd.id));
+    const [deployment] = named(deployments, names.osd(osd.id));
     const wanted = schedule !== undefined && deployment && rotationCronJob(context, osd, { schedule, image, deployment });
-    const current = named(`${apps.osdKeyRotation}-${osd.id}`);
+    const [current] = named(found, `${apps.osdKeyRotation}-${osd.id}`);
     if (schedule === undefined && current !== undefined)
       await deleteStored(act.kube, CronJob, current, { propagationPolicy: "Background" });
     if (!wanted || (current !== undefined && isApplied(wanted, current, applier))) continue;

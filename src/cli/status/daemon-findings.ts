@@ -78,9 +78,11 @@ export function nodeFindings(seen: Observed, away: readonly Away[]): Finding[] {
   const [first] = nodes.flatMap((node) => nodeTrouble(node) ?? []);
   if (first === undefined) return [];
   const names = nodes.map(({ metadata }) => metadata.name).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+  const harm = harmOf(seen, daemons);
+  const hasOperator = seen.operator?.pods.some(({ spec }) => names.includes(spec?.nodeName ?? "")) === true;
   return [
     {
-      severity: "fault",
+      severity: harm.severity,
       code: "NodeNotReady",
       summary: `${names.length === 1 ? "Node" : "Nodes"} ${formatAre(names)} not ready`,
       detail: first.detail,
@@ -88,8 +90,8 @@ export function nodeFindings(seen: Observed, away: readonly Away[]): Finding[] {
       help: [first.help],
       fallback: `for details: kubectl describe node ${names[0]}`,
       effects: daemons.length === 0 ? [] : [`${formatAre(daemons.map(({ name }) => name))} down`],
-      claims: claimsOnNodes(seen, nodes),
-      explains: typesOf(daemons),
+      claims: [...claimsOnNodes(seen, nodes), ...harm.claims],
+      explains: [...typesOf(daemons), ...(hasOperator ? ["operatorNode"] : [])],
     },
   ];
 }
@@ -119,18 +121,19 @@ export function troubleFindings(seen: Observed, away: readonly Away[]): Finding[
   const troubled = away
     .filter((daemon) => daemon.trouble !== undefined && !isOnLostNode(daemon))
     .map((daemon) => ({ ...daemon, name: daemon.node === undefined ? daemon.name : `${daemon.name} on ${daemon.node.metadata.name}` }));
-  return groupTroubles(troubled, (group, first) => {
-    // Ceph has no health check for a store without RGWs
-    const stores = group.flatMap(({ deployment: { metadata, status } }) => (status?.readyReplicas ? [] : (metadata.labels?.["rgw"] ?? [])));
-    return {
-      severity: stores.length > 0 ? "outage" : "fault",
-      code: "DaemonDown",
-      fallback: `for details: kubectl describe pod -l ${selectorOf(first.deployment)}`,
-      claims: bucketClaims(seen, (store) => stores.includes(store)),
-      explains: typesOf(group),
-      follows: ["recovery"],
-    };
-  });
+  return groupTroubles(troubled, (group, first) => ({
+    ...harmOf(seen, group),
+    code: "DaemonDown",
+    fallback: `for details: kubectl describe pod -l ${selectorOf(first.deployment)}`,
+    explains: typesOf(group),
+    follows: ["recovery"],
+  }));
+}
+
+/** Ceph has no health check for a store without RGWs. It reports what the loss of other daemons causes. */
+function harmOf(seen: Observed, daemons: readonly Away[]): { readonly severity: "outage" | "fault"; readonly claims: string[] } {
+  const stores = daemons.flatMap(({ deployment: { metadata, status } }) => (status?.readyReplicas ? [] : (metadata.labels?.["rgw"] ?? [])));
+  return { severity: stores.length > 0 ? "outage" : "fault", claims: bucketClaims(seen, (store) => stores.includes(store)) };
 }
 
 function selectorOf(deployment: Deployment): string {
@@ -189,6 +192,7 @@ export function operatorFindings(seen: Observed, state: OperatorState): Finding[
     fallback: `for details: kubectl -n ${seen.operatorNamespace} describe pod -l app=${operatorName}`,
     effects: ["Ceph keeps running, but nothing is repaired or changed, and the status of every object is stale"],
     explains: ["operator"],
+    follows: ["operatorNode"],
   }));
 }
 

@@ -18,6 +18,7 @@ import {
   Node,
   PersistentVolume,
   PersistentVolumeClaim,
+  Pod,
   Secret,
   type StoredReader,
 } from "../../kube/index.ts";
@@ -289,6 +290,18 @@ Operator  running
     const status = await look();
 
     expect([exitCodeOf(status), ...summariesOf(status)]).toEqual([2, "Ceph misses 1 mon and 1 OSD that Kubernetes reports as ready"]);
+  });
+
+  test.each([
+    ["the operator", "rook-ceph-operator", { effects: expect.arrayContaining([expect.stringMatching(/^The operator /)]) }],
+    ["the only RGW", "rook-ceph-rgw", { severity: "outage", claims: ["shop/photos"] }],
+  ])("takes the loss of %s with its node for an effect of that", async (_what, app, expected) => {
+    const { world, kube, look } = await scene();
+    const [pod] = await kube.list(Pod, { namespace, labels: { app } });
+    await annotate(world, pod?.spec?.nodeName ?? "", { [powerAnnotation]: "off" });
+    while ((await look()).problems[0]?.code !== "NodeNotReady") await world.clock.advance(1000);
+
+    expect((await look()).problems).toMatchObject([expected]);
   });
 
   test("finds a fault by itself while the operator is down, and trusts no status", async () => {

@@ -13,7 +13,7 @@ const chosen = list
   .filter(({ name }) => wanted.length === 0 || wanted.some((part) => name.includes(part)))
   .filter((_, index) => (index + turn) % share === 0);
 const began = performance.now();
-const judge = await createJudge(chosen);
+const judge = await createJudge();
 const verdicts = [];
 
 function numberOf(flag, least) {

@@ -7,14 +7,10 @@ import { kindOf } from "./kinds-of-fault.mjs";
 const top = fileURLToPath(new URL("../../..", import.meta.url));
 /** A mutant that neither ends nor is caught in this time is missed: the others are to have their turn. */
 const longestMs = 180_000;
-const v8Options = process.env.V8_OPTIONS?.split(" ") ?? [];
 
-/**
- * Gives back `judge(mutant)`, which tells by what one of `mutants` is caught: `no fault`, kinds of injected faults, or `a test`; nothing where
- * it is missed.
- */
+/** Gives back `judge(mutant)`, which tells by what a mutant is caught: `no fault`, kinds of injected faults, or `a test`; nothing where it is missed. */
 // oxlint-disable-next-line jackdaw/long-functions -- ways to judge that share a bundler and what was judged already
-export async function createJudge(mutants) {
+export async function createJudge() {
   const folder = `${top}build/mutants`;
   await mkdir(folder, { recursive: true });
   const bundler = await createMutantBundler(new URL("../judge-plans.ts", import.meta.url));
@@ -67,14 +63,7 @@ export async function createJudge(mutants) {
 
   /** The first test that fails; undefined where all pass. Throws where the file cannot even be read. */
   async function failureOf({ test, named = "" }, edits) {
-    const jest = [
-      ...v8Options,
-      "--experimental-vm-modules",
-      "node_modules/jest/bin/jest.js",
-      "--config",
-      "jest.config.json",
-      "--runInBand",
-    ];
+    const jest = ["--experimental-vm-modules", "node_modules/jest/bin/jest.js", "--config", "jest.config.json", "--runInBand"];
     const env = { ...process.env, SEEDED_FAULT: JSON.stringify(edits) };
     const { code, err } = await run(process.execPath, [...jest, "--runTestsByPath", test, `--testNamePattern=${named}`], env);
     const failure = /● (.*)/.exec(err)?.[1];
@@ -87,11 +76,9 @@ export async function createJudge(mutants) {
   }
 
   async function judgeByTest(mutant) {
-    const { test } = mutant;
-    // loading a file takes longer than most of its tests, so one run shows that those of all its mutants pass
-    const names = mutants.filter((each) => each.test === test).map(({ named = "" }) => `(?:${named})`);
-    const known = soundly.get(test) ?? failureOf({ test, named: names.join("|") }, []);
-    soundly.set(test, known);
+    const { test, named } = mutant;
+    const known = soundly.get(`${test} ${named}`) ?? failureOf(mutant, []);
+    soundly.set(`${test} ${named}`, known);
     if ((await known) !== undefined) return { by: [], said: `${test} fails without the seeded fault, too` };
     const failure = await failureOf(mutant, editsOf(mutant));
     return failure === undefined ? { by: [], said: "the test passes" } : { by: ["a test"], said: failure };

@@ -143,7 +143,7 @@ properties: build/properties.mjs ## runs random sequences of edits, kills and lo
 
 .PHONY: mutants
 mutants: install ## inserts known bugs, one at a time, and prints which test catches each; ARGS="password gate" runs some of them, SHARE=3 one in three (TURN as for crash)
-	@node test/crash/mutants.mjs $(ARGS) $(share_options)
+	@V8_OPTIONS="$(test_heap) $(jest_compiler)" node test/crash/mutants.mjs $(ARGS) $(share_options)
 
 .PHONY: up
 up: image ## starts a 3-node Kubernetes with the operator and a Ready CephCluster, and leaves it running

@@ -7,6 +7,7 @@ import { kindOf } from "./kinds-of-fault.mjs";
 const top = fileURLToPath(new URL("../../..", import.meta.url));
 /** A mutant that neither ends nor is caught in this time is missed: the others are to have their turn. */
 const longestMs = 180_000;
+const v8Options = process.env.V8_OPTIONS?.split(" ") ?? [];
 
 /** Gives back `judge(mutant)`, which tells by what a mutant is caught: `no fault`, kinds of injected faults, or `a test`; nothing where it is missed. */
 // oxlint-disable-next-line jackdaw/long-functions -- ways to judge that share a bundler and what was judged already
@@ -63,7 +64,14 @@ export async function createJudge() {
 
   /** The first test that fails; undefined where all pass. Throws where the file cannot even be read. */
   async function failureOf({ test, named = "" }, edits) {
-    const jest = ["--experimental-vm-modules", "node_modules/jest/bin/jest.js", "--config", "jest.config.json", "--runInBand"];
+    const jest = [
+      ...v8Options,
+      "--experimental-vm-modules",
+      "node_modules/jest/bin/jest.js",
+      "--config",
+      "jest.config.json",
+      "--runInBand",
+    ];
     const env = { ...process.env, SEEDED_FAULT: JSON.stringify(edits) };
     const { code, err } = await run(process.execPath, [...jest, "--runTestsByPath", test, `--testNamePattern=${named}`], env);
     const failure = /● (.*)/.exec(err)?.[1];

@@ -40,7 +40,9 @@ describe("metrics", () => {
       labels: labelsOf(registry, name),
     }));
     const byName = (a: Described, b: Described): number => a.name.localeCompare(b.name);
-    expect(there.sort(byName)).toEqual((await fromDocs()).sort(byName));
+    // the page also has the metrics of object stores, which the runtime does not know
+    const documented = (await fromDocs()).filter(({ name }) => !name.startsWith("jackdaw_certificate_"));
+    expect(there.sort(byName)).toEqual(documented.sort(byName));
   });
 
   test("of a controller count outcomes like controller-runtime", async () => {

@@ -67,3 +67,80 @@ withPython("the search of jackdaw recover for encrypted OSDs", () => {
     });
   });
 });
+
+/** The claims of one OSD, all locked. `done` notes what happens to their views, and what Ceph's tools get. */
+const onClaims = `
+import tempfile
+from types import SimpleNamespace
+DATA, SCRATCH, CLAIM = "/nowhere", tempfile.gettempdir(), {"devices": {"a-block-dmcrypt": "data", "b-db-dmcrypt": "db"}}
+on_disks, header, views, done = {"data": "right", "db": "right"}, {"UUID": "u", "SUBSYSTEM": "ceph_fsid=own"}, {}, []
+def Device(path):
+    return SimpleNamespace(path=path)
+def header_of(device):
+    return header
+def opens(device, passphrase):
+    return on_disks[device.path] == passphrase
+def unlock(device, name, passphrase):
+    assert opens(device, passphrase)
+    done.append("unlock " + name)
+    return views.setdefault(device.path, Device(name))
+def close(view):
+    done.append("close " + view.path)
+sys.modules["scripts.encrypted_osds"].opened = lambda device: views.get(device.path)
+def labels(found):
+    return [{"osd_uuid": "u0", "ceph_fsid": "own", "whoami": "0"} if device.path == "a-block-dmcrypt" else None for device in found]
+def epoch_of(own, found):
+    done.append("read " + own["path"])
+    return 7
+def require_release(own):
+    done.append("read " + own["path"])
+    raise GivesUp("damaged")
+def look(**request):
+    found = survey({"claimPassphrases": ["outdated", "right"], **request})
+    return {"osds": found["osds"], "encrypted": found["encrypted"], "done": done}`;
+
+withPython("jackdaw recover on encrypted claims", () => {
+  function seen(expression: string, before = ""): unknown {
+    const program = pythonScene("recover_node", { standIns: `${onClaims}\n${before}`, run: `print(json.dumps(${expression}))` });
+    return JSON.parse(execFileSync("python3", ["-c", program], { env: { ...process.env, WANTED: "{}" }, encoding: "utf8" }));
+  }
+  const agreed = 'look(opensOsdsOf="own")';
+  const fits = { fsid: "own", passphrase: "fits" };
+  const whole = ["unlock a-block-dmcrypt", "unlock b-db-dmcrypt", "read a-block-dmcrypt", "close a-block-dmcrypt", "close b-db-dmcrypt"];
+
+  test("unlocks them only after the user has agreed, and only for their cluster", () => {
+    expect(seen("look()")).toEqual({ osds: [], encrypted: fits, done: [] });
+    expect(seen('look(opensOsdsOf="other")')).toEqual({ osds: [], encrypted: fits, done: [] });
+    expect(seen("look()", 'del header["SUBSYSTEM"]')).toEqual({ osds: [], encrypted: { passphrase: "fits" }, done: [] });
+  });
+
+  test("reads the OSD through the views, and closes them", () => {
+    expect(seen(agreed)).toEqual({ osds: [{ id: 0, uuid: "u0", fsid: "own", epoch: 7 }], encrypted: fits, done: whole });
+    expect(seen(agreed, 'del header["SUBSYSTEM"]')).toHaveProperty("done", whole);
+  });
+
+  test("uses a view that the OSD's Pod has left, and keeps it", () => {
+    const done = ["unlock b-db-dmcrypt", "read a-block-dmcrypt", "close b-db-dmcrypt"];
+    expect(seen(agreed, 'views["data"] = Device("a-block-dmcrypt")')).toHaveProperty("done", done);
+  });
+
+  test("unlocks them to collect the maps, and closes them after a failure too", () => {
+    const failing = `
+def failure():
+    try:
+        collect({"fsid": "own", "uuids": ["u0"], "claimPassphrases": ["right"]})
+    except GivesUp as why:
+        return str(why)`;
+    expect(seen("[failure(), done]", failing)).toEqual(["damaged", whole]);
+  });
+
+  test("takes no passphrase that opens only some claims", () => {
+    const halfRotated = 'on_disks["db"] = "outdated"';
+    expect(seen(agreed, halfRotated)).toEqual({ osds: [], encrypted: { ...fits, passphrase: "wrong" }, done: [] });
+    expect([halfRotated, ""].map((before) => seen('try_on_claims({"passphrase": "right"})["fits"]', before))).toEqual([false, true]);
+  });
+
+  test("does not take plain claims for encrypted", () => {
+    expect(seen(agreed, "header = None")).toEqual({ osds: [], encrypted: null, done: [] });
+  });
+});

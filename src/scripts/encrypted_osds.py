@@ -1,9 +1,15 @@
-"""The encrypted OSDs on a node's logical volumes, for `jackdaw recover`. Their tags name them also while they are locked."""
+"""
+The encrypted OSDs on a node's logical volumes or on claims, for `jackdaw recover`. While they are locked, the tags of a logical volume name
+its OSD, and the header of a claim only its cluster.
+"""
 
-from typing import Optional
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from functools import partial
+from typing import Callable, Optional
 
 from .devices import Device, Refused, device_at
-from .luks import opened, opens, unlock
+from .luks import close, header_of, opened, opens, unlock
 from .lvm import Lvm, Volume, is_block
 from .program import Json
 
@@ -24,24 +30,28 @@ def parts_of(lvm: Lvm, block: Volume) -> dict[str, Device]:
     return parts
 
 
-def try_passphrase(lvm: Lvm, block: Volume, passphrase: str, unlocks: bool) -> Json:
-    """An unlocked view stays: the OSD's next start uses it."""
+def try_passphrases(find_parts: Callable[[], dict[str, Device]], passphrases: list[str], unlocks: bool) -> tuple[Json, list[Device]]:
+    """Whether one of them opens all parts, and the views that this call has made."""
+    made: list[Device] = []
+    if not passphrases:
+        return {}, made
     try:
-        parts = parts_of(lvm, block)
-        if not parts or not all(opens(device, passphrase) for device in parts.values()):
-            return {"passphrase": "wrong"}
+        parts = find_parts()
+        fitting = next((each for each in passphrases if parts and all(opens(device, each) for device in parts.values())), None)
+        if fitting is None:
+            return {"passphrase": "wrong"}, made
         for name, device in parts.items():
             if unlocks and opened(device) is None:
-                unlock(device, name, passphrase)
+                made.append(unlock(device, name, fitting))
     except (OSError, Refused) as why:
-        return {"unreadable": str(why)}
-    return {"passphrase": "fits"}
+        return {"unreadable": str(why)}, made
+    return {"passphrase": "fits"}, made
 
 
 def encrypted_osds(passphrases: dict[str, str], unlocks_of: Optional[str]) -> list[Json]:
     """
     See `FoundOsd` in src/cli/recover/node-program.ts. It activates only the volumes for whose uuid it has a passphrase, and unlocks only
-    those of the cluster `unlocks_of`.
+    those of the cluster `unlocks_of`. The views stay: the OSD's next start uses them.
     """
     lvm, found = Lvm(), []
     for block in list(lvm.volumes):
@@ -49,6 +59,32 @@ def encrypted_osds(passphrases: dict[str, str], unlocks_of: Optional[str]) -> li
         if not (is_block(block) and tags.get("encrypted") == "1" and tags.get("osd_id", "").isdigit()):
             continue
         uuid, fsid = tags.get("osd_fsid", ""), tags.get("cluster_fsid", "")
-        tried = try_passphrase(lvm, block, passphrases[uuid], fsid == unlocks_of) if uuid in passphrases else {}
+        tried, _ = try_passphrases(partial(parts_of, lvm, block), [passphrases[uuid]] if uuid in passphrases else [], fsid == unlocks_of)
         found.append({"id": int(tags["osd_id"]), "uuid": uuid, "fsid": fsid, "isEncrypted": True, **tried})
     return found
+
+
+def readable(device: Device) -> Device:
+    """The view of a device that is unlocked, and else the device itself."""
+    return opened(device) or device
+
+
+@contextmanager
+def encrypted_claims(volumes: dict[str, Device], passphrases: list[str], unlocks_of: Optional[str]) -> Iterator[Json]:
+    """
+    Gives `EncryptedClaims` of node-program.ts, or None if no volume is encrypted; `volumes` are by the names of their views. Meanwhile they
+    are unlocked, unless `unlocks_of` is None or another cluster than that in their headers.
+    """
+    headers = {name: header for name, device in volumes.items() if (header := header_of(device))}
+    marks = [header.get("SUBSYSTEM", "") for header in headers.values()]
+    fsid = next((mark.removeprefix("ceph_fsid=") for mark in marks if mark.startswith("ceph_fsid=")), None)
+    unlocks = unlocks_of is not None and fsid in (None, unlocks_of)
+    tried, made = try_passphrases(lambda: {name: volumes[name] for name in headers}, passphrases, unlocks)
+    try:
+        yield {**tried, **({"fsid": fsid} if fsid else {})} if headers else None
+    finally:
+        # the OSD may start on another node, and a view would keep its volume attached to this one. One that was there may be in use
+        for view in made:
+            # the OSD's Pod also starts with a view that is left
+            with suppress(OSError, Refused):
+                close(view)

@@ -125,7 +125,7 @@ rebuild({**new, "fsid": "own", "maps": None, "keys": {"mon.": "key", "client.adm
   describe("with a claim", () => {
     const ofMon = `
 import scripts.recover_node as node
-node.MON_CLAIM, node.CLAIM = DATA + "/claim", {"mon": "c", "devices": []}
+node.MON_CLAIM, node.CLAIM = DATA + "/claim", {"mon": "c", "devices": {}}
 write(DATA + "/claim/data/store.db/LOCK", "on the claim")
 `;
 
@@ -139,11 +139,6 @@ write(DATA + "/claim/data/store.db/LOCK", "on the claim")
     test("prepares the new mon on the node, and sets the original aside on its volume", () => {
       const steps = `${ofMon}prepare({**new, "store": "c"}); set_aside({**aside, "stores": ["c"]})`;
       expect(answer("stores()", steps)).toEqual({ "mon-a": "original", "mon-d": "d", "claim/set-aside/now/mon-c": "on the claim" });
-    });
-
-    test("says whether it is encrypted", () => {
-      const ofOsd = (header: string) => `${ofMon}node.CLAIM, node.header_of = {"devices": [DATA]}, lambda device: ${header}`;
-      expect(['{"UUID": "u"}', "None"].map((header) => answer('survey({})["isLocked"]', ofOsd(header)))).toEqual([true, false]);
     });
   });
 

@@ -1,7 +1,7 @@
 """
 What `jackdaw recover` does on a node. It reads one request (JSON) from standard input, and prints the answer as its last line; the types
 are in src/cli/recover/node-program.ts. The node's dataDirHostPath is mounted at /data-dir. If WANTED has a `claim`, the program looks only
-at that: at the store of its `mon` in /mon-claim, or at the `devices` of an OSD.
+at that: at the store of its `mon` in /mon-claim, or at the `devices` of an OSD, which are by the names of their decrypted views.
 
 It deletes nothing but its own copies. It can be killed at any point: a folder gets its name only when it is complete.
 """
@@ -23,9 +23,8 @@ from contextlib import contextmanager
 from typing import Callable, Optional
 
 from .devices import WANTED, Device, Refused, ceph_json, devices, labels, last_error, read, run
-from .encrypted_osds import encrypted_osds
+from .encrypted_osds import encrypted_claims, encrypted_osds, readable
 from .from_backup import import_saved
-from .luks import header_of, opens
 from .mon_stores import LOOPBACK, SCRATCH, copy_of, facts_of, make_only_mon, osdmap_of, osds_in, running_alone, tool, write_keyring
 from .program import CLAIM_MARK, GivesUp, Json
 
@@ -107,14 +106,15 @@ def look_at_store(name: str) -> Json:
         return {**known, "unreadable": str(why)}
 
 
-def claimed_devices() -> list[Device]:
-    return [Device(path) for path in CLAIM["devices"]] if CLAIM else []
+def claimed_devices() -> dict[str, Device]:
+    return {view: Device(path) for view, path in CLAIM["devices"].items()} if CLAIM else {}
 
 
 def osd_labels() -> list[Json]:
     """The labels on the devices, each with its `path` and `kind`. A volume claim belongs to its Pod, on whichever node it is."""
     if CLAIM:
-        return [{**own, "path": path, "kind": "claim"} for path, own in zip(CLAIM["devices"], labels(claimed_devices())) if own]
+        present = [readable(device) for device in claimed_devices().values()]
+        return [{**own, "path": device.path, "kind": "claim"} for device, own in zip(present, labels(present)) if own]
     present = [device for device in devices() if not device.is_served() and not device.holders()]
     found = [{**own, "path": device.path, "kind": device.kind()} for device, own in zip(present, labels(present)) if own]
     return [own for own in found if own.get("osdspec_affinity") != CLAIM_MARK]
@@ -165,7 +165,7 @@ def epoch_of(own: Json, found: list[Json]) -> int:
     return int(epoch.group(1))
 
 
-def survey(request: Json) -> Json:
+def osds_here(request: Json) -> list[Json]:
     # first, because it unlocks the devices that have the labels
     encrypted = [] if CLAIM else encrypted_osds(request.get("passphrases", {}), request.get("opensOsdsOf"))
     running, found = running_osds(), osd_labels()
@@ -183,13 +183,22 @@ def survey(request: Json) -> Json:
             osds[own["osd_uuid"]]["isEncrypted"] = True
     for osd in encrypted:
         osds[osd["uuid"]] = {**osd, **osds.get(osd["uuid"], {"isLocked": True})}
+    return list(osds.values())
+
+
+def survey(request: Json) -> Json:
+    with encrypted_claims(claimed_devices(), request.get("claimPassphrases", []), request.get("opensOsdsOf")) as encrypted:
+        osds = osds_here(request)
     names = mon_names()
     stores = [look_at_store(name) for name in names if os.path.isdir(f"{store_of(name)}/store.db")]
-    return {"folders": names, "stores": stores, "osds": list(osds.values()), "isLocked": any(map(header_of, claimed_devices()))}
+    return {"folders": names, "stores": stores, "osds": osds, "encrypted": encrypted}
 
 
 def try_on_claims(request: Json) -> Json:
-    return {"fits": all(opens(device, request["passphrase"]) for device in claimed_devices() if header_of(device))}
+    with encrypted_claims(claimed_devices(), [request["passphrase"]], None) as encrypted:
+        if encrypted and "unreadable" in encrypted:
+            raise GivesUp(encrypted["unreadable"])
+        return {"fits": encrypted is None or encrypted["passphrase"] == "fits"}
 
 
 def keys_in(copy: str) -> Json:
@@ -262,8 +271,8 @@ def unpacked(packed: Optional[str]) -> Iterator[str]:
 
 def collect(request: Json) -> Json:
     """Adds the maps and keys of this node's OSDs to a store that travels from node to node."""
-    found = osd_labels()
-    with unpacked(request.get("maps")) as store:
+    with encrypted_claims(claimed_devices(), request.get("claimPassphrases", []), request["fsid"]), unpacked(request.get("maps")) as store:
+        found = osd_labels()
         for uuid in request["uuids"]:
             # the tool checks the fsid only after it has written
             own = next((own for own in found if own["osd_uuid"] == uuid and own.get("ceph_fsid") == request["fsid"]), None)

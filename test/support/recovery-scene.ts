@@ -18,6 +18,7 @@ export interface SceneNode {
   stores: MonStore[];
   readonly aside: string[];
   osds: FoundOsd[];
+  /** Whether it is an OSD's claims, which only `passphrase` unlocks. */
   isLocked?: boolean;
   /** Whether its OSDs run, and so tell their epochs. */
   areRunning?: boolean;
@@ -137,15 +138,19 @@ function actionsOn(node: SceneNode, host: SceneNode, content: MonStore): NodeAct
     host.stores.push({ ...content, name, mons: { [name]: parseMonHost(addresses)[0]?.host ?? "" }, preparedBy: recovery });
     return {};
   };
+  const fits = (given: readonly string[]) => given.some((each) => each === node.passphrase);
+  const shown = (given: readonly string[], unlocksOf: string | undefined) =>
+    node.osds.filter(({ fsid }) => node.isLocked !== true || (fits(given) && fsid === unlocksOf));
+  const tried = (given: readonly string[]) => (given.length === 0 ? {} : ({ passphrase: fits(given) ? "fits" : "wrong" } as const));
   return {
     tryPassphrase: ({ passphrase }) => ({ fits: passphrase === node.passphrase }),
-    survey: ({ opensOsdsOf, passphrases }) => ({
+    survey: ({ opensOsdsOf, passphrases, claimPassphrases }) => ({
       folders: node.stores.map(({ name }) => name),
       stores: node.stores,
-      isLocked: node.isLocked === true,
+      encrypted: node.isLocked === true ? { fsid: content.fsid, ...tried(claimPassphrases) } : null,
       // a stopped OSD shows its epoch only if it is opened
-      osds: node.osds
-        .map((osd) => behindLock(osd, node.passphrase, passphrases[osd.uuid]))
+      osds: shown(claimPassphrases, opensOsdsOf)
+        .map((osd) => (node.isLocked === true ? osd : behindLock(osd, node.passphrase, passphrases[osd.uuid])))
         .map(({ epoch, ...osd }) =>
           epoch !== undefined && (node.areRunning === true || osd.fsid === opensOsdsOf) ? { ...osd, epoch } : osd,
         ),
@@ -160,13 +165,26 @@ function actionsOn(node: SceneNode, host: SceneNode, content: MonStore): NodeAct
       node.stores = node.stores.filter(({ name }) => !stores.includes(name));
       return {};
     },
-    collect: ({ maps = "", uuids }) => ({ maps: `${maps}${uuids.join("")}`, osds: [...content.osds], pools: [] }),
+    collect: ({ maps = "", uuids, fsid, claimPassphrases }) => {
+      if (shown(claimPassphrases, fsid).length === 0) throw new Error(`no device has the OSD ${uuids[0]} any more`);
+      return { maps: `${maps}${uuids.join("")}`, osds: [...content.osds], pools: [] };
+    },
     rebuild: (request) => {
       node.rebuiltFrom = request.maps;
       node.rebuiltWith = request;
       return install(request);
     },
   };
+}
+
+/** Locks the claims of all OSDs, and gives their Secrets, which it does not create. */
+export function lockClaims({ node, osdPlaces }: RecoveryScene): Secret[] {
+  return osdPlaces.map((place) => {
+    const claim = place.slice("pvc/".length);
+    Object.assign(node(place), { isLocked: true, passphrase: `opens-${claim}` });
+    const metadata = { namespace, name: `rook-ceph-osd-encryption-key-${claim}`, labels: { pvc_name: claim } };
+    return { apiVersion: "v1", kind: "Secret", metadata, data: { "dmcrypt-key": btoa(`opens-${claim}`) } };
+  });
 }
 
 /** Changes the spec of the scene's CephCluster. */

@@ -11,7 +11,7 @@ const store = (name: string, more: Partial<Located<MonStore>> = {}): Located<Mon
 });
 const damaged = [{ name: "b", place: "node2", state: "stopped", unreadable: "bad checksum" }] as const;
 const usual: Survey = {
-  ...{ stores: [store("a")], damaged: [], osds: [osd(0), osd(1)], folders: ["a"], hasOpened: true, locked: [], monNode: "node1" },
+  ...{ stores: [store("a")], damaged: [], osds: [osd(0), osd(1)], folders: ["a"], hasOpened: true, encrypted: [], monNode: "node1" },
   ...{ fsid: undefined, otherFsids: [], reachable: [], listed: { count: 0, lastIndex: -1 }, recovery: undefined },
 };
 
@@ -114,11 +114,30 @@ describe("the store", () => {
     expect(outcome({ osds })).toBe("restore old from a as d");
   });
 
-  test("is not rebuilt without the OSDs on encrypted claims", () => {
-    const refusal = /cannot rebuild one from the encrypted pvc\/x; .* --without pvc\/x$/;
-    expect(outcome({ stores: [], locked: ["pvc/x"] })).toMatch(refusal);
-    expect(outcome({ stores: [], osds: [], locked: ["pvc/x"] })).toMatch(refusal);
-    expect(outcome({ locked: ["pvc/x"] })).toBe("restore old from a as d");
+  const claims = { place: "pvc/x", fsid: "old", showsOsd: false } as const;
+  const fitting = { ...claims, passphrase: "fits" } as const;
+
+  test.each([claims, { ...claims, passphrase: "wrong" as const }])("is not rebuilt without the OSDs on encrypted claims: %j", (locked) => {
+    const refusal = /no passphrase that opens pvc\/x; it reads those in Secrets, and none in Vault; .* --without pvc\/x$/;
+    expect(outcome({ stores: [], encrypted: [locked] })).toMatch(refusal);
+    expect(outcome({ stores: [], osds: [], encrypted: [locked] })).toMatch(refusal);
+    expect(outcome({ encrypted: [locked] })).toBe("restore old from a as d");
+  });
+
+  test("waits for as many OSDs as it can unlock claims, and only until it has unlocked them", () => {
+    const found = { osds: [osd(0)], encrypted: [fitting], hasOpened: false };
+    expect(outcome(found)).toBe("restore old from a as d");
+    for (const other of [{ hasOpened: true }, { osds: [] }, { encrypted: [claims] }, { encrypted: [{ ...fitting, showsOsd: true }] }])
+      expect(outcome({ ...found, ...other })).toMatch(/^the command cannot read .*osd\.1/);
+  });
+
+  test("belongs to the cluster in the headers of locked claims, or to the chosen one if they name none", () => {
+    const found = { stores: [], osds: [], hasOpened: false };
+    const { fsid: _none, ...unmarked } = fitting;
+    expect(outcome({ ...found, encrypted: [fitting] })).toMatch(/^rebuild old /);
+    expect(outcome({ encrypted: [{ ...fitting, fsid: "new" }], fsid: "new" }, { fsid: "old" })).toMatch(/which has OSDs too/);
+    expect(outcome({ ...found, encrypted: [unmarked] })).toMatch(/no header names their cluster; give its fsid with --fsid$/);
+    expect(outcome({ ...found, encrypted: [unmarked] }, { fsid: "old" })).toMatch(/^rebuild old /);
   });
 
   test("is rebuilt next to a damaged one only on request", () => {

@@ -1,6 +1,6 @@
 import { daemonIndex, daemonLetters } from "../../ceph/daemon-letters.ts";
 import type { KnownMon } from "../../daemons/known-mons.ts";
-import type { DamagedStore, FoundOsd, LostFilesystem, MappedOsd, MonStore, TaggedPool } from "./node-program.ts";
+import type { DamagedStore, EncryptedClaims, FoundOsd, LostFilesystem, MonStore, TaggedPool } from "./node-program.ts";
 import type { RecoveryOptions } from "./recovery.ts";
 
 /** Something in the place of this name: on a node, or on a claim. */
@@ -13,8 +13,8 @@ export interface Survey {
   readonly osds: readonly Located<FoundOsd>[];
   /** The names of all mons with a folder or a claim, also of those without a store. */
   readonly folders: readonly string[];
-  /** The places with the encrypted claims of an OSD. */
-  readonly locked: readonly string[];
+  /** While such claims are locked, they do not show which OSD they have. */
+  readonly encrypted: readonly Located<EncryptedClaims & { readonly showsOsd: boolean }>[];
   /** The hostname of a node that takes mons. */
   readonly monNode: string;
   /** Whether the stopped OSDs were opened. */
@@ -38,7 +38,7 @@ export type Refusal =
   | { readonly type: "unknownFsid"; readonly fsid: string; readonly fsids: readonly string[] }
   | { readonly type: "clusterInUse"; readonly fsid: string }
   | { readonly type: "stretched" }
-  | { readonly type: "claimsEncrypted"; readonly places: readonly string[] }
+  | { readonly type: "claimsLocked" | "claimsUnmarked"; readonly places: readonly string[] }
   | { readonly type: "osdsMissing" | "osdsEncrypted" | "osdsLocked"; readonly ids: readonly number[] }
   | { readonly type: "storeTooOld"; readonly store: Located<MonStore>; readonly osd: Located<FoundOsd> }
   | { readonly type: "storesDamaged" | "quorumUnread"; readonly stores: readonly Located<DamagedStore>[] }
@@ -58,6 +58,8 @@ export type Plan = { readonly fsid: string } & (
   | /** The maps of these OSDs become the store of the only mon. */ {
       readonly type: "rebuild";
       readonly osds: readonly Located<FoundOsd>[];
+      /** The number of further ones, on claims that are still locked. */
+      readonly hidden: number;
       readonly node: string;
       readonly name: string;
     }
@@ -68,8 +70,7 @@ type Choices = Pick<RecoveryOptions, "fsid" | "without" | "mayRebuild">;
 /** Chooses the cluster, and the way to get its mons back. */
 export function decide(survey: Survey, choices: Choices): Plan | { readonly refusal: Refusal } {
   const fsid = chooseCluster(survey, choices);
-  const locked = survey.locked.length === 0 ? undefined : ({ type: "claimsEncrypted", places: survey.locked } as const);
-  if (typeof fsid !== "string") return { refusal: fsid.type === "nothingFound" ? (locked ?? fsid) : fsid };
+  if (typeof fsid !== "string") return { refusal: fsid };
   const osds = survey.osds.filter((osd) => osd.fsid === fsid && !choices.without.includes(`osd.${osd.id}`));
   const stores = storesOf(survey, fsid);
   const prepared = stores.find(({ preparedBy }) => preparedBy === survey.recovery);
@@ -86,20 +87,24 @@ export function decide(survey: Survey, choices: Choices): Plan | { readonly refu
   if (store?.isStretched === true) return { refusal: { type: "stretched" } };
   if (store !== undefined && (newest === undefined || (newest.epoch ?? 0) <= store.osdEpoch)) {
     if (startsAsItIs(survey, store)) return { type: "identity", fsid, store };
-    const refusal = missingOsds(store.osds, survey, choices);
+    const refusal = missingOsds(store, survey, choices);
     return refusal === undefined ? { type: "restore", fsid, store, name } : { refusal };
   }
-  if (newest === undefined) return { refusal: { type: "nothingFound" } };
+  const locked = claimsOf(survey, fsid)
+    .filter((claims) => !isOpenable(claims))
+    .map(({ place }) => place);
+  const hidden = hiddenOsds(survey, fsid);
+  if (newest === undefined && locked.length + hidden === 0) return { refusal: { type: "nothingFound" } };
   // a rebuild loses users and settings, which these stores may still have
-  if (store !== undefined && !choices.mayRebuild) return { refusal: { type: "storeTooOld", store, osd: newest } };
+  if (newest !== undefined && store !== undefined && !choices.mayRebuild) return { refusal: { type: "storeTooOld", store, osd: newest } };
   if (survey.damaged.length > 0 && !choices.mayRebuild) return { refusal: { type: "storesDamaged", stores: survey.damaged } };
-  if (locked !== undefined) return { refusal: locked };
+  if (locked.length > 0) return { refusal: { type: "claimsLocked", places: locked } };
   // the unlocked devices are the last access to their data, so their OSDs must not stop
   const encrypted = survey.osds.filter((osd) => osd.fsid === fsid && lacksPassphrase(osd) && osd.isLocked !== true).map(({ id }) => id);
   if (encrypted.length > 0) return { refusal: { type: "osdsEncrypted", ids: encrypted } };
   const closed = osds.filter(lacksPassphrase).map(({ id }) => id);
   if (closed.length > 0) return { refusal: { type: "osdsLocked", ids: closed } };
-  return { type: "rebuild", fsid, osds, node: survey.monNode, name };
+  return { type: "rebuild", fsid, osds, hidden, node: survey.monNode, name };
 }
 
 /** Whether an OSD has a newer map than the store. Mons that were restored from old snapshots form a quorum all the same. */
@@ -117,15 +122,29 @@ export function isQuorumInDoubt({ stores, osds }: Pick<Survey, "stores" | "osds"
   return serving.some((store) => isMinority(store) || isBehind(store, osds));
 }
 
-const lacksPassphrase = ({ isEncrypted, passphrase }: FoundOsd) => isEncrypted === true && passphrase !== "fits";
+const isOpenable = ({ passphrase }: Pick<FoundOsd, "passphrase">) => passphrase === "fits";
+
+const lacksPassphrase = (osd: FoundOsd) => osd.isEncrypted === true && !isOpenable(osd);
+
+/** The encrypted claims that may have an OSD of this cluster. */
+const claimsOf = ({ encrypted }: Survey, fsid: string) => encrypted.filter((claims) => (claims.fsid ?? fsid) === fsid);
+
+/** The number of OSDs that may show once the user has agreed to unlock their claims. */
+function hiddenOsds(survey: Survey, fsid: string): number {
+  return survey.hasOpened ? 0 : claimsOf(survey, fsid).filter((claims) => isOpenable(claims) && !claims.showsOsd).length;
+}
 
 /** A cluster counts if it has OSDs, on the nodes or in a store: the one that GitOps forms on used disks has none. */
-function chooseCluster({ stores, osds, fsid: own, otherFsids }: Survey, { fsid: chosen }: Choices): string | Refusal {
+function chooseCluster({ stores, osds, encrypted, fsid: own, otherFsids }: Survey, { fsid: chosen }: Choices): string | Refusal {
   const withOsds = [...osds, ...stores.filter((store) => store.osds.length > 0)].map(({ fsid }) => fsid);
-  const fsids = [...new Set(withOsds)].filter((fsid) => !otherFsids.includes(fsid)).sort();
+  const locked = encrypted.filter(({ showsOsd }) => !showsOsd);
+  const fsids = [...new Set([...withOsds, ...locked.flatMap(({ fsid }) => fsid ?? chosen ?? [])])]
+    .filter((fsid) => !otherFsids.includes(fsid))
+    .sort();
   if (chosen !== undefined && !fsids.includes(chosen)) return { type: "unknownFsid", fsid: chosen, fsids };
   const [only, ...more] = chosen === undefined ? fsids : [chosen];
-  if (only === undefined) return { type: "nothingFound" };
+  const unmarked = locked.filter(({ fsid }) => fsid === undefined).map(({ place }) => place);
+  if (only === undefined) return unmarked.length === 0 ? { type: "nothingFound" } : { type: "claimsUnmarked", places: unmarked };
   if (more.length > 0) return { type: "severalClusters", fsids };
   if (own !== undefined && own !== only && fsids.includes(own)) return { type: "clusterInUse", fsid: own };
   return only;
@@ -156,11 +175,16 @@ function newName({ folders, stores, listed }: Survey): string {
 }
 
 /** Refuses if an OSD with data was not seen: it may have a newer map, and its node a newer store. */
-export function missingOsds(mapped: readonly MappedOsd[], { osds, hasOpened }: Survey, { without }: Choices): Refusal | undefined {
+export function missingOsds(
+  { fsid, osds: mapped }: Pick<MonStore, "fsid" | "osds">,
+  survey: Survey,
+  { without }: Choices,
+): Refusal | undefined {
+  const { osds, hasOpened } = survey;
   const mayOpen = (osd: FoundOsd) => !hasOpened && !(osd.isLocked === true && lacksPassphrase(osd));
   const seen = osds.filter((osd) => osd.epoch !== undefined || mayOpen(osd)).map(({ uuid }) => uuid);
   const ids = mapped.filter(({ id, uuid, isIn }) => isIn && !seen.includes(uuid) && !without.includes(`osd.${id}`)).map(({ id }) => id);
-  return ids.length === 0 ? undefined : { type: "osdsMissing", ids };
+  return ids.length <= hiddenOsds(survey, fsid) ? undefined : { type: "osdsMissing", ids };
 }
 
 /** The stores that must not start again: the cluster's other ones, and those of the empty cluster that had taken its place. */

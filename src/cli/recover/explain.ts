@@ -1,4 +1,4 @@
-import { names } from "../../kinds/ceph-cluster/for-recovery.ts";
+import { names, passphraseName } from "../../kinds/ceph-cluster/for-recovery.ts";
 import type { Located, Plan, Refusal, Survey } from "./decide.ts";
 import type { MonStore } from "./node-program.ts";
 
@@ -12,8 +12,10 @@ const encryption = {
   wrong: ", encrypted, the backup's passphrase does not fit",
 } as const;
 
+const ofClaims = { untried: "no Secret has its passphrase", fits: "its passphrase fits", wrong: "its passphrase does not fit" } as const;
+
 /** One line for the Secret, and for each store and OSD. */
-export function explainSurvey({ fsid, stores, damaged, osds, locked }: Survey): string[] {
+export function explainSurvey({ fsid, stores, damaged, osds, encrypted }: Survey): string[] {
   return [
     `Secret ${names.identity}: ${fsid === undefined ? "missing" : `cluster ${fsid}`}`,
     ...stores.map((store) => {
@@ -25,7 +27,10 @@ export function explainSurvey({ fsid, stores, damaged, osds, locked }: Survey): 
       const more = epoch === undefined ? (unreadable === undefined ? "" : `, unreadable (${unreadable})`) : `, OSD map ${epoch}`;
       return `osd.${id} on ${place}: cluster ${fsid}${isEncrypted ? encryption[passphrase ?? "untried"] : ""}${more}`;
     }),
-    ...locked.map((place) => `${place}: encrypted`),
+    ...encrypted.map(({ place, fsid, passphrase, unreadable }) => {
+      const state = unreadable === undefined ? ofClaims[passphrase ?? "untried"] : `unreadable (${unreadable})`;
+      return `${place}: ${fsid === undefined ? "" : `cluster ${fsid}, `}encrypted, ${state}`;
+    }),
   ].map((line) => `  ${line}`);
 }
 
@@ -33,7 +38,7 @@ export function explainSurvey({ fsid, stores, damaged, osds, locked }: Survey): 
 export const lostInRebuild: readonly string[] = [
   "Ceph's users, except those of OSDs, and of daemons and CSI whose Secrets exist; restart the Pods that mount volumes",
   "settings that were made with `ceph config set` or `ceph fs set` and are not in your objects",
-  "config-key: the dashboard's users, access to mirror peers, and the passphrases of encrypted disks",
+  "config-key: the dashboard's users, access to mirror peers, and the passphrases of encrypted disks of nodes",
 ].map((line) => `  - ${line}`);
 
 /** What follows for mons on claims; `mons` are those that had one. */
@@ -63,7 +68,7 @@ export function explainPlan(plan: Plan, { stores }: Pick<Survey, "stores">, lost
       return [
         ...steps(
           "stop all daemons",
-          `rebuild a store from ${plan.osds.length} OSDs for the only mon, ${plan.name} on ${plan.node}`,
+          `rebuild a store from ${plan.osds.length + plan.hidden} OSDs for the only mon, ${plan.name} on ${plan.node}`,
           ...rest,
         ),
         "Pools and their data stay. A rebuilt store lacks:",
@@ -94,8 +99,10 @@ export function explainRefusal(refusal: Refusal): string {
       return `Secret ${names.identity} belongs to cluster ${refusal.fsid}, which has OSDs too; the command does not replace a cluster that may have data; if nobody needs it, delete the CephCluster, and run the command before you create it again`;
     case "stretched":
       return "the store is that of a stretch cluster; this command cannot recover such a cluster";
-    case "claimsEncrypted":
-      return `no mon store can be used, and the command cannot rebuild one from the encrypted ${refusal.places.join(", ")}; restore a mon's volume from a backup, or rebuild from the other OSDs with --without ${refusal.places.join(",")}`;
+    case "claimsLocked":
+      return `no mon store can be used, and the command has no passphrase that opens ${refusal.places.join(", ")}; it reads those in Secrets, and none in Vault; restore Secret ${passphraseName("CLAIM")}, also with --from, or a mon's volume, or rebuild from the other OSDs with --without ${refusal.places.join(",")}`;
+    case "claimsUnmarked":
+      return `only the encrypted ${refusal.places.join(", ")} may have OSDs, and no header names their cluster; give its fsid with --fsid`;
     case "osdsMissing": {
       const osds = refusal.ids.map((id) => `osd.${id}`);
       return `the command cannot read ${osds.join(", ")}, so a newer map or mon store may exist; bring back the nodes, disks and claims, or go on with --without ${osds.join(",")}`;

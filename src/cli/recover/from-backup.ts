@@ -1,11 +1,11 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
-import { keyOf, PersistentVolume, PersistentVolumeClaim, Secret, type Stored, type StoredKube, secretText } from "../../kube/index.ts";
+import { keyOf, PersistentVolume, PersistentVolumeClaim, Secret, type Stored, type StoredKube } from "../../kube/index.ts";
 import { countKinds } from "../backup/contents.ts";
 import type { Backup } from "../backup/format.ts";
 import { claimsWithOtherVolumes, createMissing, type Missing, missingObjects, savedOf } from "../backup/restore-objects.ts";
 import type { Survey } from "./decide.ts";
 import type { OnNode } from "./node-program.ts";
-import type { Site } from "./observe.ts";
+import { passphraseIn, passphraseKey, type Site } from "./observe.ts";
 import { awaitNo, RecoveryError, type RecoveryOptions, type RecoveryTools } from "./recovery.ts";
 import { pause } from "./write.ts";
 
@@ -62,15 +62,13 @@ const isOf = (claims: readonly PersistentVolumeClaim[], { metadata }: Missing["o
  *
  * @throws RecoveryError if they have only other ones
  */
-export function clusterOf({ identity: { fsid } }: Backup, { osds, stores }: Survey): string | undefined {
-  const fsids = [...new Set([...osds, ...stores.filter((store) => store.osds.length > 0)].map((each) => each.fsid))];
+export function clusterOf({ identity: { fsid } }: Backup, { osds, stores, encrypted }: Survey): string | undefined {
+  const found = [...osds, ...encrypted, ...stores.filter((store) => store.osds.length > 0)];
+  const fsids = [...new Set(found.map((each) => each.fsid ?? fsid))];
   if (fsids.length === 0) return undefined;
   if (fsids.includes(fsid)) return fsid;
   throw new RecoveryError(`the backup is of cluster ${fsid}, but the nodes have data of ${fsids.join(" and ")}; use a backup of that one`);
 }
-
-const passphraseKey = "dmcrypt-key";
-const passphraseIn = (secret: Secret) => secretText(secret, passphraseKey);
 
 const placeOf = ({ places }: Site, { metadata }: Missing["object"]) =>
   places.find(({ claims }) => claims.some((claim) => claim === metadata.labels?.["pvc_name"]));

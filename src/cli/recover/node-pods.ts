@@ -20,14 +20,22 @@ const hostnameLabel = "kubernetes.io/hostname";
 /** Seconds after which the Pods of a killed command end. */
 const lifeSeconds = 12 * 3600;
 
+/**
+ * Decrypted views appear only in the node's /dev, and the runtime creates no device of a claim in a container that mounts that. So an
+ * earlier container copies them to this folder, as in the OSD's Pod. It is in memory, because a disk may be mounted with nodev.
+ */
+const claimNodes = { name: "claim-nodes", mountPath: "/claims" } as const;
+
 /** A Pod that waits for the command's requests. It is never on the host network, because it runs mons without authentication. */
 function podFor(site: Site, app: string, place: Place): Pod {
   const { context, image } = site;
-  const { claims, mon } = place;
+  const { claims, mon, views = [] } = place;
   const volumes = claims.map((claimName, index) => ({ name: `claim-${index}`, persistentVolumeClaim: { claimName } }));
-  // the program opens them there, and a container's root may be mounted with nodev
-  const volumeDevices = mon === undefined ? volumes.map(({ name }) => ({ name, devicePath: `/dev/${name}` })) : [];
-  const wanted = claims.length === 0 ? {} : { claim: { mon, devices: volumeDevices.map(({ devicePath }) => devicePath) } };
+  const devices = Object.fromEntries(views.map((view, index) => [view, `${claimNodes.mountPath}/claim-${index}`]));
+  const wanted = claims.length === 0 ? {} : { claim: { mon, devices } };
+  const volumeDevices = views.map((_, index) => ({ name: `claim-${index}`, devicePath: `/claim-devices/claim-${index}` }));
+  const common = { ...imageOf(context, image), securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false } };
+  const copy = ["cp", "--archive", "--remove-destination", ...volumeDevices.map(({ devicePath }) => devicePath), claimNodes.mountPath];
   return {
     apiVersion: "v1",
     kind: "Pod",
@@ -41,21 +49,20 @@ function podFor(site: Site, app: string, place: Place): Pod {
       enableServiceLinks: false,
       restartPolicy: "Never",
       terminationGracePeriodSeconds: 1,
+      initContainers:
+        views.length === 0 ? [] : [{ name: "map-claims", ...common, command: copy, volumeMounts: [claimNodes], volumeDevices }],
       containers: [
         {
           name: container,
-          ...imageOf(context, image),
+          ...common,
           command: ["sleep", String(lifeSeconds)],
           env: [{ name: "WANTED", value: JSON.stringify(wanted) }],
-          securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false },
           volumeMounts: [
             { name: "data-dir", mountPath: "/data-dir" },
-            // the runtime creates no device of a claim in a container that mounts the node's /dev
-            ...(claims.length === 0 ? [{ name: "devices", mountPath: "/dev" }, lvmLocks.mount] : []),
-            ...(mon === undefined ? [] : [{ name: "claim-0", mountPath: "/mon-claim" }]),
+            ...(mon === undefined ? [{ name: "devices", mountPath: "/dev" }] : [{ name: "claim-0", mountPath: "/mon-claim" }]),
+            ...(claims.length === 0 ? [lvmLocks.mount] : [claimNodes]),
             { name: "scratch", mountPath: "/scratch" },
           ],
-          volumeDevices,
         },
       ],
       volumes: [
@@ -63,6 +70,7 @@ function podFor(site: Site, app: string, place: Place): Pod {
         hostFolder("devices", "/dev"),
         lvmLocks.volume,
         { name: "scratch", emptyDir: {} },
+        { name: claimNodes.name, emptyDir: { medium: "Memory" } },
         ...volumes,
       ],
     },

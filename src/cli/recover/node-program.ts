@@ -56,6 +56,17 @@ export interface FoundOsd {
   readonly unreadable?: string;
 }
 
+/** The encrypted claims of one OSD. */
+export interface EncryptedClaims extends Pick<FoundOsd, "passphrase" | "unreadable"> {
+  /** From their headers; early releases of Rook wrote none. */
+  readonly fsid?: string;
+}
+
+/** Those that may open the place's claims. An action that unlocks claims locks them again. */
+interface ClaimPassphrases {
+  readonly claimPassphrases: readonly string[];
+}
+
 /** A pool; `metadata` or `data` names the file system that it is tagged for. */
 export interface TaggedPool {
   readonly name: string;
@@ -84,12 +95,11 @@ export type StoredKeys = Readonly<Record<string, readonly string[]>>;
 /** The requests and answers of recover_node.py. */
 export interface NodeActions {
   /** Opening a stopped OSD writes to it, as its start does; so only those of the cluster `opensOsdsOf` are unlocked and opened. */
-  survey(request: { opensOsdsOf?: string | undefined; passphrases: Readonly<Record<string, string>> }): {
+  survey(request: ClaimPassphrases & { opensOsdsOf?: string | undefined; passphrases: Readonly<Record<string, string>> }): {
     folders: string[];
     stores: (MonStore | DamagedStore)[];
     osds: FoundOsd[];
-    /** Whether the place is a claim, and encrypted. */
-    isLocked: boolean;
+    encrypted: EncryptedClaims | null;
   };
   /** Whether it opens all encrypted devices of a claim's place. */
   tryPassphrase(request: { passphrase: string }): { fits: boolean };
@@ -98,7 +108,7 @@ export interface NodeActions {
   prepare(request: NewMon & { store: string }): object;
   setAside(request: { stores: readonly string[]; folder: string }): object;
   /** `maps` is a packed store, to which each node adds. */
-  collect(request: { fsid: string; uuids: readonly string[]; maps?: string | undefined }): {
+  collect(request: ClaimPassphrases & { fsid: string; uuids: readonly string[]; maps?: string | undefined }): {
     maps: string;
     osds: MappedOsd[];
     pools: TaggedPool[];

@@ -8,10 +8,11 @@ import { appLabels } from "../../daemons/labels.ts";
 import type { BuildContext } from "../../daemons/pod/context.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { hostnameOf, isNodeReady } from "../../daemons/pod/schedulable-nodes.ts";
-import { apps, names, nodeAddresses, placementOf, takesMon, zonesIn } from "../../kinds/ceph-cluster/for-recovery.ts";
+import { apps, names, nodeAddresses, passphraseName, placementOf, takesMon, zonesIn } from "../../kinds/ceph-cluster/for-recovery.ts";
 import { ConfigMap, Node, PersistentVolume, Pod, Secret, Service, type Stored, type StoredReader, secretText } from "../../kube/index.ts";
 import { passphrasesIn } from "../backup/contents.ts";
 import type { Backup } from "../backup/format.ts";
+import { savedOf } from "../backup/restore-objects.ts";
 import type { DeclaredFilesystem, Survey } from "./decide.ts";
 import type { OnNode } from "./node-program.ts";
 import { claimPlaces, type Place } from "./places.ts";
@@ -30,6 +31,21 @@ export interface Site {
   readonly monsOnClaims: readonly string[];
   /** Those of a backup for the nodes' disks, by the uuids of the OSDs. */
   readonly passphrases: Readonly<Record<string, string>>;
+  /** By the names of the places. */
+  readonly claimPassphrases: ReadonlyMap<string, readonly string[]>;
+}
+
+/** The key of the passphrase in a claim's Secret. */
+export const passphraseKey = "dmcrypt-key";
+
+/** The passphrase in a claim's Secret. */
+export const passphraseIn = (secret: Secret): string | undefined => secretText(secret, passphraseKey);
+
+/** Those in the Secrets of each place's claims, and in the backup. If only the backup's fits, the Secret gets it before any daemon stops. */
+async function passphrasesOf(kube: StoredReader, places: readonly Place[], { namespace, backup }: RecoveryOptions) {
+  const secrets: Secret[] = [...(await kube.list(Secret, { namespace })), ...(backup ? savedOf(backup, Secret) : [])];
+  const of = (claim: string) => secrets.filter(({ metadata }) => metadata.name === passphraseName(claim));
+  return new Map(places.map(({ name, claims }) => [name, [...new Set(claims.flatMap(of).flatMap((each) => passphraseIn(each) ?? []))]]));
 }
 
 /**
@@ -78,6 +94,7 @@ export async function siteOf(kube: StoredReader, cluster: Stored<CephCluster>, o
     monNodes: monNodes.sort(),
     monsOnClaims: claims.mons,
     passphrases,
+    claimPassphrases: await passphrasesOf(kube, claims.places, options),
   };
 }
 
@@ -100,7 +117,10 @@ export async function survey(kube: StoredReader, onNode: OnNode, site: Site, ope
   const { context, nodes, places, passphrases } = site;
   const { namespace } = context;
   const found = await Promise.all(
-    places.map(async ({ name }) => ({ place: name, ...(await onNode(name, "survey", { opensOsdsOf, passphrases })) })),
+    places.map(async ({ name }) => {
+      const claimPassphrases = site.claimPassphrases.get(name) ?? [];
+      return { place: name, ...(await onNode(name, "survey", { opensOsdsOf, passphrases, claimPassphrases })) };
+    }),
   );
   const stores = found.flatMap(({ place, stores }) => stores.map((store) => ({ ...store, place })));
   const osds = found.flatMap(({ place, osds }) => osds.map((osd) => ({ ...osd, place })));
@@ -119,7 +139,7 @@ export async function survey(kube: StoredReader, onNode: OnNode, site: Site, ope
     damaged: stores.flatMap((store) => ("unreadable" in store ? [store] : [])),
     osds: [...distinct.values()].sort((a, b) => a.id - b.id),
     folders: [...found.flatMap(({ folders }) => folders), ...site.monsOnClaims],
-    locked: found.filter(({ isLocked }) => isLocked).map(({ place }) => place),
+    encrypted: found.flatMap(({ place, encrypted, osds }) => (encrypted ? [{ ...encrypted, place, showsOsd: osds.length > 0 }] : [])),
     monNode: site.monNodes[0] ?? places[0]?.name ?? "",
     hasOpened: opensOsdsOf !== undefined,
     fsid: await fsidIn(kube, namespace),

@@ -1,3 +1,4 @@
+import { claimIdOf } from "../../api/ceph-cluster/device-sets.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { apps, claimLabels, names } from "../../kinds/ceph-cluster/for-recovery.ts";
 import { PersistentVolumeClaim, Pod, type Stored, type StoredReader } from "../../kube/index.ts";
@@ -11,6 +12,8 @@ export interface Place {
   readonly hostname: string | undefined;
   /** Empty for a node. */
   readonly claims: readonly string[];
+  /** For the claims of an OSD, in the same order: the names that its Pod gives their decrypted views. */
+  readonly views?: readonly string[];
   /** The mon whose claim it is. */
   readonly mon?: string | undefined;
 }
@@ -39,6 +42,13 @@ function monOf(claim: Claim): string | undefined {
 function slotOf({ metadata: { labels = {} }, spec }: Claim): string | undefined {
   const isInSet = labels[claimLabels.id] !== undefined && spec?.volumeMode === "Block";
   return isInSet ? `${labels[claimLabels.set]}/${labels[claimLabels.index]}` : undefined;
+}
+
+/** See claim_devices.py. */
+function viewOf({ metadata: { name, labels = {} } }: Claim): string {
+  const isFor = (role: string) =>
+    labels[claimLabels.id] === claimIdOf(labels[claimLabels.set] ?? "", role, Number(labels[claimLabels.index]));
+  return `${name}-${isFor("metadata") ? "db" : isFor("wal") ? "wal" : "block"}-dmcrypt`;
 }
 
 /**
@@ -70,7 +80,8 @@ export async function claimPlaces(
       group.some(({ status }) => status?.phase !== "Bound") && "is not Bound; restore its PersistentVolume",
       nodeName !== undefined && hostname === undefined && `is in use on node ${nodeName}; power that node off and delete its Node`,
     ].find((why) => why !== false);
-    if (obstacle === undefined) places.push({ name, hostname, mon, claims: group.map(({ metadata }) => metadata.name) });
+    const views = mon === undefined ? group.map(viewOf) : [];
+    if (obstacle === undefined) places.push({ name, hostname, mon, views, claims: group.map(({ metadata }) => metadata.name) });
     else if (mon !== undefined)
       throw new RecoveryError(`${name} may have the freshest mon store, but ${obstacle}, or go on with --without ${name}`);
   }

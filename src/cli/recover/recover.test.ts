@@ -242,13 +242,6 @@ describe("on claims", () => {
     await expect(scene.run()).rejects.toThrow("is being deleted; set the reclaim policy of its PersistentVolume to Retain");
   });
 
-  test("no daemon stops for a rebuild that lacks an encrypted claim", async () => {
-    const scene = await disasters["lost stores, on claims"]();
-    Object.assign(scene.node(scene.osdPlaces[1] ?? ""), { osds: [], isLocked: true });
-    await expect(scene.run()).rejects.toThrow(`cannot rebuild one from the encrypted ${scene.osdPlaces[1]}`);
-    expect(scene.writes).toEqual([]);
-  });
-
   test("on the host network, the spec must not ask for claims", async () => {
     const scene = await onClaims((each) => patchSpec(each, { network: { provider: "host" } }));
     await expect(scene.run()).rejects.toThrow("remove each volumeClaimTemplate below spec.mon");

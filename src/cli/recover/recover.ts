@@ -252,7 +252,7 @@ async function rebuild(run: Run, plan: Extract<Plan, { type: "rebuild" }>, found
   // the disk of a removed OSD would bring its key for an id that another OSD may have now
   const current = osds.filter(({ uuid }) => collected.osds.some((osd) => osd.uuid === uuid));
   if (current.length < osds.length) collected = await collect(run, fsid, current);
-  const missing = missingOsds(collected.osds, found, options);
+  const missing = missingOsds({ fsid, osds: collected.osds }, found, options);
   if (missing !== undefined) throw refused(missing);
   const filesystems = lostFilesystems(collected.pools, await declaredFilesystems(kube, site.context, options.backup), options);
   if (!Array.isArray(filesystems)) throw refused(filesystems);
@@ -269,7 +269,7 @@ async function rebuild(run: Run, plan: Extract<Plan, { type: "rebuild" }>, found
 
 /** Sends one store from place to place, and lets each add the maps and keys of its OSDs. */
 async function collect(
-  { say, onNode }: Run,
+  { say, onNode, site }: Run,
   fsid: string,
   osds: readonly Located<FoundOsd>[],
 ): Promise<ReturnType<NodeActions["collect"]>> {
@@ -277,7 +277,8 @@ async function collect(
   let collected: ReturnType<NodeActions["collect"]> | undefined;
   for (const [place, own] of Map.groupBy(readable, (osd) => osd.place)) {
     say(`Collecting the maps of the OSDs on ${place} …`);
-    collected = await onNode(place, "collect", { fsid, maps: collected?.maps, uuids: own.map(({ uuid }) => uuid) });
+    const claimPassphrases = site.claimPassphrases.get(place) ?? [];
+    collected = await onNode(place, "collect", { fsid, claimPassphrases, maps: collected?.maps, uuids: own.map(({ uuid }) => uuid) });
   }
   if (collected === undefined) throw refused({ type: "osdsMissing", ids: osds.map(({ id }) => id) });
   return collected;

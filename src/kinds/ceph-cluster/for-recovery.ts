@@ -11,4 +11,4 @@ export { apps, names } from "./pass/names.ts";
 export type { PlacedMon } from "./pass/placed-mon.ts";
 export { mgrType } from "./pods/daemon-types.ts";
 export { placementOf } from "./pods/placement.ts";
-export { claimLabels } from "./storage/osd-claims.ts";
+export { claimLabels, passphraseName } from "./storage/osd-claims.ts";

@@ -37,8 +37,8 @@ export const mutants = [
     name: "backup-wrong-passphrase-fits",
     what: "the recovery stops an unlocked OSD that the backup cannot open again",
     ...inRecovery("recover/decide", "stops no unlocked OSD"),
-    find: 'passphrase !== "fits"',
-    put: "passphrase === undefined",
+    find: 'passphrase === "fits"',
+    put: "passphrase !== undefined",
   },
   {
     name: "backup-locked-osds-noticed-late",
@@ -122,7 +122,7 @@ export const mutants = [
     name: "backup-tries-one-device",
     what: "a passphrase fits if it opens one of an OSD's devices",
     ...onNode,
-    find: "not all(opens",
-    put: "not any(opens",
+    find: "and all(opens",
+    put: "and any(opens",
   },
 ];

@@ -1,6 +1,7 @@
 const rules = { file: "src/cli/recover/decide.ts", test: "src/cli/recover/decide.test.ts" };
 const inScene = (file, named) => ({ file: `src/cli/recover/${file}.ts`, test: "src/cli/recover/recover.test.ts", named });
 const onNode = { file: "src/scripts/recover_node.py", test: "src/scripts/recover-node.test.ts" };
+const onClaims = { file: "src/scripts/encrypted_osds.py", test: "src/scripts/encrypted-osds.test.ts" };
 
 /** The guards of `jackdaw recover` before it stops mons or puts another store in their place. */
 export const mutants = [
@@ -113,7 +114,7 @@ export const mutants = [
     name: "recover-ignores-missing-osds",
     what: "the recovery goes on although an OSD is missing",
     ...rules,
-    find: "ids.length === 0 ?",
+    find: "ids.length <= hiddenOsds(survey, fsid) ?",
     put: "true ?",
   },
   {
@@ -218,8 +219,58 @@ export const mutants = [
     name: "recover-rebuilds-with-claims",
     what: "the recovery rebuilds without the OSDs on encrypted claims",
     ...rules,
-    find: "if (locked !== undefined)",
+    find: "if (locked.length > 0)",
     put: "if (false)",
+  },
+  {
+    name: "recover-claims-unlocked-unasked",
+    what: "the recovery unlocks claims before the user has agreed",
+    ...onClaims,
+    find: "unlocks_of is not None and ",
+    put: "",
+  },
+  {
+    name: "recover-claims-of-stranger-unlocked",
+    what: "the recovery unlocks the claims of another cluster",
+    ...onClaims,
+    find: " and fsid in (None, unlocks_of)",
+    put: "",
+  },
+  {
+    name: "recover-claims-left-open",
+    what: "the recovery leaves a view that keeps a volume on its node",
+    ...onClaims,
+    find: "for view in made:",
+    put: "for view in []:",
+  },
+  {
+    name: "recover-claims-closed-in-use",
+    what: "the recovery closes a view that the OSD's Pod has made",
+    ...onClaims,
+    find: "unlocks and opened(device) is None",
+    put: "unlocks",
+  },
+  {
+    name: "recover-claims-excuse-missing-osd",
+    what: "an unlocked claim without an OSD stands in for a missing one",
+    ...rules,
+    find: "survey.hasOpened ? 0 : ",
+    put: "",
+  },
+  {
+    name: "recover-claims-hide-cluster",
+    what: "the recovery replaces a cluster whose OSDs are on locked claims",
+    ...rules,
+    find: "fsid ?? chosen ?? []",
+    put: "chosen ?? []",
+  },
+  {
+    name: "recover-claims-take-foreign-backup",
+    what: "the store of a cluster on locked claims gets the users of another cluster",
+    ...inScene("from-backup", "backup of another cluster"),
+    test: "src/cli/recover/encrypted-claims.test.ts",
+    find: "...encrypted, ",
+    put: "",
   },
   {
     name: "recover-moves-running-store",

@@ -90,6 +90,7 @@ describe("jackdaw recover", () => {
     async () => {
       for (const entity of ["mon.", "client.admin"]) await toolbox(["ceph", "auth", "rotate", entity]);
       const disks = await loseEtcd();
+      await operator.deploy();
       // the operator does not see the old stores until the empty cluster has its quorum
       for (const node of nodes) await testCluster.exec(node, "sh", "-c", "mkdir /var/lib/hidden; mv /var/lib/rook/mon-* /var/lib/hidden");
       await applyAll(disks);
@@ -116,6 +117,7 @@ describe("jackdaw recover", () => {
     "rebuilds it in a new Kubernetes, and pauses the operator before the CephCluster is there",
     async () => {
       const disks = await loseEtcd();
+      await operator.deploy();
       for (const node of nodes) await testCluster.exec(node, "rm", "-rf", "/var/lib/rook");
       expect(await recover(["--yes"])).toEqual({ code: 1, output: expect.stringContaining("now create the CephCluster") });
       await applyAll(disks);

@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../src/kube/object.ts";
 import { createCephCluster, deployToolbox, toolbox, waitForReady } from "./ceph-cluster.ts";
 import { fuseClient } from "./fuse-client.ts";
 import { applyObjects, kubectl } from "./kubectl.ts";
-import { namespace, operator } from "./operator.ts";
+import { namespace } from "./operator.ts";
 import { run } from "./run.ts";
 import { createS3User, withS3 } from "./s3-client.ts";
 import { testCluster, top } from "./test-cluster.ts";
@@ -77,22 +77,27 @@ async function withFilesystem(script: string): Promise<string> {
   return output;
 }
 
-/** Cuts the power, and installs Kubernetes and the operator anew. The nodes keep /var/lib/rook and their disks, whose new names it returns. */
-export async function loseEtcd(): Promise<string[]> {
+/** Cuts the power, and starts an empty Kubernetes. These nodes keep /var/lib/rook and their disks, whose new names it returns. */
+export async function loseEtcd(numbers: readonly number[] = nodes): Promise<string[]> {
   const script = join(top, "test/cluster/cluster");
-  const disk = (node: number) => join(testCluster.state, `node${node}/disk0.img`);
-  const kept = (node: number) => join(testCluster.state, `node${node}/kept.img`);
-  for (const node of nodes) await run("ln", ["--force", disk(node), kept(node)]);
+  const putBack = await Promise.all(numbers.map((node) => keepDisk(`node${node}`)));
   await run(script, ["down"]);
-  await run(script, ["up", String(nodes.length)], { seconds: 300 });
+  await run(script, ["up", String(numbers.length)], { seconds: 300 });
   const disks: string[] = [];
-  for (const node of nodes) {
-    disks.push(await testCluster.addDisk(node));
-    await run("dd", [`if=${kept(node)}`, `of=${disk(node)}`, "bs=1M", "conv=sparse,notrunc", "status=none"], { seconds: 300 });
-    await run("rm", [kept(node)]);
-  }
-  await operator.deploy();
+  for (const node of numbers) disks.push(await testCluster.addDisk(node));
+  for (const each of putBack) await each();
   return disks;
+}
+
+/** Keeps a node's first disk, which the end of the test cluster removes. The result copies it onto the node's new first disk. */
+export async function keepDisk(node: string): Promise<() => Promise<void>> {
+  const disk = join(testCluster.state, node, "disk0.img");
+  const kept = join(testCluster.state, `node-kept-${node}.img`);
+  await run("ln", ["--force", disk, kept]);
+  return async () => {
+    await run("dd", [`if=${kept}`, `of=${disk}`, "bs=1M", "conv=sparse,notrunc", "status=none"], { seconds: 300 });
+    await run("rm", [kept]);
+  };
 }
 
 /** Restarts the mons with these labels. */

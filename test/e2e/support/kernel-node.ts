@@ -23,6 +23,8 @@ export interface RebootOptions {
 export const kernelNode = {
   /** Of its Node. */
   name,
+  /** Among the nodes of the test cluster. */
+  number: 10,
   address: "198.18.0.20",
 
   /** For a CephCluster's `placement`: OSDs tolerate the node's taint, which keeps all other Pods away. */

@@ -8,7 +8,8 @@ import { folderOf, type LocalVolumes, localClasses, offerLocalVolumes } from "..
 import { namespace, operator } from "../support/operator.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
-const timeoutMs = 600_000;
+/** Above the sum of a case's own waits, which say what is missing. */
+const timeoutMs = 1_200_000;
 
 const template = (storageClassName: string) => ({ spec: { storageClassName, resources: { requests: { storage: "1Gi" } } } });
 const deviceSet = {
@@ -43,8 +44,11 @@ describe("jackdaw recover with mons and OSDs on claims", () => {
   }, timeoutMs);
 
   afterAll(async () => {
-    await testCluster.down();
-    await volumes?.release();
+    try {
+      await volumes?.release();
+    } finally {
+      await testCluster.down();
+    }
   }, timeoutMs);
 
   /** Expects the same cluster with the same data, and three mons on claims again. Gives what the command printed. */

@@ -12,7 +12,10 @@ const spareLoops = 18;
 
 /** Local PersistentVolumes on the usual nodes, which are bound when a Pod needs them. */
 export interface LocalVolumes {
-  /** Detaches the loop devices that the kubelets have left for these volumes, and which would keep the disks. Call it after the cluster is down. */
+  /**
+   * Detaches the kubelets' loop devices for these volumes, which would keep the disks. Call it just before the cluster goes down: once a
+   * node's mounts are gone, the kernel no longer shows the path behind a loop device.
+   */
   release(): Promise<void>;
 }
 

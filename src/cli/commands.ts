@@ -230,7 +230,7 @@ export const commands = {
     flags: {
       ...namespaceFlag("the namespace of the CephCluster; default: rook-ceph"),
       fsid: { value: "FSID", about: "the cluster to bring back, if the nodes have data of several" },
-      without: { value: "A,B", about: "the nodes, OSDs and file systems to leave out, such as node3,osd.2,fs.NAME" },
+      without: { value: "A,B", about: "the nodes, claims, OSDs and file systems to leave out, such as node3,pvc/NAME,osd.2,fs.NAME" },
       from: { value: "FILE", about: "a backup, for what neither the disks nor Kubernetes have any more" },
       key: { value: "FILE", about: "the file with the private key for that backup" },
       ...kubeFlags,

@@ -118,7 +118,8 @@ describe("the store", () => {
   const fitting = { ...claims, passphrase: "fits" } as const;
 
   test.each([claims, { ...claims, passphrase: "wrong" as const }])("is not rebuilt without the OSDs on encrypted claims: %j", (locked) => {
-    const refusal = /no passphrase that opens pvc\/x; it reads those in Secrets, and none in Vault; .* --without pvc\/x$/;
+    const refusal =
+      /no passphrase that opens pvc\/x; it reads those in Secrets, and none in Vault; .* --without pvc\/x; .* never starts again$/;
     expect(outcome({ stores: [], encrypted: [locked] })).toMatch(refusal);
     expect(outcome({ stores: [], osds: [], encrypted: [locked] })).toMatch(refusal);
     expect(outcome({ encrypted: [locked] })).toBe("restore old from a as d");

@@ -100,7 +100,7 @@ export function explainRefusal(refusal: Refusal): string {
     case "stretched":
       return "the store is that of a stretch cluster; this command cannot recover such a cluster";
     case "claimsLocked":
-      return `no mon store can be used, and the command has no passphrase that opens ${refusal.places.join(", ")}; it reads those in Secrets, and none in Vault; restore Secret ${passphraseName("CLAIM")}, also with --from, or a mon's volume, or rebuild from the other OSDs with --without ${refusal.places.join(",")}`;
+      return `no mon store can be used, and the command has no passphrase that opens ${refusal.places.join(", ")}; it reads those in Secrets, and none in Vault; restore Secret ${passphraseName("CLAIM")}, also with --from, or a mon's volume, or rebuild from the other OSDs with --without ${refusal.places.join(",")}; a rebuild stops all OSDs, and one whose passphrase is lost never starts again`;
     case "claimsUnmarked":
       return `only the encrypted ${refusal.places.join(", ")} may have OSDs, and no header names their cluster; give its fsid with --fsid`;
     case "osdsMissing": {

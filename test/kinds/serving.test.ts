@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, test } from "@jest/globals";
 import { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { CephObjectStore } from "../../src/api/ceph-object-store/ceph-object-store.ts";
+import { CephError } from "../../src/ceph/ceph-error.ts";
 import { operatorKinds } from "../../src/kinds/index.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import type { Condition } from "../../src/runtime/pass/conditions.ts";
@@ -104,6 +105,19 @@ describe("a cluster with a pool and a store", () => {
       status: "True",
       message: expect.stringContaining("warning: osd.0 is nearly full, which holds up recovery"),
     });
+  });
+
+  test("full OSDs leave nothing Ready while Ceph fails to give its map", async () => {
+    const world = await createTestWorld({ ...options, from: made });
+    await fill(world, 0.99);
+    world.ceph.intercept(({ prefix }) => {
+      if (prefix === "osd dump") throw new CephError("EIO", prefix, "the answer is truncated");
+    });
+
+    await world.reconcile(fixtureOf(CephCluster).key);
+    await world.reconcileOthers();
+
+    for (const kind of [CephCluster, CephBlockPool, CephObjectStore]) expect((await readyOf(world, kind))?.status).not.toBe("True");
   });
 
   test("a pause stops everything", async () => {

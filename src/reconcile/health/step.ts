@@ -1,10 +1,10 @@
 import type { PoolDetail } from "../../ceph/commands/pool.ts";
-import { blocked, done, recheck, type StepOutcome, waiting } from "../pass/outcome.ts";
+import { blocked, done, doneFor, recheck, type StepOutcome, waiting } from "../pass/outcome.ts";
 import type { Act, World } from "../pass/pass.ts";
 import type { StepResult } from "../pass/steps.ts";
 import { formatFault } from "./explain.ts";
 import { type Fault, healthFaults } from "./faults.ts";
-import { observeHealth } from "./observe.ts";
+import { type HealthFacts, observeHealth } from "./observe.ts";
 import type { HealthReason } from "./reasons.ts";
 
 type Result = StepResult<never, HealthReason>;
@@ -15,11 +15,10 @@ type Result = StepResult<never, HealthReason>;
  */
 export async function checkClusterHealth(world: World, { ceph }: Act): Promise<Result> {
   if (world.ceph === undefined) return { outcome: done };
-  const faults = healthFaults(await observeHealth(ceph, world.ceph.status, world.now)).filter(
-    (each) => each.osds.length > 0 || each.isClusterWide,
-  );
+  const facts = await observeHealth(ceph, world.ceph.status, world.now);
+  const faults = healthFaults(facts).filter((each) => each.osds.length > 0 || each.isClusterWide);
   const warnings = faults.filter(({ code }) => code === "nearlyFull").map((fault) => formatFault(fault, world.cluster));
-  return { ...resultOf(faults, world, ({ isClusterWide }) => isClusterWide), warnings };
+  return { ...resultOf(faults, world, { facts, endsReady: ({ isClusterWide }) => isClusterWide }), warnings };
 }
 
 /**
@@ -32,12 +31,12 @@ export async function checkPoolsHealth(
   { poolsOf, earlier }: { readonly poolsOf: PoolsOf; readonly earlier: readonly StepOutcome<string>[] },
 ): Promise<Result> {
   const facts = world.ceph && (await observeHealth(ceph, world.ceph.status, world.now));
-  if (facts?.osdMap === undefined) return { outcome: done };
+  if (facts?.osdMap === undefined) return { outcome: doneWith(facts) };
   const lacksDomains = earlier.some((outcome) => "reason" in outcome && outcome.reason === "NotEnoughDomains");
   // that step names the cause of these PGs, and the right remedy
   const isExplained = ({ code, osds }: Fault) => code === "inactive" && osds.length === 0 && lacksDomains;
   const faults = healthFaults(facts, await poolsOf(facts.osdMap.pools)).filter((fault) => !isExplained(fault));
-  return resultOf(faults, world, () => true);
+  return resultOf(faults, world, { facts, endsReady: () => true });
 }
 
 type PoolsOf = (all: readonly PoolDetail[]) => readonly string[] | Promise<readonly string[]>;
@@ -49,7 +48,14 @@ const reasons: Readonly<Partial<Record<Fault["code"], HealthReason>>> = {
   quotaReached: "PoolQuotaReached",
 };
 
-function resultOf(faults: readonly Fault[], { cluster }: World, endsReady: (fault: Fault) => boolean): Result {
+/** A silent mgr stops no client, so it takes Ready from no object; but the question is asked again soon. */
+const doneWith = (facts?: HealthFacts): StepOutcome<never> => (facts?.lacksPgs ? doneFor(recheck.slowWork) : done);
+
+function resultOf(
+  faults: readonly Fault[],
+  { cluster }: World,
+  { facts, endsReady }: { readonly facts: HealthFacts; readonly endsReady: (fault: Fault) => boolean },
+): Result {
   const harms = faults.flatMap((fault) => {
     const reason = reasons[fault.code];
     return reason === undefined ? [] : [{ fault, reason, message: formatFault(fault, cluster) }];
@@ -60,7 +66,7 @@ function resultOf(faults: readonly Fault[], { cluster }: World, endsReady: (faul
     .map(({ fault, reason, message }) =>
       fault.code === "inactive" ? waiting(reason, message, recheck.slowWork) : blocked(reason, message, recheck.repair),
     );
-  const [outcome = done] = parts;
+  const [outcome = doneWith(facts)] = parts;
   const remarks = faults.filter(({ code }) => code === "degraded").map((fault) => formatFault(fault, cluster));
-  return { outcome, parts: parts.length === 0 ? [done] : parts, harms, remarks };
+  return { outcome, parts: parts.length === 0 ? [outcome] : parts, harms, remarks };
 }

@@ -37,7 +37,9 @@ const filesOf = async (folder: UserFolder) => (await folder.do("cd node_modules/
 test("both ways install the same files, only what runs, the manifests, and no Node", async () => {
   const files = await filesOf(packed);
 
-  expect(await filesOf(cloned)).toEqual(files);
+  // a chunk is named after its content, which includes the commit of the build
+  const withoutHashes = (names: string[]) => names.map((name) => name.replace(/-[A-Z2-7]{8}\.mjs$/, "")).sort();
+  expect(withoutHashes(await filesOf(cloned))).toEqual(withoutHashes(files));
   expect(files.filter((file) => !/^\.\/(dist\/.*\.mjs|lib\/.*\.(mjs|d\.ts)|manifests\/.*\.yaml)$/.test(file))).toEqual([
     "./LICENSE",
     "./README.md",

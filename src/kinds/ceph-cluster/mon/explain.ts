@@ -128,7 +128,7 @@ export function sayStranded({ context }: World, { decision, views }: MonPlan): s
 
 /** For a mon that joins, instead of `lost` or in addition to the others. */
 export function sayJoining({ world, plan, placed }: MonFindings, id: string, lost: MonView | undefined): string {
-  const joins = `mon ${id} on ${placed.find((mon) => mon.id === id)?.hostname ?? ""} ${troubleOf(world, plan, id) ?? "is joining"}`;
+  const joins = `${nameMon(placed.find((mon) => mon.id === id) ?? { id })} ${troubleOf(world, plan, id) ?? "is joining"}`;
   if (lost !== undefined) return `${sayReplacing(world, lost)}; ${joins}`;
   return `Adding a mon: ${countOf(plan, placed)} in quorum, ${world.context.spec.mon.count} wanted; ${joins}`;
 }
@@ -285,7 +285,7 @@ export function sayMons({ world, plan, placed, rollout }: MonFindings): string {
     if (mon === undefined || trouble === undefined) return [];
     const at = plan.seen === undefined ? undefined : lostAt(plan.seen, mon);
     const next = at === undefined || at <= world.now ? "" : `; it will be replaced at ${timeOfDay(at)} unless it comes back`;
-    return [`mon ${id} on ${mon.hostname ?? ""} ${trouble}${next}`];
+    return [`${nameMon(mon)} ${trouble}${next}`];
   });
   const inQuorum = `${countOf(plan, placed)} in quorum`;
   const head =

@@ -122,13 +122,13 @@ describe("jackdaw backup", () => {
   test("saves text that Ceph takes for binary, and names what it cannot save", async () => {
     const { world, key, said, written, run } = await scene();
     const identity = await cephIdentity(world.kube, namespace, []);
-    const values = { banner: "10 €", blob: "\ufffd", "config-history/1/": "x" };
+    const values = { banner: "10 €", blob: "\ufffd", "config-history/1/": "\ufffd", "config-history/1/+a": "x" };
     for (const [name, value] of Object.entries(values)) if (identity) await configKeySet(world.ceph.connect(identity), name, value);
 
     await run("-");
 
     const { configKeys } = await unseal(Buffer.concat(written), readFileSync(key, "utf8"));
-    expect(Object.keys(values).map((name) => configKeys[name])).toEqual(["10 €", undefined, undefined]);
+    expect(Object.keys(values).map((name) => configKeys[name])).toEqual(["10 €", undefined, undefined, undefined]);
     expect(said.at(-1)).toBe("The backup lacks these entries of config-key, which are not text: blob");
   });
 

@@ -79,13 +79,15 @@ export async function collectBackup({ kube, connector, clock }: BackupTools, nam
     namespace,
     identity: { fsid: identity.fsid, monKey: identity.monKey, adminKey: identity.adminKey },
     users: [...(await authList(ceph))],
-    // a new store numbers its own history, and mgrs collect crashes and the health of disks again
-    configKeys: Object.fromEntries(Object.entries(values).filter(([key]) => !/^(?:config-history|device|mgr\/crash)\//.test(key))),
+    configKeys: Object.fromEntries(Object.entries(values).filter(([key]) => isNeeded(key))),
     maps,
     objects: await objectsOf(kube, namespace, cluster),
   };
-  return { content, binaryKeys };
+  return { content, binaryKeys: binaryKeys.filter(isNeeded) };
 }
+
+/** A new store numbers its own history, and mgrs collect crashes and the health of disks again. */
+const isNeeded = (key: string) => !/^(?:config-history|device|mgr\/crash)\//.test(key);
 
 async function mapsOf(ceph: Ceph): Promise<object> {
   const [osd, mon, fs, crush, config] = await Promise.all([osdDump(ceph), monDump(ceph), fsDump(ceph), crushDump(ceph), configDump(ceph)]);

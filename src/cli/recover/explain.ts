@@ -61,7 +61,7 @@ export function explainPlan(plan: Plan, { stores }: Pick<Survey, "stores">, lost
     case "restore":
       if (plan.name === plan.store.name) return steps(`go on with ${sayStore(plan.store)}, which an interrupted run has prepared`, ...rest);
       return [
-        ...steps("stop all mons", `make a copy of the store of ${sayStore(plan.store)} the only mon, ${plan.name}`, ...rest),
+        ...steps("stop all mons and mgrs", `make a copy of the store of ${sayStore(plan.store)} the only mon, ${plan.name}`, ...rest),
         ...sayUnseen(plan.store, stores),
       ];
     case "rebuild":

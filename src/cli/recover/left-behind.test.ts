@@ -31,8 +31,8 @@ describe("with the objects of Rook 1.20.6", () => {
 
     await scene.run();
 
-    expect(scene.writes.filter((write) => write.includes("Deployment"))).toEqual(
-      ["a", "b", "c"].map((id) => `delete Deployment rook-ceph-mon-${id}`),
+    expect(scene.writes.filter((write) => write.includes("Deployment")).sort()).toEqual(
+      ["mgr-a", "mgr-b", "mon-a", "mon-b", "mon-c"].map((id) => `delete Deployment rook-ceph-${id}`),
     );
     const { data, maxMonId, mapping = "" } = await endpointsOf(scene);
     expect({ data, maxMonId }).toEqual({ data: `d=${address}:6789`, maxMonId: "3" });

@@ -110,7 +110,7 @@ test("after a lost quorum, the new mon has the address of the last one, and the 
   expect(await endOf(scene)).toMatchObject({
     ...{ endpoints: `d=${address}:6789`, services: [`rook-ceph-mon-d=${address}`], aside: ["c"] },
     stores: [[], [], [{ name: "d", mons: { d: address } }]],
-    daemons: expect.arrayContaining(["mgr-a", "osd-0"]),
+    daemons: ["osd-0", "osd-1", "osd-2"],
   });
   expect(scene.said).toContainEqual(expect.stringContaining("no readable store of mon a, b."));
 });

@@ -47,9 +47,9 @@ export function awaitOperator(
 }
 
 /**
- * Stops the mons, the Jobs that prepare OSDs, and the daemons of any other cluster than `fsid`; with `isAll` every daemon. It deletes their
- * Deployments, which the operator creates again. Those of OSDs are only scaled to 0: they keep mons without a store from forming an empty
- * cluster, and the spec may no longer name their disks.
+ * Stops the mons, the mgrs, the Jobs that prepare OSDs, and the daemons of any other cluster than `fsid`; with `isAll` every daemon. It deletes
+ * their Deployments, which the operator creates again. Those of OSDs are only scaled to 0: they keep mons without a store from forming an
+ * empty cluster, and the spec may no longer name their disks.
  */
 export async function stopDaemons({ kube, clock }: RecoveryTools, namespace: string, fsid: string, isAll: boolean): Promise<void> {
   const selection = { namespace, labels: { rook_cluster: namespace } };
@@ -62,7 +62,9 @@ export async function stopDaemons({ kube, clock }: RecoveryTools, namespace: str
   const how = { propagationPolicy: "Background" } as const;
   for (const { metadata } of (await kube.list(Job, selection)).filter(mustStop))
     await kube.delete(Job, { namespace, name: metadata.name }, how);
-  for (const deployment of (await kube.list(Deployment, selection)).filter(mustStop)) {
+  // a mgr that has outlived the quorum may never join the new one; it holds no data, so one on a lost node is not awaited
+  const mustGo = (deployment: Deployment) => mustStop(deployment) || appOf(deployment) === apps.mgr;
+  for (const deployment of (await kube.list(Deployment, selection)).filter(mustGo)) {
     if (appOf(deployment) !== apps.osd) await kube.delete(Deployment, { namespace, name: deployment.metadata.name }, how);
     else if (scaledDown(deployment) === undefined) await scale(kube, deployment, 0);
   }

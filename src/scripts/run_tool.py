@@ -1,5 +1,6 @@
 # Becomes the program that its arguments name, such as ceph or rbd. The first line of standard input is JSON: {"configuration", "hasInput"}.
 # The rest is the program's input. The configuration contains the key, which no process list shows and no disk gets.
+import ctypes
 import json
 import os
 import signal
@@ -14,8 +15,9 @@ while not line.endswith(b"\n"):
     line += byte
 asked = json.loads(line)
 
-# not in CEPH_ARGS: ceph appends that to its arguments, so after a "--" the key would be a part of the command
-configuration = os.memfd_create("ceph.conf", 0)
+# Not in CEPH_ARGS: ceph appends that to its arguments, so after a "--" the key would be a part of the command.
+# Python offers os.memfd_create only if the C library that it was built against had it.
+configuration = ctypes.CDLL(None).memfd_create(b"ceph.conf", 0)
 os.write(configuration, asked["configuration"].encode())
 os.environ["CEPH_CONF"] = "/proc/self/fd/%d" % configuration
 os.environ.pop("CEPH_ARGS", None)

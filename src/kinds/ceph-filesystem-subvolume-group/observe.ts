@@ -36,7 +36,7 @@ export async function look(world: World, act: Act): Promise<View> {
 /** The pools that the group's files need: the file system's metadata pool, its first data pool, in which every file has an object, and their own. */
 export async function poolsOfGroup({ object: { spec } }: World, { ceph }: Act, all: readonly PoolDetail[]): Promise<string[]> {
   // the key of an external cluster may lack the right
-  const map = await orUndefined(fsDump(ceph));
+  const map = await orUndefined(fsDump(ceph), "EACCES");
   const mdsmap = map && filesystemIn(map, spec.filesystemName)?.mdsmap;
   if (mdsmap === undefined) return [];
   const ids = [mdsmap.metadata_pool, mdsmap.data_pools[0]];

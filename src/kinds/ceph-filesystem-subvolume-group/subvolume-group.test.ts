@@ -12,6 +12,8 @@ import {
 import { CephError } from "../../ceph/ceph-error.ts";
 import type { GroupPins } from "../../ceph/commands/subvolume-groups.ts";
 import { Deployment } from "../../kube/kinds.ts";
+import { createReconciler } from "../../reconcile/create-reconciler.ts";
+import { subvolumeGroupKind } from "./kind.ts";
 
 const namespace = "rook-ceph";
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
@@ -234,6 +236,21 @@ describe("a CephFilesystemSubVolumeGroup", () => {
     expect(await find("team")).toBeUndefined();
     expect(await world.kube.get(CephFilesystem, { namespace, name: "myfs" })).toBeUndefined();
     expect(groups()).toBeUndefined();
+  });
+
+  test.each([
+    ["EACCES", { status: "True" }],
+    ["EIO", { status: "False", reason: "StepFailed", message: expect.stringContaining("health: ") }],
+  ] as const)("its health check ignores only a missing right to read the file system: %s", async (code, wanted) => {
+    await admin("osd set", { key: "pause" });
+    // only the health check reads the OSD map
+    let isChecking = false;
+    world.ceph.intercept(({ prefix }) => {
+      if (prefix === "osd dump") isChecking = true;
+      if (prefix === "fs dump" && isChecking) throw new CephError(code, prefix, "refused");
+    });
+    await createReconciler(subvolumeGroupKind, world.dependencies).reconcile({ namespace, name: "team" }, new AbortController().signal);
+    expect(await ready("team")).toMatchObject(wanted);
   });
 
   test("waits a minute for a mgr that fails, before it leaves the group to a file system that is being deleted", async () => {

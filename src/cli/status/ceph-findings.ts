@@ -8,7 +8,7 @@ import { explainFault } from "../../reconcile/health/explain.ts";
 import { type Fault, healthFaults } from "../../reconcile/health/faults.ts";
 import { allClaims, claimsInPools } from "./claims.ts";
 import { isUnready, type Observed } from "./observe.ts";
-import type { Finding } from "./problems.ts";
+import { type Finding, helpToWait } from "./problems.ts";
 
 /** The code of each fault, and the topics that may cause it. It explains the topic of its own name. */
 const ofFault: Readonly<Record<Fault["code"], { readonly code: string; readonly follows: readonly string[] }>> = {
@@ -59,6 +59,7 @@ export function cephFindings(seen: Observed, isOperatorDown: boolean): Finding[]
     return [
       ...lostInCeph(seen, ceph.health.status),
       ...faults,
+      ...(faults.some(({ code }) => code === ofFault.inactive.code) ? [] : peeringFindings(ceph.health.status)),
       ...raised.map(([code, { severity, summary }]) => checkFinding({ code, severity, message: summary.message })),
     ];
   }
@@ -71,6 +72,28 @@ export function cephFindings(seen: Observed, isOperatorDown: boolean): Finding[]
   const help = [`check that the mons are well: kubectl logs -n ${seen.namespace} -l app=${apps.mon}`];
   const silent = { code: "CephUnreachable", summary: "Ceph does not answer this command", detail: ceph.words, help };
   return [{ ...silent, severity: hasRun(seen) ? "fault" : "progress", follows: ["mon"] }, ...checks];
+}
+
+/** How many PGs there are, and in which states. Undefined without any, or without an active mgr, which alone knows them. */
+export function countPgs({ mgrmap, pgmap }: CephStatus): Readonly<Record<"total" | "clean" | "inactive", number>> | undefined {
+  if (!mgrmap.available || pgmap.num_pgs === 0) return undefined;
+  const count = (has: (states: readonly string[]) => boolean) =>
+    pgmap.pgs_by_state.reduce((sum, each) => sum + (has(each.state_name.split("+")) ? each.count : 0), 0);
+  const serves = (states: readonly string[]) => states.includes("active") && !states.includes("stale");
+  return {
+    total: pgmap.num_pgs,
+    clean: count((states) => serves(states) && states.includes("clean")),
+    inactive: count((states) => !serves(states)),
+  };
+}
+
+/** The operator overlooks PGs that have only begun to peer, so that Ready does not flap. A script that waits for Ceph must not. */
+function peeringFindings(status: CephStatus): Finding[] {
+  const { total = 0, inactive = 0 } = countPgs(status) ?? {};
+  if (inactive === 0) return [];
+  const summary = `${inactive} of ${total} placement groups are not active yet, so their clients wait`;
+  const { follows } = ofFault.inactive;
+  return [{ severity: "progress", code: "PlacementGroupsPeering", summary, help: [helpToWait], explains: ["inactive"], follows }];
 }
 
 /** Ceph notices a lost node before Kubernetes does. If it lasts, the operator names the daemons. */

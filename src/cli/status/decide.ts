@@ -7,7 +7,7 @@ import { cephVersionLabel } from "../../daemons/labels.ts";
 import { labelled } from "../../daemons/lookups.ts";
 import { daemonTypes } from "../../kinds/index.ts";
 import type { Deployment } from "../../kube/index.ts";
-import { cephFindings, recordOf } from "./ceph-findings.ts";
+import { cephFindings, countPgs, recordOf } from "./ceph-findings.ts";
 import {
   daemonsAway,
   driverFindings,
@@ -196,23 +196,14 @@ function cephFigures(seen: Observed, isOperatorDown: boolean): Pick<Status, "cep
     const ceph = health === undefined ? undefined : { health, isLive: false };
     return { ceph, capacity: capacityOf(capacity?.bytesUsed, capacity?.bytesTotal), placementGroups: undefined, recovery: undefined };
   }
-  const { health, mgrmap } = seen.ceph.health.status;
+  const { health } = seen.ceph.health.status;
   const pgmap: CephStatus["pgmap"] & Recovering = seen.ceph.health.status.pgmap;
   const { degraded_objects: degraded = 0, misplaced_objects: misplaced = 0, recovering_bytes_per_sec: bytesPerSecond = 0 } = pgmap;
   const copies = pgmap.degraded_total ?? pgmap.misplaced_total ?? 0;
-  const count = (has: (states: readonly string[]) => boolean) =>
-    pgmap.pgs_by_state.reduce((sum, each) => sum + (has(each.state_name.split("+")) ? each.count : 0), 0);
-  const serves = (states: readonly string[]) => states.includes("active") && !states.includes("stale");
-  const pgs = {
-    total: pgmap.num_pgs,
-    clean: count((states) => serves(states) && states.includes("clean")),
-    inactive: count((states) => !serves(states)),
-  };
   return {
     ceph: { health: health.status, isLive: true },
     capacity: capacityOf(pgmap.bytes_used, pgmap.bytes_total),
-    // only an active mgr knows the PGs
-    placementGroups: mgrmap.available && pgs.total > 0 ? pgs : undefined,
+    placementGroups: countPgs(seen.ceph.health.status),
     recovery: degraded + misplaced > 0 ? { degraded, misplaced, copies, bytesPerSecond } : undefined,
   };
 }

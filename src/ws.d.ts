@@ -17,7 +17,11 @@ declare module "ws" {
       options: { agent: Agent; headers: OutgoingHttpHeaders; handshakeTimeout: number; perMessageDeflate: boolean },
     );
     readonly protocol: string;
-    send(data: Buffer): void;
+    /** Calls `sent` once the kernel has the message, or with the reason why it never will. */
+    send(data: Buffer, sent?: (error?: Error | null) => void): void;
+    /** Stops reading from the connection; messages that were read already still arrive. */
+    pause(): void;
+    resume(): void;
     /** Closes the connection after the messages that were sent. */
     close(code: number): void;
     /** Drops the connection at once. */

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough, Readable, Writable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
+import { finished } from "node:stream/promises";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { hasPython } from "../../test/support/has-python.ts";
 import { createSettledWorld, type TestWorld } from "../../test/support/test-world.ts";
@@ -35,11 +36,11 @@ describe("jackdaw tools", () => {
 
   async function tools(
     args: readonly string[],
-    { exec = cephPrograms(world.ceph, world.clock), output = undefined as Writable | undefined } = {},
+    { exec = cephPrograms(world.ceph, world.clock), input = [bytes] as Iterable<Buffer>, output = undefined as Writable | undefined } = {},
   ) {
     inPod = exec;
     const { flags, operands } = readFlags(commands.tools, args);
-    const [stdin, stdout, stderr] = [Readable.from([bytes]), new PassThrough(), new PassThrough()];
+    const [stdin, stdout, stderr] = [Readable.from(input), new PassThrough(), new PassThrough()];
     const code = await runTool(flags, operands, { env: { KUBECONFIG: join(folder, "config") }, stdin, stdout: output ?? stdout, stderr });
     return { code, out: await text(stdout.end()), errors: await text(stderr.end()), hasRead: stdin.readableDidRead };
   }
@@ -68,6 +69,49 @@ describe("jackdaw tools", () => {
     expect(seen.command).toEqual(toolCommand(line));
     expect(seen.command.join(" ")).not.toContain(key);
     expect(seen.input.subarray(seen.input.indexOf("\n") + 1)).toEqual(bytes);
+  });
+
+  const mebibyte = Buffer.alloc(2 ** 20);
+
+  test("reads its input no faster than the Pod takes it", async () => {
+    const count = { read: 0, taken: 0, ahead: 0 };
+    function* input() {
+      for (; count.read < 64 * mebibyte.length; count.read += mebibyte.length) {
+        count.ahead = Math.max(count.ahead, count.read - count.taken);
+        yield mebibyte;
+      }
+    }
+    const exec: SimExec = async ({ stdin }) => {
+      for await (const chunk of stdin) count.taken += Buffer.byteLength(chunk);
+      return 0;
+    };
+
+    await tools(["rbd", "import", "-", "a/b"], { exec, input: input() });
+
+    expect(count.taken).toBeGreaterThan(count.read);
+    // the streams and the kernel's buffers hold some
+    expect(count.ahead).toBeLessThan(48 * mebibyte.length);
+  });
+
+  test("takes output no faster than its reader", async () => {
+    const exec: SimExec = ({ stdout }) => {
+      for (let n = 0; n < 2048; n += 1) stdout("x".repeat(4096));
+      return Promise.resolve(0);
+    };
+    const count = { written: 0, waiting: 0 };
+    const output = new Writable({
+      write(chunk: Buffer, _encoding, done) {
+        count.written += chunk.length;
+        count.waiting = Math.max(count.waiting, this.writableLength);
+        setImmediate(done);
+      },
+    });
+
+    await tools(["rbd", "export", "a/b", "-"], { exec, output });
+    await finished(output.end());
+
+    expect(count.written).toBe(8 * mebibyte.length);
+    expect(count.waiting).toBeLessThan(mebibyte.length);
   });
 
   test("ends when its output cannot be written", async () => {

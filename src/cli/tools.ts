@@ -44,11 +44,11 @@ export async function runTool(flags: Texts<"namespace" | "kubeconfig" | "context
     io.stdout.on("error", (error) => reader.abort(error));
     const session = createExecSessions(credentials)({
       ...{ namespace, pod, container: "mon", command: toolCommand(line), input: hasInput ? "ending" : "open", signal: reader.signal },
-      onStdout: (chunk) => void io.stdout.write(chunk),
-      onStderr: (chunk) => void io.stderr.write(chunk),
+      onStdout: (chunk) => new Promise((written) => io.stdout.write(chunk, written)),
+      onStderr: (chunk) => new Promise((written) => io.stderr.write(chunk, written)),
     });
     session.write(toolRequest(identity, hasInput));
-    if (hasInput) io.stdin.on("data", session.write).on("end", session.endInput);
+    if (hasInput) session.pipeInput(io.stdin);
     try {
       return await session.exitCode;
     } catch (error) {
@@ -57,7 +57,7 @@ export async function runTool(flags: Texts<"namespace" | "kubeconfig" | "context
       if (code === "EPIPE") return readerLeft;
       throw new SettingsError(`cannot write the output of ${tool} (${code}); it is incomplete`, { cause: error });
     } finally {
-      if (hasInput) io.stdin.pause();
+      if (hasInput) io.stdin.unpipe().pause();
     }
   });
 }

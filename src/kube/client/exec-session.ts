@@ -1,8 +1,9 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
-import { Readable, Writable } from "node:stream";
+import { type Readable, Transform, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { V1Status } from "@kubernetes/client-node";
 import type { WebSocketInterface } from "@kubernetes/client-node/dist/web-socket-handler.js";
+import type { WebSocket } from "ws";
 import type { ClusterCredentials } from "../credentials/cluster-credentials.ts";
 import { withRenewedCredentials } from "../credentials/renew-credentials.ts";
 import { KubeError } from "../kube-error.ts";
@@ -17,8 +18,10 @@ export interface ExecRequest {
   readonly command: readonly string[];
   /** `open`: the input stays open while the command runs. `ending`: `endInput` ends it, which requires version 5 of the protocol. */
   readonly input: "none" | "open" | "ending";
-  readonly onStdout: (chunk: Buffer) => void;
-  readonly onStderr: (chunk: Buffer) => void;
+  /** If it returns a promise, the session stops reading from the connection until that resolves. A rejection ends the session. */
+  readonly onStdout: (chunk: Buffer) => unknown;
+  /** Like `onStdout`. */
+  readonly onStderr: (chunk: Buffer) => unknown;
   /** Closes the connection. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -29,6 +32,8 @@ export interface ExecSession {
   readonly write: (input: string | Uint8Array) => void;
   /** Ends its standard input; only for `input: "ending"`. */
   readonly endInput: () => void;
+  /** Writes a stream to its standard input, no faster than the connection takes it, and then ends that; only for `input: "ending"`. */
+  readonly pipeInput: (source: NodeJS.ReadableStream) => void;
   /** Its exit code, after all its output. Rejects with a `KubeError`: `aborted` by the signal, else `unreachable`, with the server's message and status if it refuses. */
   readonly exitCode: Promise<number>;
 }
@@ -48,13 +53,17 @@ const chunkBytes = 32_768;
 export function createExecSessions(credentials: ClusterCredentials): (request: ExecRequest) => ExecSession {
   const pool = createConnectionPool(credentials);
   return (request) => {
-    const stdin = new Readable({ objectMode: true, read: () => {} });
-    return {
-      write: (input) => {
-        const bytes = Buffer.from(input);
+    const stdin = new Transform({
+      readableObjectMode: true,
+      transform: (bytes: Buffer, _encoding, done) => {
         for (let at = 0; at < bytes.length; at += chunkBytes) stdin.push(bytes.subarray(at, at + chunkBytes));
+        done();
       },
-      endInput: () => void stdin.push(null),
+    });
+    return {
+      write: (input) => void stdin.write(Buffer.from(input)),
+      endInput: () => void stdin.end(),
+      pipeInput: (source) => void source.pipe(stdin),
       exitCode: withRenewedCredentials(credentials, () => run(request, request.input === "none" ? null : stdin, { credentials, pool })),
     };
   };
@@ -66,7 +75,7 @@ async function run(
   stdin: Readable | null,
   { credentials, pool }: { credentials: ClusterCredentials; pool: ConnectionPool },
 ): Promise<number> {
-  const [{ WebSocket }, { Exec, KubeConfig }] = await Promise.all([import("ws"), import("../credentials/client-library.ts")]);
+  const [ws, { Exec, KubeConfig }] = await Promise.all([import("ws"), import("../credentials/client-library.ts")]);
   const [agent, headers] = [await pool.agent(), await identityHeaders(credentials)];
   const { namespace, pod, container, command, signal } = request;
   const what = `exec in Pod ${namespace}/${pod}`;
@@ -75,12 +84,12 @@ async function run(
   const { promise: ended, resolve, reject } = Promise.withResolvers<V1Status>();
   const onAbort = (): void => reject(canceled());
   signal?.addEventListener("abort", onAbort, { once: true });
-  let close = () => {};
+  let connection: WebSocket | undefined;
   // client-node's own connection hides why the server refuses, cannot be canceled, and loses the output if the protocol cannot end the input
   const connect: WebSocketInterface["connect"] = (path, _onText, onMessage) => {
     const protocols = request.input === "ending" ? ["v5.channel.k8s.io"] : ["v5.channel.k8s.io", "v4.channel.k8s.io"];
-    const socket = new WebSocket(credentials.server + path, protocols, { agent, headers, handshakeTimeout, perMessageDeflate: false });
-    close = () => socket.terminate();
+    const socket = new ws.WebSocket(credentials.server + path, protocols, { agent, headers, handshakeTimeout, perMessageDeflate: false });
+    connection = socket;
     socket.on("unexpected-response", (_request, response) => void refusal(what, response, headers).then(reject));
     socket.on("error", (error) => reject(noAnswer(what, credentials, error)));
     socket.on("close", () => reject(new KubeError("unreachable", `Cannot ${what}: the connection closed before the command exited`)));
@@ -93,9 +102,14 @@ async function run(
         reject(new KubeError("unreachable", `Cannot ${what}: ${String(cause)}`, { cause }));
       }
     });
-    return new Promise((opened) => socket.once("open", () => opened(socket)));
+    return new Promise((opened) => socket.once("open", () => opened(paced(socket, stdin))));
   };
-  const [stdout, stderr] = [sinkOf(request.onStdout), sinkOf(request.onStderr)];
+  let unfinished = 0;
+  const pauseFor = (delivery: Promise<unknown>): void => {
+    if (++unfinished === 1) connection?.pause();
+    delivery.then(() => --unfinished === 0 && connection?.resume(), reject);
+  };
+  const [stdout, stderr] = [sinkOf(request.onStdout, pauseFor), sinkOf(request.onStderr, pauseFor)];
   new Exec(new KubeConfig(), { connect })
     .exec(encodeURIComponent(namespace), encodeURIComponent(pod), container, [...command], stdout, stderr, stdin, false, resolve)
     .catch(reject);
@@ -103,14 +117,25 @@ async function run(
     return exitCodeOf(what, await ended);
   } finally {
     signal?.removeEventListener("abort", onAbort);
-    close();
+    connection?.terminate();
   }
 }
 
-function sinkOf(receive: (chunk: Buffer) => void): Writable {
+/** client-node sends all input at once. With this socket, the input rests until each message has left, and for good if one cannot. */
+function paced(socket: WebSocket, stdin: Readable | null): WebSocket {
+  const send = socket.send.bind(socket);
+  socket.send = (message) => {
+    stdin?.pause();
+    send(message, (error) => error ?? stdin?.resume());
+  };
+  return socket;
+}
+
+function sinkOf(receive: ExecRequest["onStdout"], pauseFor: (delivery: Promise<unknown>) => void): Writable {
   const sink = new Writable({
     write: (chunk: Buffer, _encoding, done) => {
-      receive(chunk);
+      const delivery = receive(chunk);
+      if (delivery instanceof Promise) pauseFor(delivery);
       done();
     },
   });

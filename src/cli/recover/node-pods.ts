@@ -2,7 +2,7 @@ import { serviceAccounts } from "../../daemons/names.ts";
 import { nodeObjectName } from "../../daemons/pod/node-object-name.ts";
 import { hostFolder, imageOf } from "../../daemons/pod/pod-parts.ts";
 import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
-import { lvmLocks } from "../../kinds/ceph-cluster/for-recovery.ts";
+import { asRoot, claimMapper, claimNodes, lvmLocks } from "../../kinds/ceph-cluster/for-recovery.ts";
 import { Pod, type PodSpec } from "../../kube/index.ts";
 import { container } from "./node-program.ts";
 import type { Site } from "./observe.ts";
@@ -20,22 +20,17 @@ const hostnameLabel = "kubernetes.io/hostname";
 /** Seconds after which the Pods of a killed command end. */
 const lifeSeconds = 12 * 3600;
 
-/**
- * Decrypted views appear only in the node's /dev, and the runtime creates no device of a claim in a container that mounts that. So an
- * earlier container copies them to this folder, as in the OSD's Pod. It is in memory, because a disk may be mounted with nodev.
- */
-const claimNodes = { name: "claim-nodes", mountPath: "/claims" } as const;
+/** Decrypted views appear only in the node's /dev, and a container that mounts that gets the devices of claims only as copies. */
+const claimsMount = { name: claimNodes.name, mountPath: "/claims" } as const;
 
 /** A Pod that waits for the command's requests. It is never on the host network, because it runs mons without authentication. */
 function podFor(site: Site, app: string, place: Place): Pod {
   const { context, image } = site;
   const { claims, mon, views = [] } = place;
   const volumes = claims.map((claimName, index) => ({ name: `claim-${index}`, persistentVolumeClaim: { claimName } }));
-  const devices = Object.fromEntries(views.map((view, index) => [view, `${claimNodes.mountPath}/claim-${index}`]));
+  const devices = Object.fromEntries(views.map((view, index) => [view, `${claimsMount.mountPath}/claim-${index}`]));
   const wanted = claims.length === 0 ? {} : { claim: { mon, devices } };
   const volumeDevices = views.map((_, index) => ({ name: `claim-${index}`, devicePath: `/claim-devices/claim-${index}` }));
-  const common = { ...imageOf(context, image), securityContext: { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false } };
-  const copy = ["cp", "--archive", "--remove-destination", ...volumeDevices.map(({ devicePath }) => devicePath), claimNodes.mountPath];
   return {
     apiVersion: "v1",
     kind: "Pod",
@@ -49,18 +44,18 @@ function podFor(site: Site, app: string, place: Place): Pod {
       enableServiceLinks: false,
       restartPolicy: "Never",
       terminationGracePeriodSeconds: 1,
-      initContainers:
-        views.length === 0 ? [] : [{ name: "map-claims", ...common, command: copy, volumeMounts: [claimNodes], volumeDevices }],
+      initContainers: views.length === 0 ? [] : [claimMapper(context, image, volumeDevices)],
       containers: [
         {
           name: container,
-          ...common,
+          ...imageOf(context, image),
+          securityContext: asRoot,
           command: ["sleep", String(lifeSeconds)],
           env: [{ name: "WANTED", value: JSON.stringify(wanted) }],
           volumeMounts: [
             { name: "data-dir", mountPath: "/data-dir" },
             ...(mon === undefined ? [{ name: "devices", mountPath: "/dev" }] : [{ name: "claim-0", mountPath: "/mon-claim" }]),
-            ...(claims.length === 0 ? [lvmLocks.mount] : [claimNodes]),
+            ...(claims.length === 0 ? [lvmLocks.mount] : [claimsMount]),
             { name: "scratch", mountPath: "/scratch" },
           ],
         },
@@ -70,7 +65,7 @@ function podFor(site: Site, app: string, place: Place): Pod {
         hostFolder("devices", "/dev"),
         lvmLocks.volume,
         { name: "scratch", emptyDir: {} },
-        { name: claimNodes.name, emptyDir: { medium: "Memory" } },
+        claimNodes,
         ...volumes,
       ],
     },

@@ -6,7 +6,7 @@ export { configSecret, endpointsConfigMap } from "./mon/network/build-endpoints.
 export { nodeAddress, nodeAddresses } from "./mon/network/node-address.ts";
 export { takesMon, zonesIn } from "./mon/placement/zones.ts";
 export { monService } from "./mon/pod/build.ts";
-export { lvmLocks } from "./osd/device-pod.ts";
+export { asRoot, claimMapper, claimNodes, lvmLocks } from "./osd/device-pod.ts";
 export { apps, names } from "./pass/names.ts";
 export type { PlacedMon } from "./pass/placed-mon.ts";
 export { mgrType } from "./pods/daemon-types.ts";

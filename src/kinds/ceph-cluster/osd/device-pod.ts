@@ -1,4 +1,4 @@
-import type { DaemonContext } from "../../../daemons/pod/context.ts";
+import type { BuildContext, DaemonContext } from "../../../daemons/pod/context.ts";
 import { configVolume, hostFolder, imageEnv, imageOf, keyringVolume, lastMessage, monEnv } from "../../../daemons/pod/pod-parts.ts";
 import { type Container, escapeReferences, type PodSpec, type PodTemplateSpec } from "../../../kube/index.ts";
 import { names, serviceAccounts } from "../pass/names.ts";
@@ -35,12 +35,13 @@ interface DevicePod extends DevicePodParts {
   readonly spec: Partial<PodSpec>;
 }
 
-const claimNodes = { name: "claim-nodes", emptyDir: { medium: "Memory" } } as const;
-const asRoot = { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false } as const;
+/** The folder that `claimMapper` fills. It is in memory, because a disk may be mounted with nodev. */
+export const claimNodes = { name: "claim-nodes", emptyDir: { medium: "Memory" } } as const;
+/** The security context of a container that opens a node's devices. */
+export const asRoot = { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false } as const;
 
 /** The runtime creates no device of a claim in a container that mounts the node's /dev, so an earlier container copies them to a folder. */
-function claimMapper(context: DaemonContext, image: string, volumeDevices: NonNullable<Container["volumeDevices"]>): Container {
-  const { resources } = settingsOf(context, "prepareosd");
+export function claimMapper(context: BuildContext, image: string, volumeDevices: NonNullable<Container["volumeDevices"]>): Container {
   return {
     name: "map-claims",
     ...imageOf(context, image),
@@ -49,7 +50,6 @@ function claimMapper(context: DaemonContext, image: string, volumeDevices: NonNu
     securityContext: asRoot,
     volumeMounts: [{ name: claimNodes.name, mountPath: "/claims" }],
     volumeDevices,
-    ...(resources ? { resources } : {}),
   };
 }
 
@@ -68,7 +68,9 @@ export function devicePodTemplate(context: DaemonContext, pod: DevicePod): PodTe
       restartPolicy: pod.spec.restartPolicy ?? "Never",
       // the program needs the node's processes to see which devices are mounted there, and must end although a disk hangs
       hostPID: true,
-      ...(pod.volumeDevices && { initContainers: [claimMapper(context, pod.image, pod.volumeDevices)] }),
+      ...(pod.volumeDevices && {
+        initContainers: [{ ...claimMapper(context, pod.image, pod.volumeDevices), ...(resources && { resources }) }],
+      }),
       containers: [
         {
           name: pod.containerName,

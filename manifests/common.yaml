@@ -171,7 +171,7 @@ rules:
   # only for mons on volume claims; list: for jackdaw plan
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
-    verbs: [create, delete, get, list, patch]
+    verbs: [create, delete, get, list, patch, watch]
   # create: only in a dry run, before a daemon is stopped; patch: the label that tells the active mgr
   - apiGroups: [""]
     resources: [pods]
@@ -188,7 +188,7 @@ rules:
   # only for OSDs on encrypted volume claims
   - apiGroups: [batch]
     resources: [cronjobs]
-    verbs: [create, delete, get, list, patch]
+    verbs: [create, delete, get, list, patch, watch]
   # only for the mgrs of an external cluster
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
@@ -198,7 +198,7 @@ rules:
     verbs: [create, delete, get, list, patch, watch]
   - apiGroups: [monitoring.coreos.com]
     resources: [servicemonitors]
-    verbs: [create, delete, get, list, patch]
+    verbs: [create, delete, get, list, patch, watch]
   # owner references that block their owner's deletion need this where the API server enforces it
   - apiGroups: [ceph.rook.io]
     resources:
@@ -309,16 +309,16 @@ rules:
     verbs: [get, list, watch]
   - apiGroups: [csi.ceph.io]
     resources: [cephconnections]
-    verbs: [create, delete, get, patch]
+    verbs: [create, delete, get, list, patch, watch]
   - apiGroups: [csi.ceph.io]
     resources: [clientprofiles]
-    verbs: [create, delete, get, list, patch]
+    verbs: [create, delete, get, list, patch, watch]
   - apiGroups: [csi.ceph.io]
     resources: [drivers]
-    verbs: [list]
+    verbs: [list, watch]
   - apiGroups: [csi.ceph.io]
     resources: [operatorconfigs]
-    verbs: [get]
+    verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -51,7 +51,7 @@ rules:
   # only for mons on volume claims; list: for jackdaw plan
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
-    verbs: [create, delete, get, list, patch]
+    verbs: [create, delete, get, list, patch, watch]
   # create: only in a dry run, before a daemon is stopped; patch: the label that tells the active mgr
   - apiGroups: [""]
     resources: [pods]
@@ -68,7 +68,7 @@ rules:
   # only for OSDs on encrypted volume claims
   - apiGroups: [batch]
     resources: [cronjobs]
-    verbs: [create, delete, get, list, patch]
+    verbs: [create, delete, get, list, patch, watch]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [create, delete, get, list, patch]
@@ -77,7 +77,7 @@ rules:
     verbs: [create, delete, get, list, patch, watch]
   - apiGroups: [monitoring.coreos.com]
     resources: [servicemonitors]
-    verbs: [create, delete, get, list, patch]
+    verbs: [create, delete, get, list, patch, watch]
   # owner references that block their owner's deletion need this where the API server enforces it
   - apiGroups: [ceph.rook.io]
     resources:

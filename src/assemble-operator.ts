@@ -15,7 +15,7 @@ import {
   type Stored,
 } from "./kube/index.ts";
 import { createReconciler } from "./reconcile/create-reconciler.ts";
-import { heldKinds } from "./reconcile/deletion/held-kinds.ts";
+import { heldKinds, withOnDemand } from "./reconcile/deletion/held-kinds.ts";
 import type { OperatorDependencies } from "./reconcile/dependencies.ts";
 import type { KindDefinition, ManagedObject } from "./reconcile/kind-definition.ts";
 import { untilTurn } from "./reconcile/take-turns.ts";
@@ -109,7 +109,7 @@ export function assembleOperator(parts: OperatorParts): Operator {
     cache: (options) => {
       const cache = createScopedKube({
         ...options,
-        ...heldKinds(operatorKinds, watchNamespace),
+        ...withOnDemand(heldKinds(operatorKinds, watchNamespace), operatorKinds, namespace),
         home: CephCluster,
         onRecovered: triggerAll,
       });

@@ -23,15 +23,15 @@ const finalizers: readonly string[] = operatorKinds
 const rights: readonly Right[] = [
   { apiGroups: [""], resources: ["configmaps"], verbs: ["create", "get", "list", "patch", "watch"] },
   { apiGroups: [""], resources: ["secrets", "services"], verbs: all },
-  { apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: ["create", "delete", "get", "list", "patch"] },
+  { apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: all },
   { apiGroups: [""], resources: ["pods"], verbs: ["create", "list", "patch", "watch"] },
   { apiGroups: [""], resources: ["events"], verbs: ["create", "get", "list", "patch"] },
   { apiGroups: ["apps"], resources: ["deployments"], verbs: all },
   { apiGroups: ["batch"], resources: ["jobs"], verbs: ["create", "delete", "list", "patch", "watch"] },
-  { apiGroups: ["batch"], resources: ["cronjobs"], verbs: ["create", "delete", "get", "list", "patch"] },
+  { apiGroups: ["batch"], resources: ["cronjobs"], verbs: all },
   { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["create", "delete", "get", "list", "patch"] },
   { apiGroups: ["policy"], resources: ["poddisruptionbudgets"], verbs: all },
-  { apiGroups: ["monitoring.coreos.com"], resources: ["servicemonitors"], verbs: ["create", "delete", "get", "list", "patch"] },
+  { apiGroups: ["monitoring.coreos.com"], resources: ["servicemonitors"], verbs: all },
   {
     apiGroups: ["ceph.rook.io"],
     resources: finalizers,

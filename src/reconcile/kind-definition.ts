@@ -1,6 +1,6 @@
 import type { CrdDefinition } from "../api/crd/crd.ts";
 import type { DaemonType } from "../daemons/daemon-type.ts";
-import type { Kind, KubeObject, NamespacedObject, ObjectIndex, Stored, StoredReader } from "../kube/index.ts";
+import type { Kind, KubeObject, NamespacedObject, ObjectIndex, Selector, Stored, StoredReader } from "../kube/index.ts";
 import type { Condition, Request, Trigger } from "../runtime/index.ts";
 import type { OperatorDependencies, WantedDaemons } from "./dependencies.ts";
 import type { DeletionState, PassResult } from "./pass/pass-result.ts";
@@ -15,6 +15,16 @@ export interface ReadKind {
   readonly where: "homes" | "everywhere";
   /** Whether to read and cache only objects with the label `rook_cluster`. */
   readonly isLabelled?: boolean;
+}
+
+/**
+ * Objects that only some clusters have. The operator watches them from the first read on. Without the right to watch them, which earlier
+ * releases lack, each read goes to the API server.
+ */
+export interface OnDemandKind extends Selector {
+  readonly kind: Kind;
+  /** `homes`: in namespaces with a CephCluster; `operator`: in the operator's own. */
+  readonly where: "homes" | "operator";
 }
 
 /** Functions that watches use to trigger passes. */
@@ -115,6 +125,7 @@ export interface KindDefinition<T extends ManagedObject = ManagedObject, Own ext
   readonly indexes?: readonly ObjectIndex[];
   /** Other kinds that its reconciler reads. */
   readonly reads: readonly ReadKind[];
+  readonly onDemand?: readonly OnDemandKind[];
   /** Kinds whose objects it reads and writes one by one in the namespaces with a CephCluster, without a cache. */
   readonly uncached?: readonly Kind[];
   triggers(context: TriggerContext): readonly Trigger[];

@@ -66,6 +66,7 @@ rules:
       - get
       - list
       - patch
+      - watch
   - apiGroups:
       - ""
     resources:
@@ -115,6 +116,7 @@ rules:
       - get
       - list
       - patch
+      - watch
   - apiGroups:
       - discovery.k8s.io
     resources:
@@ -146,6 +148,7 @@ rules:
       - get
       - list
       - patch
+      - watch
   - apiGroups:
       - ceph.rook.io
     resources:

@@ -200,9 +200,11 @@ async function copyOf({ kube, namespace, operatorNamespace }: PlanOptions): Prom
       return [kind, objects as SimObject[]] as const;
     }),
   );
-  const others = await Promise.all(
-    operatorKinds.flatMap(({ uncached = [] }) => uncached.map((kind) => listIfServed(kube, kind, [...homes]))),
-  );
+  const inHomes = operatorKinds.flatMap(({ uncached = [], onDemand = [] }) => [
+    ...uncached,
+    ...onDemand.filter(({ where }) => where === "homes").map(({ kind }) => kind),
+  ]);
+  const others = await Promise.all([...new Set(inHomes)].map((kind) => listIfServed(kube, kind, [...homes])));
   return stateWith(
     (await loadCrds()).map((crd) => crdOf(crd) as KubeObject as SimObject),
     [...found, ...others.flat()],

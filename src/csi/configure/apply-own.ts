@@ -8,6 +8,7 @@ import {
   type Kind,
   type Kube,
   type KubeObject,
+  type KubeReader,
   type Logger,
   type StoredReader,
 } from "../../kube/index.ts";
@@ -39,9 +40,17 @@ export type Applied<T> =
   /** It is not the owner's, and stays as it is. */
   | (Exclude<Possession, { type: "own" }> & { readonly found: T });
 
+/** An object that has to be written. */
+interface Change<T> {
+  readonly type: "change";
+  readonly found: T | undefined;
+  readonly desired: T;
+  readonly isAdopted: boolean;
+}
+
 /**
- * Creates or updates an object for the CSI drivers, unless it belongs to a user or to another object. Sends one request if nothing has to
- * change, and none if the kind is not installed. `build` gets the existing one to keep what others decide.
+ * Creates or updates an object for the CSI drivers, unless it belongs to a user or to another object. Asks only the cache if nothing has
+ * to change, and nothing if the kind is not installed. `build` gets the existing one to keep what others decide.
  */
 export async function applyOwn<T extends KubeObject>(
   { kube, live, log, hasCsi }: CsiClients,
@@ -50,15 +59,24 @@ export async function applyOwn<T extends KubeObject>(
   build: (found: T | undefined) => T,
 ): Promise<Applied<T>> {
   if (!(await hasCsi())) return { type: "noKind" };
-  try {
-    const found = await kube.get(kind, { namespace, name });
+  const observe = async (reader: KubeReader): Promise<Applied<T> | Change<T>> => {
+    const found = await reader.get(kind, { namespace, name });
     const possession: Possession = found === undefined ? { type: "own" } : await possessionOf(live, found, owner);
     const desired = build(found);
     const isAdopted = found !== undefined && possession.type === "foreign" && isAsDesired(found, desired);
     if (found !== undefined && possession.type !== "own" && !isAdopted) return { ...possession, found };
     if (found?.metadata.deletionTimestamp !== undefined) return { type: "terminating", finalizers: found.metadata.finalizers ?? [] };
     if (found !== undefined && isApplied(desired, found, applier)) return { type: "applied" };
-    if (found !== undefined) await applyWhenDifferent(kube, kind, desired, isAdopted ? adopter : applier);
+    return { type: "change", found, desired, isAdopted };
+  };
+  try {
+    const cached = await observe(kube);
+    // a user may have replaced the object that the cache shows
+    const seen = cached.type === "change" && cached.found !== undefined ? await observe(live) : cached;
+    if (seen.type !== "change") return seen;
+    const { found, desired, isAdopted } = seen;
+    const direct: Kube = { ...kube, get: (of, key) => live.get(of, key) };
+    if (found !== undefined) await applyWhenDifferent(direct, kind, desired, isAdopted ? adopter : applier);
     else if (!(await createOnce(() => kube.create(kind, desired)))) return { type: "raced" };
     log.info("applied", { kind: kind.kind, name });
     return { type: "applied" };

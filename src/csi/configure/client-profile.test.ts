@@ -111,6 +111,18 @@ describe("the ClientProfile of an object", () => {
     expect((await find())?.spec).toEqual(written.spec);
   });
 
+  test("stays as it is if a user has replaced the one that the cache shows", async () => {
+    await ensureClientProfile(clients, wanted);
+    const former = await find();
+    const cache = { ...clients.kube, get: () => Promise.resolve(former) } as CsiClients["kube"];
+    await kube.delete(ClientProfile, key);
+    await kube.create(ClientProfile, written);
+
+    await ensureClientProfile({ ...clients, kube: cache }, { ...wanted, spec: {} });
+
+    expect((await find())?.spec).toEqual(written.spec);
+  });
+
   test("is that of another object with the same clusterID as long as that one exists", async () => {
     await ensureClientProfile(clients, other);
     expect((await ensureClientProfile(clients, wanted)).outcome).toMatchObject({

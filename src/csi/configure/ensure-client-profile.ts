@@ -25,7 +25,7 @@ export interface EnsuredProfile {
 }
 
 /**
- * Ensures the ClientProfile of an object, with one request if nothing has to change. It takes over one that Rook wrote, and never changes
+ * Ensures the ClientProfile of an object, and asks only the cache if nothing has to change. It takes over one that Rook wrote, and never changes
  * that of a user or of another object. Done without a ClientProfile if Kubernetes does not have that kind.
  *
  * @throws KubeError `forbidden` if a permission is missing, `invalid` if the API server rejects the spec

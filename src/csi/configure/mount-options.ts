@@ -2,7 +2,7 @@ import type { NormalizedClusterSpec } from "../../api/ceph-cluster/defaults.ts";
 import { unlessKubeError } from "../../api/if-installed.ts";
 import type { ClientProfile } from "../../api/shared/client-profile.ts";
 import { msgr1Port } from "../../ceph/mon-host.ts";
-import { defineKind, type KubeObject } from "../../kube/index.ts";
+import { defineKind, type KubeObject, type StoredReader } from "../../kube/index.ts";
 import { type DriverSpec, driversIn } from "../observe/drivers.ts";
 import type { CsiClients } from "./apply-own.ts";
 
@@ -49,20 +49,20 @@ export function mountOptionsOf(
 }
 
 /**
- * The kernel mount options of the CephFS Driver, for `mountOptionsOf`. Sends no request, and returns none, if they make no difference for
+ * The kernel mount options of the CephFS Driver, for `mountOptionsOf`. Reads nothing, and returns none, if they make no difference for
  * this spec. Of several Drivers, the one with Rook's name counts, else the first.
  */
 export async function driverMountOptions(
-  { live, hasCsi }: Pick<CsiClients, "live" | "hasCsi">,
+  { kube, hasCsi }: Pick<CsiClients, "hasCsi"> & { readonly kube: StoredReader },
   { network, csi }: NormalizedClusterSpec,
   namespace: string,
 ): Promise<MountOptions> {
   if (!network.requiresMsgr2 || csi.cephfs.kernelMountOptions !== "" || !(await hasCsi())) return {};
-  const drivers = ((await driversIn(live, namespace)) ?? []).filter(({ metadata }) => /(^|\.)cephfs\.csi\.ceph\.com$/.test(metadata.name));
+  const drivers = ((await driversIn(kube, namespace)) ?? []).filter(({ metadata }) => /(^|\.)cephfs\.csi\.ceph\.com$/.test(metadata.name));
   const driver = drivers.find(({ metadata }) => metadata.name === `${namespace}.cephfs.csi.ceph.com`) ?? drivers[0];
   if (driver === undefined) return {};
   if (driver.spec?.kernelMountOptions !== undefined) return driver.spec.kernelMountOptions;
-  const reading = live.get(OperatorConfig, { namespace, name: "ceph-csi-operator-config" });
+  const reading = kube.get(OperatorConfig, { namespace, name: "ceph-csi-operator-config" });
   const config = await unlessKubeError(reading, "notFound", "forbidden");
   return config?.spec?.driverSpecDefaults?.kernelMountOptions ?? {};
 }

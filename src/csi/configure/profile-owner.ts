@@ -1,5 +1,6 @@
 import { applier } from "../../daemons/names.ts";
 import { isOfPredecessor, isPartApplied, type Kind, type KubeObject, type KubeReader, type ObjectMeta } from "../../kube/index.ts";
+import { type Trigger, triggerMapped } from "../../runtime/index.ts";
 
 /** The CephCluster, subvolume group or RADOS namespace that an object for the CSI drivers belongs to. */
 export interface ProfileOwner {
@@ -17,6 +18,15 @@ const ownerAnnotation = "ceph.rook.io/owner";
 /** The metadata that marks an object for the CSI drivers as the operator's, and names its owner. */
 export function markedFor(owner: ProfileOwner): Pick<ObjectMeta, "labels" | "annotations"> {
   return { labels: { [clusterLabel]: owner.namespace }, annotations: { [ownerAnnotation]: nameOf(owner) } };
+}
+
+/** Triggers a pass over the object of the kind `owner` that a changed object for the CSI drivers is marked for. */
+export function triggerMarked(kind: Kind, owner: Kind): Trigger {
+  return triggerMapped(kind, ({ metadata }) => {
+    const namespace = metadata.labels?.[clusterLabel];
+    const [plural, name] = metadata.annotations?.[ownerAnnotation]?.split("/") ?? [];
+    return plural === owner.plural && namespace !== undefined && name !== undefined ? [{ namespace, name }] : [];
+  });
 }
 
 /**

@@ -17,8 +17,8 @@ export interface Driver extends KubeObject {
 export const Driver = defineKind<Driver>({ apiVersion: "csi.ceph.io/v1", kind: "Driver", plural: "drivers", namespaced: true });
 
 /** The Drivers in a namespace; undefined if Kubernetes does not have that kind, or if the operator has the Role of an earlier release. */
-export function driversIn(live: Pick<StoredReader, "list">, namespace: string): Promise<readonly Stored<Driver>[] | undefined> {
-  return unlessKubeError(live.list(Driver, { namespace }), "notFound", "forbidden");
+export function driversIn(kube: Pick<StoredReader, "list">, namespace: string): Promise<readonly Stored<Driver>[] | undefined> {
+  return unlessKubeError(kube.list(Driver, { namespace }), "notFound", "forbidden");
 }
 
 /** The StorageClasses for volumes in the cluster of a namespace. */

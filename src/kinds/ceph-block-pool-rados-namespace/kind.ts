@@ -1,5 +1,7 @@
 import { namespaceProblems } from "../../api/ceph-block-pool-rados-namespace/problems.ts";
 import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { ClientProfile } from "../../api/shared/client-profile.ts";
+import { triggerMarked } from "../../csi/configure/profile-owner.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { done } from "../../reconcile/pass/outcome.ts";
 import { removeProfile } from "./profile.ts";
@@ -19,6 +21,7 @@ export const radosNamespaceKind = defineChildKind<CephBlockPoolRadosNamespace>({
   deletionCondition: { type: "RadosNamespaceDeletionIsBlocked", blocked: "RadosNamespaceNotEmpty", free: "RadosNamespaceEmpty" },
   isDependent: true,
   reads: [],
+  moreTriggers: () => [triggerMarked(ClientProfile, CephBlockPoolRadosNamespace)],
   problems: namespaceProblems,
   reconcile: reconcileNamespace,
   pools: ({ object }) => [object.spec.blockPoolName],

@@ -2,6 +2,11 @@ import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { unsupportedFields } from "../../api/ceph-cluster/unsupported.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
+import { ClientProfile } from "../../api/shared/client-profile.ts";
+import { CephConnection } from "../../csi/configure/ceph-connection.ts";
+import { OperatorConfig } from "../../csi/configure/mount-options.ts";
+import { triggerMarked } from "../../csi/configure/profile-owner.ts";
+import { Driver } from "../../csi/observe/drivers.ts";
 import {
   ConfigMap,
   CronJob,
@@ -18,10 +23,12 @@ import {
 import type { KindDefinition } from "../../reconcile/kind-definition.ts";
 import { triggerMapped, triggerOwner, triggerViewed } from "../../runtime/index.ts";
 import { ServiceMonitor } from "./metrics/service-monitor.ts";
+import { ofMons } from "./mon/pod/ensure-claims.ts";
 import { nodeView } from "./node-view.ts";
 import { names } from "./pass/names.ts";
 import { clusterEvents, clusterReasons, deletionReasons, type EventReason } from "./pass/reasons.ts";
 import { updatedTypes } from "./pods/daemon-types.ts";
+import { ofDeviceSets } from "./storage/osd-claims.ts";
 import { clusterTraits } from "./traits.ts";
 import { wantedDaemons } from "./wanted-daemons.ts";
 import { workOnCluster } from "./work.ts";
@@ -48,10 +55,32 @@ export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
     { kind: Job, where: "homes", isLabelled: true },
     { kind: PodDisruptionBudget, where: "homes" },
   ],
-  uncached: [CronJob, EndpointSlice, PersistentVolumeClaim, ServiceMonitor],
+  onDemand: [
+    { kind: PersistentVolumeClaim, where: "homes", ...ofMons },
+    { kind: PersistentVolumeClaim, where: "homes", ...ofDeviceSets },
+    { kind: CronJob, where: "homes" },
+    { kind: ServiceMonitor, where: "homes" },
+    // subvolume groups and RADOS namespaces read these too
+    ...[CephConnection, ClientProfile, Driver, OperatorConfig].map((kind) => ({ kind, where: "operator" as const })),
+  ],
+  uncached: [EndpointSlice],
   triggers: ({ triggerNamespace }) => [
-    ...[Secret, ConfigMap, Service, Deployment, Job, PodDisruptionBudget].map((kind) =>
+    ...[Secret, ConfigMap, Service, Deployment, Job, PodDisruptionBudget, ServiceMonitor].map((kind) =>
       triggerOwner(kind as typeof Deployment, CephCluster),
+    ),
+    triggerMapped(PersistentVolumeClaim, ({ metadata }) => triggerNamespace(metadata.namespace)),
+    triggerViewed(
+      CronJob,
+      ({ spec }) => spec,
+      ({ metadata }) => triggerNamespace(metadata.namespace),
+    ),
+    // it has the name of its cluster's namespace, also if a user has created it
+    triggerMapped(CephConnection, ({ metadata }) => triggerNamespace(metadata.name)),
+    triggerMarked(ClientProfile, CephCluster),
+    triggerViewed(
+      Driver,
+      ({ spec }) => spec,
+      () => triggerNamespace(),
     ),
     triggerMapped(Pod, (pod) => {
       const namespace = pod.metadata.labels?.["rook_cluster"];

@@ -1,5 +1,7 @@
 import { groupProblems } from "../../api/ceph-filesystem-subvolume-group/problems.ts";
 import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import { ClientProfile } from "../../api/shared/client-profile.ts";
+import { triggerMarked } from "../../csi/configure/profile-owner.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { done } from "../../reconcile/pass/outcome.ts";
 import { poolsOfGroup } from "./observe.ts";
@@ -17,6 +19,7 @@ export const subvolumeGroupKind = defineChildKind<CephFilesystemSubVolumeGroup>(
   reasons: groupReasons,
   isDependent: true,
   reads: [],
+  moreTriggers: () => [triggerMarked(ClientProfile, CephFilesystemSubVolumeGroup)],
   problems: groupProblems,
   reconcile: reconcileGroup,
   pools: poolsOfGroup,

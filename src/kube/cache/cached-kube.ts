@@ -55,11 +55,11 @@ export function createCachedKube(options: CachedKubeOptions): CachedKube {
   const { kube } = options;
   const { held, sync, look } = holdKinds(options);
 
-  const find = (kind: Kind, namespace: string | undefined): HeldKind | undefined => held.find((each) => each.holds(kind, namespace));
+  const holders = (kind: Kind, namespace: string | undefined): HeldKind[] => held.filter((each) => each.holds(kind, namespace));
   const readable = <T extends KubeObject>(kind: Kind<T>, namespace: string | undefined, selection?: ListSelection) =>
-    find(kind, namespace)?.reader(selection) as ObjectStore<T> | undefined;
+    holders(kind, namespace).flatMap((each) => each.reader(selection) ?? [])[0] as ObjectStore<T> | undefined;
   const wrote = <T extends KubeObject>(kind: Kind<T>, object: T): T => {
-    find(kind, object.metadata.namespace)?.wrote(object);
+    for (const each of holders(kind, object.metadata.namespace)) each.wrote(object);
     return object;
   };
 
@@ -85,7 +85,7 @@ export function createCachedKube(options: CachedKubeOptions): CachedKube {
       const outcome = await kube.deleteAndTell(kind, key, deleteOptions);
       if (outcome.type === "terminating") wrote(kind, outcome.object);
       const uid = outcome.type === "gone" ? (outcome.uid ?? deleteOptions?.uid) : undefined;
-      if (uid !== undefined) find(kind, key.namespace)?.removed(key, uid);
+      if (uid !== undefined) for (const each of holders(kind, key.namespace)) each.removed(key, uid);
       return outcome.type !== "absent";
     },
     watch: (kind, watchOptions) => kube.watch(kind, watchOptions),
@@ -104,7 +104,7 @@ export function createCachedKube(options: CachedKubeOptions): CachedKube {
     synced: () => sync.promise,
     looked: () => look.promise,
     health: () => {
-      const kinds = held.map((each) => each.health());
+      const kinds = held.flatMap((each) => each.health() ?? []);
       return {
         synced: held.every((each) => each.isSynced()),
         details: kinds.flatMap(({ trouble }) => (trouble === undefined ? [] : [trouble.detail])),
@@ -141,6 +141,6 @@ function holdKinds(options: CachedKubeOptions): {
     if (held.every((each) => each.isSynced())) sync.resolve();
   };
   const held = options.kinds.map((spec) => holdKind(spec, { kube, clock, log, random, freeze, onChange, onProgress }));
-  if (held.length === 0) onProgress();
+  onProgress();
   return { held, sync, look };
 }

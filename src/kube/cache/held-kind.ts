@@ -1,7 +1,7 @@
 import type { Clock } from "../clock.ts";
 import type { Kube, ListSelection, ObjectIndex, Selector } from "../kube.ts";
 import { isKubeError } from "../kube-error.ts";
-import type { Logger } from "../logger.ts";
+import { type Logger, silentLogger } from "../logger.ts";
 import type { Kind, KubeObject } from "../object.ts";
 import { isSelected, isWithin, selectorOf } from "../objects/selection.ts";
 import { type Compact, createCompactor } from "./compactor.ts";
@@ -26,6 +26,12 @@ export interface CachedKind<T extends KubeObject = KubeObject> extends Selector 
    * that changes.
    */
   isOptional?: boolean;
+  /**
+   * The cache only saves requests. The first read starts the watch, and reads go to the server whenever the watch does not run, for example
+   * without the right or the CRD; neither the log nor `health` reports that. With a selector, it answers only lists, and the kind may be
+   * listed once for each selector.
+   */
+  isOnDemand?: boolean;
 }
 
 export interface KindHealth {
@@ -55,7 +61,8 @@ export interface HeldKind {
   isSynced(): boolean;
   /** Whether the first list has succeeded or failed. */
   hasLooked(): boolean;
-  health(): KindHealth;
+  /** Undefined for a kind that is cached on demand. */
+  health(): KindHealth | undefined;
 }
 
 export interface HeldKindOptions {
@@ -77,6 +84,30 @@ export interface HeldKindOptions {
  * held.run(signal);
  */
 export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
+  return spec.isOnDemand === true ? holdOnDemand(spec, options) : holdAlways(spec, options);
+}
+
+/** Rights and CRDs seldom change, and reads work in the meantime. */
+const onDemandAgainMs = 300_000;
+
+function holdOnDemand(spec: CachedKind, options: HeldKindOptions): HeldKind {
+  const held = holdAlways({ ...spec, isOptional: false }, { ...options, log: silentLogger }, onDemandAgainMs);
+  let stop: AbortSignal | undefined;
+  return {
+    ...held,
+    run: (signal) => void (stop = signal),
+    reader: (selection) => {
+      if (!isWithin(selection ?? {}, spec)) return undefined;
+      if (stop !== undefined) held.run(stop);
+      return held.health()?.trouble === undefined ? held.reader(selection) : undefined;
+    },
+    isSynced: () => true,
+    hasLooked: () => true,
+    health: () => undefined,
+  };
+}
+
+function holdAlways(spec: CachedKind, options: HeldKindOptions, refusedAgainMs?: number): HeldKind {
   const { kind, namespace, trim } = spec;
   const selector = selectorOf(spec);
   const { kube, clock, log, random, freeze, onChange, onProgress } = options;
@@ -116,9 +147,7 @@ export function holdKind(spec: CachedKind, options: HeldKindOptions): HeldKind {
     namespace,
     ...selector,
     sink: { ...cache, replace },
-    clock,
-    random,
-    log,
+    ...{ clock, random, log, refusedAgainMs },
   });
   return {
     run: (signal) => void reflector.run(signal),

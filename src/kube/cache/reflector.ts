@@ -44,6 +44,8 @@ export interface ReflectorOptions<T extends KubeObject> extends Selector {
   clock: Clock;
   random: () => number;
   log: Logger;
+  /** Milliseconds until the next attempt if the server forbids the request or lacks the kind; at most 30 s if absent. */
+  refusedAgainMs?: number | undefined;
 }
 
 /**
@@ -59,7 +61,7 @@ export interface ReflectorOptions<T extends KubeObject> extends Selector {
  * await reflector.run(signal);
  */
 export function createReflector<T extends KubeObject>(options: ReflectorOptions<T>): Reflector {
-  const { kube, kind, namespace, sink, clock, random } = options;
+  const { kube, kind, namespace, sink, clock } = options;
   const scope = { ...(namespace === undefined ? {} : { namespace }), ...selectorOf(options) };
   const log = options.log.child({ resource: resourceName(kind), ...scope });
   let trouble: ReflectorTrouble | undefined;
@@ -114,7 +116,7 @@ export function createReflector<T extends KubeObject>(options: ReflectorOptions<
   };
 
   return {
-    run: (signal) => (running ??= follow({ list, watch, wait }, { random, log }, signal)),
+    run: (signal) => (running ??= follow({ list, watch, wait }, { ...options, log }, signal)),
     trouble: () => {
       if (watchingSince !== undefined && monotonicMs(clock) - watchingSince > surelyOpenMs) trouble = undefined;
       return trouble;
@@ -132,13 +134,15 @@ interface Acts {
 /** Follows `nextReflectorState` until the signal aborts. */
 async function follow(
   acts: Acts,
-  { random, log }: Pick<ReflectorOptions<KubeObject>, "random" | "log">,
+  { random, log, refusedAgainMs }: Pick<ReflectorOptions<KubeObject>, "random" | "log" | "refusedAgainMs">,
   signal: AbortSignal,
 ): Promise<void> {
   let state: ReflectorState = { phase: "listing", failures: 0 };
   while (state.phase !== "stopped") {
     const outcome: ReflectorOutcome = signal.aborted ? { type: "stopped" } : await act(acts, state, signal);
     state = signal.aborted ? { phase: "stopped" } : nextReflectorState(state, outcome, random());
+    const isRefused = "error" in outcome && isKubeError(outcome.error, "forbidden", "notFound");
+    if (isRefused && state.phase === "waiting") state = { ...state, delayMs: refusedAgainMs ?? state.delayMs };
     tell(log, outcome, state);
   }
 }

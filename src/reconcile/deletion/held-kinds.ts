@@ -1,5 +1,5 @@
 import type { CachedKind, Kind } from "../../kube/index.ts";
-import type { KindDefinition, ReadKind } from "../kind-definition.ts";
+import type { KindDefinition, OnDemandKind, ReadKind } from "../kind-definition.ts";
 
 /** The kinds that the operator caches. */
 export interface HeldKinds {
@@ -32,6 +32,17 @@ export function heldKinds(operatorKinds: readonly KindDefinition[], watchNamespa
         // all have the label of their cluster, and passes list those of one daemon type
         ...(isLabelled === true ? { labels: { rook_cluster: namespace }, labelKeys: ["app"] } : {}),
       })),
+  };
+}
+
+/** `held` with the kinds that are cached on demand. */
+export function withOnDemand(held: HeldKinds, operatorKinds: readonly KindDefinition[], operatorNamespace: string): HeldKinds {
+  const all = operatorKinds.flatMap(({ onDemand = [] }) => onDemand);
+  const kindsIn = (place: OnDemandKind["where"], namespace: string): CachedKind[] =>
+    all.flatMap(({ where, ...cached }) => (where === place ? [{ ...cached, namespace, isOnDemand: true }] : []));
+  return {
+    kinds: [...held.kinds, ...kindsIn("operator", operatorNamespace)],
+    inHomes: (namespace) => [...held.inHomes(namespace), ...kindsIn("homes", namespace)],
   };
 }
 

@@ -87,7 +87,6 @@ export const osdFormWorkloads: readonly Workload[] = [
     ...noDisks,
     from: oneCopy(encryptedSet(1)),
     act: (world) => setClusterSpec(world, { storage: encryptedSet(1, "20Gi") }),
-    onlyCephTells: "nothing: claims have no watch",
     restForMs: 90_000,
     wants: running([0], ({ claims }) => claims?.size === "20Gi"),
   },

@@ -22,7 +22,7 @@ export async function driverRemarks(
   { mons, hasKinds }: { readonly mons: readonly ListedMon[]; readonly hasKinds: boolean },
 ): Promise<{ readonly remarks: string[]; readonly warnings: string[] }> {
   const { operatorNamespace: namespace } = world.context;
-  const drivers = hasKinds ? await driversIn(act.live, namespace) : [];
+  const drivers = hasKinds ? await driversIn(act.kube, namespace) : [];
   const stuck = await stuckVolumes(world, act);
   if (drivers === undefined) return { remarks: [], warnings: stuck };
   const ofClasses = await classRemarks(world, act, hasKinds ? drivers : undefined);

@@ -85,7 +85,7 @@ describe("a StorageClass without a driver", () => {
     await world.kube.create(Driver, cephfsDriver(namespace));
     const list = world.kube.list.bind(world.kube);
     jest
-      .spyOn(world.dependencies[hidden === "Driver" ? "live" : "kube"], "list")
+      .spyOn(world.dependencies.kube, "list")
       .mockImplementation((kind, selection) =>
         kind.kind === hidden ? Promise.reject(new KubeError("forbidden", `cannot list ${kind.plural}`)) : list(kind, selection),
       );

@@ -22,7 +22,7 @@ export async function ensureMetricsService(
   const wanted = isWanted ? metricsService(context, source) : undefined;
   const losesMonitor = wanted === undefined ? isOwnedBy(found, context.owner.uid) : isMonitored(found) && !isMonitored(wanted);
   // the Service and its label go last: without them, the operator does not look for a ServiceMonitor
-  if (losesMonitor) await isServed(removeOwn(world, act, ServiceMonitor, key));
+  if (losesMonitor) await isServed(removeOwn(world, act, ServiceMonitor, key, act.live));
   if (wanted === undefined) {
     if (found !== undefined) await removeOwn(world, act, Service, key);
     return "done";

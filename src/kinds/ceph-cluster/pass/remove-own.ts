@@ -3,9 +3,15 @@ import type { Permission } from "../../../reconcile/deletion/gate.ts";
 import type { Act } from "./act.ts";
 import type { World } from "./world.ts";
 
-/** Deletes an object if it exists and belongs to the CephCluster. */
-export async function removeOwn<T extends KubeObject>({ context }: World, act: Act, kind: Kind<T>, key: ObjectKey): Promise<void> {
-  const found = await act.kube.get(kind, key);
+/** Deletes an object if it exists and belongs to the CephCluster. `reader` must be the API server if no later pass looks for the object. */
+export async function removeOwn<T extends KubeObject>(
+  { context }: World,
+  act: Act,
+  kind: Kind<T>,
+  key: ObjectKey,
+  reader: Act["live"] = act.kube,
+): Promise<void> {
+  const found = await reader.get(kind, key);
   if (found !== undefined && isOwnedBy(found, context.owner.uid)) await deleteStored(act.kube, kind, found);
 }
 

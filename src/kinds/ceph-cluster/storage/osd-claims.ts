@@ -1,5 +1,5 @@
 import { type ClaimRole, claimRoles } from "../../../api/ceph-cluster/device-sets.ts";
-import { type Deployment, PersistentVolumeClaim, Secret } from "../../../kube/index.ts";
+import { type Deployment, PersistentVolumeClaim, Secret, type Selector } from "../../../kube/index.ts";
 import type { Permission } from "../../../reconcile/deletion/gate.ts";
 import type { Act } from "../pass/act.ts";
 import { removeClaim } from "../pass/remove-own.ts";
@@ -11,6 +11,9 @@ export const claimLabels = {
   id: "ceph.rook.io/DeviceSetPVCId",
   dataClaim: "ceph.rook.io/pvc",
 } as const;
+
+/** Selects the claims of all device sets. */
+export const ofDeviceSets: Readonly<Selector> = { expressions: [{ key: claimLabels.set, operator: "Exists" }] };
 
 /** The names of an OSD's volume claims. */
 export type ClaimNames = { readonly data: string } & { readonly [Role in ClaimRole]?: string };

@@ -75,7 +75,7 @@ export async function ensureRotations(
   const { passphraseSchedule: schedule, keyStore } = spec.security;
   const encrypted = osds.filter(({ claims, isEncrypted }) => claims !== undefined && isEncrypted);
   if (encrypted.length === 0 || (keyStore.type === "unusable" && schedule !== undefined)) return [];
-  const found = await act.live.list(CronJob, { namespace });
+  const found = await act.kube.list(CronJob, { namespace });
   const rejected: Troubled[] = [];
   for (const osd of encrypted.filter(({ id }) => !unmanaged.has(`osd.${id}`))) {
     const [deployment] = named(deployments, names.osd(osd.id));

@@ -22,7 +22,7 @@ import {
 } from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import type { World } from "../../pass/world.ts";
-import { type ClaimNames, claimLabels, passphraseName } from "../../storage/osd-claims.ts";
+import { type ClaimNames, claimLabels, ofDeviceSets, passphraseName } from "../../storage/osd-claims.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { topologyTypes } from "../../storage/topology.ts";
 import { askedOf, findingsOf, reuseOf } from "../devices/findings.ts";
@@ -61,10 +61,9 @@ interface ClaimSettings extends Omit<PrepareSettings, "kept" | "hopeless" | "reu
 
 /** Ensures the claims of the device sets, and a Job for each slot whose OSD has no Deployment. It never deletes a claim. */
 export async function ensureClaims(world: World, act: Act, settings: ClaimSettings, osds: readonly PlacedOsd[]): Promise<ClaimFindings> {
-  const { namespace, fsid, spec } = settings.daemons.context;
+  const { fsid, spec } = settings.daemons.context;
   const sets = spec.storage.deviceSets;
-  // uncached: most clusters have no claims
-  const all = sets.length === 0 ? [] : await act.live.list(PersistentVolumeClaim, { namespace });
+  const all = sets.length === 0 ? [] : await observeClaims(world, act, settings.daemons.context, osds);
   const slots = sets.flatMap((set) => slotsOf(fsid, set, all, osds));
   const rejected: Troubled[] = [];
   const write: Write = async (kind, name, request) => {
@@ -80,10 +79,35 @@ export async function ensureClaims(world: World, act: Act, settings: ClaimSettin
   for (const slot of open) looks.push(...(await prepareSlot(world, act, settings, slot, write)));
   const needed = new Set(looks.map(({ name }) => claimJobName(name)));
   for (const job of world.jobs.filter(isClaimJob)) if (!needed.has(job.metadata.name)) await removeJob(act, job);
-  const sizes = all.flatMap(({ metadata, status }) =>
-    status?.capacity?.["storage"] ? [[metadata.name, status.capacity["storage"]] as const] : [],
+  return { looks, sizes: sizesOf(all), rejected, isWhole: slots.every(({ osd }) => osd !== undefined) };
+}
+
+/**
+ * The claims of the device sets. The cache only confirms that the OSDs are as they should be: with an old view, the pass could fill a slot
+ * twice, stop a Job that writes to a claim, or restart an OSD for a former size.
+ */
+async function observeClaims(
+  { jobs }: World,
+  act: Act,
+  { namespace, fsid, spec }: ClaimSettings["daemons"]["context"],
+  osds: readonly PlacedOsd[],
+): Promise<readonly Stored<PersistentVolumeClaim>[]> {
+  // without a selector: a claim that was taken out of its set keeps its name, and may keep its OSD
+  const listLive = () => act.live.list(PersistentVolumeClaim, { namespace });
+  if (jobs.some(isClaimJob)) return listLive();
+  const cached = await act.kube.list(PersistentVolumeClaim, { namespace, ...ofDeviceSets });
+  const sizes = sizesOf(cached);
+  const isResized = osds.some(({ claims }) => claims !== undefined && sizes.get(claims.names.data) !== claims.size);
+  const lacksOsd = spec.storage.deviceSets.some(
+    (set) => set.count > 0 && slotsOf(fsid, set, cached, osds).some(({ osd }) => osd === undefined),
   );
-  return { looks, sizes: new Map(sizes), rejected, isWhole: slots.every(({ osd }) => osd !== undefined) };
+  return isResized || lacksOsd ? listLive() : cached;
+}
+
+function sizesOf(claims: readonly Stored<PersistentVolumeClaim>[]): ReadonlyMap<string, string> {
+  return new Map(
+    claims.flatMap(({ metadata, status }) => (status?.capacity?.["storage"] ? [[metadata.name, status.capacity["storage"]]] : [])),
+  );
 }
 
 /** Sends a request, and notes if the API server rejects it. Returns whether it was accepted. */

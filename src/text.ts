@@ -1,5 +1,7 @@
 /** The value that a text contains as JSON; undefined if the text is no JSON. */
 export function parseJson(text: string): unknown {
+  // an absent entry is common, and the exception for it costs far more than parsing
+  if (text === "") return undefined;
   try {
     return JSON.parse(text);
   } catch {

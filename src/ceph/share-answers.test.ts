@@ -66,6 +66,52 @@ describe("callers that ask Ceph at the same time", () => {
     expect(await later).toBe("healthy");
   });
 
+  test("share the next list of all pools with those who ask during a pause as long as the last one took", async () => {
+    const { clock, sent, ask } = setUp();
+    void [ask({}, "osd pool ls"), ask({}, "osd pool ls")];
+    await clock.advance(0);
+    const during = ask({}, "osd pool ls");
+    await clock.advance(300);
+    sent[0]?.resolve("old");
+    await clock.advance(0);
+    await clock.advance(299);
+    const after = ask({}, "osd pool ls");
+    await clock.advance(0);
+    expect(sent).toHaveLength(1);
+    await clock.advance(1);
+    sent[1]?.resolve("new");
+
+    expect(await Promise.all([during, after])).toEqual(["new", "new"]);
+    expect(sent).toHaveLength(2);
+  });
+
+  test.each([
+    { after: "an answer for a single caller", prefix: "osd pool ls", callers: 1, end: "resolve" },
+    { after: "a small answer", prefix: "status", callers: 2, end: "resolve" },
+    { after: "an error", prefix: "osd pool ls", callers: 2, end: "reject" },
+  ] as const)("do not pause after $after", async ({ prefix, callers, end }) => {
+    const { clock, sent, ask } = setUp();
+    const earlier = Promise.allSettled(Array.from({ length: callers }, () => ask({}, prefix)));
+    await clock.advance(0);
+    await clock.advance(50);
+    sent[0]?.[end](new Error("the end"));
+    await earlier;
+    void ask({}, prefix);
+    await clock.advance(0);
+
+    expect(sent).toHaveLength(2);
+  });
+
+  test("wait at most 1 s for an earlier list of all pools that is lost", async () => {
+    const { clock, sent, ask } = setUp();
+    void [ask({}, "osd pool ls"), ask({}, "osd pool ls")];
+    await clock.advance(0);
+    void ask({}, "osd pool ls");
+    await clock.advance(1000);
+
+    expect(sent).toHaveLength(2);
+  });
+
   test("share no change, and nothing between questions, time limits or clusters that differ", async () => {
     const { clock, sent, ask } = setUp();
     void [ask(), ask({}, "osd dump"), ask({ timeoutMs: 300 }), ask({}, "status", "other"), ask({}, "osd set"), ask({}, "osd set")];

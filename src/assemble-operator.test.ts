@@ -1,7 +1,9 @@
-import { expect, test } from "@jest/globals";
+import { expect, jest, test } from "@jest/globals";
 import { Registry } from "prom-client";
 import { objectOf } from "../test/support/store-objects.ts";
 import { createTestWorld, type TestWorld } from "../test/support/test-world.ts";
+import { CephBlockPool } from "./api/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPoolRadosNamespace } from "./api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { CephClient } from "./api/ceph-client/ceph-client.ts";
 import { assembleOperator } from "./assemble-operator.ts";
 import { operatorKinds } from "./kinds/index.ts";
@@ -93,6 +95,28 @@ test("it makes the cluster of its namespace Ready, and reads of others only whic
   expect(await clientStatus(world, "rook-ceph")).toMatchObject({ phase: "Ready" });
   expect(await clientStatus(world, "other")).toBeUndefined();
   expect(asked.filter((each) => !each.startsWith("rook-ceph "))).toEqual(["* CephCluster"]);
+});
+
+test("a blocked deletion is checked every 10 s, and goes on as soon as the object that blocks it is gone", async () => {
+  const world = await twoNamespaces();
+  const { kube, ceph, clock } = world;
+  const keyOf = (name: string) => ({ namespace: "rook-ceph", name });
+
+  await runIn("rook-ceph", world, async () => {
+    await kube.create(CephBlockPool, objectOf(CephBlockPool, "images", { replicated: { size: 1, requireSafeReplicaSize: false } }));
+    await kube.create(CephBlockPoolRadosNamespace, objectOf(CephBlockPoolRadosNamespace, "team", { blockPoolName: "images" }));
+    await clock.advance(30_000);
+    await kube.delete(CephBlockPool, keyOf("images"));
+    await clock.advance(500);
+    const listed = jest.spyOn(kube, "list");
+    await clock.advance(61_000);
+    expect(listed.mock.calls.filter(([kind]) => kind === CephBlockPoolRadosNamespace)).toHaveLength(6);
+
+    await kube.delete(CephBlockPoolRadosNamespace, keyOf("team"));
+    await clock.advance(500);
+    expect(await world.names(CephBlockPool)).toEqual([]);
+    expect(ceph.state()?.pools.map(({ pool_name }) => pool_name)).not.toContain("images");
+  });
 });
 
 test("more than 300 Ready objects take turns, but a changed one and one that is not Ready do not wait", async () => {

@@ -1,9 +1,9 @@
 import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
 import { fieldsWithoutEffect, fieldTable } from "../api/shared/field-table.ts";
-import { ConfigMap, Deployment, Pod, Secret, Service } from "../kube/index.ts";
-import { triggerOwner, triggerViewed } from "../runtime/index.ts";
+import { ConfigMap, Deployment, type Kind, Pod, Secret, Service } from "../kube/index.ts";
+import { type Trigger, triggerOwner, triggerViewed } from "../runtime/index.ts";
 import { type ChildSteps, workOnChild } from "./child-work.ts";
-import type { KindDefinition, ManagedObject, ReadKind, StatusTraits } from "./kind-definition.ts";
+import type { KindDefinition, ManagedObject, ReadKind, StatusTraits, TriggerContext } from "./kind-definition.ts";
 import type { CommonReason } from "./status/common-reasons.ts";
 
 /** A condition that reports whether an object's deletion is blocked. */
@@ -24,6 +24,8 @@ export interface ChildParts<T extends ManagedObject>
     Omit<KindDefinition<T>, "events" | "triggers" | "intervalFor" | "takesTurns" | "traits" | "withoutEffect" | "work" | "gone"> {
   /** Rook's equivalent of `DeletionIsBlocked` for this kind, with its two reasons. */
   readonly deletionCondition?: DeletionCondition;
+  /** The operator's kinds whose objects can block its deletion, and that `moreTriggers` does not watch. */
+  readonly blockers?: readonly Kind[];
   /** Triggers for objects that it reads and does not own. */
   readonly moreTriggers?: KindDefinition["triggers"];
 }
@@ -49,6 +51,7 @@ export function defineChildKind<T extends ManagedObject>(child: ChildParts<T>): 
     triggers: (context) => [
       ...reads.map((read) => triggerOwner(read.kind, kind)),
       triggerViewed(CephCluster, clusterView, ({ metadata }) => context.triggerNamespace(metadata.namespace)),
+      ...(child.blockers ?? []).map((blocker) => triggerDeleting(blocker, kind, context)),
       ...(child.moreTriggers?.(context) ?? []),
     ],
     intervalFor: ({ status }) => (status?.phase === "Ready" ? 30_000 : 10_000),
@@ -56,6 +59,22 @@ export function defineChildKind<T extends ManagedObject>(child: ChildParts<T>): 
     traits: childTraits(child),
     withoutEffect: ({ spec }) => fieldsWithoutEffect(spec, fieldTable(child.kind.kind, spec)),
     work: (holding) => workOnChild(child, holding),
+  };
+}
+
+/** The end of an object of `blocker` triggers the objects of `kind` that are being deleted, also in other namespaces. */
+function triggerDeleting<T extends ManagedObject>(blocker: Kind, kind: Kind<T>, { reader, enqueue }: TriggerContext): Trigger {
+  const wake = async () => {
+    for (const { metadata } of await reader.list(kind))
+      if (metadata.deletionTimestamp !== undefined) enqueue({ namespace: metadata.namespace, name: metadata.name });
+  };
+  return {
+    kind: blocker,
+    requestsFor: ({ type }) => {
+      // if the cache cannot answer, the object's next periodic pass notices the change
+      if (type === "deleted") wake().catch(() => {});
+      return [];
+    },
   };
 }
 

@@ -16,7 +16,7 @@ import { checkPoolsHealth } from "./health/step.ts";
 import type { Holding, KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
 import { problemsOf, refusalByCount } from "./limits.ts";
 import { guarded } from "./pass/guarded.ts";
-import { blocked, done, recheck, recheckDelay, type StepOutcome, waiting } from "./pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome, waiting } from "./pass/outcome.ts";
 import { type Act, actOf, type ChildWorld } from "./pass/pass.ts";
 import type { DeletionState, PassResult } from "./pass/pass-result.ts";
 import { combine, failed, isDone, type StepResult, type Steps, stepsOf, unanswered } from "./pass/steps.ts";
@@ -127,7 +127,7 @@ async function runSteps<T extends ManagedObject>(
   world: ChildWorld<T>,
   act: Act,
 ): Promise<PassResult | "released"> {
-  const { object, now } = world;
+  const { object } = world;
   const { deletionTimestamp } = object.metadata;
   const steps = stepsOf(world, act, { patienceMs: holding.deps.cephPatienceMs, needsCeph: true });
   const reconcile = async (): Promise<PassResult> => {
@@ -151,8 +151,8 @@ async function runSteps<T extends ManagedObject>(
     deletion = heldUp(object, dependents);
     // its users still rely on it; only what is unfinished is reported
     const { outcomes, status, harms, warnings }: PassResult = problemsOf(kind, object).length > 0 ? { outcomes: [] } : await reconcile();
-    // not sooner: the object is reconciled completely each time, and Ceph may respond slowly
-    const rechecks = [Math.max(recheck.change, recheckDelay(Date.parse(deletionTimestamp), now))];
+    // for volumes and for contents in Ceph, which no watch reports; not sooner, because each pass reconciles the object completely
+    const rechecks = [recheck.repair];
     return { outcomes: outcomes.filter(({ state }) => state !== "done"), status, harms, warnings, deletion, rechecks };
   } catch (error) {
     // no step can run without what precedes it; as for a CephCluster, the queue retries what Kubernetes did not answer

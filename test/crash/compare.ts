@@ -112,10 +112,7 @@ export function excessOf(golden: Golden, outcome: Outcome): Readonly<Record<stri
 }
 
 function boundDifferences(workload: Workload, golden: Golden, outcome: Outcome, fault: Fault): string[] {
-  const usual = allowed(fault, workload, sumOf(golden.tally.efforts.reads));
-  // a workload that ends in a wait goes on polling while the fault prolongs the run
-  const polls = Math.ceil((golden.readsAtRest * (usual["delayMs"] ?? 0)) / 60_000);
-  const limits: typeof usual = { ...usual, reads: (usual["reads"] ?? 0) + polls };
+  const limits = allowed(fault, workload, sumOf(golden.tally.efforts.reads));
   return Object.entries(excessOf(golden, outcome)).flatMap(([what, more]) =>
     more > (limits[what] ?? 0) ? [`${more} more ${what} than without a fault, where ${String(limits[what])} are allowed`] : [],
   );

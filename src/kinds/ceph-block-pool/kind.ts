@@ -1,5 +1,10 @@
 import { CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { blockPoolProblems } from "../../api/ceph-block-pool/problems.ts";
+import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { CephNFS } from "../../api/ceph-nfs/ceph-nfs.ts";
+import { CephNVMeOFGateway } from "../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
+import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { byImageMetrics, byPoolName } from "./indexes.ts";
@@ -18,6 +23,7 @@ export const blockPoolKind = defineChildKind<CephBlockPool>({
   reasons: blockPoolReasons,
   deletionCondition: { type: "PoolDeletionIsBlocked", blocked: "PoolNotEmpty", free: "PoolEmpty" },
   isDependent: true,
+  blockers: [CephBlockPoolRadosNamespace, CephObjectStore, CephObjectZone, CephNVMeOFGateway, CephNFS],
   indexes: [byPoolName, byImageMetrics],
   reads: [{ kind: Secret, where: "homes" }],
   problems: blockPoolProblems,

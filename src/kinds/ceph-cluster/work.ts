@@ -67,7 +67,7 @@ export async function workOnCluster(holding: Holding<CephCluster>): Promise<Work
     additions: [...(invalid === undefined ? [] : [invalid]), ...additions, ...sayUnmanaged(seen.unmanaged), ...sayHarmfulFields(seen)],
     warnings,
     deletion: how?.state === "released" ? undefined : how,
-    rechecks: [...unanswered(seen), ...classes.rechecks, ...(how?.state === "blocked" ? [recheck.slowWork] : [])],
+    rechecks: [...unanswered(seen), ...classes.rechecks, ...(how?.state === "blocked" ? [recheck.repair] : [])],
   };
 }
 
@@ -82,7 +82,7 @@ async function removeUnseen(deps: OperatorDependencies, { world, act }: Observed
     latest: world.cluster,
     outcomes: "outcome" in deletion ? [deletion.outcome] : [],
     deletion,
-    rechecks: deletion.state === "blocked" ? [recheck.slowWork] : [],
+    rechecks: deletion.state === "blocked" ? [recheck.repair] : [],
   };
 }
 

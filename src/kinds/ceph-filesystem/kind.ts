@@ -1,5 +1,6 @@
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { filesystemProblems } from "../../api/ceph-filesystem/problems.ts";
+import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { PodDisruptionBudget, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { daemonReads, wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
@@ -18,6 +19,7 @@ export const filesystemKind = defineChildKind<CephFilesystem>({
   crd: async () => (await import("../../api/ceph-filesystem/schema.ts")).filesystemCrd,
   reasons: filesystemReasons,
   isDependent: true,
+  blockers: [CephFilesystemSubVolumeGroup],
   daemonTypes: [mdsType],
   wantedDaemons: wantedDaemonsOf(mdsDaemons),
   reads: [...daemonReads, { kind: Secret, where: "homes" }, { kind: PodDisruptionBudget, where: "homes" }],

@@ -1,4 +1,5 @@
 import { CephObjectStoreAccount, rootSecretOf } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
+import { CephObjectStoreUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { isDnsSubdomain, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { storeTriggers } from "../../rgw/in-store.ts";
@@ -14,6 +15,7 @@ export const storeAccountKind = defineChildKind<CephObjectStoreAccount>({
   crd: async () => (await import("../../api/ceph-object-store-account/schema.ts")).storeAccountCrd,
   reasons: storeAccountReasons,
   isDependent: true,
+  blockers: [CephObjectStoreUser],
   reads: [{ kind: Secret, where: "homes" }],
   moreTriggers: storeTriggers,
   holdsItself: true,

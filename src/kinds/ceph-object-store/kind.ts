@@ -1,6 +1,10 @@
+import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephObjectStore, isExternal } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { objectStoreProblems } from "../../api/ceph-object-store/problems.ts";
+import { CephObjectStoreAccount } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
+import { CephObjectStoreUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
+import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { namespaceOf, PodDisruptionBudget, Secret, Service } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { daemonReads } from "../../reconcile/daemons/child-daemons.ts";
@@ -21,6 +25,7 @@ export const objectStoreKind = defineChildKind<CephObjectStore>({
   crd: async () => (await import("../../api/ceph-object-store/schema.ts")).objectStoreCrd,
   reasons: objectStoreReasons,
   isDependent: true,
+  blockers: [CephObjectStoreUser, CephObjectStoreAccount, ObjectBucketClaim, CephObjectStore, CephBlockPool],
   daemonTypes: [rgwType],
   wantedDaemons: wantedRgws,
   hasDaemons: (store) => !isExternal(store),

@@ -1,3 +1,4 @@
+import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephObjectRealm } from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { CephObjectStore, joinedZoneOf, nameOf } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
@@ -20,6 +21,7 @@ export const zoneKind = defineChildKind<CephObjectZone>({
   crd: async () => (await import("../../api/ceph-object-zone/schema.ts")).zoneCrd,
   reasons: zoneReasons,
   isDependent: true,
+  blockers: [CephBlockPool],
   reads: [],
   moreTriggers: (context) => [
     ...[CephObjectRealm, CephObjectZoneGroup, CephObjectZone].map((kind) => triggerNeighbors(kind, context)),

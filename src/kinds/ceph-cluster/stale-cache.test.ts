@@ -76,7 +76,10 @@ test("the Job of a claim that the cache lacks goes on", async () => {
 test("a former size of a claim in the cache restarts no OSD", async () => {
   const world = await start();
   const stalePass = await freeze(world, PersistentVolumeClaim);
-  await patchSpec(world, { storage: withSet({ count: 1, volumeClaimTemplates: [claimTemplate("data", "20Gi")] }) });
+  // not through the spec: then the pass would first enlarge the claim again, and stop at the conflict
+  for (const name of await world.names(PersistentVolumeClaim))
+    await world.kube.mergePatch(PersistentVolumeClaim, { namespace, name }, { spec: { resources: { requests: { storage: "20Gi" } } } });
+  await world.settle();
   const before = await osdDeployments(world);
   expect((await placedOsds(world))[0]?.claims?.size).toBe("20Gi");
 

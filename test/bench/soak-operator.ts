@@ -5,6 +5,7 @@ import { randomBytes } from "node:crypto";
 import { EventEmitter, getEventListeners } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { getHeapSpaceStatistics } from "node:v8";
 import { Registry } from "prom-client";
 import { assembleOperator } from "../../src/assemble-operator.ts";
 import type { CephConnector } from "../../src/ceph/ceph.ts";
@@ -21,6 +22,8 @@ export interface Holdings {
   readonly privateMb: number;
   /** JavaScript's objects, with their buffers. */
   readonly heapMb: number;
+  /** The heap without machine code and bytecode. V8 goes on compiling for days, which would hide a small leak. */
+  readonly dataMb: number;
   readonly timers: number;
   readonly listeners: number;
   /** Open files and sockets. */
@@ -136,6 +139,12 @@ function privateMb(): number {
   return (sum * 1024) / 1e6;
 }
 
+/** V8 keeps bytecode, and what it needs to undo an optimization, in its "trusted" spaces. */
+function codeBytes(): number {
+  const spaces = getHeapSpaceStatistics().filter(({ space_name }) => /code|trusted/.test(space_name));
+  return spaces.reduce((sum, space) => sum + space.space_used_size, 0);
+}
+
 async function measure(): Promise<Holdings> {
   const series = (await registry.metrics()).split("\n").filter((line) => line.startsWith("controller_runtime_reconcile_total{"));
   for (let round = 0; round < 3; round += 1) {
@@ -143,10 +152,12 @@ async function measure(): Promise<Holdings> {
     await sleep(100);
   }
   const { rss, heapUsed, external } = process.memoryUsage();
+  const dataMb = (heapUsed + external - codeBytes()) / 1e6;
   return {
     rssMb: rss / 1e6,
     privateMb: privateMb(),
     heapMb: (heapUsed + external) / 1e6,
+    dataMb,
     timers: timers.size + process.getActiveResourcesInfo().filter((type) => type === "Timeout").length,
     listeners: countListeners(),
     handles: readdirSync("/dev/fd").length,

@@ -26,7 +26,8 @@ if (!Number.isInteger(hours) || hours < 2) {
   process.stderr.write(`make soak: HOURS is ${process.argv[2]}; use a whole number of at least 2\n`);
   process.exit(2);
 }
-const [minute, stepMs, nodes, mostGrowthMb, mostPrivateGrowthMb] = [60_000, 5000, 4, 5, 15];
+const [minute, stepMs, nodes] = [60_000, 5000, 4];
+const mostGrowth = { heapMb: 5, dataMb: 1.5, privateMb: 15 };
 
 const clock = createVirtualClock(Date.now());
 const cluster = await startEmbeddedCluster({ clock, nodes, disks: () => "sdb sdc" });
@@ -139,12 +140,13 @@ store.create(StorageClass, bucketClass("buckets", "Delete"));
 await until("the bring-up");
 
 const print = (cells: readonly (string | number)[]) => process.stdout.write(`${cells.map((cell) => String(cell).padStart(11)).join("")}\n`);
-print(["hour", "RSS MB", "private MB", "heap MB", "timers", "listeners", "handles", "passes"]);
+print(["hour", "RSS MB", "private MB", "heap MB", "data MB", "timers", "listeners", "handles", "passes"]);
 const measured: Holdings[] = [];
 for (let hour = 1; hour <= hours; hour += 1) {
   const now = await liveThrough(hour);
   measured.push(now);
-  print([hour, ...[now.rssMb, now.privateMb, now.heapMb].map((mb) => mb.toFixed(1)), now.timers, now.listeners, now.handles, now.passes]);
+  const memory = [now.rssMb, now.privateMb, now.heapMb, now.dataMb].map((mb) => mb.toFixed(1));
+  print([hour, ...memory, now.timers, now.listeners, now.handles, now.passes]);
 }
 operator.off("exit", failOnExit).disconnect();
 await cluster.close();
@@ -158,9 +160,11 @@ function growthOf(what: keyof Holdings): number {
   const third = Math.ceil(hours / 3);
   return Math.min(...counts.slice(-third)) - Math.max(...counts.slice(0, third));
 }
+const sinceFirstHour = (what: keyof Holdings): number => (measured.at(-1)?.[what] ?? 0) - (measured[0]?.[what] ?? 0);
 const grown = [
-  ...((measured.at(-1)?.heapMb ?? 0) - (measured[0]?.heapMb ?? 0) > mostGrowthMb ? [`the heap, by more than ${mostGrowthMb} MB`] : []),
-  ...(growthOf("privateMb") > mostPrivateGrowthMb ? [`the private memory, by more than ${mostPrivateGrowthMb} MB`] : []),
+  ...(sinceFirstHour("heapMb") > mostGrowth.heapMb ? [`the heap, by more than ${mostGrowth.heapMb} MB`] : []),
+  ...(sinceFirstHour("dataMb") > mostGrowth.dataMb ? [`the heap without code, by more than ${mostGrowth.dataMb} MB`] : []),
+  ...(growthOf("privateMb") > mostGrowth.privateMb ? [`the private memory, by more than ${mostGrowth.privateMb} MB`] : []),
   ...(["timers", "listeners", "handles"] as const).filter((what) => hours >= fewestHoursForCounts && growthOf(what) > 0),
 ];
 const fine =

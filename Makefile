@@ -170,7 +170,7 @@ bench-memory: dist/main.mjs ## measures the operator's memory with 5,000 Pods, S
 	@node test/support/bundle.mjs test/bench/memory.ts build/memory.mjs && node --enable-source-maps build/memory.mjs
 
 .PHONY: scale
-scale: dist/main.mjs ## measures the operator with up to 5,000 OSDs, and 3,000 pools, clients and bucket claims, on the simulated cluster, and counts the rounds of an update; ARGS="pools osds=100,400 rounds", RUNS=5
+scale: dist/main.mjs ## measures the operator with up to 5,000 OSDs, and 3,000 pools, clients and bucket claims, on the simulated cluster, and counts the rounds of an update; ARGS="pools osds=100,400 rounds", RUNS=5, MINUTES=0
 	@node test/support/bundle.mjs test/bench/scale.ts build/scale.mjs && node --enable-source-maps build/scale.mjs $(ARGS)
 
 .PHONY: soak

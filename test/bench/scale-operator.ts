@@ -24,6 +24,8 @@ export interface MeasuredOperator {
   metrics(): Promise<(series: RegExp) => number>;
   /** If it was started with a folder for profiles, writes what it has done since the last call into `name.cpuprofile`. */
   profile(name: string): Promise<void>;
+  /** Stops the timer behind `longestTurnMs`, whose own CPU time would count in a long rest. That figure means nothing afterwards. */
+  stopTimingTurns(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -41,9 +43,10 @@ const turn = () => {
   const now = ms(process.threadCpuUsage());
   [last, longest] = [now, Math.max(longest, now - last)];
 };
-setInterval(turn, 20).unref();
-process.on("message", async ({ profile }) => {
+const timer = setInterval(turn, 20).unref();
+process.on("message", async ({ profile, stopsTimer }) => {
   turn();
+  if (stopsTimer) clearInterval(timer);
   if (profile && session) {
     writeFileSync(folder + "/" + profile + ".cpuprofile", JSON.stringify((await session.post("Profiler.stop")).profile));
     await session.post("Profiler.start");
@@ -94,6 +97,7 @@ export async function startOperator(main: string, kubeconfig: string): Promise<M
       return (series) => lines.filter((line) => series.test(line)).reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
     },
     profile: async (name) => void (await ask(child, { profile: name })),
+    stopTimingTurns: async () => void (await ask(child, { stopsTimer: true })),
     stop: async () => {
       const ended = once(child, "exit");
       process.off("exit", kill);

@@ -1,6 +1,7 @@
 // `make scale`: what the operator's process needs for many OSDs, pools, clients and bucket claims. The operator is the real one; Kubernetes and
 // Ceph are simulated, behind HTTPS. It prints and judges nothing. Arguments select cases and sizes: `pools osds=100,400`. With the variable
 // PROFILES, the operator writes CPU profiles into that folder. With RUNS, each row has the medians of so many runs, and their range below it.
+// MINUTES says for how long it watches the operator at rest: 1 by default, 5 cover the turns of all objects, and 0 leaves that out.
 // The case `rounds` only counts: the rounds of restarts in an update of so many OSDs.
 
 import { type EmbeddedCluster, startEmbeddedCluster } from "../../src/cli/demo/embedded-cluster.ts";
@@ -9,12 +10,20 @@ import type { FakeCeph } from "../../src/simceph/fake-ceph.ts";
 import { type TypedStore, typedStore } from "../../src/simkube/index.ts";
 import { medianOf, runsAsked } from "./runs.ts";
 import { type ScaleCase, scaleCases } from "./scale-cases.ts";
-import { type MeasuredOperator, notReady, startOperator } from "./scale-operator.ts";
+import { type MeasuredOperator, notReady, startOperator, type Usage } from "./scale-operator.ts";
 import { countRounds } from "./scale-rounds.ts";
 
 const main = process.env["OPERATOR"] ?? "dist/main.mjs";
 const idleRounds = 5;
 const patienceMs = 30 * 60_000;
+const restMinutes = minutesAsked();
+
+function minutesAsked(): number {
+  const text = process.env["MINUTES"] || "1";
+  if (/^\d+$/.test(text)) return Number(text);
+  process.stderr.write(`make scale: MINUTES is "${text}"; give a whole number from 0 on\n`);
+  return process.exit(2);
+}
 
 /** What a phase has cost. */
 interface Cost {
@@ -32,6 +41,8 @@ interface Figures {
   readonly untilReady: Cost;
   /** One pass over each object: the round with the median CPU time. */
   readonly idle: Cost;
+  /** A minute in which nothing changes, with the periodic passes of all kinds; undefined if it was left out. */
+  readonly atRest: Cost | undefined;
   readonly peakMb: number;
 }
 
@@ -71,46 +82,74 @@ const areReady = (store: TypedStore, kind: Kind) => notReady(store, kind).length
 
 const passesOf = ({ kind }: Kind) => new RegExp(`^controller_runtime_reconcile_total\\{.*controller="${kind}"`, "i");
 
-/** Waits until no pass runs or is queued, or each object has had one: on a slow machine, the periodic passes of thousands never pause. */
-async function rest({ cluster, operator, kind }: Bench): Promise<void> {
-  const enough = (await operator.metrics())(passesOf(kind)) + typedStore(cluster.sim.store).list(kind).length + 10;
-  await until("the operator rests", async () => {
-    await systemClock.sleep(250);
-    const sum = await operator.metrics();
-    return sum(/^(workqueue_depth|controller_runtime_active_workers)\{/) === 0 || sum(passesOf(kind)) >= enough;
-  });
+/** The operator's counters at one moment. */
+interface Reading {
+  readonly usage: Usage;
+  readonly commands: number;
+  readonly sum: (series: RegExp) => number;
 }
 
-async function costOf(bench: Bench, phase: () => Promise<void>): Promise<Cost> {
-  const { operator, kind, commands } = bench;
-  const before = await operator.metrics();
-  const begun = await operator.usage();
-  const commandsBefore = commands();
-  await phase();
-  await rest(bench);
-  const { cpuSeconds, longestTurnMs } = await operator.usage();
-  const after = await operator.metrics();
-  const more = (series: RegExp) => after(series) - before(series);
+/** The metrics have series for each object, so they come last: their CPU time is no part of a phase. */
+async function read({ operator, commands }: Bench): Promise<Reading> {
+  return { usage: await operator.usage(), commands: commands(), sum: await operator.metrics() };
+}
+
+/** Waits until no pass runs or is queued. It reads the costly metrics only when the operator has stopped sending commands. */
+async function rest(bench: Bench): Promise<Reading> {
+  const deadline = systemClock.now() + patienceMs;
+  let longestTurnMs = 0;
+  while (systemClock.now() < deadline) {
+    const commands = bench.commands();
+    await systemClock.sleep(500);
+    if (bench.commands() > commands) continue;
+    const reading = await read(bench);
+    longestTurnMs = Math.max(longestTurnMs, reading.usage.longestTurnMs);
+    if (reading.sum(/^(workqueue_depth|controller_runtime_active_workers)\{/) === 0)
+      return { ...reading, usage: { ...reading.usage, longestTurnMs } };
+  }
+  throw new Error("waited in vain until the operator rests");
+}
+
+async function costOf(bench: Bench, phase: () => Promise<Reading>): Promise<Cost> {
+  const before = await bench.operator.metrics();
+  const begun = await bench.operator.usage();
+  const commandsBefore = bench.commands();
+  const { usage, commands, sum } = await phase();
+  const more = (series: RegExp) => sum(series) - before(series);
   return {
-    cpuSeconds: cpuSeconds - begun.cpuSeconds,
-    passes: more(passesOf(kind)),
+    cpuSeconds: usage.cpuSeconds - begun.cpuSeconds,
+    passes: more(passesOf(bench.kind)),
     requests: more(/^jackdaw_kube_requests_total\{/),
-    commands: commands() - commandsBefore,
-    longestTurnMs,
+    commands: commands - commandsBefore,
+    longestTurnMs: usage.longestTurnMs,
   };
 }
 
 async function idleRound(bench: Bench, trigger: Kind, round: number): Promise<Cost> {
   const store = typedStore(bench.cluster.sim.store);
-  const cost = await costOf(bench, async () => {
+  const cost = await costOf(bench, () => {
     for (const found of store.list(trigger))
       store.change(trigger, found, (now) => ({ ...now, metadata: { ...now.metadata, annotations: { round: String(round) } } }));
-    await systemClock.sleep(100);
+    return rest(bench);
   });
   // periodic passes may come on top
-  const share = store.list(bench.kind).length / cost.passes;
+  return scaled(cost, store.list(bench.kind).length / cost.passes);
+}
+
+/** Only the operator's own timers start passes here. Their intervals divide a minute, so whole minutes contain whole rounds. */
+async function minuteAtRest(bench: Bench, title: string): Promise<Cost> {
+  await bench.operator.stopTimingTurns();
+  // half an interval, so that the rounds which follow the idle pass lie within the minutes, and not on their ends
+  await systemClock.sleep(15_000);
+  await bench.operator.profile("pause");
+  const cost = await costOf(bench, () => systemClock.sleep(restMinutes * 60_000).then(() => read(bench)));
+  await bench.operator.profile(`${title}-rest`);
+  return scaled(cost, 1 / restMinutes);
+}
+
+function scaled(cost: Cost, factor: number): Cost {
   const { cpuSeconds, passes, requests, commands } = cost;
-  return { ...cost, cpuSeconds: cpuSeconds * share, passes: passes * share, requests: requests * share, commands: commands * share };
+  return { ...cost, cpuSeconds: cpuSeconds * factor, passes: passes * factor, requests: requests * factor, commands: commands * factor };
 }
 
 async function measure(name: string, scaleCase: ScaleCase, size: number): Promise<Figures> {
@@ -126,6 +165,7 @@ async function measure(name: string, scaleCase: ScaleCase, size: number): Promis
   const untilReady = await costOf(bench, async () => {
     scaleCase.create(store, size);
     await until(`all ${name} are Ready`, () => areReady(store, bench.kind));
+    return rest(bench);
   });
   const osds = cluster.sim.ceph.state()?.osds.size;
   if (osds !== nodes * disks) throw new Error(`the cluster is Ready with ${osds} of ${nodes * disks} OSDs`);
@@ -134,10 +174,11 @@ async function measure(name: string, scaleCase: ScaleCase, size: number): Promis
   while (rounds.length < idleRounds) rounds.push(await idleRound(bench, scaleCase.trigger, rounds.length));
   const { peakMb } = await operator.usage();
   await operator.profile(`${name}-${size}-idle`);
+  const atRest = restMinutes === 0 ? undefined : await minuteAtRest(bench, `${name}-${size}`);
   await operator.stop();
   await cluster.close();
   const idle = rounds.sort((a, b) => a.cpuSeconds - b.cpuSeconds)[Math.floor(idleRounds / 2)] ?? untilReady;
-  return { size, untilReady, idle, peakMb };
+  return { size, untilReady, idle, atRest, peakMb };
 }
 
 const print = (title: string, cells: readonly string[]) =>
@@ -149,8 +190,8 @@ function cellsOf({ cpuSeconds, passes, requests, commands, longestTurnMs }: Cost
 
 /** Combines the runs into one row: `of` reduces the values of each figure to one. */
 function summary(runs: readonly Figures[], of: (values: number[]) => number): Figures {
-  const cost = (phase: "untilReady" | "idle"): Cost => {
-    const figure = (name: keyof Cost) => of(runs.map((run) => run[phase][name]));
+  const cost = (phase: "untilReady" | "idle" | "atRest"): Cost => {
+    const figure = (name: keyof Cost) => of(runs.flatMap((run) => run[phase]?.[name] ?? []));
     return {
       cpuSeconds: figure("cpuSeconds"),
       passes: figure("passes"),
@@ -159,11 +200,13 @@ function summary(runs: readonly Figures[], of: (values: number[]) => number): Fi
       longestTurnMs: figure("longestTurnMs"),
     };
   };
-  return { size: runs[0]?.size ?? 0, untilReady: cost("untilReady"), idle: cost("idle"), peakMb: of(runs.map((run) => run.peakMb)) };
+  const [first] = runs;
+  const peakMb = of(runs.map((run) => run.peakMb));
+  return { size: first?.size ?? 0, untilReady: cost("untilReady"), idle: cost("idle"), atRest: first?.atRest && cost("atRest"), peakMb };
 }
 
-const printFigures = (title: string, { untilReady, idle, peakMb }: Figures) =>
-  print(title, [...cellsOf(untilReady), ...cellsOf(idle), peakMb.toFixed(0)]);
+const printFigures = (title: string, { untilReady, idle, atRest, peakMb }: Figures) =>
+  print(title, [...cellsOf(untilReady), ...cellsOf(idle), peakMb.toFixed(0), ...(atRest ? cellsOf(atRest).slice(0, -1) : [])]);
 
 function printRange(runs: readonly Figures[]): void {
   for (const [title, of] of Object.entries({ "  lowest": Math.min, "  highest": Math.max }))
@@ -201,8 +244,9 @@ const plan = asked.map((argument) => {
 });
 const columns = ["CPU s", "passes", "requests", "commands", "turn ms"];
 if (plan.some(({ name }) => name in scaleCases)) {
-  print("", ["until Ready".padStart(50), "an idle pass over each object".padStart(50)]);
-  print("", [...columns, ...columns, "peak MB"]);
+  const ofRest = (titles: readonly string[]) => (restMinutes === 0 ? [] : titles);
+  print("", ["until Ready".padStart(50), "an idle pass over each object".padStart(50), ...ofRest(["a minute at rest".padStart(50)])]);
+  print("", [...columns, ...columns, "peak MB", ...ofRest(columns.slice(0, -1))]);
 }
 for (const { name, sizes } of plan) {
   const scaleCase = scaleCases[name];

@@ -162,8 +162,8 @@ plan: dist/main.mjs ## prints what the operator would do in a cluster, and chang
 	@node dist/main.mjs plan $(ARGS) || [ $$? = 2 ]
 
 .PHONY: bench
-bench: image ## measures bring-up, a restart, an idle operator, a roll-out and a store on 3 nodes, next to Rook; ONLY=bring-up, ONLY=roll-out, RUNS=5
-	@trap 'test/cluster/cluster down --purge' EXIT; node --disable-warning=ExperimentalWarning test/bench/bring-up.ts
+bench: image ## measures bring-up, an idle operator, and the pauses of clients in updates and failures, on 3 nodes; OTHERS=folder compares another operator, ONLY=bring-up, RUNS=5
+	@trap 'test/cluster/cluster down --purge' EXIT; node --disable-warning=ExperimentalWarning test/bench/operators.ts
 
 .PHONY: bench-memory
 bench-memory: dist/main.mjs ## measures the operator's memory with 5,000 Pods, Secrets and ConfigMaps of other applications and without them, on a simulated API server

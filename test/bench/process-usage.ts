@@ -1,57 +1,50 @@
+import { readFileSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import type { Pod } from "../../src/kube/kinds.ts";
 
-/** What the processes of a container have used. */
-export interface ProcessUsage {
-  /** Seconds of CPU, theirs and that of their ended children. */
-  readonly cpuSeconds: number;
-  /** The most megabytes (10⁶ bytes) that each ever had in memory. */
-  readonly peakMb: number;
-  /** As the kubelet counts it for `kubectl top`: what the container's cgroup is charged for, without inactive files. */
-  readonly workingSetMb: number;
+/** What all processes of a container use, as its cgroup counts it. */
+export interface ContainerUsage {
+  cpuSeconds(): number;
+  /** Megabytes (10⁶ bytes), as the kubelet counts them for `kubectl top`: what the cgroup is charged for, without inactive files. */
+  workingSetMb(): number;
 }
 
-const ticksPerSecond = 100; // USER_HZ, the same on every Linux that Node runs on
+/** The usage of a Pod's first container, with either version of cgroups. The nodes' processes are this machine's. */
+export async function usageOf(pod: Pod): Promise<ContainerUsage> {
+  const cgroups = await cgroupsOf(pod);
+  const isVersion1 = /^\d+:memory:/m.test(cgroups);
+  const read = (controller: string, file: string, pattern = /(\d+)/) => {
+    const path = new RegExp(isVersion1 ? `^\\d+:[a-z,]*\\b${controller}\\b[a-z,]*:(.*)$` : "^0::(.*)$", "m").exec(cgroups)?.[1];
+    return Number(pattern.exec(readFileSync(`/sys/fs/cgroup/${isVersion1 ? controller : ""}${path}/${file}`, "utf8"))?.[1]);
+  };
+  const charged = () => read("memory", isVersion1 ? "memory.usage_in_bytes" : "memory.current");
+  return {
+    cpuSeconds: () => (isVersion1 ? read("cpuacct", "cpuacct.usage") / 1e9 : read("cpu", "cpu.stat", /^usage_usec (\d+)/m) / 1e6),
+    workingSetMb: () => (charged() - read("memory", "memory.stat", /^inactive_file (\d+)/m)) / 1e6,
+  };
+}
 
-/** The usage of a pod's first container, read from this machine's /proc: the nodes' processes are this machine's. */
-export async function usageOf(pod: Pod): Promise<ProcessUsage> {
-  const id = pod.status?.containerStatuses?.[0]?.containerID?.replace(/^.*:\/\//, "");
-  if (id === undefined) throw new Error(`${pod.metadata.name ?? "the pod"} has no running container`);
-  const usages: ProcessUsage[] = [];
-  for (const pid of (await readdir("/proc")).filter((name) => /^\d+$/.test(name))) {
-    const usage = await usageOfProcess(pid, id).catch(() => undefined); // a process may end while it is looked at
-    if (usage !== undefined) usages.push(usage);
+/** The highest working set while `work` runs, in samples 50 ms apart. The kernel's own peak would include inactive files. */
+export async function withPeak<T>(usage: ContainerUsage, work: () => Promise<T>): Promise<[T, peakMb: number]> {
+  let peak = 0;
+  const timer = setInterval(() => {
+    peak = Math.max(peak, usage.workingSetMb());
+  }, 50);
+  try {
+    return [await work(), peak];
+  } finally {
+    clearInterval(timer);
   }
-  if (usages.length === 0) throw new Error(`no process of the container ${id} is on this machine`);
-  const sum = (of: (usage: ProcessUsage) => number) => usages.reduce((total, usage) => total + of(usage), 0);
-  return {
-    cpuSeconds: sum((u) => u.cpuSeconds),
-    peakMb: sum((u) => u.peakMb),
-    workingSetMb: usages[0]?.workingSetMb ?? 0,
-  };
 }
 
-async function usageOfProcess(pid: string, containerId: string): Promise<ProcessUsage | undefined> {
-  const cgroups = await readFile(`/proc/${pid}/cgroup`, "utf8");
-  if (!cgroups.includes(containerId)) return undefined;
-  const stat = await readFile(`/proc/${pid}/stat`, "utf8");
-  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  const status = await readFile(`/proc/${pid}/status`, "utf8");
-  const megabytes = (name: string) => (Number(new RegExp(`^${name}:\\s+(\\d+)`, "m").exec(status)?.[1] ?? 0) * 1024) / 1e6;
-  // fields 14 to 17 of proc(5): utime, stime, cutime, cstime
-  const ticks = fields.slice(11, 15).reduce((total, field) => total + Number(field), 0);
-  return {
-    cpuSeconds: ticks / ticksPerSecond,
-    peakMb: megabytes("VmHWM"),
-    workingSetMb: await workingSetOf(cgroups),
-  };
-}
-
-/** From the text of /proc/PID/cgroup, with either version of cgroups; NaN if this machine does not show it. */
-async function workingSetOf(cgroups: string): Promise<number> {
-  const v1 = /^\d+:memory:(.*)$/m.exec(cgroups)?.[1];
-  const folder = v1 === undefined ? `/sys/fs/cgroup${/^0::(.*)$/m.exec(cgroups)?.[1] ?? ""}` : `/sys/fs/cgroup/memory${v1}`;
-  const read = (file: string) => readFile(`${folder}/${file}`, "utf8").catch(() => "unknown");
-  const used = Number(await read(v1 === undefined ? "memory.current" : "memory.usage_in_bytes"));
-  return (used - Number(/^inactive_file (\d+)/m.exec(await read("memory.stat"))?.[1])) / 1e6;
+/** The text of /proc/PID/cgroup for one process of the container. */
+async function cgroupsOf(pod: Pod): Promise<string> {
+  const id = pod.status?.containerStatuses?.[0]?.containerID?.replace(/^.*:\/\//, "");
+  if (id === undefined) throw new Error(`${pod.metadata.name ?? "the Pod"} has no running container`);
+  for (const pid of (await readdir("/proc")).filter((name) => /^\d+$/.test(name))) {
+    // a process may end while it is looked at
+    const cgroups = await readFile(`/proc/${pid}/cgroup`, "utf8").catch(() => "");
+    if (cgroups.includes(id)) return cgroups;
+  }
+  throw new Error(`no process of the container ${id} is on this machine`);
 }

@@ -1,0 +1,152 @@
+import { fileURLToPath } from "node:url";
+import type { Pod, Secret, Service } from "../../src/kube/kinds.ts";
+import { eventually, rest } from "../e2e/support/eventually.ts";
+import { getObject, kubectl, listObjects } from "../e2e/support/kubectl.ts";
+import { namespace } from "../e2e/support/operator.ts";
+import { type CephClient, cephClient, type Reporter } from "./ceph-client.ts";
+import { type CephObserver, isClean, observeCeph } from "./ceph-observer.ts";
+import type { Figures } from "./figures.ts";
+
+/** A write that was acknowledged at `ended`. Its first attempt began at `began`; `errors` are those of the attempts that failed. */
+interface Write {
+  readonly thread: number;
+  readonly began: number;
+  readonly ended: number;
+  readonly errors: readonly string[];
+}
+
+/** Something that happens to the cluster. When it resolves, nothing keeps the cluster from becoming whole. */
+export type Disturbance = (ceph: CephObserver) => Promise<unknown>;
+
+const threads = 4;
+const daemonCounts = { mon: 3, mgr: 2, osd: 3, mds: 2, rgw: 2 };
+
+/** The Pods of these types of daemons, or of all. */
+export function daemonPods(types = Object.keys(daemonCounts)): Promise<Pod[]> {
+  return listObjects<Pod>(namespace, "pods", `app in (${types.map((type) => `rook-ceph-${type}`).join(",")})`);
+}
+
+/** Adds a pool, a file system and an object store to the cluster. */
+export async function addServices(): Promise<Figures> {
+  const client = await cephClient();
+  // PGs that split would pause the clients, at other times in each run
+  await client.run("ceph", "config", "set", "global", "osd_pool_default_pg_autoscale_mode", "off");
+  await client.run("ceph", "config", "set", "global", "osd_pool_default_pg_num", "16");
+  const began = Date.now();
+  await kubectl(["apply", "-f", fileURLToPath(new URL("services.yaml", import.meta.url))]);
+  await eventually("the store has its user", s3Arguments, { seconds: 600, everyMs: 2000 });
+  const ceph = observeCeph(client);
+  const isWholeAt = await whole(ceph).finally(ceph.stop);
+  return { "a new pool, file system and store: s": (isWholeAt - began) / 1000 };
+}
+
+/** Megabytes a second that one client of RBD writes and reads, in blocks of 1 MiB. */
+export async function throughput(): Promise<Figures> {
+  const client = await cephClient();
+  await client.run("rbd", "create", "images/throughput", "--size=512M");
+  const measure = async (type: string) => {
+    const said = await client.run(
+      "rbd",
+      "bench",
+      "images/throughput",
+      `--io-type=${type}`,
+      "--io-size=1M",
+      "--io-total=512M",
+      "--rbd-cache=false",
+    );
+    return (Number(/^elapsed:.* ops\/sec: ([\d.]+)/m.exec(said)?.[1]) * 2 ** 20) / 1e6;
+  };
+  return { "throughput of RBD: writes, MB/s": await measure("write"), "throughput of RBD: reads, MB/s": await measure("read") };
+}
+
+/** What steady clients of RBD, CephFS and S3 feel of each disturbance, until the cluster is whole again. */
+export async function pauses(disturbances: Readonly<Record<string, Disturbance>>): Promise<Figures> {
+  const client = await cephClient();
+  const [ceph, writers] = [observeCeph(client), await startWriters(client)];
+  const figures: Record<string, number> = {};
+  try {
+    for (const [title, disturb] of Object.entries(disturbances)) {
+      await spreadRgws(ceph);
+      const began = await allHaveWritten(writers);
+      await disturb(ceph);
+      figures[`${title}: until all is whole, s`] = ((await whole(ceph)) - began) / 1000;
+      await allHaveWritten(writers);
+      for (const [name, { lines }] of writers) {
+        const writes = lines().filter(({ ended }) => ended > began);
+        for (const write of writes) if (secondsOf(write) > 1 || write.errors.length > 0) process.stdout.write(`${title}: ${describe(name, write)}\n`);
+        figures[`${title}: longest pause of ${name}, s`] = Math.max(...writes.map(secondsOf));
+        figures[`${title}: failed requests of ${name}`] = writes.flatMap(({ errors }) => errors).length;
+      }
+    }
+    return figures;
+  } finally {
+    for (const each of [ceph, ...writers.values()]) each.stop();
+  }
+}
+
+const secondsOf = ({ began, ended }: Write) => (ended - began) / 1000;
+
+/** With the time of day, by which the cause can be found in Ceph's log. */
+const describe = (client: string, write: Write) =>
+  [`${client} waited ${secondsOf(write).toFixed(1)} s from ${new Date(write.began).toISOString().slice(11)}`, ...new Set(write.errors)].join("; ");
+
+async function startWriters(client: CephClient): Promise<Map<string, Reporter<Write>>> {
+  const all = { RBD: [], CephFS: [], S3: await s3Arguments() };
+  return new Map(Object.entries(all).map(([name, args]) => [name, client.start<Write>("steady_client.py", name, ...args)]));
+}
+
+async function s3Arguments(): Promise<string[]> {
+  const { data } = await getObject<Secret>(namespace, "secret", "rook-ceph-object-user-my-store-steady");
+  const { spec } = await getObject<Service>(namespace, "service", "rook-ceph-rgw-my-store");
+  return [spec?.clusterIP ?? "", atob(data?.["AccessKey"] ?? ""), atob(data?.["SecretKey"] ?? "")];
+}
+
+/** Waits for a new write of every thread, so that none that hangs goes uncounted. Resolves to the time. */
+function allHaveWritten(writers: ReadonlyMap<string, Reporter<Write>>): Promise<number> {
+  const since = Date.now();
+  const attempt = async () => {
+    for (const [name, { lines }] of writers) {
+      const done = new Set(lines().flatMap(({ thread, began }) => (began > since ? thread : [])));
+      if (done.size < threads) throw new Error(`${threads - done.size} threads of ${name} wait`);
+    }
+    return Date.now();
+  };
+  return eventually("all clients write", attempt, { seconds: 180 });
+}
+
+/** Waits until all daemons have run, and all PGs have been clean, for 6 s: the mgr's figures may be 5 s old. Resolves to when that began. */
+async function whole(ceph: CephObserver): Promise<number> {
+  const check = async () => {
+    const moment = ceph.now();
+    const serves = moment?.quorum === 3 && moment.mgr && isClean(moment) && moment.activeMdss.length === 1 && moment.replayingMdss === 1;
+    if (!serves) throw new Error(JSON.stringify(moment));
+    const pods = await daemonPods();
+    for (const [type, count] of Object.entries(daemonCounts)) {
+      const own = pods.filter(({ metadata }) => metadata.labels?.["app"] === `rook-ceph-${type}`);
+      if (own.length !== count || !own.every(stays)) throw new Error(`${own.filter(stays).length} of ${own.length} ${type} Pods are ready`);
+    }
+  };
+  const attempt = async () => {
+    await check();
+    const since = Date.now();
+    await rest(6000);
+    await check();
+    return since;
+  };
+  return eventually("the cluster is whole", attempt, { seconds: 600, everyMs: 2000 });
+}
+
+const stays = ({ metadata, status }: Pod) =>
+  metadata.deletionTimestamp === undefined && status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") === true;
+
+/** An earlier disturbance may have left both RGWs on one node. */
+async function spreadRgws(ceph: CephObserver): Promise<void> {
+  const attempt = async () => {
+    const [one, other] = await daemonPods(["rgw"]);
+    if (one?.spec?.nodeName !== other?.spec?.nodeName) return;
+    await kubectl(["delete", "pod", "-n", namespace, one?.metadata.name ?? ""]);
+    await whole(ceph);
+    throw new Error(`both were on ${one?.spec?.nodeName}`);
+  };
+  await eventually("the RGWs are on two nodes", attempt, { seconds: 300 });
+}

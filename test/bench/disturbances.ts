@@ -1,0 +1,72 @@
+import type { Pod } from "../../src/kube/kinds.ts";
+import { clusterName } from "../e2e/support/ceph-cluster.ts";
+import { eventually, rest } from "../e2e/support/eventually.ts";
+import { getObject, kubectl, listObjects } from "../e2e/support/kubectl.ts";
+import { namespace } from "../e2e/support/operator.ts";
+import { testCluster } from "../e2e/support/test-cluster.ts";
+import { type Disturbance, daemonPods } from "./applications.ts";
+import type { CephObserver } from "./ceph-observer.ts";
+
+/** What restarts every daemon: another tag of the same image. */
+export const update: Disturbance = async () => {
+  const image = (await testCluster.cephImage()).replace(/\.\d+$/, "");
+  const change = JSON.stringify({ spec: { cephVersion: { image } } });
+  await kubectl(["patch", "-n", namespace, `cephcluster/${clusterName}`, "--type=merge", "-p", change]);
+  const attempt = async () => {
+    const old = (await daemonPods()).filter(({ spec }) => spec?.containers[0]?.image !== image);
+    if (old.length > 0) throw new Error(old.map(({ metadata }) => metadata.name).join(", "));
+  };
+  await eventually("no Pod has the old image", attempt, { seconds: 900, everyMs: 3000 });
+};
+
+/** All of them, by the title of their rows. Those of a node hit the one with the active MDS, which also has an RGW, a mon and an OSD. */
+export const disturbances: Readonly<Record<string, Disturbance>> = {
+  "no disturbance": () => rest(5000),
+  update,
+  "killed OSD": async () => kill(await podOf("osd")),
+  "killed leader of the mons": async (ceph) => kill(await podOf("mon", ceph.now()?.leader)),
+  "killed active MDS": async (ceph) => kill(await activeMds(ceph)),
+  "killed RGW": async () => kill(await podOf("rgw")),
+  async drain(ceph) {
+    const node = (await activeMds(ceph)).spec?.nodeName ?? "";
+    await kubectl(["drain", node, "--ignore-daemonsets", "--delete-emptydir-data", "--force", "--timeout=300s"], { seconds: 310 });
+    await rest(15_000);
+    await kubectl(["uncordon", node]);
+  },
+  async "loss of power for 70 s"(ceph) {
+    const node = (await activeMds(ceph)).spec?.nodeName;
+    const pods = (await listObjects<Pod>(namespace, "pods")).filter(({ spec }) => spec?.nodeName === node);
+    // the others must not hear the processes end, and none may come back with what it had in memory
+    await testCluster.setLink(numberOf(node), "down");
+    await rest(70_000);
+    await killContainers(pods);
+    await testCluster.setLink(numberOf(node), "up");
+  },
+};
+
+const numberOf = (node = "") => Number(node.replace("node", ""));
+
+async function podOf(type: string, id?: string): Promise<Pod> {
+  const pod = (await daemonPods([type])).find(({ metadata }) => id === undefined || metadata.labels?.["ceph_daemon_id"] === id);
+  if (pod === undefined) throw new Error(`${type} ${id ?? ""} has no Pod`);
+  return pod;
+}
+
+const activeMds = (ceph: CephObserver) => podOf("mds", ceph.now()?.activeMdss[0] ?? "that is active");
+
+/** Kills a daemon, and waits until its Pod's status tells of that. */
+async function kill(pod: Pod): Promise<void> {
+  const restarts = ({ status }: Pod) => status?.containerStatuses?.[0]?.restartCount;
+  await killContainers([pod]);
+  await eventually("the daemon has restarted", async () => {
+    if (restarts(await getObject<Pod>(namespace, "pod", pod.metadata.name ?? "")) === restarts(pod)) throw new Error("it has not");
+  });
+}
+
+async function killContainers(pods: readonly Pod[]): Promise<void> {
+  for (const { spec, status } of pods) {
+    for (const { containerID = "", state } of status?.containerStatuses ?? []) {
+      if (state?.running) await testCluster.killContainer(numberOf(spec?.nodeName), containerID.replace("containerd://", ""));
+    }
+  }
+}

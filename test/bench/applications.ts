@@ -73,7 +73,8 @@ export async function pauses(disturbances: Readonly<Record<string, Disturbance>>
       await allHaveWritten(writers);
       for (const [name, { lines }] of writers) {
         const writes = lines().filter(({ ended }) => ended > began);
-        for (const write of writes) if (secondsOf(write) > 1 || write.errors.length > 0) process.stdout.write(`${title}: ${describe(name, write)}\n`);
+        for (const write of writes)
+          if (secondsOf(write) > 1 || write.errors.length > 0) process.stdout.write(`${title}: ${describe(name, write)}\n`);
         figures[`${title}: longest pause of ${name}, s`] = Math.max(...writes.map(secondsOf));
         figures[`${title}: failed requests of ${name}`] = writes.flatMap(({ errors }) => errors).length;
       }
@@ -88,7 +89,10 @@ const secondsOf = ({ began, ended }: Write) => (ended - began) / 1000;
 
 /** With the time of day, by which the cause can be found in Ceph's log. */
 const describe = (client: string, write: Write) =>
-  [`${client} waited ${secondsOf(write).toFixed(1)} s from ${new Date(write.began).toISOString().slice(11)}`, ...new Set(write.errors)].join("; ");
+  [
+    `${client} waited ${secondsOf(write).toFixed(1)} s from ${new Date(write.began).toISOString().slice(11)}`,
+    ...new Set(write.errors),
+  ].join("; ");
 
 async function startWriters(client: CephClient): Promise<Map<string, Reporter<Write>>> {
   const all = { RBD: [], CephFS: [], S3: await s3Arguments() };

@@ -30,7 +30,7 @@ while True:
         mdss = status["fsmap"]["by_rank"]
         seen = {
             "quorum": len(status["quorum"]),
-            "leader": status["quorum_names"][0],
+            "leader": next(iter(status["quorum_names"]), ""),
             "mgr": status["mgrmap"]["available"],
             "osds": min(status["osdmap"]["num_up_osds"], status["osdmap"]["num_in_osds"]),
             "pgs": status["pgmap"]["num_pgs"],

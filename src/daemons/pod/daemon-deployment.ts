@@ -63,7 +63,7 @@ export interface DaemonParts {
   /** While the container has this file, its daemon does not run and the probes succeed; none if absent. */
   readonly restFile?: string;
   /** `env`, `volumeMounts` and `volumes` follow those that every daemon has. */
-  readonly container: Pick<Container, "args" | "env" | "ports" | "securityContext" | "volumeMounts">;
+  readonly container: Pick<Container, "args" | "env" | "lifecycle" | "ports" | "securityContext" | "volumeMounts">;
   readonly volumes: readonly Volume[];
 }
 
@@ -80,7 +80,7 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): Na
   const { hostNetwork, attachments } = context.spec.network;
   // a mon stays behind its Service, which leads to the Pod network
   const { addressFlag } = hostNetwork || (attachments.public !== undefined && parts.addressFlag === "--public-addr") ? {} : parts;
-  const { args, env = [], ports, securityContext = daemonSecurity, volumeMounts = [] } = container;
+  const { args, env = [], lifecycle, ports, securityContext = daemonSecurity, volumeMounts = [] } = container;
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -112,6 +112,7 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): Na
                   ...(addressFlag === undefined ? [] : addressEnv(context, addressFlag)),
                   ...env,
                 ],
+                ...(lifecycle ? { lifecycle } : {}),
                 ...(ports ? { ports } : {}),
                 workingDir: "/var/log/ceph",
                 ...lastMessage,

@@ -197,6 +197,13 @@ spec:
                   optional: true
             - name: MON_CLAIM
               value: rook-ceph-mon-a
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - /bin/bash
+                  - -c
+                  - <leave-last.sh>
           ports:
             - name: tcp-msgr1
               containerPort: 6789

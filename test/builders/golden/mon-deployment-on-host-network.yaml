@@ -180,6 +180,13 @@ spec:
                   name: rook-ceph-config
                   key: mgr_initial_modules
                   optional: true
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - /bin/bash
+                  - -c
+                  - <leave-last.sh>
           ports:
             - name: tcp-msgr1
               containerPort: 6789

@@ -45,7 +45,7 @@ export async function ensureConfig(
   // in parallel, because all of them wait for the same Paxos round of the mons
   const answers = await Promise.all(now.map((option) => refusal(act.ceph, option)));
   const refused = answers.filter((answer) => answer !== undefined);
-  const needless = leftOver(wanted, current, { hasExporters: hasExporters(world) });
+  const needless = [...defaults.outgrown, ...leftOver(wanted, current, { hasExporters: hasExporters(world) })];
   await Promise.all(needless.map((option) => configRemove(act.ceph, settingOwner(option), option.name)));
   await mute(status, world.context, act.ceph);
   const problems = [...fromSecrets.missing, ...refused];

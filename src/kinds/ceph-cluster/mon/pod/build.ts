@@ -19,6 +19,7 @@ import { crushName } from "../../storage/crush-name.ts";
 import { clusterExistsKey, initialModulesKey, joiningKey } from "../network/build-endpoints.ts";
 import bindScript from "./bind-msgr2.sh";
 import { dataVolume } from "./claim.ts";
+import leaveLastScript from "./leave-last.sh";
 import monScript from "./mon.sh";
 
 /** The labels of a mon's objects and of its Pods. */
@@ -113,6 +114,7 @@ export function monDeployment(
         `--setuser-match-path=/var/lib/ceph/mon/ceph-${mon.id}/store.db`,
       ],
       env: [...monVariables(context, mon), ...(mon.isOnClaim === true ? [{ name: "MON_CLAIM", value: names.mon(mon.id) }] : [])],
+      lifecycle: { preStop: { exec: { command: ["/bin/bash", "-c", leaveLastScript] } } },
       ports: [
         ...(isMsgr2Only ? [] : [{ name: "tcp-msgr1", containerPort: 6789, protocol: "TCP" }]),
         { name: "tcp-msgr2", containerPort: 3300, protocol: "TCP" },

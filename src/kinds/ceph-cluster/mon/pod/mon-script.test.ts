@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "@jest/globals";
 import { explainMonExit } from "./explain-exit.ts";
+import leaveLastScript from "./leave-last.sh";
 import monScript from "./mon.sh";
 
 /** Programs of Ceph and the system. Other mons never answer, and `ceph-mon --mkfs` creates a store only if it should. */
@@ -47,7 +48,7 @@ function start(env: Readonly<Record<string, string>>, storeOf?: "its cluster" | 
   }
   const script = monScript.replaceAll(/(?<=[\s"'=])\/(?=(?:etc|var|run|tmp)\/)/g, `${root}/`);
   mkdirSync(join(root, "tmp"));
-  const { stderr } = spawnSync("bash", ["--norc", "-c", programs + script, "mon", "--id=a"], {
+  const { stderr } = spawnSync("bash", ["--norc", "-c", programs + (env["PROGRAMS"] ?? "") + script, "mon", "--id=a"], {
     encoding: "utf8",
     env: {
       PATH: process.env["PATH"],
@@ -77,6 +78,36 @@ test.each([
 ])("a mon whose key was rotated starts, and %s", (_name, env, key) => {
   expect(start({ NODE_NAME: "node1", ...env }, "another cluster", "its-fsid")).toBe("ceph-mon --id=a");
   expect(readFileSync(join(root, "var/lib/ceph/mon/ceph-a/keyring"), "utf8")).toContain(`[mon.]\n\tkey = ${key}\n`);
+});
+
+test("after its first minute, a new cluster's mon has the configured options, or Ceph's defaults if it cannot ask", () => {
+  const later = `sleep() { :; }
+timeout() { [ "\${@: -2:1} \${@: -1}" = "mon.a paxos_propose_interval" ] && echo 0.125000; }
+python3() { echo "\${@: -3}" >&2; }
+exec() { wait; }
+`;
+
+  expect(start({ MGR_MODULES: "", MAKES_STORE: "yes", MON_JOINING: "", ADMIN_SOCKET: "", PROGRAMS: later }).split("\n")).toEqual([
+    "config set mon_election_timeout 5",
+    "config set mon_probe_timeout 2",
+    "config set paxos_propose_interval 0.125000",
+    "config set paxos_min_wait 0.05",
+  ]);
+});
+
+test.each([
+  ["an OSD is down", 'echo \'{"checks":{"OSD_DOWN":{}}}\'', "2 8 "],
+  ["an MDS takes over", 'echo \'{"checks":{"FS_DEGRADED":{}}}\'', "2 8 "],
+  ["an MDS has taken over", 'echo \'{"checks":{"MDS_INSUFFICIENT_STANDBY":{}}}\'', "2 8 "],
+  ["no other daemon ends", 'echo \'{"checks":{"MON_DISK_LOW":{}}}\'', "2 "],
+  ["the mons do not answer", "return 124", "2 "],
+])("if %s, a mon delays its end by these seconds", (_, answer, seconds) => {
+  const standIns = `sleep() { printf '%s ' "$1"; }; timeout() { ${answer}; }\n`;
+
+  expect(spawnSync("bash", ["--norc", "-c", standIns + leaveLastScript], { encoding: "utf8" })).toMatchObject({
+    status: 0,
+    stdout: seconds,
+  });
 });
 
 const ciphers = "[--auth-allowed-ciphers <cipher1,cipher2,...>]";

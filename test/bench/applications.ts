@@ -4,7 +4,7 @@ import { eventually, rest } from "../e2e/support/eventually.ts";
 import { getObject, kubectl, listObjects } from "../e2e/support/kubectl.ts";
 import { namespace } from "../e2e/support/operator.ts";
 import { type CephClient, cephClient, type Reporter } from "./ceph-client.ts";
-import { type CephObserver, isClean, observeCeph } from "./ceph-observer.ts";
+import { type CephMoment, type CephObserver, isClean, observeCeph } from "./ceph-observer.ts";
 import type { Figures } from "./figures.ts";
 
 /** A write that was acknowledged at `ended`. Its first attempt began at `began`; `errors` are those of the attempts that failed. */
@@ -120,10 +120,9 @@ function allHaveWritten(writers: ReadonlyMap<string, Reporter<Write>>): Promise<
 
 /** Waits until all daemons have run, and all PGs have been clean, for 6 s: the mgr's figures may be 5 s old. Resolves to when that began. */
 async function whole(ceph: CephObserver): Promise<number> {
-  const check = async () => {
-    const moment = ceph.now();
-    const serves = moment?.quorum === 3 && moment.mgr && isClean(moment) && moment.activeMdss.length === 1 && moment.replayingMdss === 1;
-    if (!serves) throw new Error(JSON.stringify(moment));
+  const check = async (since: number) => {
+    const moments = ceph.since(since);
+    if (moments.length === 0 || !moments.every(serves)) throw new Error(JSON.stringify(moments));
     const pods = await daemonPods();
     for (const [type, count] of Object.entries(daemonCounts)) {
       const own = pods.filter(({ metadata }) => metadata.labels?.["app"] === `rook-ceph-${type}`);
@@ -131,14 +130,17 @@ async function whole(ceph: CephObserver): Promise<number> {
     }
   };
   const attempt = async () => {
-    await check();
     const since = Date.now();
+    await check(since);
     await rest(6000);
-    await check();
+    await check(since);
     return since;
   };
   return eventually("the cluster is whole", attempt, { seconds: 600, everyMs: 2000 });
 }
+
+const serves = (moment: CephMoment) =>
+  moment.quorum === 3 && moment.mgr && isClean(moment) && moment.activeMdss.length === 1 && moment.replayingMdss === 1;
 
 const stays = ({ metadata, status }: Pod) =>
   metadata.deletionTimestamp === undefined && status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") === true;

@@ -74,11 +74,13 @@ export async function atRest(): Promise<Figures> {
   const usage = await usageOf(await operator.pod());
   const [from, before] = [Date.now(), usage.cpuSeconds()];
   const [, peak] = await withPeak(usage, () => rest(60_000));
+  const requests = (await apiRequests({ user: operatorUser, from })).filter(({ verb }) => verb !== "watch");
   return {
     "a minute at rest: CPU time, s": usage.cpuSeconds() - before,
     "a minute at rest: working set, MB": usage.workingSetMb(),
     "a minute at rest: peak of the working set, MB": peak,
-    ...requestFigures("a minute at rest", await extraRequests(from)),
+    ...requestFigures("a minute at rest", requests.filter(isExtra)),
+    "a minute at rest: further requests for a Lease": requests.filter((request) => !isExtra(request)).length,
   };
 }
 

@@ -11,8 +11,8 @@ import { testCluster } from "../e2e/support/test-cluster.ts";
 /** A Python program that runs, and the JSON lines that it has printed so far. */
 export interface Reporter<T> {
   /** Throws if the program has ended by itself. */
-  lines(): readonly T[];
-  stop(): void;
+  readonly lines: () => readonly T[];
+  readonly stop: () => void;
 }
 
 /** Runs programs as Ceph's admin in node1's network. They are outside Kubernetes, so no eviction ends them, and they need no `kubectl exec`. */

@@ -21,7 +21,9 @@ export interface CephObserver {
   /** When this was first so; waits for it. Rejects after 5 minutes. */
   first(what: string, isReached: (moment: CephMoment) => boolean): Promise<number>;
   now(): CephMoment | undefined;
-  stop(): void;
+  /** What was so at this time, and all since. */
+  since(time: number): CephMoment[];
+  readonly stop: () => void;
 }
 
 export function observeCeph(client: CephClient): CephObserver {
@@ -35,7 +37,8 @@ export function observeCeph(client: CephClient): CephObserver {
     };
     return eventually(what, attempt, { seconds: 300, everyMs: 50 });
   };
-  return { first, now, stop };
+  const since = (time: number) => lines().filter((_moment, index, all) => (all[index + 1]?.time ?? Number.POSITIVE_INFINITY) > time);
+  return { first, now, since, stop };
 }
 
 /** Whether the three OSDs have all copies of all data. */

@@ -5,7 +5,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { eventually } from "../e2e/support/eventually.ts";
 import { kubectl } from "../e2e/support/kubectl.ts";
-import { operator } from "../e2e/support/operator.ts";
+import { namespace, operator } from "../e2e/support/operator.ts";
 import { testCluster, top } from "../e2e/support/test-cluster.ts";
 import { addServices, pauses, throughput } from "./applications.ts";
 import { atRest, bringUp, restart } from "./bring-up.ts";
@@ -54,7 +54,10 @@ async function install({ images, manifests }: Contender): Promise<void> {
   // the API server needs a moment before it serves the kinds of an earlier file
   for (const file of manifests)
     await eventually(`${file} is applied`, () => kubectl(["apply", "--server-side", "-f", file]), { seconds: 10 });
-  await operator.available();
+  // no disturbance hits node1, so none hits one operator by chance and spares another
+  const onNode1 = { spec: { template: { spec: { nodeSelector: { "kubernetes.io/hostname": "node1" } } } } };
+  await kubectl(["patch", "-n", namespace, "deployment/rook-ceph-operator", "-p", JSON.stringify(onNode1)]);
+  await operator.scale(1);
 }
 
 const only = process.env["ONLY"] ?? "";

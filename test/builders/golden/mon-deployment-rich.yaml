@@ -215,13 +215,6 @@ spec:
                   name: rook-ceph-config
                   key: mgr_initial_modules
                   optional: true
-          lifecycle:
-            preStop:
-              exec:
-                command:
-                  - /bin/bash
-                  - -c
-                  - <leave-last.sh>
           ports:
             - name: tcp-msgr2
               containerPort: 3300

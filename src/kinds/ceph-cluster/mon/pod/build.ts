@@ -114,7 +114,8 @@ export function monDeployment(
         `--setuser-match-path=/var/lib/ceph/mon/ceph-${mon.id}/store.db`,
       ],
       env: [...monVariables(context, mon), ...(mon.isOnClaim === true ? [{ name: "MON_CLAIM", value: names.mon(mon.id) }] : [])],
-      lifecycle: { preStop: { exec: { command: ["/bin/bash", "-c", leaveLastScript] } } },
+      // where mons may share a node, the successor of a deleted Pod starts at once, and would find the store locked
+      ...(spec.mon.allowMultiplePerNode ? {} : { lifecycle: { preStop: { exec: { command: ["/bin/bash", "-c", leaveLastScript] } } } }),
       ports: [
         ...(isMsgr2Only ? [] : [{ name: "tcp-msgr1", containerPort: 6789, protocol: "TCP" }]),
         { name: "tcp-msgr2", containerPort: 3300, protocol: "TCP" },

@@ -80,18 +80,14 @@ test.each([
   expect(readFileSync(join(root, "var/lib/ceph/mon/ceph-a/keyring"), "utf8")).toContain(`[mon.]\n\tkey = ${key}\n`);
 });
 
-test("after its first minute, a new cluster's mon has the configured options, or Ceph's defaults if it cannot ask", () => {
-  const later = `sleep() { :; }
-timeout() { [ "\${@: -2:1} \${@: -1}" = "mon.a paxos_propose_interval" ] && echo 0.125000; }
-python3() { echo "\${@: -3}" >&2; }
-exec() { wait; }
-`;
+test("a new cluster's mon leaves the interval between maps to the configuration, which flags and the admin socket would outrank", () => {
+  const later = `sleep() { :; }; python3() { echo "\${@: -3}" >&2; }; exec() { wait; echo "$@" >&2; }\n`;
 
   expect(start({ MGR_MODULES: "", MAKES_STORE: "yes", MON_JOINING: "", ADMIN_SOCKET: "", PROGRAMS: later }).split("\n")).toEqual([
     "config set mon_election_timeout 5",
     "config set mon_probe_timeout 2",
-    "config set paxos_propose_interval 0.125000",
     "config set paxos_min_wait 0.05",
+    "ceph-mon --id=a --mgr-initial-modules= --mon-election-timeout=0.3 --mon-probe-timeout=0.2 --paxos-min-wait=0.01",
   ]);
 });
 

@@ -64,14 +64,12 @@ else
     *",$MON_ID,"*/*) ;; # the others have a quorum, which shorter timeouts would only disturb
     */"$MON_MEMBERS",*)
       # the mons of a new cluster start at different moments and lose whole timeouts because of that; for their first minute only, they use
-      # shorter timeouts. The admin socket then sets what the mons' configuration says, or else Ceph's defaults.
-      first+=(--mon-election-timeout=0.3 --mon-probe-timeout=0.2 --paxos-propose-interval=0.05 --paxos-min-wait=0.01)
+      # shorter timeouts than Ceph's defaults, which the admin socket then restores
+      first+=(--mon-election-timeout=0.3 --mon-probe-timeout=0.2 --paxos-min-wait=0.01)
       (
         sleep 60
-        for option in mon_election_timeout=5 mon_probe_timeout=2 paxos_propose_interval=1 paxos_min_wait=0.05; do
-          name=${option%%=*}
-          value=$(timeout 20 ceph --name=mon. "--keyring=$keyring" "--mon-host=$MON_HOST" config get "mon.$MON_ID" "$name") || value=${option#*=}
-          python3 -E -S -c "$ADMIN_SOCKET" "/run/ceph/ceph-mon.$MON_ID.asok" "config set" "$name" "$value"
+        for option in mon_election_timeout=5 mon_probe_timeout=2 paxos_min_wait=0.05; do
+          python3 -E -S -c "$ADMIN_SOCKET" "/run/ceph/ceph-mon.$MON_ID.asok" "config set" "${option%%=*}" "${option#*=}"
         done
       ) &
       ;;

@@ -74,23 +74,23 @@ describe("jackdaw tools", () => {
   const mebibyte = Buffer.alloc(2 ** 20);
 
   test("reads its input no faster than the Pod takes it", async () => {
-    const count = { read: 0, taken: 0, ahead: 0 };
+    const count = { read: 0, taken: 0 };
     function* input() {
-      for (; count.read < 64 * mebibyte.length; count.read += mebibyte.length) {
-        count.ahead = Math.max(count.ahead, count.read - count.taken);
-        yield mebibyte;
-      }
+      for (; count.read < 64 * mebibyte.length; count.read += mebibyte.length) yield mebibyte;
     }
     const exec: SimExec = async ({ stdin }) => {
-      for await (const chunk of stdin) count.taken += Buffer.byteLength(chunk);
+      for await (const chunk of stdin) {
+        count.taken += Buffer.byteLength(chunk);
+        if (count.taken > 2 * mebibyte.length) break;
+      }
       return 0;
     };
 
     await tools(["rbd", "import", "-", "a/b"], { exec, input: input() });
 
-    expect(count.taken).toBeGreaterThan(count.read);
+    expect(count.taken).toBeGreaterThan(2 * mebibyte.length);
     // the streams and the kernel's buffers hold some
-    expect(count.ahead).toBeLessThan(48 * mebibyte.length);
+    expect(count.read).toBeLessThan(48 * mebibyte.length);
   });
 
   test("takes output no faster than its reader", async () => {

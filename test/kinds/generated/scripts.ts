@@ -9,6 +9,7 @@ import ownAddressSh from "../../../src/daemons/pod/own-address.sh";
 import rotateLogsSh from "../../../src/kinds/ceph-cluster/agents/rotate-logs.sh";
 import mgrSh from "../../../src/kinds/ceph-cluster/mgr/mgr.sh";
 import bindMsgr2Sh from "../../../src/kinds/ceph-cluster/mon/pod/bind-msgr2.sh";
+import leaveLastSh from "../../../src/kinds/ceph-cluster/mon/pod/leave-last.sh";
 import monSh from "../../../src/kinds/ceph-cluster/mon/pod/mon.sh";
 import osdSh from "../../../src/kinds/ceph-cluster/osd/osd.sh";
 import placedDeviceSh from "../../../src/kinds/ceph-cluster/osd/placed-device.sh";
@@ -29,6 +30,7 @@ export const scripts = {
   "rotate-logs.sh": rotateLogsSh,
   "mgr.sh": mgrSh,
   "bind-msgr2.sh": bindMsgr2Sh,
+  "leave-last.sh": leaveLastSh,
   "mon.sh": monSh,
   "osd.sh": osdSh,
   "placed-device.sh": placedDeviceSh,

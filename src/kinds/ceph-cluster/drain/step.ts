@@ -123,7 +123,7 @@ async function manage(world: World, act: Act, deployments: readonly Stored<Deplo
         Math.max(recheck.change, Math.min(recheck.repair, untilNext(regime, seen, now))),
       ),
     };
-  return osds.some((osd) => osd.isAway) ? { outcome: doneFor(recheck.slowWork) } : settled(pgs);
+  return failed.length > 0 || osds.some((osd) => osd.isAway) ? { outcome: doneFor(recheck.slowWork) } : settled(pgs);
 }
 
 /** Omits the flag if the cordoned nodes have changed since the cache was read: a finished drain does not need it. */
@@ -141,9 +141,10 @@ async function leave(world: World, act: Act, deployments: readonly Stored<Deploy
   if (ceph === undefined) return done;
   const map = await osdDump(act.ceph, { signal: act.signal });
   const { seen, osds } = await look(world, act, deployments, map, await budgetsOf(world, act.live));
-  await carryOut(world, act, planNoBudgets(seen), seen.domainType);
+  const failed = await carryOut(world, act, planNoBudgets(seen), seen.domainType);
   const story = tell(world, osds, undefined, undefined);
-  return story.length === 0 ? done : waiting("NodeDrained", story.join("; "), recheck.repair);
+  if (story.length > 0) return waiting("NodeDrained", story.join("; "), recheck.repair);
+  return failed.length > 0 ? doneFor(recheck.slowWork) : done;
 }
 
 /** The same while Ceph does not answer. The budgets of a drain stay: only they show that its flag is the operator's. */

@@ -35,6 +35,7 @@ export function createReconciler<T extends ManagedObject, Own extends string = n
         const result = await work(kind, holdingOf(kind, deps, object, { request, signal })).catch((error: unknown) =>
           isOutOfTime(signal) ? outOfTime(object, error) : refusedTo(deps, object, error),
         );
+        if (result === "released") deps.log.debug("Released", { kind: kind.kind.kind, ...request });
         if (result === "released" || result === undefined) return {};
         await report(kind, deps, result.latest ?? object, result);
         return again(result);

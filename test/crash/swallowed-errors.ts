@@ -36,6 +36,9 @@ export function watchSwallowedErrors(say: (violation: string) => void): Swallowe
       debug: (message, fields) => {
         const pass = passes.getStore();
         if (pass !== undefined && fields?.["error"] instanceof ObjectGoneError) pass.error = undefined;
+        // every pass over a CephCluster asks for these first, but its deletion does not need them, and no pass can follow it
+        const hasReleasedCluster = message === "Released" && fields?.["kind"] === "CephCluster";
+        if (hasReleasedCluster && /^(status|versions)$/.test(pass?.error?.prefix ?? "") && pass !== undefined) pass.error = undefined;
         log.debug(message, fields);
       },
     }),

@@ -1,4 +1,7 @@
 import { describe, expect, jest, test } from "@jest/globals";
+import { parseAllDocuments } from "yaml";
+import type { KubeObject } from "../../src/kube/object.ts";
+import { eventually } from "./support/eventually.ts";
 import { chart, helmVersions } from "./support/helm.ts";
 import { type HelmBench, withHelmBench } from "./support/helm-bench.ts";
 import { namespace } from "./support/operator.ts";
@@ -27,6 +30,9 @@ const accountsOf = async ({ list }: HelmBench) => Object.keys(await list("servic
 const accounts = ["cephfs-ctrlplugin", "cephfs-nodeplugin", "rbd-ctrlplugin", "rbd-nodeplugin"].map((name) => `rook-ceph-csi-${name}`);
 const withTimeout = (grpcTimeout: number) => ({ csi: { drivers: { enabled: true, rbd: { spec: { grpcTimeout } } } } });
 const rooksDriver = { apiVersion: "csi.ceph.io/v1", kind: "Driver", metadata: { name: rbd }, spec: { grpcTimeout: 30 } };
+const usersConfig = { apiVersion: "csi.ceph.io/v1", kind: "OperatorConfig", metadata: { name: config }, spec: {} };
+const create = ({ kubectl }: HelmBench, object: object) =>
+  eventually("the API server serves the kind", () => kubectl(["create", "--filename=-"], object), { seconds: 120 });
 
 describe("releases of the charts on a real API server", () => {
   test.concurrent.each(helmVersions)("Helm %i: the default values give drivers, which other releases leave alone", (version) =>
@@ -113,18 +119,32 @@ describe("releases of the charts on a real API server", () => {
 
   test.concurrent("a snapshot class without its kind names the remedy, and a user's OperatorConfig keeps its effect", () =>
     withHelmBench(3, async (bench) => {
-      const { helm, kubectl } = bench;
+      const { helm } = bench;
       await helm(["install", ...operatorRelease, "--create-namespace"]);
       await expect(helm(["install", ...clusterRelease], { cephBlockPoolsVolumeSnapshotClass: { enabled: true } })).rejects.toThrow(
         "cephBlockPoolsVolumeSnapshotClass.enabled is true, but Kubernetes lacks the kind VolumeSnapshotClass. Install the CRDs and the snapshot-controller",
       );
 
       const spec = { driverSpecDefaults: { snapshotPolicy: "none" } };
-      await kubectl(["create", "--filename=-"], { apiVersion: "csi.ceph.io/v1", kind: "OperatorConfig", metadata: { name: config }, spec });
+      await create(bench, { ...usersConfig, spec });
       await helm(["install", ...clusterRelease], withTimeout(60));
       const { [rbd]: driver } = await driversOf(bench);
       expect(driver).toMatchObject({ spec: { grpcTimeout: 60 } });
       expect(driver).not.toHaveProperty("spec.snapshotPolicy");
+    }));
+
+  test.concurrent("what others have created is left alone while Helm knows only some of the new kinds", () =>
+    withHelmBench(3, async (bench) => {
+      const { helm } = bench;
+      await helm(["install", ...operatorRelease, "--create-namespace"]);
+      await create(bench, usersConfig);
+      await create(bench, { apiVersion: "storage.k8s.io/v1", kind: "CSIDriver", metadata: { name: cephfs }, spec: {} });
+
+      // this command reads objects from the cluster, but takes the known kinds from its flags
+      const template = ["template", ...clusterRelease, "--dry-run=server", "--api-versions=csi.ceph.io/v1/OperatorConfig"];
+      const objects = parseAllDocuments(await helm(template, withTimeout(60))).map((document) => document.toJS() as KubeObject | null);
+
+      expect(objects.flatMap((object) => (object?.apiVersion === "csi.ceph.io/v1" ? [object.metadata.name] : []))).toEqual([rbd]);
     }));
 
   test.concurrent("Helm 4 does not delete a Driver that another release has taken over", () =>

@@ -67,18 +67,19 @@ what this chart creates for the drivers.
 {{- /*
 What the cluster has, as JSON: `own` and `foreign` map `KIND/NAME` to the name of the release, if any. Both are empty where Helm cannot look.
 Fails if this upgrade would delete an object that another release has taken over: Helm deletes by name what a release no longer contains.
+The API server begins to serve new kinds one by one, so a kind that Helm does not know yet says nothing about the others.
 */}}
 {{- define "common.csiOwners" }}
 {{- $owners := dict "own" dict "foreign" dict }}
 {{- $kinds := .root.Capabilities.APIVersions }}
-{{- if and ($kinds.Has "csi.ceph.io/v1/Driver") ($kinds.Has "csi.ceph.io/v1/OperatorConfig") }}
 {{- $hadAny := false }}
 {{- range $type := list "rbd" "cephfs" "nfs" }}
 {{- $account := lookup "v1" "ServiceAccount" $.namespace (printf "rook-ceph-csi-%s-nodeplugin" $type) }}
 {{- $had := and $.root.Release.IsUpgrade (include "common.isOwnCsi" (set (omit $) "object" $account)) }}
 {{- $hadAny = or $hadAny $had }}
 {{- $name := printf "%s.%s.csi.ceph.com" $.prefix $type }}
-{{- $driver := lookup "csi.ceph.io/v1" "Driver" $.namespace $name }}
+{{- $driver := dict }}
+{{- if $kinds.Has "csi.ceph.io/v1/Driver" }}{{ $driver = lookup "csi.ceph.io/v1" "Driver" $.namespace $name }}{{ end }}
 {{- if $had }}{{ include "common.refuseToDelete" (set (omit $) "object" $driver) }}{{ end }}
 {{- /* a driver that runs without a Driver here; ceph-csi-operator names the Driver in its own registrations, which can outlast it */}}
 {{- with and (not $driver) (lookup "storage.k8s.io/v1" "CSIDriver" "" $name) }}
@@ -87,10 +88,11 @@ Fails if this upgrade would delete an object that another release has taken over
 {{- end }}
 {{- end }}
 {{- end }}
-{{- if $hadAny }}
+{{- if and $hadAny ($kinds.Has "csi.ceph.io/v1/OperatorConfig") }}
 {{- include "common.refuseToDelete" (set (omit $) "object" (lookup "csi.ceph.io/v1" "OperatorConfig" .namespace "ceph-csi-operator-config")) }}
 {{- end }}
 {{- range $kind := list "Driver" "OperatorConfig" }}
+{{- if $kinds.Has (print "csi.ceph.io/v1/" $kind) }}
 {{- range (lookup "csi.ceph.io/v1" $kind $.namespace "").items }}
 {{- $side := ternary $owners.foreign $owners.own (empty (include "common.isOwnCsi" (set (omit $) "object" .))) }}
 {{- $_ := set $side (printf "%s/%s" $kind .metadata.name) (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) }}

@@ -10,7 +10,9 @@ that it leaves alone, whether it creates them for the operator's release (`isDef
 {{- $enabled := toString .Values.csi.drivers.enabled }}
 {{- if eq $enabled "false" }}
   {{- /* Only for its refusal. A release in another namespace may have no right to read the operator's. */}}
-  {{- if eq $namespace .Release.Namespace }}{{ $_ := include "common.csiOwners" $place }}{{ end }}
+  {{- if and (eq $namespace .Release.Namespace) (.Capabilities.APIVersions.Has "csi.ceph.io/v1/Driver") }}
+    {{- $_ := include "common.csiOwners" $place }}
+  {{- end }}
 {{- else if and (.Capabilities.APIVersions.Has "v1/Pod") (contains "csi.ceph.io" (include "cluster.missingKinds" .)) }}
   {{- $_ := set $plan "lacks" "kinds" }}
 {{- else }}

@@ -2,6 +2,7 @@ import { describe, expect, test } from "@jest/globals";
 import { cordon, drainNode } from "../../../../test/support/drain-node.ts";
 import { createSettledWorld, createTestWorld, type TestWorld, type TestWorldOptions } from "../../../../test/support/test-world.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { CephError } from "../../../ceph/ceph-error.ts";
 import { purgeOsd } from "../../../ceph/commands/osd.ts";
 import { permitted } from "../../../ceph/permit.ts";
 import { Deployment, Node, Pod, PodDisruptionBudget } from "../../../kube/kinds.ts";
@@ -219,6 +220,27 @@ describe("draining nodes", () => {
 
     expect(flags(world)).toEqual({});
   });
+
+  test.each([true, false])(
+    "says that Ceph refuses to remove the flag, and removes it later; managePodBudgets: %s",
+    async (managePodBudgets) => {
+      const world = await ready();
+      drain(world, "node2");
+      await live(world, 30);
+      const relent = world.ceph.intercept(({ prefix }) => {
+        if (prefix === "osd unset-group") throw new CephError("EACCES", prefix, "access denied");
+      });
+
+      await world.kube.mergePatch(CephCluster, request, { spec: { disruptionManagement: { managePodBudgets } } });
+      uncordon(world, "node2");
+      await live(world, 60);
+      expect((await world.cluster()).status?.message).toContain("access denied");
+
+      relent();
+      await world.settle();
+      expect(flags(world)).toEqual({});
+    },
+  );
 
   test("keeps a flag that a user set", async () => {
     const world = await ready();

@@ -115,7 +115,7 @@ async function manage(world: World, act: Act, deployments: readonly Stored<Deplo
   });
   const failed = await carryOut(world, act, await asCordoned(world, act, planBudgets(regime, seen)), seen.domainType);
   const story = tell(world, osds, regime, verdict?.ok === false ? { refusal: verdict.refusal, pools: map.pools } : undefined);
-  if (story.length > 0)
+  if (story.length + failed.length > 0)
     return {
       outcome: waiting(
         "NodeDrained",
@@ -123,7 +123,7 @@ async function manage(world: World, act: Act, deployments: readonly Stored<Deplo
         Math.max(recheck.change, Math.min(recheck.repair, untilNext(regime, seen, now))),
       ),
     };
-  return failed.length > 0 || osds.some((osd) => osd.isAway) ? { outcome: doneFor(recheck.slowWork) } : settled(pgs);
+  return osds.some((osd) => osd.isAway) ? { outcome: doneFor(recheck.slowWork) } : settled(pgs);
 }
 
 /** Omits the flag if the cordoned nodes have changed since the cache was read: a finished drain does not need it. */
@@ -142,9 +142,8 @@ async function leave(world: World, act: Act, deployments: readonly Stored<Deploy
   const map = await osdDump(act.ceph, { signal: act.signal });
   const { seen, osds } = await look(world, act, deployments, map, await budgetsOf(world, act.live));
   const failed = await carryOut(world, act, planNoBudgets(seen), seen.domainType);
-  const story = tell(world, osds, undefined, undefined);
-  if (story.length > 0) return waiting("NodeDrained", story.join("; "), recheck.repair);
-  return failed.length > 0 ? doneFor(recheck.slowWork) : done;
+  const story = [...tell(world, osds, undefined, undefined), ...failed];
+  return story.length > 0 ? waiting("NodeDrained", story.join("; "), recheck.repair) : done;
 }
 
 /** The same while Ceph does not answer. The budgets of a drain stay: only they show that its flag is the operator's. */
@@ -200,9 +199,8 @@ async function timed(world: World, act: Act, osds: readonly OsdOutage[]): Promis
   return withDownTimes(osds, new Map(await Promise.all(times)));
 }
 
-/** Carries out the actions in order. Reports an action that Ceph refuses, and continues with the next. */
+/** Carries out the actions in order, and reports one that Ceph refuses. It stops there: only a drain's budgets show whose its flag is. */
 async function carryOut(world: World, act: Act, actions: readonly BudgetAction[], domainType: string): Promise<string[]> {
-  const refused: string[] = [];
   for (const action of actions) {
     // a process that was suspended may no longer be the leader
     act.signal.throwIfAborted();
@@ -210,10 +208,10 @@ async function carryOut(world: World, act: Act, actions: readonly BudgetAction[]
       await carryOutOne(world, act, action, domainType);
     } catch (error) {
       if (!isCephError(error) || error.unanswered) throw error;
-      refused.push(error.message);
+      return [error.message];
     }
   }
-  return refused;
+  return [];
 }
 
 async function carryOutOne(world: World, act: Act, action: BudgetAction, domainType: string): Promise<void> {

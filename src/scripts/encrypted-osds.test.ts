@@ -39,6 +39,29 @@ function answer(request: string, before = ""): unknown {
   return JSON.parse(execFileSync("python3", ["-c", program], { env: { ...process.env, WANTED: "{}" }, encoding: "utf8" }));
 }
 
+withPython("a decrypted view", () => {
+  const standIns = `
+from types import SimpleNamespace
+header_of = opened = lambda device: None
+views = {}
+mappings = lambda: views
+read = lambda path: sys.argv[2]
+def run_tool(*command, given):
+    views["view"] = command`;
+  const run = 'print(*unlock(SimpleNamespace(kind=lambda: sys.argv[1], sys="", path="device"), "view", "passphrase"))';
+
+  test.each([
+    ["lvm", "0", ["--perf-no_read_workqueue", "--perf-no_write_workqueue"]],
+    ["lvm", "1", []],
+    ["disk", "0", []],
+  ])("of a device of type %s with rotational=%s has the options %j", (kind, rotational, options) => {
+    const program = pythonScene("luks", { standIns, run });
+    const command = execFileSync("python3", ["-c", program, kind, rotational], { env: { ...process.env, WANTED: "{}" }, encoding: "utf8" });
+
+    expect(command.split(" ").filter((word) => word.startsWith("--perf"))).toEqual(options);
+  });
+});
+
 const locked = (id: number, fsid: string) => ({ id, uuid: `u${id}`, fsid, isEncrypted: true, isLocked: true });
 const opening = '{"passphrases": both, "opensOsdsOf": "own"}';
 

@@ -89,6 +89,12 @@ def close(mapping: Device) -> None:
     run_tool("dmsetup", "remove", "--retry", read(mapping.sys + "/dm/name"))
 
 
+def queue_options(device: Device) -> list[str]:
+    """dm-crypt's work queues sort requests for rotating disks, and only delay them on flash. ceph-volume opens its volumes the same way."""
+    is_volume_on_flash = device.kind() == "lvm" and read(device.sys + "/queue/rotational") == "0"
+    return ["--perf-no_read_workqueue", "--perf-no_write_workqueue"] if is_volume_on_flash else []
+
+
 def unlock(device: Device, name: str, passphrase: str) -> Device:
     """The decrypted view of a device, in its whole size. A view that is left from a volume that has been detached since is replaced."""
     header = (header_of(device) or {}).get("UUID", "none").replace("-", "")
@@ -98,5 +104,6 @@ def unlock(device: Device, name: str, passphrase: str) -> Device:
         return view
     for stale in {each.name: each for each in (view, mappings().get(name)) if each is not None}.values():
         close(stale)
-    run_tool("cryptsetup", "open", "--disable-keyring", "--allow-discards", "--key-file", "-", device.path, name, given=passphrase)
+    options = ["--disable-keyring", "--allow-discards", *queue_options(device)]
+    run_tool("cryptsetup", "open", *options, "--key-file", "-", device.path, name, given=passphrase)
     return mappings()[name]

@@ -41,6 +41,14 @@ interface Listed {
 const listed = async () =>
   JSON.parse(await kernelNode.run("ceph-volume lvm list --format json", { seconds: 300 })) as Record<string, Listed[]>;
 
+const openAsCephVolume = `
+from ceph_volume import configuration
+from ceph_volume.util import encryption
+configuration.load('/dev/null')
+encryption.set_dmcrypt_no_workqueue()
+encryption.luks_format('passphrase', '/dev/mine/spare', '--pbkdf pbkdf2')
+encryption.luks_open('passphrase', '/dev/mine/spare', 'spare')`;
+
 describe("OSDs on logical volumes", () => {
   beforeAll(async () => {
     await testCluster.up(1);
@@ -61,6 +69,20 @@ describe("OSDs on logical volumes", () => {
     expect(await ceph("osd", "metadata", String(plain))).toMatchObject({ bluefs_db_size: String(2 ** 30), bluefs_dedicated_wal: "0" });
     expect(found[encrypted]?.map(({ type, tags }) => `${type} ${tags["ceph.encrypted"]}`).sort()).toEqual(["block 1", "db 1", "wal 1"]);
     expect(Object.keys(found).sort()).toEqual(["0", "1", "2"]);
+  });
+
+  test("are encrypted with the same table of dm-crypt as a volume that ceph-volume opens", async () => {
+    const tables = await kernelNode.run(
+      `lvcreate --yes --size 64M --name spare mine >&2
+      python3 -c "${openAsCephVolume}" >&2
+      dmsetup table --target crypt | cut -d' ' -f4,5,9-
+      cryptsetup close spare; lvremove --yes mine/spare >&2`,
+      { seconds: 300 },
+    );
+
+    const [first, ...others] = tables.trim().split("\n");
+    expect(first).toContain("no_write_workqueue");
+    expect(others).toEqual([first, first, first, first]);
   });
 
   test("have their weight and their primary affinity", async () => {

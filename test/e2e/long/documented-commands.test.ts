@@ -87,8 +87,15 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   });
 
   test("operating: back up, and restore", async () => {
-    await reader.follow("docs/operating.md", "Back up");
+    const [key = ""] = /age1\w+/.exec(await reader.do("jackdaw backup --new-key backup.key")) ?? [];
+    await reader.edit("examples/backup.yaml", "--to, PUBLIC_KEY", `--to, ${key}`);
+    await reader.edit(
+      "examples/backup.yaml",
+      "nfs:\n                server: nas.example.com\n                path: /backups/ceph",
+      "emptyDir: {}",
+    );
 
+    expect(await reader.follow("docs/operating.md", "Back up")).toMatch(/Saved cluster \S+ to \/backups\/rook-ceph-/);
     await expect(reader.do("kubectl create -f rook-ceph-mon.json")).rejects.toThrow(/already exists/);
   });
 

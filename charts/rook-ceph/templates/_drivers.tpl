@@ -5,7 +5,10 @@ Without a cluster, as in `helm template`, Helm knows no kinds. Then nothing is d
 */}}
 {{- define "operator.drivers" }}
 {{- $place := dict "root" . "namespace" .Release.Namespace "prefix" .Release.Namespace "marks" dict }}
-{{- $owners := include "common.csiOwners" $place | fromJson }}
+{{- $kinds := .Capabilities.APIVersions }}
+{{- $owners := dict "own" dict "foreign" dict }}
+{{- /* A release that has nothing to do with drivers may have no right to look for them. */}}
+{{- if or .Values.csi.drivers.enabled ($kinds.Has "csi.ceph.io/v1/Driver") }}{{ $owners = include "common.csiOwners" $place | fromJson }}{{ end }}
 {{- $specs := dict }}
 {{- $foreign := dict }}
 {{- if .Values.csi.drivers.enabled }}
@@ -13,7 +16,6 @@ Without a cluster, as in `helm template`, Helm knows no kinds. Then nothing is d
 {{- if hasKey $owners.foreign $key }}{{ $_ := set $foreign $key (get $owners.foreign $key) }}{{ else }}{{ $_ := set $specs $key $spec }}{{ end }}
 {{- end }}
 {{- end }}
-{{- $kinds := .Capabilities.APIVersions }}
 {{- $deferred := and $specs ($kinds.Has "v1/Pod") (not (and ($kinds.Has "csi.ceph.io/v1/Driver") ($kinds.Has "csi.ceph.io/v1/OperatorConfig"))) }}
 {{- merge (omit $place "root") (dict "specs" $specs "own" $owners.own "foreign" $foreign "deferred" (not (empty $deferred))) | toJson }}
 {{- end }}

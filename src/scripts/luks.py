@@ -90,7 +90,7 @@ def close(mapping: Device) -> None:
 
 
 def queue_options(device: Device) -> list[str]:
-    """dm-crypt's work queues sort requests for rotating disks, and only delay them on flash. ceph-volume opens its volumes the same way."""
+    """dm-crypt's work queues sort requests for rotating disks, and only delay them on flash. ceph-volume opens new volumes the same way."""
     is_volume_on_flash = device.kind() == "lvm" and read(device.sys + "/queue/rotational") == "0"
     return ["--perf-no_read_workqueue", "--perf-no_write_workqueue"] if is_volume_on_flash else []
 

@@ -35,6 +35,10 @@ const flags = (world: TestWorld) =>
 const budgets = (world: TestWorld) => world.names(PodDisruptionBudget);
 const allowed = async (world: TestWorld, name: string) =>
   (await world.kube.get(PodDisruptionBudget, { namespace: "rook-ceph", name }))?.spec?.maxUnavailable;
+const refuseToUnset = (world: TestWorld) =>
+  world.ceph.intercept(({ prefix }) => {
+    if (prefix === "osd unset-group") throw new CephError("EACCES", prefix, "access denied");
+  });
 
 describe("draining nodes", () => {
   test("a drained node leaves the others protected, keeps its data in place, and is reported; afterwards the budgets are as before", async () => {
@@ -227,9 +231,7 @@ describe("draining nodes", () => {
       const world = await ready();
       drain(world, "node2");
       await live(world, 30);
-      const relent = world.ceph.intercept(({ prefix }) => {
-        if (prefix === "osd unset-group") throw new CephError("EACCES", prefix, "access denied");
-      });
+      const relent = refuseToUnset(world);
 
       await world.kube.mergePatch(CephCluster, request, { spec: { disruptionManagement: { managePodBudgets } } });
       uncordon(world, "node2");
@@ -241,6 +243,20 @@ describe("draining nodes", () => {
       expect(flags(world)).toEqual({});
     },
   );
+
+  test("closes the drained node when another one fails, although Ceph refuses to remove the flag", async () => {
+    const world = await ready();
+    drain(world, "node2");
+    await live(world, 30);
+    refuseToUnset(world);
+    uncordon(world, "node2");
+    await live(world, 60);
+
+    await world.kube.mergePatch(Node, { name: "node3" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await live(world, 60);
+
+    expect(await allowed(world, "rook-ceph-osd")).toBe(0);
+  });
 
   test("keeps a flag that a user set", async () => {
     const world = await ready();

@@ -113,7 +113,11 @@ async function manage(world: World, act: Act, deployments: readonly Stored<Deplo
     maintenanceMs: world.context.spec.disruptionManagement.osdMaintenanceTimeoutMs,
     now,
   });
-  const failed = await carryOut(world, act, await asCordoned(world, act, planBudgets(regime, seen)), seen.domainType);
+  const actions = await asCordoned(world, act, planBudgets(regime, seen));
+  const failed = await carryOut(world, act, actions, seen.domainType);
+  const isAnyAway = osds.some((osd) => osd.isAway);
+  // while OSDs are down, a wrong eviction does more harm than a flag that stays
+  if (failed.length > 0 && isAnyAway) await carryOut(world, act, actions.filter(changesBudget), seen.domainType);
   const story = tell(world, osds, regime, verdict?.ok === false ? { refusal: verdict.refusal, pools: map.pools } : undefined);
   if (story.length + failed.length > 0)
     return {
@@ -123,8 +127,10 @@ async function manage(world: World, act: Act, deployments: readonly Stored<Deplo
         Math.max(recheck.change, Math.min(recheck.repair, untilNext(regime, seen, now))),
       ),
     };
-  return osds.some((osd) => osd.isAway) ? { outcome: doneFor(recheck.slowWork) } : settled(pgs);
+  return isAnyAway ? { outcome: doneFor(recheck.slowWork) } : settled(pgs);
 }
+
+const changesBudget = ({ type }: BudgetAction) => type !== "setNoout" && type !== "unsetNoout";
 
 /** Omits the flag if the cordoned nodes have changed since the cache was read: a finished drain does not need it. */
 async function asCordoned(world: World, act: Act, actions: readonly BudgetAction[]): Promise<readonly BudgetAction[]> {

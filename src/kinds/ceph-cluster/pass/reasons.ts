@@ -56,7 +56,7 @@ export const clusterReasons = {
     helps: "add nodes, lower `mon.count`, set `mon.allowMultiplePerNode`, or change the field that the message names",
   },
   NodeDrained: {
-    meaning: "a node is cordoned, and daemons that cannot run elsewhere are down",
+    meaning: "a node is cordoned, and daemons that cannot run elsewhere are down; or Ceph refuses to remove the flag `noout` after a drain",
     helps:
       "finish the maintenance and `kubectl uncordon` the node; the message says which daemons are down, since when, and until when Ceph leaves their data in place ([troubleshooting](../troubleshooting.md#drained-nodes))",
   },

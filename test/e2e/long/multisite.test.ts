@@ -65,11 +65,13 @@ async function startNotifications(): Promise<KubeObject[]> {
   const text = (await manifest("examples/bucket-notification.yaml"))
     .replace("my-store", "west-store")
     .replace("thumbnails.default.svc", address);
-  await applyText(text);
   await applyObjects(
     { ...bucketClass, parameters: { ...bucketClass.parameters, objectStoreName: "west-store" } } as KubeObject,
     claimOf("default", "pictures", { "bucket-notification-new-pictures": "new-pictures" }),
   );
+  // a notification without claims is Ready at once
+  await kubectl(["wait", "-n", "default", "--for=jsonpath={.status.phase}=Bound", "--timeout=100s", "objectbucketclaim/pictures"]);
+  await applyText(text);
   return parseAllDocuments(text).map((document) => document.toJS() as KubeObject);
 }
 

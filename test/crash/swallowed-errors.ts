@@ -8,6 +8,7 @@ import type { RuntimeMetrics } from "../../src/runtime/index.ts";
 const harmless: readonly { readonly what: RegExp; readonly why: string }[] = [
   { what: /^rgw (period get|bucket ls)$/, why: "the same pass then reads the answer from the pools" },
   { what: /^fs snapshot mirror peer_remove$/, why: "a lost peer must not hold up the end of mirroring, and an event names what is left" },
+  { what: /^rbd mirror peer rm$/, why: "a silent pool can be deleted, and the same pass then removes the peer's key through the mons" },
 ];
 
 /** Watches the passes that get an error from a fault. */

@@ -131,6 +131,8 @@ describe("the mirroring of a file system", () => {
 
   test.each([
     ["the mgr does not answer", "timedOut", "fs snapshot mirror"],
+    ["the mgr's answer is cut off", "EIO", "fs snapshot mirror peer_list"],
+    ["the mgr's module starts", "EAGAIN", "fs snapshot mirror"],
     ["the connection breaks", "unreachable", "fs snapshot mirror peer_remove"],
   ] as const)("keeps a peer's key while %s, and releases the target later", async (_what, code, failing) => {
     const { world, put } = await createScene();

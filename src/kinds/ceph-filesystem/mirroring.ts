@@ -206,8 +206,8 @@ async function daemonsStatus({ name }: World, { ceph }: Act): Promise<object> {
 /**
  * Lets the mgr release and remove a peer. Returns the error if it cannot: a lost peer is a reason to end mirroring, so it must not hold that up.
  *
- * @throws CephError if the mgr or the mons are silent, unless the deletion is forced: that says nothing about the peer, and without its key no
- * later pass could release it
+ * @throws CephError if the mgr or the mons give no usable answer, unless the deletion is forced: that says nothing about the peer, and without
+ * its key no later pass could release it
  */
 async function releasePeer(permit: Permit, object: CephFilesystem, uuid: string): Promise<string | undefined> {
   let hasMgrAnswered = false;
@@ -218,7 +218,7 @@ async function releasePeer(permit: Permit, object: CephFilesystem, uuid: string)
     return undefined;
   } catch (error) {
     if (!isCephError(error) || error.code === "aborted") throw error;
-    const isOwnSilence = error.code === "unreachable" || (error.code === "timedOut" && !hasMgrAnswered);
+    const isOwnSilence = error.code === "unreachable" || (!hasMgrAnswered && ["timedOut", "EIO", "EAGAIN"].includes(error.code));
     if (isOwnSilence && !isForced(object)) throw error;
     return error.message;
   }

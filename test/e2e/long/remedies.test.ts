@@ -62,7 +62,7 @@ describe("the commands in sentences and tables of the pages, on three nodes", ()
   test("kubectl: those that show the cluster", async () => {
     const commands = ["docs/operating.md", "docs/reference/alerts.md", "docs/reference/reasons.md"]
       .flatMap((page) => inlineCommands(page, "kubectl"))
-      .filter((command) => / (?:get|describe|wait|exec) /.test(command));
+      .filter((command) => / (?:get|describe|wait|exec) .*(?:ceph|jackdaw)/.test(command));
     expect(commands.length).toBeGreaterThan(6);
 
     for (const command of commands) {

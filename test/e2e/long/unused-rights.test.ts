@@ -12,7 +12,7 @@ const unused: ReadonlyMap<string, string> = new Map([
   ["create pods", "only for a dry run of an apply, which the audit log records as a patch"],
   ["get services", "while a namespace cannot be followed, what is applied is compared with what the API server has"],
   ["get events", "an event that an operator before this one has written is counted on"],
-  ...["create", "delete", "get", "patch", "watch"].map(
+  ...["create", "delete", "get", "list", "patch", "watch"].map(
     (verb) => [`${verb} batch/cronjobs`, "only for OSDs on encrypted claims, which need the node of `make e2e-kernel`"] as const,
   ),
   ...operatorKinds

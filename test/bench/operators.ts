@@ -54,6 +54,8 @@ async function install({ images, manifests }: Contender): Promise<void> {
   // the API server needs a moment before it serves the kinds of an earlier file
   for (const file of manifests)
     await eventually(`${file} is applied`, () => kubectl(["apply", "--server-side", "-f", file]), { seconds: 10 });
+  // process 1 of a container misses a SIGTERM that comes before its handler. It would be killed later, and its Lease would delay the bring-up
+  await operator.available();
   // no disturbance hits node1, so none hits one operator by chance and spares another
   const onNode1 = { spec: { template: { spec: { nodeSelector: { "kubernetes.io/hostname": "node1" } } } } };
   await kubectl(["patch", "-n", namespace, "deployment/rook-ceph-operator", "-p", JSON.stringify(onNode1)]);

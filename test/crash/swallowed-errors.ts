@@ -8,7 +8,12 @@ import type { RuntimeMetrics } from "../../src/runtime/index.ts";
 const harmless: readonly { readonly what: RegExp; readonly why: string }[] = [
   { what: /^rgw (period get|bucket ls)$/, why: "the same pass then reads the answer from the pools" },
   { what: /^fs snapshot mirror peer_remove$/, why: "a lost peer must not hold up the end of mirroring, and an event names what is left" },
-  { what: /^rbd mirror peer rm$/, why: "a silent pool can be deleted, and the same pass then removes the peer's key through the mons" },
+];
+
+/** Calls that may fail in the pass that releases an object of the kind, after which no pass can follow. */
+const needlessForRelease: readonly { readonly kind: string; readonly what: RegExp; readonly why: string }[] = [
+  { kind: "CephCluster", what: /^(status|versions)$/, why: "every pass asks for these first, but a deletion does not need them" },
+  { kind: "CephBlockPool", what: /^rbd mirror peer rm$/, why: "a silent pool loses the keys of its peers through the mons instead" },
 ];
 
 /** Watches the passes that get an error from a fault. */
@@ -37,9 +42,8 @@ export function watchSwallowedErrors(say: (violation: string) => void): Swallowe
       debug: (message, fields) => {
         const pass = passes.getStore();
         if (pass !== undefined && fields?.["error"] instanceof ObjectGoneError) pass.error = undefined;
-        // every pass over a CephCluster asks for these first, but its deletion does not need them, and no pass can follow it
-        const hasReleasedCluster = message === "Released" && fields?.["kind"] === "CephCluster";
-        if (hasReleasedCluster && /^(status|versions)$/.test(pass?.error?.prefix ?? "") && pass !== undefined) pass.error = undefined;
+        const wasNeedless = needlessForRelease.some(({ kind, what }) => fields?.["kind"] === kind && what.test(pass?.error?.prefix ?? ""));
+        if (pass !== undefined && message === "Released" && wasNeedless) pass.error = undefined;
         log.debug(message, fields);
       },
     }),

@@ -35,6 +35,14 @@ const waiting = Object.entries({
   CephObjectStoreAccount: { store: "missing" },
 }).map(([kind, spec]) => ({ apiVersion: "ceph.rook.io/v1", kind, metadata: { namespace, name: "waiting" }, spec }));
 
+/** A volume for the teardown to list. Nothing mounts it. */
+const volume = {
+  apiVersion: "v1",
+  kind: "PersistentVolume",
+  metadata: { name: "left-over" },
+  spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], csi: { driver: "rook-ceph.rbd.csi.ceph.com", volumeHandle: "none" } },
+};
+
 describe("the commands in sentences and tables of the pages, on three nodes", () => {
   let reader: Reader;
 
@@ -62,11 +70,12 @@ describe("the commands in sentences and tables of the pages, on three nodes", ()
   test("kubectl: those that show the cluster", async () => {
     const commands = ["docs/operating.md", "docs/reference/alerts.md", "docs/reference/reasons.md"]
       .flatMap((page) => inlineCommands(page, "kubectl"))
-      .filter((command) => / (?:get|describe|wait|exec) .*(?:ceph|jackdaw)/.test(command));
+      .filter((command) => / (?:get|describe|wait|exec) /.test(command));
     expect(commands.length).toBeGreaterThan(6);
+    await applyText(JSON.stringify(volume));
 
     for (const command of commands) {
-      const shown = command.includes("cephobject") ? /waiting.*False/s : /Ready|condition met|HEALTH_/;
+      const shown = command.includes("cephobject") ? /waiting.*False/s : /Ready|condition met|HEALTH_|left-over/;
       expect(await reader.do(command.replace("kubectl", `kubectl -n ${namespace}`))).toMatch(shown);
     }
   });

@@ -205,7 +205,10 @@ async function timed(world: World, act: Act, osds: readonly OsdOutage[]): Promis
   return withDownTimes(osds, new Map(await Promise.all(times)));
 }
 
-/** Carries out the actions in order, and reports one that Ceph refuses. It stops there: only a drain's budgets show whose its flag is. */
+/**
+ * Carries out the actions in order, and reports one that Ceph refuses. It stops there, because the budgets of a drain are the only sign that
+ * the operator has set `noout`: they must stay until the flag is gone.
+ */
 async function carryOut(world: World, act: Act, actions: readonly BudgetAction[], domainType: string): Promise<string[]> {
   for (const action of actions) {
     // a process that was suspended may no longer be the leader

@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
+import type { MgrStat } from "../../src/ceph/commands/mgr.ts";
 import type { Node, Pod, PodDisruptionBudget } from "../../src/kube/kinds.ts";
 import { ceph, clusterFindings, readCephCluster, toolbox, waitForReady } from "./support/ceph-cluster.ts";
 import { eventually } from "./support/eventually.ts";
@@ -94,6 +95,21 @@ describe("draining the nodes of a CephCluster", () => {
     );
     await expectHealthyCeph({ mons: 3, mgrs: 2, osds: 3 });
     await put("after");
+  });
+
+  test("a standby takes over from an evicted mgr before the mons give up on it", async () => {
+    const active = async () => (await ceph<MgrStat>("mgr", "stat")).active_name;
+    const evicted = await active();
+    // a new Pod of that mgr would also end the wait
+    await kubectl(["cordon", "node1", "node2", "node3"]);
+    await kubectl(["delete", "pod", "-n", namespace, "-l", `mgr=${evicted}`, "--wait=false"]);
+
+    await timed("until another mgr is active", () =>
+      eventually("another mgr is active", async () => expect(await active()).not.toBe(evicted), { seconds: 20 }),
+    );
+
+    await kubectl(["uncordon", "node1", "node2", "node3"]);
+    await waitForReady(120);
   });
 });
 

@@ -9,7 +9,7 @@ import { configKeyExists } from "./config-key.ts";
 import { createReplicatedRule, crushDump, crushRules, removeRule, reweightOsd } from "./crush.ts";
 import { erasureCodeProfile, removeErasureCodeProfile, setErasureCodeProfile } from "./erasure-code.ts";
 import { muteHealth, unmuteHealth } from "./health.ts";
-import { disableMgrModule, enableMgrModule, mgrDump, mgrModules, mgrStat } from "./mgr.ts";
+import { disableMgrModule, enableMgrModule, failMgr, mgrDump, mgrModules, mgrStat } from "./mgr.ts";
 import { monDump, monOkToStop, quorumStatus, removeMon } from "./mon.ts";
 import { omapKeys } from "./object.ts";
 import * as osd from "./osd.ts";
@@ -145,6 +145,7 @@ describe("commands are sent in Ceph's format", () => {
     ],
     ["config rm", (c) => configRemove(c, "global", "a"), { prefix: "config rm", who: "global", name: "a" }],
     ["mgr stat", mgrStat, { prefix: "mgr stat" }],
+    ["mgr fail", (c) => failMgr(c, "a"), { prefix: "mgr fail", who: "a" }],
     ["mgr dump", mgrDump, { prefix: "mgr dump" }],
     ["mgr module ls", mgrModules, { prefix: "mgr module ls" }],
     ["mgr module enable", (c) => enableMgrModule(c, "nfs"), { prefix: "mgr module enable", module: "nfs" }],

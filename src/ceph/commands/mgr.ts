@@ -49,6 +49,11 @@ export function mgrStat(ceph: Ceph): Promise<MgrStat> {
   return ceph.command({ prefix: "mgr stat" });
 }
 
+/** Removes a mgr from the map. If it was active, a standby takes over, and its sessions with MDSs end. An unknown name is no error. */
+export async function failMgr(ceph: Ceph, who: string): Promise<void> {
+  await ceph.command({ prefix: "mgr fail", who });
+}
+
 /** The answer is long (every module with its options): prefer `mgrStat` if that is enough. */
 export function mgrDump(ceph: Ceph): Promise<MgrMap> {
   return ceph.command({ prefix: "mgr dump" });

@@ -58,6 +58,16 @@ export const mgrHandlers: Readonly<SimHandlers> = {
     available_modules: availableModules(state, [...alwaysOn, ...others]),
     services: servedUrls(state, now),
   }),
+  "mgr fail": (call) => {
+    const { state } = call;
+    const failed = state.mgrs.find(({ name }) => name === (call.command["who"] ?? state.mgrs[0]?.name));
+    if (failed === undefined) return "";
+    if (failed === state.mgrs[0]) state.mgrActiveSince = call.now;
+    // its Pod still runs, so it comes back as the last standby
+    state.mgrs = [...state.mgrs.filter((mgr) => mgr !== failed), failed];
+    state.mgrEpoch++;
+    return "";
+  },
   "mgr module ls": ({ state, version }) => ({
     always_on_modules: alwaysOn,
     ...(releaseName(version) === "reef" ? {} : { force_disabled_modules: [] }),

@@ -51,6 +51,7 @@ const mgrs: readonly CephRefusal[] = [
   },
   { name: "a module off that is not known", call: mon("mgr module disable", { module: "odd" }), says: "taken" },
   { name: "a module as a number", call: mon("mgr module enable", { module: 7 }), says: "EINVAL", names: "module" },
+  { name: "the failure of a mgr that is not known", call: mon("mgr fail", { who: "odd" }), says: "taken" },
   { name: "a command of the mgr that is not known", call: mgr("paint"), says: "EINVAL" },
 ];
 

@@ -1,15 +1,16 @@
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { removeDaemonUser } from "../../../ceph/commands/auth.ts";
-import { mgrStat } from "../../../ceph/commands/mgr.ts";
+import { failMgr, mgrStat } from "../../../ceph/commands/mgr.ts";
 import { daemonLetters } from "../../../ceph/daemon-letters.ts";
 import { commitBeforeStart } from "../../../daemons/key-rotation.ts";
 import { appOf } from "../../../daemons/labels.ts";
-import { isReady, newestRunning } from "../../../daemons/pod/pods.ts";
+import { isReady, newestRunning, runningSince } from "../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { followPlan } from "../../../daemons/rollout/follow-plan.ts";
 import { rollOut } from "../../../daemons/rollout/roll-out.ts";
 import { Deployment, deleteStored, keyOf, Pod, Secret } from "../../../kube/index.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
+import { closedNodes } from "../drain/closure.ts";
 import type { Act } from "../pass/act.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
 import { apps, names } from "../pass/names.ts";
@@ -36,6 +37,7 @@ export async function ensureMgrs(
   const standbys = world.ceph?.status.mgrmap.num_standbys ?? 0;
   const running = (available ? 1 : 0) + standbys;
   const active = world.ceph && available && count > 1 ? (await mgrStat(act.ceph)).active_name : undefined;
+  if (active !== undefined && standbys > 0) await replaceEvicted(world, act, active);
   const rollout = await rollOut<"noStandby">(
     world,
     act,
@@ -57,6 +59,20 @@ export async function ensureMgrs(
   if (allRun && running >= count) await removeSurplus(world, act, act.ceph, ids);
   const outcome = outcomeOf(world, { ids, running, hasActive: available, rollout }, input.monsAreDone);
   return withRejections(outcome, "UpdatingMgrs", rollout.rejected);
+}
+
+/**
+ * Lets a standby take over from an active mgr that a drain has evicted. A mgr ends without telling the mons, which then wait up to 30 s for
+ * it. So does an MDS that takes over in the same drain, because the mgr is one of its clients.
+ */
+async function replaceEvicted(world: World, act: Act, active: string): Promise<void> {
+  const isOfActive = ({ metadata }: Pod) => metadata.labels?.["mgr"] === active;
+  const isOurs = world.deployments.some(({ metadata }) => metadata.name === names.mgr(active)) && !world.unmanaged.has(`mgr.${active}`);
+  const hasStopped = podsOf(world).every((pod) => !isOfActive(pod) || runningSince(pod) === undefined);
+  const hasSuccessor = podsOf(world).some((pod) => !isOfActive(pod) && isReady(pod));
+  if (!(isOurs && hasStopped && hasSuccessor) || closedNodes(world.nodes, world.deployments).size === 0) return;
+  await failMgr(act.ceph, active);
+  act.log.info("mgr failed over", { daemon: `mgr.${active}` });
 }
 
 function outcomeOf(world: World, seen: MgrsSeen, monsAreDone: boolean): Outcome {

@@ -44,19 +44,20 @@ export async function addServices(): Promise<Figures> {
 export async function throughput(): Promise<Figures> {
   const client = await cephClient();
   await client.run("rbd", "create", "images/throughput", "--size=512M");
-  const measure = async (type: string) => {
+  const measure = async (type: string, total: string) => {
     const said = await client.run(
       "rbd",
       "bench",
       "images/throughput",
       `--io-type=${type}`,
       "--io-size=1M",
-      "--io-total=512M",
+      `--io-total=${total}`,
       "--rbd-cache=false",
     );
     return (Number(/^elapsed:.* ops\/sec: ([\d.]+)/m.exec(said)?.[1]) * 2 ** 20) / 1e6;
   };
-  return { "throughput of RBD: writes, MB/s": await measure("write"), "throughput of RBD: reads, MB/s": await measure("read") };
+  // each takes about 10 s: a shorter measurement shows mostly what else the cores do at that moment
+  return { "throughput of RBD: writes, MB/s": await measure("write", "1G"), "throughput of RBD: reads, MB/s": await measure("read", "8G") };
 }
 
 /** What steady clients of RBD, CephFS and S3 feel of each disturbance, until the cluster is whole again. */

@@ -32,6 +32,7 @@ const scenes = new Map<string, readonly (() => Promise<Figures>)[]>([
   ["bring-up", []],
   ["rest", [restart, atRest]],
   ["roll-out", [addServices, () => pauses({ update })]],
+  ["throughput", [addServices, throughput]],
   ["pauses", [addServices, () => pauses(disturbances)]],
 ]);
 

@@ -63,7 +63,7 @@ export const mgrHandlers: Readonly<SimHandlers> = {
     const failed = state.mgrs.find(({ name }) => name === (call.command["who"] ?? state.mgrs[0]?.name));
     if (failed === undefined) return "";
     if (failed === state.mgrs[0]) state.mgrActiveSince = call.now;
-    // its Pod still runs, so it comes back as the last standby
+    // it comes back as the last standby until its Pod is gone. Unlike a real one, its successor needs no time to load its modules
     state.mgrs = [...state.mgrs.filter((mgr) => mgr !== failed), failed];
     state.mgrEpoch++;
     return "";

@@ -63,6 +63,17 @@ const hasFourOsds = (world: CrashWorld) =>
 export const nodeWorkloads: readonly Workload[] = [
   { name: "drain-a-node", disks, restForMs, from: clusterOf(), act: (world) => maintain(world, "node2", 2) },
   {
+    name: "drain-the-node-of-the-active-mgr",
+    mayLack: {
+      under: /^write:(kill|hang|pause|apiRestart|stale)|^watch:(late|freeze):|:slow:/,
+      why: "an operator that is late finds that the mons have replaced the mgr themselves",
+      what: /^ceph mgr fail who=a$/,
+    },
+    restForMs,
+    from: clusterOf(),
+    act: (world) => maintain(world, "node1", 2),
+  },
+  {
     name: "drain-by-a-taint",
     disks,
     restForMs,

@@ -40,7 +40,11 @@ const volume = {
   apiVersion: "v1",
   kind: "PersistentVolume",
   metadata: { name: "left-over" },
-  spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], csi: { driver: "rook-ceph.rbd.csi.ceph.com", volumeHandle: "none" } },
+  spec: {
+    capacity: { storage: "1Gi" },
+    accessModes: ["ReadWriteOnce"],
+    csi: { driver: "rook-ceph.rbd.csi.ceph.com", volumeHandle: "none" },
+  },
 };
 
 describe("the commands in sentences and tables of the pages, on three nodes", () => {

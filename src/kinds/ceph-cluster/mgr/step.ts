@@ -66,13 +66,19 @@ export async function ensureMgrs(
  * it. So does an MDS that takes over in the same drain, because the mgr is one of its clients.
  */
 async function replaceEvicted(world: World, act: Act, active: string): Promise<void> {
-  const isOfActive = ({ metadata }: Pod) => metadata.labels?.["mgr"] === active;
   const isOurs = world.deployments.some(({ metadata }) => metadata.name === names.mgr(active)) && !world.unmanaged.has(`mgr.${active}`);
-  const hasStopped = podsOf(world).every((pod) => !isOfActive(pod) || runningSince(pod) === undefined);
-  const hasSuccessor = podsOf(world).some((pod) => !isOfActive(pod) && isReady(pod));
-  if (!(isOurs && hasStopped && hasSuccessor) || closedNodes(world.nodes, world.deployments).size === 0) return;
+  if (!isOurs || !hasOnlyStandbys(podsOf(world), active) || closedNodes(world.nodes, world.deployments).size === 0) return;
+  // its next Pod may already be the active mgr
+  const pods = await act.live.list(Pod, { namespace: world.context.namespace, labels: { app: apps.mgr } });
+  if (!hasOnlyStandbys(pods, active)) return;
   await failMgr(act.ceph, active);
   act.log.info("mgr failed over", { daemon: `mgr.${active}` });
+}
+
+/** Whether no Pod of the active mgr runs, while that of another one is ready. */
+function hasOnlyStandbys(pods: readonly Pod[], active: string): boolean {
+  const { own = [], other = [] } = Object.groupBy(pods, ({ metadata }) => (metadata.labels?.["mgr"] === active ? "own" : "other"));
+  return own.every((pod) => runningSince(pod) === undefined) && other.some(isReady);
 }
 
 function outcomeOf(world: World, seen: MgrsSeen, monsAreDone: boolean): Outcome {

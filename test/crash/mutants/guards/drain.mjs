@@ -1,13 +1,13 @@
 const drain = { file: "src/kinds/ceph-cluster/drain/step.ts", test: "src/kinds/ceph-cluster/drain/step.test.ts" };
 
-/** The guards for a drain whose flag Ceph refuses to remove. */
+/** The guards of drains. */
 export const mutants = [
   {
     ...drain,
     name: "drain-forgets-its-flag",
     what: "the budgets of a drain are removed although its flag stays, so no later pass removes the flag",
     find: "return [error.message];",
-    put: "",
+    put: "return [error.message, ...(await carryOut(world, act, actions.slice(actions.indexOf(action) + 1), domainType))];",
     named: "removes it later",
   },
   {
@@ -17,5 +17,14 @@ export const mutants = [
     find: "failed.length > 0 && isAnyAway",
     put: "false",
     named: "closes the drained node when another one fails",
+  },
+  {
+    name: "drain-fails-a-running-mgr",
+    what: "a mgr is replaced because the cache lacks its next Pod",
+    file: "src/kinds/ceph-cluster/mgr/step.ts",
+    find: "if (!hasOnlyStandbys(pods, active)) return;",
+    put: "",
+    test: "src/kinds/ceph-cluster/stale-cache.test.ts",
+    named: "stays active",
   },
 ];

@@ -3,9 +3,9 @@ import { selects } from "../../../daemons/pod/label-selector.ts";
 import { hasEnded, isReady, readySince } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node, Pod, PodDisruptionBudget, Stored } from "../../../kube/index.ts";
+import { closureOf } from "../pass/closure.ts";
 import { apps } from "../pass/names.ts";
 import { topologyLabelPrefix } from "../storage/topology.ts";
-import { closureOf } from "./closure.ts";
 
 /** A budget that allows no eviction, and that a drain waits for or would wait for. */
 export interface ExhaustedBudget {

@@ -1,10 +1,10 @@
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
 import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
 import { timeOfDay } from "../../../daemons/pod/pods.ts";
+import type { Closure } from "../pass/closure.ts";
 import { names } from "../pass/names.ts";
 import type { OsdStopRefusal } from "../storage/ask-to-stop-osds.ts";
 import { whyNotStop } from "../storage/why-not-stop.ts";
-import type { Closure } from "./closure.ts";
 import type { DrainRegime } from "./decide.ts";
 import type { ExhaustedBudget } from "./exhausted-budgets.ts";
 import type { OsdOutage } from "./osd-outages.ts";

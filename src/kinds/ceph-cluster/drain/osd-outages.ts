@@ -2,9 +2,9 @@ import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { withOsdId } from "../../../daemons/lookups.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
 import type { Deployment, Node, Pod, Stored } from "../../../kube/index.ts";
+import { closedNodes } from "../pass/closure.ts";
 import { osdOfDeployment, osdsOn } from "../storage/placed-osd.ts";
 import { topologyLabel } from "../storage/topology.ts";
-import { closedNodes } from "./closure.ts";
 
 /** An OSD that should run, and the facts about its outage. Times are in milliseconds since 1970, from Ceph's maps and the Node. */
 export interface OsdOutage {

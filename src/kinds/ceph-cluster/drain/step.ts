@@ -17,13 +17,13 @@ import {
 } from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
+import { closedNodes } from "../pass/closure.ts";
 import { apps } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
 import { done, doneFor, type Outcome, waiting } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
 import { askToStopOsds } from "../storage/ask-to-stop-osds.ts";
 import { blockingOsdBudget, osdBudget } from "./build.ts";
-import { closedNodes } from "./closure.ts";
 import { type DrainRegime, decideDrain, drainedDomain, questionableRest } from "./decide.ts";
 import { exhaustedBudgets } from "./exhausted-budgets.ts";
 import { type DrainStory, explainDrain, sayExhausted, sayUnclean } from "./explain.ts";

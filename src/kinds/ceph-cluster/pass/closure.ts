@@ -2,7 +2,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import { boundTo } from "../../../daemons/pod/pods.ts";
 import { hostnameOf, untoleratedTaint } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Deployment, Node, Stored, Toleration } from "../../../kube/index.ts";
-import { apps } from "../pass/names.ts";
+import { apps } from "./names.ts";
 
 /** How a tool keeps evicted Pods from coming back to a node that it drains: by a cordon, or by a taint, as autoscalers do. */
 export interface Closure {

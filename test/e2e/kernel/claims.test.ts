@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { PlacedOsd } from "../../../src/kinds/ceph-cluster/storage/placed-osd.ts";
 import type { PersistentVolumeClaim, Secret } from "../../../src/kube/index.ts";
-import { ceph } from "../support/ceph-cluster.ts";
+import { ceph, toolbox } from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { kernelNode } from "../support/kernel-node.ts";
 import {
@@ -151,8 +151,9 @@ describe("OSDs on volume claims", () => {
       `deploy/rook-ceph-osd-${before.id}`,
       `osd.rook.io/replace=yes-really-replace-osd-${before.id}`,
     ]);
-    // after the power cut, the mon may send the new map to a dead session; a client brings it to the OSDs
     await eventually("the OSD is out", async () => expect((await osdMap()).find(({ osd }) => osd === before.id)?.in).toBe(0), slowly);
+    // after the power cut, the mon may send the new map to a dead session. A client makes an OSD ask for it only if the OSD has its PG already
+    await toolbox(["ceph", "tell", "osd.*", "get_latest_osdmap"]);
     await expectKeepsakes();
     await readyWith(2, ({ uuid }) => uuid !== before.uuid);
 

@@ -49,7 +49,7 @@ export function mgrStat(ceph: Ceph): Promise<MgrStat> {
   return ceph.command({ prefix: "mgr stat" });
 }
 
-/** Removes a mgr from the map. If it was active, a standby takes over, and its sessions with MDSs end. An unknown name is no error. */
+/** Removes a mgr from the map. If it was active, the MDSs drop it as a client, and a standby takes over. An unknown name is no error. */
 export async function failMgr(ceph: Ceph, who: string): Promise<void> {
   await ceph.command({ prefix: "mgr fail", who });
 }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
 import { cordon } from "../../../../test/support/drain-node.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, Pod } from "../../../kube/kinds.ts";
 import { typedStore } from "../../../simkube/controllers/sim-kinds.ts";
 
@@ -32,6 +33,18 @@ async function failedAfter(world: TestWorld, stopped: readonly string[], { activ
 describe("the active mgr", () => {
   test("is replaced at once if a drain has evicted it", async () => {
     expect(await failedAfter(await ready(), ["a"])).toEqual(["a"]);
+  });
+
+  test("leaves a successor that no update restarts, because it is the only mgr", async () => {
+    const world = await ready(false);
+    const [evicted] = await world.kube.list(Pod, { labels: { mgr: "a" } });
+    cordon(typedStore(world.sim.store), evicted?.spec?.nodeName ?? "", true);
+    const key = { namespace, name: "rook-ceph-mgr-b" };
+    await world.kube.mergePatch(CephCluster, { namespace, name: "rook-ceph" }, { spec: { resources: { mgr: { limits: { cpu: "2" } } } } });
+    const before = await world.kube.get(Deployment, key);
+
+    expect(await failedAfter(world, ["a"])).toEqual(["a"]);
+    expect((await world.kube.get(Deployment, key))?.spec).toEqual(before?.spec);
   });
 
   test.each([

@@ -33,11 +33,8 @@ export async function ensureMgrs(
   const { context, image, plan } = input.daemons;
   const { count } = context.spec.mgr;
   const ids = Array.from({ length: count }, (_, index) => daemonLetters(index));
-  const available = world.ceph?.status.mgrmap.available === true;
-  const standbys = world.ceph?.status.mgrmap.num_standbys ?? 0;
+  const { available, standbys, active } = await replaceEvicted(world, act, await rolesOf(world, act, count));
   const running = (available ? 1 : 0) + standbys;
-  const active = world.ceph && available && count > 1 ? (await mgrStat(act.ceph)).active_name : undefined;
-  if (active !== undefined && standbys > 0) await replaceEvicted(world, act, active);
   const rollout = await rollOut<"noStandby">(
     world,
     act,
@@ -61,18 +58,36 @@ export async function ensureMgrs(
   return withRejections(outcome, "UpdatingMgrs", rollout.rejected);
 }
 
+/** What Ceph's map says of the mgrs. */
+interface Roles {
+  readonly available: boolean;
+  readonly standbys: number;
+  /** Known only if it serves and the spec has more than one mgr. */
+  readonly active: string | undefined;
+}
+
+async function rolesOf(world: World, act: Act, count: number): Promise<Roles> {
+  const available = world.ceph?.status.mgrmap.available === true;
+  const active = available && count > 1 ? (await mgrStat(act.ceph)).active_name : undefined;
+  return { available, standbys: world.ceph?.status.mgrmap.num_standbys ?? 0, active };
+}
+
 /**
  * Lets a standby take over from an active mgr that a drain has evicted. A mgr ends without telling the mons, which then wait up to 30 s for
- * it. So does an MDS that takes over in the same drain, because the mgr is one of its clients.
+ * it. So does an MDS that takes over in the same drain, because the mgr is one of its clients. Returns the roles afterwards.
  */
-async function replaceEvicted(world: World, act: Act, active: string): Promise<void> {
+async function replaceEvicted(world: World, act: Act, roles: Roles): Promise<Roles> {
+  const { active, standbys } = roles;
+  if (active === undefined || standbys === 0) return roles;
   const isOurs = world.deployments.some(({ metadata }) => metadata.name === names.mgr(active)) && !world.unmanaged.has(`mgr.${active}`);
-  if (!isOurs || !hasOnlyStandbys(podsOf(world), active) || closedNodes(world.nodes, world.deployments).size === 0) return;
+  if (!isOurs || !hasOnlyStandbys(podsOf(world), active) || closedNodes(world.nodes, world.deployments).size === 0) return roles;
   // its next Pod may already be the active mgr
   const pods = await act.live.list(Pod, { namespace: world.context.namespace, labels: { app: apps.mgr } });
-  if (!hasOnlyStandbys(pods, active)) return;
+  if (!hasOnlyStandbys(pods, active)) return roles;
   await failMgr(act.ceph, active);
   act.log.info("mgr failed over", { daemon: `mgr.${active}` });
+  // the successor is no standby any more, and serves only once it has loaded its modules
+  return { available: false, standbys: standbys - 1, active: undefined };
 }
 
 /** Whether no Pod of the active mgr runs, while that of another one is ready. */

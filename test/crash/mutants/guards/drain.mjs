@@ -22,7 +22,7 @@ export const mutants = [
     name: "drain-fails-a-running-mgr",
     what: "a mgr is replaced because the cache lacks its next Pod",
     file: "src/kinds/ceph-cluster/mgr/step.ts",
-    find: "if (!hasOnlyStandbys(pods, active)) return;",
+    find: "if (!hasOnlyStandbys(pods, active)) return roles;",
     put: "",
     test: "src/kinds/ceph-cluster/stale-cache.test.ts",
     named: "stays active",

@@ -47,6 +47,11 @@ const volume = {
   },
 };
 
+function shownBy(command: string): RegExp {
+  if (command.includes("persistentvolume")) return /left-over/;
+  return command.includes("cephobject") ? /waiting.*False/s : /Ready|condition met|HEALTH_/;
+}
+
 describe("the commands in sentences and tables of the pages, on three nodes", () => {
   let reader: Reader;
 
@@ -78,10 +83,8 @@ describe("the commands in sentences and tables of the pages, on three nodes", ()
     expect(commands.length).toBeGreaterThan(6);
     await applyText(JSON.stringify(volume));
 
-    for (const command of commands) {
-      const shown = command.includes("cephobject") ? /waiting.*False/s : /Ready|condition met|HEALTH_|left-over/;
-      expect(await reader.do(command.replace("kubectl", `kubectl -n ${namespace}`))).toMatch(shown);
-    }
+    for (const command of commands)
+      expect(await reader.do(command.replace("kubectl", `kubectl -n ${namespace}`))).toMatch(shownBy(command));
   });
 
   test("kubectl: deletes what Helm keeps in the namespace of a cluster", async () => {

@@ -19,6 +19,14 @@ export const update: Disturbance = async () => {
   await eventually("no Pod has the old image", attempt, { seconds: 900, everyMs: 3000 });
 };
 
+/** Drains a node, and lets it take Pods again 15 s later. */
+export const drain: Disturbance = async (ceph) => {
+  const node = (await activeMds(ceph)).spec?.nodeName ?? "";
+  await kubectl(["drain", node, "--ignore-daemonsets", "--delete-emptydir-data", "--force", "--timeout=300s"], { seconds: 310 });
+  await rest(15_000);
+  await kubectl(["uncordon", node]);
+};
+
 /** All of them, by the title of their rows. Those of a node hit the one with the active MDS, which also has an RGW, a mon and an OSD. */
 export const disturbances: Readonly<Record<string, Disturbance>> = {
   "no disturbance": () => rest(5000),
@@ -27,12 +35,7 @@ export const disturbances: Readonly<Record<string, Disturbance>> = {
   "killed leader of the mons": async (ceph) => kill(await podOf("mon", ceph.now()?.leader)),
   "killed active MDS": async (ceph) => kill(await activeMds(ceph)),
   "killed RGW": async () => kill(await podOf("rgw")),
-  async drain(ceph) {
-    const node = (await activeMds(ceph)).spec?.nodeName ?? "";
-    await kubectl(["drain", node, "--ignore-daemonsets", "--delete-emptydir-data", "--force", "--timeout=300s"], { seconds: 310 });
-    await rest(15_000);
-    await kubectl(["uncordon", node]);
-  },
+  drain,
   async "loss of power for 70 s"(ceph) {
     const node = (await activeMds(ceph)).spec?.nodeName;
     const pods = (await listObjects<Pod>(namespace, "pods")).filter(({ spec }) => spec?.nodeName === node);

@@ -9,7 +9,7 @@ import { namespace, operator } from "../e2e/support/operator.ts";
 import { testCluster, top } from "../e2e/support/test-cluster.ts";
 import { addServices, pauses, throughput } from "./applications.ts";
 import { atRest, bringUp, restart } from "./bring-up.ts";
-import { disturbances, update } from "./disturbances.ts";
+import { disturbances, drain, update } from "./disturbances.ts";
 import { type Figures, figuresTable } from "./figures.ts";
 import { runsAsked } from "./runs.ts";
 
@@ -32,6 +32,7 @@ const scenes = new Map<string, readonly (() => Promise<Figures>)[]>([
   ["bring-up", []],
   ["rest", [restart, atRest]],
   ["roll-out", [addServices, () => pauses({ update })]],
+  ["drain", [addServices, () => pauses({ drain })]],
   ["throughput", [addServices, throughput]],
   ["pauses", [addServices, () => pauses(disturbances)]],
 ]);

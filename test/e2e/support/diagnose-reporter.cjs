@@ -8,7 +8,8 @@ const looks = [
   ["get", "nodes"],
   ["get", "-n", "rook-ceph", "pods", "-o", "wide"],
   ["get", "-n", "rook-ceph", "cephcluster", "-o", 'jsonpath={range .items[*]}{.status}{"\\n"}{end}'],
-  ["get", "-n", "rook-ceph", "events", "--sort-by=.lastTimestamp", "--field-selector=type=Warning"],
+  // the events of an application tell why it does not get its volumes
+  ["get", "--all-namespaces", "events", "--sort-by=.lastTimestamp", "--field-selector=type=Warning"],
   ["logs", "-n", "rook-ceph", "deployment/rook-ceph-operator", "--tail=60"],
   ["logs", "-n", "rook-ceph", "--selector=app=rook-ceph-mon", "--container=mon", "--prefix", "--tail=25"],
 ];

@@ -34,9 +34,10 @@ const mgrPatienceMs = 60_000;
 export async function removeGroup(world: World, act: Act): Promise<Outcome> {
   const { object } = world;
   const name = groupNameOf(object);
-  const view = await look(world, act);
-  const group = view.state === "served" ? view.group : undefined;
   const { ownership, isForced } = await asLastManager(world, act, CephFilesystemSubVolumeGroup, fullNameOf);
+  // an object that leaves the group to another one need not wait for the mgr
+  const view = "yes" in ownership ? await look(world, act) : undefined;
+  const group = view?.state === "served" ? view.group : undefined;
   const permit = await gate(act, {
     what: `delete ${name === csiGroup ? "the subvolumes of " : ""}subvolume group ${fullNameOf(object)}`,
     request: deletionOf(object),
@@ -71,14 +72,14 @@ function whyForeign(object: CephFilesystemSubVolumeGroup, group: SubvolumeGroup 
 async function removeFromCeph(
   world: World,
   act: Act,
-  { permit, view, isForced }: { readonly permit: Permit; readonly view: View; readonly isForced: boolean },
+  { permit, view, isForced }: { readonly permit: Permit; readonly view: View | undefined; readonly isForced: boolean },
 ): Promise<Outcome> {
   const { object, namespace, now } = world;
   const { ceph, live } = act;
   const { filesystemName } = object.spec;
   const name = groupNameOf(object);
   const say = (fact: GroupFact) => explainGroup({ group: name, filesystem: filesystemName }, fact);
-  if (view.state === "missing") return done;
+  if (view === undefined || view.state === "missing") return done;
   if (view.state === "unserved") {
     const filesystem = await live.get(CephFilesystem, { namespace, name: filesystemName });
     const since = Date.parse(object.metadata.deletionTimestamp ?? "");

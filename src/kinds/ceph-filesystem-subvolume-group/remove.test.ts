@@ -19,3 +19,21 @@ test.each([
 
   expect([await subvolumeGroups(world.ceph.admin(), "myfs"), await world.names(Group)]).toEqual([left, []]);
 });
+
+test("a group stays for an object that is created while the mgr answers", async () => {
+  const { world, put, remove } = await createScene();
+  const pool = { replicated: { size: 1 } };
+  await put(CephFilesystem, "myfs", { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 } });
+  const spec = { filesystemName: "myfs", name: "team" };
+  await put(Group, "team", spec);
+  const heir = { apiVersion: Group.apiVersion, kind: Group.kind, metadata: { namespace: "rook-ceph", name: "heir" }, spec };
+  world.ceph.surround(async ({ prefix, group_name }, run) => {
+    if (prefix === "fs subvolumegroup info" && group_name === "team") await world.kube.apply(Group, heir, { fieldManager: "user" });
+    return run();
+  });
+  world.ceph.clearCommands();
+  await remove(Group, "team");
+
+  expect(await world.names(Group)).toEqual(["heir"]);
+  expect(world.ceph.mutations().map(({ prefix }) => prefix)).not.toContain("fs subvolumegroup rm");
+});

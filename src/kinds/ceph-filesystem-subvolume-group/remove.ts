@@ -34,9 +34,12 @@ const mgrPatienceMs = 60_000;
 export async function removeGroup(world: World, act: Act): Promise<Outcome> {
   const { object } = world;
   const name = groupNameOf(object);
-  const { ownership, isForced } = await asLastManager(world, act, CephFilesystemSubVolumeGroup, fullNameOf);
+  const readManagers = () => asLastManager(world, act, CephFilesystemSubVolumeGroup, fullNameOf);
+  const before = await readManagers();
   // an object that leaves the group to another one need not wait for the mgr
-  const view = "yes" in ownership ? await look(world, act) : undefined;
+  const view = before.heir === undefined ? await look(world, act) : undefined;
+  // while the mgr answered, a user may have created another object, or withdrawn the force
+  const { ownership, isForced } = view === undefined ? before : await readManagers();
   const group = view?.state === "served" ? view.group : undefined;
   const permit = await gate(act, {
     what: `delete ${name === csiGroup ? "the subvolumes of " : ""}subvolume group ${fullNameOf(object)}`,

@@ -1,21 +1,19 @@
-// What Kubernetes shows about the daemons, the operator and the drivers, by the operator's own diagnosis. It needs neither Ceph nor a status.
+// What Kubernetes shows about the daemons and the operator, by the operator's own diagnosis. It needs neither Ceph nor a status.
 
-import { hasRegistered } from "../../csi/observe/drivers.ts";
 import type { DaemonType } from "../../daemons/daemon-type.ts";
 import { daemonTrouble, deploymentTrouble } from "../../daemons/diagnosis/daemon-trouble.ts";
 import { nodeTrouble } from "../../daemons/diagnosis/node-trouble.ts";
-import { podTroubleOf } from "../../daemons/diagnosis/pod-trouble.ts";
 import { sayObjects, type Trouble } from "../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { labelled, named, withHostname } from "../../daemons/lookups.ts";
 import { boundTo, isReady, timeOf } from "../../daemons/pod/pods.ts";
 import { scaledDown } from "../../daemons/pod/scale.ts";
-import { explainCsi, explainMonExit, explainOsdExit } from "../../kinds/ceph-cluster/for-commands.ts";
+import { explainMonExit, explainOsdExit } from "../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../kinds/index.ts";
 import type { Deployment, Node, Stored } from "../../kube/index.ts";
 import { explainRecovery } from "../../reconcile/cluster/recovery.ts";
 import { operatorName } from "../connect.ts";
-import { bucketClaims, claimsOfDriver, claimsOnNodes, pathOf } from "./claims.ts";
+import { bucketClaims, claimsOnNodes } from "./claims.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { type Finding, helpToWait } from "./problems.ts";
 import { splitMessage } from "./remedy.ts";
@@ -32,7 +30,8 @@ export interface Away {
 }
 
 const exitWords: Readonly<Record<string, (trouble: Trouble) => Trouble>> = { mon: explainMonExit, osd: explainOsdExit };
-const ownFields = { resources: "resources", placement: "placement" } as const;
+/** The fields that configure the Pods of the operator and of the drivers. */
+export const ownFields = { resources: "resources", placement: "placement" } as const;
 /** Milliseconds after its last renewal for which a Lease shows that its holder runs. They leave room for a wrong clock of the user. */
 const leaseMs = 60_000;
 
@@ -97,7 +96,7 @@ export function nodeFindings(seen: Observed, away: readonly Away[]): Finding[] {
 }
 
 /** One finding for each group of troubles that differ only in names and numbers. */
-function groupTroubles<T extends Pick<Away, "name" | "trouble"> & Partial<Pick<Away, "node">>>(
+export function groupTroubles<T extends Pick<Away, "name" | "trouble"> & Partial<Pick<Away, "node">>>(
   all: readonly T[],
   rest: (group: readonly T[], first: T) => Pick<Finding, "severity" | "code"> & Partial<Finding>,
 ): Finding[] {
@@ -194,39 +193,4 @@ export function operatorFindings(seen: Observed, state: OperatorState): Finding[
     explains: ["operator"],
     follows: ["operatorNode"],
   }));
-}
-
-/** The operator's sentence about StorageClasses without a driver; undefined if there are none. */
-export function explainLack({ csi: { lack }, operatorNamespace }: Observed): string | undefined {
-  return lack && explainCsi({ type: "classWithoutDriver", ...lack, namespace: operatorNamespace });
-}
-
-/** CSI drivers that are missing, have no Pods, or have Pods that cannot run. */
-export function driverFindings(seen: Observed): Finding[] {
-  const { csi, operatorNamespace: namespace } = seen;
-  const { cause, help } = splitMessage(explainLack(seen) ?? "");
-  const summary = cause.charAt(0).toUpperCase() + cause.slice(1);
-  const fallback = `for details: kubectl describe storageclass ${csi.lack?.classes[0]}`;
-  const missing: Finding = { severity: "fault", code: "DriverMissing", summary, help: [help], fallback, claims: csi.stranded.map(pathOf) };
-  const ofDrivers = csi.drivers.flatMap(({ metadata: { name } }): Finding[] => {
-    const pods = csi.pods.filter((pod) => appOf(pod)?.startsWith(`${name}-`));
-    const common = { severity: "fault", code: "DriverDown" } as const;
-    const runsElsewhere = seen.nodes.length === 0 || seen.nodes.some((node) => hasRegistered(node, name));
-    if (pods.length === 0 && !runsElsewhere) {
-      const help = [`check that ceph-csi-operator runs: kubectl -n ${namespace} get deployments,daemonsets`];
-      return [{ ...common, summary: `CSI driver ${name} has no Pods`, help, claims: claimsOfDriver(seen, name) }];
-    }
-    // a lost node is a problem of its own, if it matters
-    const troubled = pods
-      .filter((pod) => !isReady(pod) && named(seen.nodes, pod.spec?.nodeName ?? "").every((node) => nodeTrouble(node) === undefined))
-      .map((pod) => {
-        const trouble = podTroubleOf(pod, { ...seen, fields: ownFields, warning: seen.warnings.get(pod.metadata.uid) });
-        return { name: `Pod ${pod.metadata.name}`, pod, trouble };
-      });
-    return groupTroubles(troubled, (_group, { pod }) => ({
-      ...common,
-      fallback: `for details: kubectl -n ${namespace} describe pod ${pod.metadata.name}`,
-    }));
-  });
-  return csi.lack === undefined ? ofDrivers : [missing, ...ofDrivers];
 }

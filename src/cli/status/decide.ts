@@ -10,7 +10,6 @@ import type { Deployment } from "../../kube/index.ts";
 import { cephFindings, countPgs, recordOf } from "./ceph-findings.ts";
 import {
   daemonsAway,
-  driverFindings,
   nodeFindings,
   operatorFindings,
   operatorState,
@@ -18,6 +17,7 @@ import {
   startingFindings,
   troubleFindings,
 } from "./daemon-findings.ts";
+import { driverFindings } from "./driver-findings.ts";
 import { formatTitles, objectFindings, objectStates } from "./object-findings.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { type Finding, type Problem, problemsOf, type Severity } from "./problems.ts";

@@ -13,7 +13,7 @@ import { commonReasons } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { faultsOf } from "./ceph-findings.ts";
 import { claimsOfObject, pathOf } from "./claims.ts";
-import { explainLack } from "./daemon-findings.ts";
+import { explainLack } from "./driver-findings.ts";
 import type { Managed, Observed } from "./observe.ts";
 import { type Finding, helpToWait, type Severity } from "./problems.ts";
 import { splitMessage } from "./remedy.ts";

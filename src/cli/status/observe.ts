@@ -1,45 +1,30 @@
 import { CephCluster, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../../api/if-installed.ts";
-import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
-import type { Ceph, CephConnector } from "../../ceph/ceph.ts";
+import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { clusterStatus } from "../../ceph/commands/cluster.ts";
-import { classesOf, Driver, lackOfDrivers } from "../../csi/observe/drivers.ts";
-import { clusterVolumes } from "../../csi/observe/volumes.ts";
 import type { Seen } from "../../daemons/diagnosis/daemon-trouble.ts";
 import { warningsAbout } from "../../daemons/diagnosis/warnings.ts";
 import { apps, names } from "../../daemons/names.ts";
 import { daemonTypes, operatorKinds } from "../../kinds/index.ts";
 import {
-  type Clock,
   ConfigMap,
   Deployment,
   isKubeError,
   type Kind,
   type KubeObject,
   Lease,
-  type MissingRight,
   missingRight,
   Node,
-  type PersistentVolume,
-  PersistentVolumeClaim,
   Pod,
   type Stored,
-  type StoredReader,
 } from "../../kube/index.ts";
 import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
 import { type HealthFacts, observeHealth } from "../../reconcile/health/observe.ts";
 import type { KindDefinition, ManagedObject } from "../../reconcile/kind-definition.ts";
 import { operatorName } from "../connect.ts";
-
-/** Where `jackdaw status` looks. */
-export interface Sources {
-  readonly kube: StoredReader;
-  readonly connector: CephConnector;
-  readonly clock: Pick<Clock, "now">;
-  /** The namespace of the CephCluster. */
-  readonly namespace: string;
-}
+import { type Gap, type Look, read, type Sources } from "./look.ts";
+import { type CsiObjects, observeCsi } from "./observe-csi.ts";
 
 /** One look at a cluster. What could not be read is empty or undefined, and `gaps` says why. `pods` has only those of unready daemons. */
 export interface Observed extends Seen {
@@ -78,30 +63,10 @@ export interface OperatorObjects {
   readonly lease: Stored<Lease> | undefined;
 }
 
-/** The drivers, and the volumes of the cluster. */
-export interface CsiObjects {
-  /** All StorageClasses. */
-  readonly classes: readonly Stored<StorageClass>[];
-  readonly drivers: readonly Stored<Driver>[];
-  /** The Pods of these drivers. */
-  readonly pods: readonly Stored<Pod>[];
-  readonly volumes: readonly Stored<PersistentVolume>[];
-  readonly lack: ReturnType<typeof lackOfDrivers>;
-  /** The claims of the classes that lack a driver. */
-  readonly stranded: readonly Stored<PersistentVolumeClaim>[];
-}
-
-/** A request that failed: for lack of a right, or with these words. */
-export type Gap = { readonly right: MissingRight } | { readonly words: string };
-
 /** Milliseconds for each attempt to reach Ceph. The second one uses another mon's Pod: the first may be on a node that has just died. */
 const attemptsMs = { withMajority: [3000, 4000], withoutMajority: [1500] } as const;
 /** The most daemons whose Pods one selector names. */
 const mostSelected = 50;
-
-interface Look extends Sources {
-  readonly gaps: Gap[];
-}
 
 /**
  * Reads Kubernetes and Ceph side by side, and changes nothing.
@@ -134,18 +99,6 @@ export async function observe(sources: Sources): Promise<Observed> {
 
 const byAge = (a: Stored<KubeObject>, b: Stored<KubeObject>) =>
   (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "");
-
-/** The answer; undefined if the request fails. A kind that Kubernetes lacks is no gap. */
-async function read<T>({ gaps }: Look, request: Promise<T>): Promise<T | undefined> {
-  try {
-    return await request;
-  } catch (error) {
-    if (!isKubeError(error)) throw error;
-    const right = missingRight(error);
-    if (error.code !== "notFound") gaps.push(right === undefined ? { words: error.message } : { right });
-    return undefined;
-  }
-}
 
 /** The objects of all namespaces; for a user who may not list those, the objects in the cluster's namespace. */
 async function listWidely<T extends KubeObject>({ kube, namespace }: Look, kind: Kind<T>): Promise<Stored<T>[]> {
@@ -195,28 +148,6 @@ async function observeOperator(look: Look, namespace: string): Promise<OperatorO
     read(look, kube.get(Lease, { namespace, name: operatorName })),
   ]);
   return deployments && { deployment: deployments[0], pods, lease };
-}
-
-async function observeCsi(look: Look, operatorNamespace: string, askingNodes: Promise<Stored<Node>[] | undefined>): Promise<CsiObjects> {
-  const { kube, namespace } = look;
-  const askingDrivers = unlessKubeError(kube.list(Driver, { namespace: operatorNamespace }), "notFound").then((found) => ({ found }));
-  const [classes = [], installed, volumes = [], nodes] = await Promise.all([
-    read(look, kube.list(StorageClass)),
-    read(look, askingDrivers),
-    read(look, clusterVolumes(kube, { namespace, operatorNamespace })),
-    askingNodes,
-  ]);
-  const drivers = installed?.found ?? [];
-  // a user who may not see a driver must not be told that it is missing
-  const lack = installed && nodes && lackOfDrivers(classesOf(classes, namespace), installed.found, nodes);
-  const values = drivers.flatMap(({ metadata: { name } }) => [`${name}-ctrlplugin`, `${name}-nodeplugin`]);
-  const ofDrivers = { namespace: operatorNamespace, expressions: [{ key: "app", operator: "In", values } as const] };
-  const [pods = [], claims = []] = await Promise.all([
-    values.length === 0 ? [] : read(look, kube.list(Pod, ofDrivers)),
-    lack === undefined ? [] : read(look, kube.list(PersistentVolumeClaim)),
-  ]);
-  const stranded = claims.filter(({ spec }) => lack?.classes.includes(spec?.storageClassName ?? ""));
-  return { classes, drivers, pods, volumes, lack, stranded };
 }
 
 async function askCeph(look: Look, mons: readonly Stored<Deployment>[]): Promise<CephAnswer> {

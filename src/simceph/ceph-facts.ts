@@ -40,9 +40,13 @@ const ofOlder = once((): CephFacts => {
   return { ...facts, option: (name) => (name.startsWith("mgr/") ? ofNewer().option(name) : facts.option(name)) };
 });
 
+/** Ceph 21 has not been recorded. It has at least the commands of 20, and its own name as a release. */
+const ofNext = once(() => parseFacts(newer.replace("squid,tentacle", "squid,tentacle,umbrella")));
+
 /** The facts of the closest recorded version. */
 export function cephFacts(version: string): CephFacts {
-  return Number.parseInt(version, 10) < 19 ? ofOlder() : ofNewer();
+  const major = Number.parseInt(version, 10);
+  return major < 19 ? ofOlder() : major > 20 ? ofNext() : ofNewer();
 }
 
 /** Each line is a fact, which is parsed on first use. */

@@ -4,7 +4,7 @@ import { pgState } from "../state/placement-groups.ts";
 import { smallestSize } from "../state/sim-pools.ts";
 import { bucketObjects } from "../state/sim-realm-data.ts";
 import { flaggedPools } from "../state/sim-space.ts";
-import { globalSetting, releaseName, type SimPool, type SimState, stamp } from "../state/sim-state.ts";
+import { globalSetting, type SimPool, type SimState, stamp } from "../state/sim-state.ts";
 import { parseBytes } from "./config-rules.ts";
 import { addRule } from "./crush-handlers.ts";
 import { ownerOf } from "./fs-handlers.ts";
@@ -216,7 +216,7 @@ function remove(call: SimCall): string {
   const rule = state.crushRules.findIndex(({ rule_id }) => rule_id === found.crush_rule);
   if (
     found.type === 3 &&
-    releaseName(call.version) === "tentacle" &&
+    Number.parseInt(call.version, 10) >= 20 &&
     !state.pools.some(({ crush_rule }) => crush_rule === found.crush_rule)
   )
     state.crushRules.splice(rule, 1);

@@ -209,7 +209,7 @@ export function stamp(ms: number): string {
   return new Date(ms).toISOString().replace("Z", "000+0000");
 }
 
-const releases: Readonly<Record<string, string>> = { "17": "quincy", "18": "reef", "19": "squid", "20": "tentacle" };
+const releases: Readonly<Record<string, string>> = { "17": "quincy", "18": "reef", "19": "squid", "20": "tentacle", "21": "umbrella" };
 
 /** The release name of a version such as 20.2.4. */
 export function releaseName(version: string): string {

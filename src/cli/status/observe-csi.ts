@@ -19,7 +19,11 @@ export interface CsiObjects {
 }
 
 /** Reads the StorageClasses, the drivers and the volumes. */
-export async function observeCsi(look: Look, operatorNamespace: string, askingNodes: Promise<Stored<Node>[] | undefined>): Promise<CsiObjects> {
+export async function observeCsi(
+  look: Look,
+  operatorNamespace: string,
+  askingNodes: Promise<Stored<Node>[] | undefined>,
+): Promise<CsiObjects> {
   const { kube, namespace } = look;
   const askingDrivers = unlessKubeError(kube.list(Driver, { namespace: operatorNamespace }), "notFound").then((found) => ({ found }));
   const [classes = [], installed, volumes = [], nodes] = await Promise.all([

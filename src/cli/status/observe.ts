@@ -1,28 +1,13 @@
 import { CephCluster, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../../api/if-installed.ts";
-import type { Ceph } from "../../ceph/ceph.ts";
-import { isCephError } from "../../ceph/ceph-error.ts";
-import { clusterStatus } from "../../ceph/commands/cluster.ts";
 import type { Seen } from "../../daemons/diagnosis/daemon-trouble.ts";
 import { warningsAbout } from "../../daemons/diagnosis/warnings.ts";
 import { apps, names } from "../../daemons/names.ts";
 import { daemonTypes, operatorKinds } from "../../kinds/index.ts";
-import {
-  ConfigMap,
-  Deployment,
-  isKubeError,
-  type Kind,
-  type KubeObject,
-  Lease,
-  missingRight,
-  Node,
-  Pod,
-  type Stored,
-} from "../../kube/index.ts";
-import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
-import { type HealthFacts, observeHealth } from "../../reconcile/health/observe.ts";
+import { ConfigMap, Deployment, isKubeError, type Kind, type KubeObject, Lease, Node, Pod, type Stored } from "../../kube/index.ts";
 import type { KindDefinition, ManagedObject } from "../../reconcile/kind-definition.ts";
 import { operatorName } from "../connect.ts";
+import { askCeph, type CephAnswer } from "./ask-ceph.ts";
 import { type Gap, type Look, read, type Sources } from "./look.ts";
 import { type CsiObjects, observeCsi } from "./observe-csi.ts";
 
@@ -50,12 +35,6 @@ export interface Managed {
   readonly object: Stored<ManagedObject>;
 }
 
-/** `hasMajority`: the Pods of most mons are ready. Ceph is not asked if it is external or has no mons, or if the user lacks a right. */
-export type CephAnswer =
-  | { readonly type: "answered"; readonly health: HealthFacts }
-  | { readonly type: "silent"; readonly hasMajority: boolean; readonly words: string }
-  | { readonly type: "notAsked" };
-
 /** What shows whether the operator runs. */
 export interface OperatorObjects {
   readonly deployment: Stored<Deployment> | undefined;
@@ -63,8 +42,6 @@ export interface OperatorObjects {
   readonly lease: Stored<Lease> | undefined;
 }
 
-/** Milliseconds for each attempt to reach Ceph. The second one uses another mon's Pod: the first may be on a node that has just died. */
-const attemptsMs = { withMajority: [3000, 4000], withoutMajority: [1500] } as const;
 /** The most daemons whose Pods one selector names. */
 const mostSelected = 50;
 
@@ -83,7 +60,7 @@ export async function observe(sources: Sources): Promise<Observed> {
   const operatorNamespace = mons[0]?.metadata.labels?.["rook.io/operator-namespace"] ?? namespace;
   const askingNodes = read(look, kube.list(Node));
   const [ceph, objects, daemons, nodes = [], operator, recovery, csi] = await Promise.all([
-    cluster !== undefined && isExternal(cluster) ? ({ type: "notAsked" } as const) : askCeph(look, mons),
+    cluster !== undefined && isExternal(cluster) ? ({ type: "notAsked" } as const) : askCeph(look, mons, mons.filter(isUnready).length),
     Promise.all(operatorKinds.map((definition) => listManaged(look, definition, clusters))),
     observeDaemons(look),
     askingNodes,
@@ -148,28 +125,4 @@ async function observeOperator(look: Look, namespace: string): Promise<OperatorO
     read(look, kube.get(Lease, { namespace, name: operatorName })),
   ]);
   return deployments && { deployment: deployments[0], pods, lease };
-}
-
-async function askCeph(look: Look, mons: readonly Stored<Deployment>[]): Promise<CephAnswer> {
-  if (mons.length === 0) return { type: "notAsked" };
-  const hasMajority = mons.filter(isUnready).length * 2 < mons.length;
-  const identity = await read(look, cephIdentity(look.kube, look.namespace, mons));
-  if (identity === undefined) return hasMajority ? { type: "notAsked" } : { type: "silent", hasMajority, words: "" };
-  let words = "";
-  for (const timeoutMs of hasMajority ? attemptsMs.withMajority : attemptsMs.withoutMajority) {
-    const connection = look.connector.connect(identity);
-    const ceph: Ceph = { ...connection, command: (command, options) => connection.command(command, { ...options, timeoutMs }) };
-    try {
-      return { type: "answered", health: await observeHealth(ceph, await clusterStatus(ceph), look.clock.now()) };
-    } catch (error) {
-      if (!isCephError(error)) throw error;
-      words = error.words;
-      const isRefused = /forbidden/i.test(words);
-      const right = isRefused ? { verb: "create", resource: "pods/exec", namespace: look.namespace } : missingRight(error.cause);
-      if (right === undefined) continue;
-      look.gaps.push({ right });
-      if (hasMajority) return { type: "notAsked" };
-    }
-  }
-  return { type: "silent", hasMajority, words };
 }

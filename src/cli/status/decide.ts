@@ -72,11 +72,18 @@ export interface ToldProblem extends Pick<Finding, "severity" | "code" | "summar
   readonly effects: readonly string[];
   readonly claims: readonly string[];
   readonly remedy: readonly Step[];
+  /** Whether it concerns only single applications, and not the cluster. */
+  readonly isOfTenant: boolean;
 }
 
 /** The exit code for scripts: 0 if nobody has to act or wait, 2 if somebody has to, 3 if clients are stopped. */
 export function exitCodeOf({ state }: Pick<Status, "state">): number {
   return { healthy: 0, warning: 0, progress: 2, fault: 2, outage: 3 }[state];
+}
+
+/** The worst problem for which `--wait` waits; undefined if there is none. */
+export function awaitedIn({ problems }: Pick<Status, "problems">): ToldProblem | undefined {
+  return problems.find(({ severity, isOfTenant }) => !isOfTenant && severity !== "warning" && severity !== "note");
 }
 
 /** The status of what was observed. `access` has the flags with which the user has reached Kubernetes. */
@@ -182,6 +189,7 @@ function tell({ severity, cause, effects }: Problem, target: Target): ToldProble
     ],
     claims: [...new Set([cause, ...effects].flatMap(({ claims = [] }) => claims))].sort(),
     remedy: [...own, ...stepsOf(more, target)],
+    isOfTenant: [cause, ...effects].every(({ isOfTenant }) => isOfTenant === true),
   };
 }
 

@@ -1,3 +1,5 @@
+import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
+
 /** From the worst to the least. `outage`: clients are stopped. `fault`: a user has to act. `progress`: the operator or Ceph is at work. */
 export const severities = ["outage", "fault", "progress", "warning", "note"] as const;
 
@@ -12,18 +14,20 @@ export interface Finding {
   readonly detail?: string | undefined;
   /** Milliseconds since 1970. */
   readonly since?: number | undefined;
-  /** Remedies as messages have them: clauses, which may contain commands. */
-  readonly help: readonly string[];
+  /** The steps of its remedy. */
+  readonly help: readonly (Advice | string)[];
   /** A remedy with a command, in case `help` has none. */
-  readonly fallback?: string | undefined;
+  readonly fallback?: Advice | string | undefined;
   /** A remedy that also applies if this finding is the effect of another one. */
-  readonly lastResort?: string;
+  readonly lastResort?: Advice | string | undefined;
   /** What it causes by itself. */
   readonly effects?: readonly string[];
   /** The applications' claims that it affects, as `namespace/name`. */
   readonly claims?: readonly string[];
   /** Set if it is about objects that are not Ready: each as `Kind name`. */
   readonly objects?: readonly string[];
+  /** Set if it is the mistake or trouble of one application. It is then a fault at worst, and `--wait` does not wait for it. */
+  readonly isOfTenant?: boolean;
   /** Set if it is a health check of Ceph. */
   readonly isCheck?: boolean;
   /** Topics, such as `osd` or `space`: it is an effect of an earlier finding that `explains` one of those that it `follows`. */
@@ -39,7 +43,7 @@ export interface Problem {
 }
 
 /** The remedy for work in progress. */
-export const helpToWait = "wait; to follow it: jackdaw status --watch";
+export const helpToWait: Readonly<Advice> = advise("wait; to follow it", command`jackdaw status --watch`);
 
 const rankOf = ({ severity }: { readonly severity: Severity }) => severities.indexOf(severity);
 
@@ -47,15 +51,19 @@ const rankOf = ({ severity }: { readonly severity: Severity }) => severities.ind
 export function problemsOf(findings: readonly Finding[]): Problem[] {
   const problems: { severity: Severity; cause: Finding; effects: Finding[]; topics: Set<string> }[] = [];
   for (const finding of findings) {
-    const { severity, follows = [], explains = [] } = finding;
+    const { follows = [], explains = [], isOfTenant = false } = finding;
+    const severity = isOfTenant && finding.severity === "outage" ? "fault" : finding.severity;
     const problem = follows.length === 0 ? undefined : problems.find(({ topics }) => follows.some((topic) => topics.has(topic)));
     if (problem === undefined) {
       problems.push({ severity, cause: finding, effects: [], topics: new Set(explains) });
       continue;
     }
     problem.effects.push(finding);
-    if (rankOf(finding) < rankOf(problem)) problem.severity = severity;
+    if (!isOfTenant && rankOf(finding) < rankOf(problem)) problem.severity = severity;
     for (const topic of explains) problem.topics.add(topic);
   }
-  return problems.map(({ severity, cause, effects }) => ({ severity, cause, effects })).sort((a, b) => rankOf(a) - rankOf(b));
+  const tenantsLast = ({ cause }: Problem) => Number(cause.isOfTenant === true);
+  return problems
+    .map(({ severity, cause, effects }) => ({ severity, cause, effects }))
+    .sort((a, b) => rankOf(a) - rankOf(b) || tenantsLast(a) - tenantsLast(b));
 }

@@ -1,5 +1,6 @@
 // Messages are sentences, because a status has only one line. These functions take them apart for a screen.
 
+import { type Advice, type Command, sayCommand } from "../../daemons/diagnosis/advice.ts";
 import { accessFlags } from "../connect.ts";
 
 /** A part of a remedy: words, and the commands to which they lead. */
@@ -38,7 +39,7 @@ export function splitMessage(message: string): { readonly cause: string; readonl
 }
 
 /** The steps of remedies, with commands that work as they are. Remedies with the same words share a step. */
-export function stepsOf(remedies: readonly string[], target: Target): Step[] {
+export function stepsOf(remedies: readonly (Advice | string)[], target: Target): Step[] {
   const steps = new Map<string, Set<string>>();
   const add = (words: readonly string[], command?: string) => {
     const text = words.filter((each) => each !== "").join("; ");
@@ -46,6 +47,11 @@ export function stepsOf(remedies: readonly string[], target: Target): Step[] {
     steps.set(text, new Set([...(steps.get(text) ?? []), ...(command === undefined ? [] : [complete(command, target)])]));
   };
   for (const remedy of remedies) {
+    if (typeof remedy !== "string") {
+      const lines = (remedy.commands ?? []).filter(({ isSound }) => isSound).map((each) => sayCommand(each, (one) => aimAt(target, one)));
+      if (remedy.text !== "" || lines.length > 0) steps.set(remedy.text, new Set([...(steps.get(remedy.text) ?? []), ...lines]));
+      continue;
+    }
     let words: string[] = [];
     for (const clause of remedy.split("; ")) {
       const match = commandPattern.exec(clause);
@@ -72,4 +78,20 @@ function complete(command: string, { namespace, program = "jackdaw", ...flags }:
   return command
     .replace(/^kubectl/, needsNamespace ? `kubectl -n ${namespace}` : "kubectl")
     .replaceAll(/(^|\| )kubectl/g, (all) => all + access);
+}
+
+/** The verbs and resources of kubectl that have no namespace. */
+const clusterScoped = /^(auth|cordon|uncordon|drain|taint|nodes?|csinodes?|csidrivers?|storageclass(es)?|pv|volumeattachments?)(\/|$)/;
+
+/** The words of a command that reaches the user's cluster. It gets the CephCluster's namespace, unless it names one or needs none. */
+function aimAt({ namespace, program: self = "jackdaw", kubeconfig, context }: Target, { program, args }: Command): string[] {
+  const access = [...(kubeconfig ? ["--kubeconfig", kubeconfig] : []), ...(context ? ["--context", context] : [])];
+  const hasNamespace = args.some((arg) => ["-n", "--namespace", "-A"].includes(arg));
+  if (program === "kubectl") {
+    const needsNamespace = !hasNamespace && !args.slice(0, 2).some((arg) => clusterScoped.test(arg));
+    return [program, ...access, ...(needsNamespace ? ["-n", namespace] : []), ...args];
+  }
+  const where = namespace === "rook-ceph" ? [] : ["-n", namespace];
+  if (program === "jackdaw") return [...self.split(" "), ...args, ...(hasNamespace ? [] : where), ...access];
+  return [...self.split(" "), "tools", ...where, ...access, program, ...args];
 }

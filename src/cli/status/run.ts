@@ -3,7 +3,7 @@ import type { Io } from "../command.ts";
 import { chooseNamespace, withKubernetes } from "../connect.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { screenOf } from "../terminal.ts";
-import { decide, exitCodeOf, type Status } from "./decide.ts";
+import { awaitedIn, decide, exitCodeOf, type Status } from "./decide.ts";
 import { observe } from "./observe.ts";
 import { renderStatus } from "./screen.ts";
 
@@ -43,7 +43,7 @@ export async function runStatus(flags: StatusFlags, io: Io): Promise<number> {
     const last = show === undefined ? await look() : await follow({ look, show, clock, stop: io.untilStopped("unread"), waitMs });
     // a watch has shown it already
     if (!flags.watch && !(flags.wait && redraws(flags, io))) io.print(textOf(last, flags, io));
-    return exitCodeOf(last);
+    return flags.wait && awaitedIn(last) === undefined ? 0 : exitCodeOf(last);
   });
 }
 
@@ -70,7 +70,7 @@ export async function follow({ look, clock, show, stop, waitMs }: Following): Pr
       throw error;
     });
     show(result);
-    const isDone = waitMs !== undefined && !(result instanceof Error) && exitCodeOf(result) === 0;
+    const isDone = waitMs !== undefined && !(result instanceof Error) && awaitedIn(result) === undefined;
     const left = deadline - clock.now();
     // a large cluster gets as much rest as a look takes
     if (!isDone && left > 0) await clock.sleep(Math.min(left, Math.max(pauseMs, clock.now() - began)), stop).catch(() => {});
@@ -95,7 +95,7 @@ function liveOutput(flags: StatusFlags, io: Io): Following["show"] {
   return (result) => {
     const isError = result instanceof Error;
     if (redraws(flags, io)) return void io.print(`\u001b[H\u001b[J${isError ? `${result.message}\n` : textOf(result, flags, io)}`);
-    const awaited = isError ? result.message : exitCodeOf(result) === 0 ? "" : result.problems[0]?.summary;
+    const awaited = isError ? result.message : awaitedIn(result)?.summary;
     const essence = (isError || !flags.watch ? awaited : JSON.stringify({ ...result, time: "", capacity: undefined })) ?? "";
     if (essence === last) return;
     last = essence;

@@ -1,9 +1,10 @@
 // What Kubernetes shows about the daemons and the operator, by the operator's own diagnosis. It needs neither Ceph nor a status.
 
 import type { DaemonType } from "../../daemons/daemon-type.ts";
+import { advise, command } from "../../daemons/diagnosis/advice.ts";
 import { daemonTrouble, deploymentTrouble } from "../../daemons/diagnosis/daemon-trouble.ts";
 import { nodeTrouble } from "../../daemons/diagnosis/node-trouble.ts";
-import { sayObjects, type Trouble } from "../../daemons/diagnosis/trouble.ts";
+import { adviceOf, sayObjects, type Trouble } from "../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { labelled, named, withHostname } from "../../daemons/lookups.ts";
 import { boundTo, isReady, timeOf } from "../../daemons/pod/pods.ts";
@@ -86,7 +87,7 @@ export function nodeFindings(seen: Observed, away: readonly Away[]): Finding[] {
       summary: `${names.length === 1 ? "Node" : "Nodes"} ${formatAre(names)} not ready`,
       detail: first.detail,
       since: first.since,
-      help: [first.help],
+      help: adviceOf(first),
       fallback: `for details: kubectl describe node ${names[0]}`,
       effects: daemons.length === 0 ? [] : [`${formatAre(daemons.map(({ name }) => name))} down`],
       claims: [...claimsOnNodes(seen, nodes), ...harm.claims],
@@ -110,7 +111,7 @@ export function groupTroubles<T extends Pick<Away, "name" | "trouble"> & Partial
     const counted = `${others.length} more${nodes.length === 0 ? "" : ` on ${sayObjects(nodes)}`}`;
     const also = others.length === 0 ? "" : ` (also ${isMany ? counted : sayObjects(others.map(({ name }) => name))})`;
     const { what, detail, since } = first.trouble;
-    const help = (isMany ? [first] : group).flatMap(({ trouble }) => trouble?.help ?? []);
+    const help = (isMany ? [first] : group).flatMap(({ trouble }) => (trouble === undefined ? [] : adviceOf(trouble)));
     return [{ summary: `${first.name}${also} ${what}`, detail, since, help, ...rest(group, first) }];
   });
 }
@@ -173,7 +174,7 @@ export function operatorState(seen: Observed): OperatorState {
     return lease === undefined
       ? { type: "unknown" }
       : down({ what: "is not installed", since: renewed, help: "install it, as docs/install.md describes" });
-  const logs = `see kubectl logs -n ${seen.operatorNamespace} deployment/${operatorName}`;
+  const logs = [advise("see", command`kubectl logs -n ${seen.operatorNamespace} deployment/${operatorName}`)];
   if ((deployment.status?.readyReplicas ?? 0) === 0)
     return down(
       deploymentTrouble(deployment, pods, { ...seen, fields: ownFields }) ?? { what: "is not ready", since: undefined, help: logs },

@@ -51,3 +51,16 @@ export function sayCommand(first: Command, wordsOf = ({ program, args }: Command
   const line = wordsOf(first).map(shellWord).join(" ");
   return first.pipedTo === undefined ? line : `${line} | ${sayCommand(first.pipedTo, wordsOf)}`;
 }
+
+/** What a user can do: mere words, or steps if one of them has a command. */
+export type Help = string | readonly Advice[];
+
+/** The same as a part of a message. */
+export function sayHelp(help: Help): string {
+  if (typeof help === "string") return help;
+  const say = ({ text, commands = [] }: Advice) => {
+    const lines = commands.map((each) => sayCommand(each)).join(", ");
+    return text === "" || lines === "" ? text + lines : `${text}${text === "see" ? "" : ":"} ${lines}`;
+  };
+  return help.map(say).join("; ");
+}

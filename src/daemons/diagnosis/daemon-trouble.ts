@@ -2,6 +2,7 @@ import { type Deployment, type Node, namespaceOf, type Pod, type Stored } from "
 import { labelled, named } from "../lookups.ts";
 import { hasEnded } from "../pod/pods.ts";
 import { type ScaledDown, scaledDown } from "../pod/scale.ts";
+import { advise, command } from "./advice.ts";
 import { creationTrouble } from "./creation-trouble.ts";
 import { podTroubleOf, type Surroundings } from "./pod-trouble.ts";
 import type { SettingFields } from "./setting-fields.ts";
@@ -53,7 +54,7 @@ function scaleTrouble(deployment: Stored<Deployment>, scaled: ScaledDown): Troub
   return {
     what: `is scaled to 0${by}`,
     since: scaled.since,
-    help: `to start it: kubectl -n ${namespaceOf(deployment)} scale deployment ${deployment.metadata.name} --replicas=1`,
+    help: [advise("to start it", command`kubectl -n ${namespaceOf(deployment)} scale deployment ${deployment.metadata.name} --replicas=1`)],
   };
 }
 

@@ -1,3 +1,4 @@
+import type { Help } from "./advice.ts";
 import { type AnswerCodes, readAnswerLine, type ScriptAnswer } from "./script-answer.ts";
 import type { Trouble } from "./trouble.ts";
 
@@ -5,7 +6,7 @@ import type { Trouble } from "./trouble.ts";
 export interface ExitWords {
   readonly what: string;
   /** What the user can do, if more than reading the log. */
-  readonly help?: string | undefined;
+  readonly help?: Help | undefined;
 }
 
 /**

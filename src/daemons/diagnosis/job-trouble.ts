@@ -1,5 +1,6 @@
 import { type Job, jobEnd, type Stored } from "../../kube/index.ts";
 import { belongingTo } from "../lookups.ts";
+import { advise, command } from "./advice.ts";
 import { creationTrouble } from "./creation-trouble.ts";
 import type { Seen } from "./daemon-trouble.ts";
 import { podTroubleOf } from "./pod-trouble.ts";
@@ -16,7 +17,12 @@ export function jobTrouble(seen: Omit<Seen, "deployments">, job: Stored<Job>, fi
     if (trouble !== undefined) return failedAt === undefined ? trouble : { ...trouble, since: failedAt };
   }
   if (failure !== undefined)
-    return { what: "failed", since: failedAt, detail: failure.message, help: `see kubectl describe job ${job.metadata.name}` };
+    return {
+      what: "failed",
+      since: failedAt,
+      detail: failure.message,
+      help: [advise("see", command`kubectl describe job ${job.metadata.name}`)],
+    };
   const warning = seen.warnings.get(job.metadata.uid);
   if (pod !== undefined || warning === undefined) return undefined;
   return creationTrouble(warning.message, job.metadata.creationTimestamp ? Date.parse(job.metadata.creationTimestamp) : undefined);

@@ -1,6 +1,8 @@
 import { expect, test } from "@jest/globals";
 import { stored } from "../../../test/support/stored.ts";
+import type { Stored } from "../../kube/index.ts";
 import type { Pod } from "../../kube/kinds.ts";
+import { sayHelp } from "./advice.ts";
 import { podTroubleOf } from "./pod-trouble.ts";
 
 const now = Date.parse("2026-12-01T12:00:00Z");
@@ -34,5 +36,32 @@ test.each([
     status: { conditions: [{ type: "PodScheduled", status: "False", message: `0/3 nodes are available: ${reasons}.` }] },
   });
 
-  expect(podTroubleOf(pod, { now, fields: { resources: "resources", placement: "placement" } })?.help).toBe(help);
+  expect(helpFor(pod)).toBe(help);
 });
+
+test.each([
+  ["the first container", "containerStatuses", "osd", "see kubectl logs -n lab a --previous"],
+  ["a sidecar", "containerStatuses", "log-collector", "see kubectl logs -n lab a -c log-collector --previous"],
+  ["an init container", "initContainerStatuses", "activate", "see kubectl logs -n lab a -c activate --previous"],
+])("the remedy reads the log of %s that crashes", (_which, field, name, help) => {
+  expect(helpFor(endedIn(field, name, "Error"))).toBe(help);
+});
+
+test.each([
+  ["containerStatuses", "osd", "make room on the node, or set resources.limits.memory or lower osd_memory_target, so that it caches less"],
+  ["containerStatuses", "log-collector", "make room on the node, or reserve memory with resources.requests.memory"],
+  ["initContainerStatuses", "activate", "raise resources.limits.memory"],
+])("only a limit that exists is to be raised after an OOM kill: %s %s", (field, name, help) => {
+  expect(helpFor(endedIn(field, name, "OOMKilled"))).toBe(help);
+});
+
+function helpFor(pod: Stored<Pod>): string {
+  return sayHelp(podTroubleOf(pod, { now, fields: { resources: "resources", placement: "placement" } })?.help ?? "");
+}
+
+function endedIn(field: string, name: string, reason: string): Stored<Pod> {
+  const initContainers = [{ name: "activate", resources: { limits: { memory: "1Gi" } } }];
+  const spec = { initContainers, containers: [{ name: "osd" }, { name: "log-collector" }] };
+  const status = { [field]: [{ name, ready: false, restartCount: 2, state: { terminated: { exitCode: 1, reason } } }] };
+  return stored<Pod>({ apiVersion: "v1", kind: "Pod", metadata: { namespace: "lab", name: "a" }, spec, status });
+}

@@ -1,6 +1,7 @@
 import { type Node, namespaceOf, type Pod, type Stored } from "../../kube/index.ts";
 import { isReady, readySince, timeOf } from "../pod/pods.ts";
 import { hostnameOf } from "../pod/schedulable-nodes.ts";
+import { type Advice, advise, command, type Help } from "./advice.ts";
 import { explainExit } from "./explain-exit.ts";
 import { lastWords, remedyFor } from "./last-words.ts";
 import { nodeTrouble } from "./node-trouble.ts";
@@ -117,13 +118,7 @@ function containerTrouble(
       help: "correct the image, or give the node access to its registry; Kubernetes retries at least every 5 minutes",
     };
   const endsNow = ended !== undefined && !container.ready && endsAgain(container, now);
-  if (endsNow && ended.reason === "OOMKilled")
-    return {
-      what: "was OOMKilled",
-      since,
-      detail: memoryLimitOf(pod, container.name),
-      help: `raise ${fields.resources}.limits.memory`,
-    };
+  if (endsNow && ended.reason === "OOMKilled") return { what: "was OOMKilled", since, ...lackOfMemory(pod, container.name, fields) };
   if (endsNow && ended.exitCode !== 0) {
     const words = lastWords(ended.message);
     const how = exitOf(ended);
@@ -132,7 +127,7 @@ function containerTrouble(
       what: hasRestarted ? "is crash-looping" : "terminated",
       since,
       detail: `${how}${words === undefined ? "" : `: ${words}`}`,
-      help: remedyFor(words) ?? `see kubectl logs -n ${namespaceOf(pod)} ${pod.metadata.name}${hasRestarted ? " --previous" : ""}`,
+      help: remedyFor(words) ?? [seeLog(pod, container.name, hasRestarted)],
       exit: { how, message: ended.message ?? "" },
     };
     return explainExit(trouble, addressCodes, ({ family, addresses }) => ({
@@ -164,7 +159,7 @@ function warningTrouble(pod: Stored<Pod>, { reason, message }: Warning): Trouble
       what: "fails its probe",
       since,
       detail: message,
-      help: `see kubectl logs -n ${namespaceOf(pod)} ${pod.metadata.name}; if the node is only slow, lengthen healthCheck.startupProbe`,
+      help: [seeLog(pod, undefined, false), advise("if the node is only slow, lengthen healthCheck.startupProbe")],
     };
   return {
     what: "cannot start",
@@ -187,9 +182,24 @@ function imageDetail(message: string | undefined, image: string): string | undef
   return last === undefined || last === "" || last === image ? undefined : last;
 }
 
-function memoryLimitOf(pod: Pod, container: string): string | undefined {
-  const limit = pod.spec?.containers.find(({ name }) => name === container)?.resources?.limits?.["memory"];
-  return limit === undefined ? "its node has no memory left" : `its limit is ${limit}`;
+/** Without a name, kubectl reads the log of the Pod's first container, which may be well. */
+function seeLog(pod: Pod, container: string | undefined, isOfLastRun: boolean): Advice {
+  const isFirst = container === undefined || container === pod.spec?.containers[0]?.name;
+  const [namespace, { name }] = [namespaceOf(pod), pod.metadata];
+  const logs = isFirst ? command`kubectl logs -n ${namespace} ${name}` : command`kubectl logs -n ${namespace} ${name} -c ${container}`;
+  return advise("see", isOfLastRun ? { ...logs, args: [...logs.args, "--previous"] } : logs);
+}
+
+function lackOfMemory({ spec }: Pod, container: string, { resources }: SettingFields): Pick<Trouble, "detail" | "help"> {
+  const limit = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].find(({ name }) => name === container)?.resources?.limits?.[
+    "memory"
+  ];
+  if (limit !== undefined) return { detail: `its limit is ${limit}`, help: `raise ${resources}.limits.memory` };
+  const useLess = container === "osd" ? `set ${resources}.limits.memory or lower osd_memory_target, so that it caches less` : undefined;
+  return {
+    detail: "its node has no memory left",
+    help: `make room on the node, or ${useLess ?? `reserve memory with ${resources}.requests.memory`}`,
+  };
 }
 
 /** The scheduler's message without its remarks on preemption and on nodes that the Pod is not meant for. */
@@ -202,14 +212,14 @@ function schedulingDetail(message: string, pod: Pod): string {
   return pinned === undefined || left.length === 0 || left[0] === "" ? own : `${intro}: ${left.join(", ")}`;
 }
 
-function schedulingHelp(message: string, fields: SettingFields, pod: Pod): string {
+function schedulingHelp(message: string, fields: SettingFields, pod: Pod): Help {
   if (/Insufficient|Too many pods/.test(message)) return `make room on a node, or lower ${fields.resources}.requests`;
   const pinned = pod.spec?.nodeSelector?.["kubernetes.io/hostname"];
   // the scheduler looks at other Pods only on a node that fits otherwise, so a taint or a cordon in the message is that of another node
   if (pinned !== undefined && /anti-affinity rules|free ports/.test(message))
     return `it can run only on ${pinned}, where another Pod is in its way: move that Pod, unless it is ending`;
   if (/untolerated taint/.test(message)) return `remove the taint, or tolerate it in ${fields.placement}.tolerations`;
-  if (/unschedulable/.test(message)) return pinned === undefined ? "uncordon a node" : `kubectl uncordon ${pinned}`;
+  if (/unschedulable/.test(message)) return pinned === undefined ? "uncordon a node" : [advise("", command`kubectl uncordon ${pinned}`)];
   if (pinned !== undefined) return `it can run only on ${pinned}: bring that node back`;
   return `bring back a matching node, or change ${fields.placement}`;
 }

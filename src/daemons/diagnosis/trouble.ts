@@ -1,4 +1,5 @@
 import { timeOfDay } from "../pod/pods.ts";
+import { type Advice, advise, type Help, sayHelp } from "./advice.ts";
 
 /** Why a wanted object does not run: its state, since when, the original error, and the remedy. */
 export interface Trouble {
@@ -9,7 +10,7 @@ export interface Trouble {
   /** The reason, as Kubernetes, Ceph or the container reports it. */
   readonly detail?: string | undefined;
   /** What the user can do. */
-  readonly help: string;
+  readonly help: Help;
   /** How a container terminated, such as `exit code 1`, and its last message, which may be a script's answer: see `explainExit`. */
   readonly exit?: { readonly how: string; readonly message: string };
 }
@@ -26,7 +27,12 @@ const dayMs = 86_400_000;
 
 /** `cannot be scheduled (since 12:04:31Z): 0/3 nodes are available: 3 Insufficient memory; free memory on a node`. */
 export function sayTrouble({ what, since, detail, help }: Trouble, now?: number): string {
-  return `${what}${since === undefined ? "" : ` (since ${sayTime(since, now)})`}${sayDetail(detail)}; ${help}`;
+  return `${what}${since === undefined ? "" : ` (since ${sayTime(since, now)})`}${sayDetail(detail)}; ${sayHelp(help)}`;
+}
+
+/** The steps of a trouble's remedy. */
+export function adviceOf({ help }: Pick<Trouble, "help">): readonly Advice[] {
+  return typeof help === "string" ? [advise(help)] : help;
 }
 
 /** The same without time and remedy: `is crash-looping: exit code 1`. */

@@ -143,7 +143,7 @@ export const jobCases: readonly WhyNotCase[] = [
       cause: "no memory for a preparing Job",
       reason: "PreparingOSDs",
       message:
-        "Preparing OSDs: Job rook-ceph-osd-prepare-<node> was OOMKilled (since <time>): its node has no memory left; raise resources.prepareosd.limits.memory; the operator retries every 30 s",
+        "Preparing OSDs: Job rook-ceph-osd-prepare-<node> was OOMKilled (since <time>): its node has no memory left; make room on the node, or reserve memory with resources.prepareosd.requests.memory; the operator retries every 30 s",
     },
     {
       plant: (world) => startAs(world, prepare, { type: "crash", exitCode: 137, message: "", reason: "OOMKilled" }),

@@ -1,4 +1,5 @@
 import { expect, test } from "@jest/globals";
+import { sayHelp } from "../../../daemons/diagnosis/advice.ts";
 import { explainOsdExit } from "./explain-exit.ts";
 
 test.each([
@@ -24,5 +25,7 @@ test.each([
 ])("the status explains %s", (message, what, help) => {
   const trouble = { what: "terminated", since: undefined, help: "see its log", exit: { how: "exit code 1", message } };
 
-  expect(explainOsdExit(trouble)).toMatchObject({ detail: `exit code 1: ${what}`, help });
+  const explained = explainOsdExit(trouble);
+
+  expect([explained.detail, sayHelp(explained.help)]).toEqual([`exit code 1: ${what}`, help]);
 });

@@ -1,4 +1,5 @@
 import { visible } from "../../../ceph/quote.ts";
+import { advise, type Command, command } from "../../../daemons/diagnosis/advice.ts";
 import { type ExitWords, explainExit } from "../../../daemons/diagnosis/explain-exit.ts";
 import { type AnswerCodes, readAnswerLine, type ScriptAnswer } from "../../../daemons/diagnosis/script-answer.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
@@ -36,10 +37,10 @@ export function isLabelUnreadable(trouble: Trouble | undefined): boolean {
 }
 
 /** The request to replace or remove an OSD. Unlike a forced purge, it destroys the OSD only when Ceph has its data elsewhere. */
-export const requestCommand = (goal: "replace" | "remove", osd: number | string): string =>
-  `kubectl annotate deployment rook-ceph-osd-${osd} osd.rook.io/${goal}=yes-really-${goal}-osd-${osd}`;
+export const requestCommand = (goal: "replace" | "remove", osd: number | string): Command =>
+  command`kubectl annotate deployment rook-ceph-osd-${osd} osd.rook.io/${goal}=yes-really-${goal}-osd-${osd}`;
 
-const replaceIt = (osd: string) => `if it is lost, replace the OSD: ${requestCommand("replace", osd)}`;
+const replaceIt = (first: string, osd: string) => [advise(`${first}; if it is lost, replace the OSD`, requestCommand("replace", osd))];
 
 type Answer = ScriptAnswer<typeof osdCodes>;
 
@@ -54,14 +55,14 @@ function sayOfVolumes(answer: OfVolumes): ExitWords {
     case "metadataMissing":
       return {
         what: `the metadata volume ${visible(answer.device)} of OSD ${answer.osd} is missing`,
-        help: `reattach its disk; ${replaceIt(answer.osd)}`,
+        help: replaceIt("reattach its disk", answer.osd),
       };
     case "passphraseLost":
-      return { what: `the passphrase of OSD ${answer.osd} is missing in ${answer.place}`, help: `restore it; ${replaceIt(answer.osd)}` };
+      return { what: `the passphrase of OSD ${answer.osd} is missing in ${answer.place}`, help: replaceIt("restore it", answer.osd) };
     case "passphraseWrong":
       return {
         what: `the passphrase in ${answer.place} does not open OSD ${answer.osd}`,
-        help: `restore the right one; ${replaceIt(answer.osd)}`,
+        help: replaceIt("restore the right one", answer.osd),
       };
     case "vaultFailed":
       return {
@@ -82,7 +83,12 @@ function sayOfVolumes(answer: OfVolumes): ExitWords {
     case "labelLost":
       return {
         what: `${visible(answer.device)} contains OSD ${answer.osd}, but has lost the label in its first block`,
-        help: `keep it: ceph-bluestore-tool repair restores the label from its copies; or replace the OSD: ${requestCommand("replace", answer.osd)}`,
+        help: [
+          advise(
+            "keep it: ceph-bluestore-tool repair restores the label from its copies; or replace the OSD",
+            requestCommand("replace", answer.osd),
+          ),
+        ],
       };
     case "stillInUse":
       return { what: `${visible(answer.device)} is in use by another process of the node`, help: "stop what uses it" };
@@ -95,7 +101,7 @@ function sayAnswer(answer: Answer): ExitWords {
       const was = answer.device === "" ? "" : `; it was ${visible(answer.device)}`;
       return {
         what: `no device on node ${answer.node} contains OSD ${answer.osd} (uuid ${answer.uuid})${was}`,
-        help: `reattach the disk; if it is lost, remove the OSD: ${requestCommand("remove", answer.osd)}`,
+        help: [advise("reattach the disk; if it is lost, remove the OSD", requestCommand("remove", answer.osd))],
       };
     }
     case "labelUnreadable":

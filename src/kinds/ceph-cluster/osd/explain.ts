@@ -1,5 +1,6 @@
 import { layoutOf } from "../../../api/ceph-cluster/osd-settings.ts";
 import type { SpecProblem } from "../../../api/shared/spec-problem.ts";
+import { sayCommand } from "../../../daemons/diagnosis/advice.ts";
 import { sayObjects, sayShortly, sayTrouble, sayTroubles } from "../../../daemons/diagnosis/trouble.ts";
 import { timeOfDay } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
@@ -101,7 +102,7 @@ export function sayOsdHold(hold: OsdHold): string {
       );
       const said = `OSDs updated earlier did not come back: ${named.join(", ")}; fix these errors, or revert the spec change`;
       if (hold.lost.some(({ trouble }) => isLabelUnreadable(trouble))) return said;
-      return `${said}; remove OSDs whose disks are lost: ${requestCommand("remove", "ID")}`;
+      return `${said}; remove OSDs whose disks are lost: ${sayCommand(requestCommand("remove", "ID"))}`;
     }
     case "passphrase":
       return "it is encrypted, and its new Pod may not get its passphrase";
@@ -146,8 +147,8 @@ function explainLostNodes([first, ...others]: readonly PlacedOsd[]): string[] {
   if (first === undefined) return [];
   const { id, hostname, claims } = first;
   const help = claims
-    ? `if another node can attach the volumes of its claims, delete Deployment ${names.osd(id)}, and the OSD starts there; if they are lost, replace the OSD: ${requestCommand("replace", id)}`
-    : `bring it back with its disks, or move them to another storage node; if the disks are lost, remove the OSD: ${requestCommand("remove", id)}`;
+    ? `if another node can attach the volumes of its claims, delete Deployment ${names.osd(id)}, and the OSD starts there; if they are lost, replace the OSD: ${sayCommand(requestCommand("replace", id))}`
+    : `bring it back with its disks, or move them to another storage node; if the disks are lost, remove the OSD: ${sayCommand(requestCommand("remove", id))}`;
   const also = others.map((osd) => `osd.${osd.id}${osd.hostname === hostname ? "" : ` on ${osd.hostname}`}`);
   return [`osd.${id}'s node ${hostname} is gone${also.length === 0 ? "" : ` (also for ${sayObjects(also)})`}: ${help}`];
 }
@@ -170,7 +171,7 @@ export function explainRisks(risks: readonly PassphraseRisk[], now: number): str
   const places = [...new Set(missing.map(({ place }) => place))];
   const lost = missing.slice(0, 1).map(({ id }) => {
     const others = places.length > 1 ? ` (also ${places.length - 1} more)` : "";
-    const help = `restore it, or else keep the Pods running and move the data: ${requestCommand("replace", id)}`;
+    const help = `restore it, or else keep the Pods running and move the data: ${sayCommand(requestCommand("replace", id))}`;
     return `${daemonsOf(missing)} cannot be decrypted after a restart: ${places[0]}${others} is missing; ${help}`;
   });
   const rotations = failed.slice(0, 1).map(({ job, trouble }) => {

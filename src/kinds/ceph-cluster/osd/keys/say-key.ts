@@ -1,3 +1,4 @@
+import { sayHelp } from "../../../../daemons/diagnosis/advice.ts";
 import { sayShortly, type Trouble } from "../../../../daemons/diagnosis/trouble.ts";
 import { explainOsdExit } from "../explain-exit.ts";
 import type { KeyFinding } from "./keys.ts";
@@ -12,7 +13,10 @@ export function sayKey(trouble: Trouble, finding: KeyFinding, osd: number): Trou
       const explained = explainOsdExit(finding.trouble);
       // the remedy for the script's answer, if it has one of its own
       const help = explained.help === finding.trouble.help ? trouble.help : explained.help;
-      return { ...trouble, help: `the Job that compares its keys ${sayShortly(explained)}; the operator retries every 30 s; ${help}` };
+      return {
+        ...trouble,
+        help: `the Job that compares its keys ${sayShortly(explained)}; the operator retries every 30 s; ${sayHelp(help)}`,
+      };
     }
     case "answered":
       switch (finding.answer) {

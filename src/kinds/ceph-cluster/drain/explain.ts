@@ -45,9 +45,11 @@ export function explainDrain(story: DrainStory): string[] {
   return sentences;
 }
 
-/** The remark about PGs that are not clean although no OSD is down. */
-export function sayUnclean(): string {
-  return `PodDisruptionBudget ${names.osdBudget} allows no eviction until every PG has all its copies; ${ifNeverClean}`;
+/** The remark about PGs that are not clean although no OSD is down. It has a remedy only if Ceph cannot mend them by itself. */
+export function sayUnclean({ pgmap }: Pick<CephStatus, "pgmap">): string {
+  const has = (words: RegExp) => pgmap.pgs_by_state.some(({ state_name }) => words.test(state_name));
+  const lacksPlaces = has(/undersized/) && !has(/recover|backfill|creating|peering|activating|unknown/);
+  return `PodDisruptionBudget ${names.osdBudget} allows no eviction until every PG has all its copies${lacksPlaces ? `; ${ifNeverClean}` : ""}`;
 }
 
 const ifNeverClean = "if a pool has more copies than there are nodes for them, add nodes or lower its size";

@@ -314,7 +314,7 @@ function settled({ ceph }: World, pgs: PgHealth): StepResult<never> {
   if (pgs === "clean") return { outcome: done };
   const outcome: Outcome = doneFor(pgs === "settling" ? recheck.settling : recheck.repair);
   // the mgrs' step reports a missing mgr
-  return pgs === "unclean" && ceph?.status.mgrmap.available === true ? { outcome, remarks: [sayUnclean()] } : { outcome };
+  return pgs === "unclean" && ceph?.status.mgrmap.available === true ? { outcome, remarks: [sayUnclean(ceph.status)] } : { outcome };
 }
 
 /** Milliseconds until the next action: setting the flag after the budgets, or removing it. */

@@ -1,0 +1,15 @@
+import { expect, test } from "@jest/globals";
+import type { CephStatus } from "../../../ceph/commands/cluster.ts";
+import { sayUnclean } from "./explain.ts";
+
+test.each([
+  [["active+undersized"], true],
+  [["undersized+peered", "creating+peering"], false],
+  [["active+undersized+degraded+remapped+backfilling"], false],
+  [["active+recovering+degraded"], false],
+  [["active+clean+inconsistent"], false],
+])("for PGs that are %j, it is %s that nodes may be missing", (states, isAdvised) => {
+  const pgmap = { pgs_by_state: states.map((state_name) => ({ state_name, count: 1 })) } as CephStatus["pgmap"];
+
+  expect(sayUnclean({ pgmap }).includes("add nodes or lower its size")).toBe(isAdvised);
+});

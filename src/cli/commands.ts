@@ -236,7 +236,8 @@ export const commands = {
       },
       trust: {
         value: "mon.ID",
-        about: "use this store although no OSD can be compared with it; if it is old, the OSDs delete newer pools",
+        about:
+          "use this store although no OSD can be compared with it, or one in --without has a newer map; OSDs delete the pools that it lacks",
       },
       abandon: { value: "FSID", about: "replace this new cluster although it has OSDs; their data is given up" },
       from: { value: "FILE", about: "a backup, for what neither the disks nor Kubernetes have any more" },

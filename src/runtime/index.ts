@@ -18,6 +18,7 @@ export {
   type WorkQueueState,
 } from "./controller/work-queue.ts";
 export { createLeaderElection, type LeaderElection, type LeaderElectionOptions } from "./election/leader-election.ts";
+export { microTime } from "./election/lease-record.ts";
 export type { EventNote, EventRecorder } from "./events/event-recorder.ts";
 export { createKubeEventRecorder, type KubeEventRecorder, type KubeEventRecorderOptions } from "./events/kube-event-recorder.ts";
 export { logValue, redactText } from "./logging/log-value.ts";

@@ -3,7 +3,7 @@ import { backupOf } from "../../../test/support/backup-world.ts";
 import { changeStores, createRecoveryScene, type RecoveryScene } from "../../../test/support/recovery-scene.ts";
 import { parseKeyring } from "../../ceph/keyring.ts";
 import { osdOfDeployment } from "../../kinds/ceph-cluster/for-recovery.ts";
-import { Deployment, Secret } from "../../kube/index.ts";
+import { ConfigMap, Deployment, Secret } from "../../kube/index.ts";
 
 const namespace = "rook-ceph";
 const hostnames = ["node1", "node2", "node3"];
@@ -107,21 +107,24 @@ test("a damaged store is passed over, and set aside with the others", async () =
 });
 
 test.each([
-  ["restored", []],
-  ["rebuilt", ["mon.a", "mon.b", "mon.c"]],
-])("the plan warns of an OSD that is left out, and has a newer map than the %s store", async (_how, stores) => {
-  const scene = await createRecoveryScene();
-  for (const node of hostnames.map(scene.node)) node.areRunning = true;
-  const warnings = async () => {
-    await scene.run({ isDryRun: true, without: ["osd.1", ...stores] });
-    return scene.said.filter((line) => line.includes("DELETE"));
-  };
-  expect(await warnings()).toEqual([]);
+  ["restored", [], "mon.a"],
+  ["rebuilt", ["mon.a", "mon.b", "mon.c"], "mon.d"],
+])(
+  "a stopped OSD that is left out, and has a newer map than the %s store, lets only a trusted one start",
+  async (_how, stores, trusted) => {
+    const scene = await createRecoveryScene();
+    const without = ["osd.1", ...stores];
+    scene.node("node2").osds = scene.node("node2").osds.map((osd) => ({ ...osd, epoch: 51 }));
+    await expect(scene.run({ without })).rejects.toThrow(`go on with --trust ${trusted}`);
+    expect(scene.writes.filter((write) => write.includes(" on node"))).toEqual([]);
+    await scene.world.kube.delete(ConfigMap, { namespace, name: "jackdaw-recovery" });
+    for (const node of hostnames.map(scene.node)) node.areRunning = true;
 
-  scene.node("node2").osds = scene.node("node2").osds.map((osd) => ({ ...osd, epoch: 51 }));
+    expect(await scene.run({ without, trusted })).toBe(true);
 
-  expect(await warnings()).toEqual([expect.stringMatching(/^The store lacks the newer maps of osd.1 on node2\./)]);
-});
+    expect(scene.said).toContainEqual(expect.stringMatching(/^The store lacks the newer maps of osd.1 on node2\./));
+  },
+);
 
 describe("a quorum", () => {
   const nothing = expect.stringContaining("there is nothing to recover");

@@ -18,7 +18,14 @@ export interface Witnesses {
 
 /** Why a store must not serve these OSDs. */
 export type Mismatch =
-  | { readonly type: "storeTooOld"; readonly store: Located<MonStore>; readonly osd: Located<FoundOsd>; readonly isLeftOut: boolean }
+  | {
+      readonly type: "storeTooOld";
+      readonly store: Located<MonStore>;
+      readonly osd: Located<FoundOsd>;
+      readonly isLeftOut: boolean;
+      /** Whether only OSDs that are left out have newer maps, and the others suffice for a comparison. */
+      readonly mayBeTrusted: boolean;
+    }
   | { readonly type: "storeNotCompared"; readonly store: Located<MonStore> }
   | { readonly type: "osdsUnknown"; readonly store: Located<MonStore>; readonly osds: readonly Located<FoundOsd>[] };
 
@@ -56,6 +63,11 @@ function suffice({ osds: mapped }: MonStore, read: readonly FoundOsd[]): boolean
   return mapped.some((osd) => osd.isUp && isRead(osd)) || (withData.length > 0 && withData.every(isRead));
 }
 
+/** The OSDs with a newer map than `epoch`, the newest first. */
+export function newerThan<T extends FoundOsd>(epoch: number, osds: readonly T[]): T[] {
+  return osds.filter((osd) => (osd.epoch ?? 0) > epoch).sort((a, b) => (b.epoch ?? 0) - (a.epoch ?? 0));
+}
+
 /** `unopened`: nothing speaks against the store so far, but stopped OSDs may. */
 export function compare(
   store: Located<MonStore>,
@@ -65,23 +77,27 @@ export function compare(
   const kept = osds.filter((osd) => !isLeftOut(osd, choices));
   const hasMap = ({ epoch }: FoundOsd) => epoch !== undefined;
   const isClosed = (osd: FoundOsd) => mayOpen(osd, hasOpened);
-  // leaving out all that could show a newer map must not make a store pass
-  const witnesses = suffice(store, kept.filter(hasMap)) ? kept : osds;
-  const [newest] = witnesses.toSorted((a, b) => (b.epoch ?? 0) - (a.epoch ?? 0));
-  if (newest !== undefined && (newest.epoch ?? 0) > store.osdEpoch)
-    return { type: "storeTooOld", store, osd: newest, isLeftOut: !kept.includes(newest) };
+  // the members of a quorum have one history, and take turns at being the freshest
+  const isTrusted = (store.state === "inQuorum" ? Object.keys(store.mons) : [store.name]).some((name) => choices.trusted === `mon.${name}`);
+  // an OSD that is left out still starts; only those of an earlier cluster, which the user gives up, say nothing about this store
+  const givenUp = eldersOf(store, osds).filter((osd) => !kept.includes(osd));
+  const newer = newerThan(store.osdEpoch, osds).filter((osd) => !givenUp.includes(osd));
+  const newest = newer.find((osd) => kept.includes(osd)) ?? newer[0];
+  if (newest !== undefined) {
+    const isLeftOut = !kept.includes(newest);
+    const mayBeTrusted = isLeftOut && suffice(store, kept.filter(hasMap));
+    if (!(mayBeTrusted && isTrusted)) return { type: "storeTooOld", store, osd: newest, isLeftOut, mayBeTrusted };
+  }
 
   const undated = kept.filter((osd) => !knows(store, osd) && osd.createdAt === undefined);
   const unknown = undated.filter((osd) => !isClosed(osd));
   if (unknown.length > 0) return { type: "osdsUnknown", store, osds: unknown };
   const readable = osds.filter((osd) => hasMap(osd) || isClosed(osd));
   const mayBeCompared = suffice(store, readable) || hidden > 0;
-  // the members of a quorum have one history, and take turns at being the freshest
-  const isTrusted = (store.state === "inQuorum" ? Object.keys(store.mons) : [store.name]).some((name) => choices.trusted === `mon.${name}`);
   if (!mayBeCompared && !isTrusted) return { type: "storeNotCompared", store };
 
   const shouldRun = (osd: FoundOsd) => store.osds.some(({ uuid, isUp }) => isUp && uuid === osd.uuid);
   const isCompared = suffice(store, osds.filter(hasMap));
-  const mustOpen = isCompared ? [...undated, ...kept.filter(shouldRun)].some(isClosed) : hidden > 0 || osds.some(isClosed);
+  const mustOpen = isCompared ? [...undated, ...osds.filter(shouldRun)].some(isClosed) : hidden > 0 || osds.some(isClosed);
   return { type: mustOpen ? "unopened" : "passed" };
 }

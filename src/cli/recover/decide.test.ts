@@ -104,10 +104,20 @@ describe("a store counts only", () => {
     expect(outcome({ stores, osds: [osd(0, { epoch: 20 })] }, { mayRebuild: true, without: ["osd.1"] })).toMatch(/--trust mon.a$/);
   });
 
-  test("if it is not older than the OSDs that are left out, unless others were compared", () => {
-    const osds = [osd(0), osd(1, { epoch: 51 })];
-    expect(outcome({ osds }, { without: ["osd.1"] })).toBe("restore old from a as d");
-    expect(outcome({ osds }, { without: ["osd.0", "osd.1"], mayRebuild: true })).toMatch(/take the OSDs out of --without/);
+  test("if it is not older than the OSDs that are left out, unless others were compared and the user trusts it", () => {
+    const [osds, without, trusted] = [[osd(0), osd(1, { epoch: 51 })], ["osd.1"], "mon.a"];
+    for (const stores of [[store("a")], quorum])
+      expect(outcome({ osds, stores }, { without, mayRebuild: true })).toMatch(/osd.1 on node2 has 51; .* DELETES .* --trust mon.a$/);
+    expect(outcome({ osds }, { without, trusted })).toBe("restore old from a as d");
+    expect(outcome({ osds }, { without: ["osd.0", "osd.1"], trusted })).toMatch(/take the OSDs out of --without, .* --rebuild$/);
+    expect(outcome({ osds: [osd(0, { epoch: 51 }), osd(1, { epoch: 52 })] }, { without, trusted })).toMatch(/osd.0 on node1 has 51;/);
+  });
+
+  test("if it is rebuilt from the newest map, unless the user trusts it", () => {
+    const [found, without] = [{ osds: [osd(0), osd(1, { epoch: 51 })], stores: [] }, ["osd.1"]];
+    expect(outcome(found, { without, trusted: "mon.a" })).toMatch(/^a rebuilt store would lack the newer maps of osd.1 .* --trust mon.b$/);
+    expect(outcome(found, { without, trusted: "mon.b" })).toBe("rebuild old from 0 as b");
+    expect(outcome(found, { without: ["osd.0"] })).toBe("rebuild old from 1 as b");
   });
 });
 
@@ -118,6 +128,7 @@ describe("a quorum counts only", () => {
     const found = { stores: quorum, hasOpened: false };
     expect(outcome({ ...found, osds: [closed(0), closed(1)] })).toBe("compare a");
     expect(outcome({ ...found, osds: [osd(0), closed(1)] })).toBe("compare a");
+    expect(outcome({ ...found, osds: [osd(0), closed(1)] }, { without: ["osd.1"] })).toBe("compare a");
     const stores = [store("a", { state: "inQuorum", osds: mapped.map((each) => ({ ...each, isUp: each.id === 0 })) })];
     expect(outcome({ ...found, stores, osds: [osd(0), closed(1)] })).toBe("identity old from a");
   });
@@ -127,7 +138,7 @@ describe("a quorum counts only", () => {
     const withThird = (more: object, choices = {}) => outcome({ stores, osds: [osd(0), osd(1), closed(2, more)] }, choices);
     expect(withThird({ createdAt: "2025-02-01T00:00:00.123456+0000" }, { mayRebuild: true })).toBe("identity old from a");
     expect(withThird({ createdAt: "2024-12-01T00:00:00.123456+0000" })).toMatch(/^mon a on node1 has started empty .* --without osd.u2$/);
-    expect(withThird({ createdAt: "2024-12-01T00:00:00.123456+0000" }, { without: ["osd.u2"] })).toBe("identity old from a");
+    expect(withThird({ createdAt: "2024-12-01T00:00:00.123456+0000", epoch: 99 }, { without: ["osd.u2"] })).toBe("identity old from a");
     expect(withThird({ isEncrypted: true, isLocked: true }, { mayRebuild: true })).toMatch(
       /does not know osd.2 on node1, which the command/,
     );

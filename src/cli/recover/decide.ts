@@ -1,6 +1,17 @@
 import { daemonIndex, daemonLetters } from "../../ceph/daemon-letters.ts";
 import type { KnownMon } from "../../daemons/known-mons.ts";
-import { compare, eldersOf, isLeftOut, isOpenable, knows, type Located, lacksPassphrase, type Mismatch, mayOpen } from "./compare.ts";
+import {
+  compare,
+  eldersOf,
+  isLeftOut,
+  isOpenable,
+  knows,
+  type Located,
+  lacksPassphrase,
+  type Mismatch,
+  mayOpen,
+  newerThan,
+} from "./compare.ts";
 import type { DamagedStore, EncryptedClaims, FoundOsd, LostFilesystem, MonStore, TaggedPool } from "./node-program.ts";
 import type { RecoveryOptions } from "./recovery.ts";
 
@@ -48,6 +59,7 @@ export type Refusal =
   | { readonly type: "claimsLocked" | "claimsUnmarked"; readonly places: readonly string[] }
   | { readonly type: "osdsMissing" | "osdsEncrypted" | "osdsLocked"; readonly ids: readonly number[] }
   | { readonly type: "storeOfSuccessor"; readonly store: Located<MonStore>; readonly osds: readonly Located<FoundOsd>[] }
+  | { readonly type: "newerLeftOut"; readonly osds: readonly Located<FoundOsd>[]; readonly mon: string }
   | { readonly type: "twoHistories"; readonly osds: readonly Located<FoundOsd>[] }
   | { readonly type: "storesDamaged" | "quorumUnread" | "noRoom"; readonly stores: readonly Located<DamagedStore>[] }
   | { readonly type: "filesystemUnknown" | "severalRanks" | "firstPoolUnknown"; readonly name: string };
@@ -138,14 +150,14 @@ export function decide(found: Survey, choices: Choices): Decision {
   if (verdict?.type === "storeTooOld" && verdict.isLeftOut) return refuse(verdict);
   // a rebuild loses what these stores may still have
   const unasked: Refusal | undefined = mismatch ?? (failed.length > 0 ? { type: "storesDamaged", stores: failed } : undefined);
-  const refusals = [...(unasked === undefined || choices.mayRebuild ? [] : [unasked]), ...againstRebuild(survey, fsid, choices)];
+  const refusals = [...(unasked === undefined || choices.mayRebuild ? [] : [unasked]), ...againstRebuild(survey, fsid, name, choices)];
   if (refusals.length > 0) return { refusals };
   const source = stores.find((each) => !isDiscarded(each, choices) && (each.saved?.users.length ?? 0) > 0);
   return { type: "rebuild", ...cluster, osds: kept, hidden: hiddenOsds(survey, fsid), source, node: survey.monNode, name };
 }
 
 /** What is known before the OSDs stop. The survey has only this cluster's OSDs. */
-function againstRebuild(survey: Survey, fsid: string, choices: Choices): Refusal[] {
+function againstRebuild(survey: Survey, fsid: string, mon: string, choices: Choices): Refusal[] {
   const osds = survey.osds.filter((osd) => !isLeftOut(osd, choices));
   const locked = claimsOf(survey, fsid)
     .filter((claims) => !isOpenable(claims))
@@ -155,13 +167,20 @@ function againstRebuild(survey: Survey, fsid: string, choices: Choices): Refusal
   const encrypted = survey.osds.filter((osd) => lacksPassphrase(osd) && osd.isLocked !== true).map(({ id }) => id);
   const closed = osds.filter((osd) => lacksPassphrase(osd) && osd.isLocked === true).map(({ id }) => id);
   const isAbsent = (id: number) => !osds.some((osd) => osd.id === id) && !choices.without.includes(`osd.${id}`);
+  const newer = newerThan(lastMapOf(osds, hiddenOsds(survey, fsid)), survey.osds);
   const refusals: (Refusal | false | undefined)[] = [
+    newer.length > 0 && choices.trusted !== `mon.${mon}` && { type: "newerLeftOut", osds: newer, mon },
     survey.fsid === fsid && unlessHidden(survey.deployed.filter(isAbsent), survey, fsid),
     locked.length > 0 && { type: "claimsLocked", places: locked },
     encrypted.length > 0 && { type: "osdsEncrypted", ids: encrypted },
     closed.length > 0 && { type: "osdsLocked", ids: closed },
   ];
   return refusals.filter((each) => each !== false && each !== undefined);
+}
+
+/** The newest OSD map of a store that is rebuilt from these OSDs. One that was not opened yet may give it any map. */
+export function lastMapOf(osds: readonly FoundOsd[], hidden: number): number {
+  return hidden > 0 ? Infinity : Math.max(...osds.map(({ epoch }) => epoch ?? Infinity));
 }
 
 /** The stores of mons that have started empty with the cluster's fsid, and have got OSDs of their own since. */
@@ -231,7 +250,7 @@ function startsAsItIs({ fsid, reachable, listed }: Survey, store: Located<MonSto
 }
 
 /** A name that no mon has had: an old store that returns under the same name would overwrite the new one. */
-function newName({ folders, stores, listed }: Survey): string {
+export function newName({ folders, stores, listed }: Survey): string {
   const used = [...folders, ...stores.flatMap(({ mons }) => Object.keys(mons))];
   const last = Math.max(listed.lastIndex, ...used.map(daemonIndex));
   // if nothing records the earlier names, a node that returns may have any letter

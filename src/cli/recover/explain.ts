@@ -1,6 +1,6 @@
 import { names, passphraseName } from "../../kinds/ceph-cluster/for-recovery.ts";
-import type { Located } from "./compare.ts";
-import { isAtItsAddress, type Plan, type Refusal, type Survey } from "./decide.ts";
+import { type Located, newerThan } from "./compare.ts";
+import { isAtItsAddress, lastMapOf, type Plan, type Refusal, type Survey } from "./decide.ts";
 import type { DamagedStore, FoundOsd, MonStore } from "./node-program.ts";
 import { newestOf, type Sources } from "./saved.ts";
 
@@ -71,8 +71,8 @@ export function explainRisks(plan: Plan, { osds, full }: Survey, trusted: string
   const lost = osds.filter(({ uuid }) => plan.givenUp.includes(uuid));
   const place = plan.type === "rebuild" ? plan.node : plan.store.place;
   const replacesMons = plan.type !== "identity";
-  const lastMap = lastMapOf(plan);
-  const newer = osds.filter((osd) => osd.fsid === plan.fsid && !lost.includes(osd) && (osd.epoch ?? 0) > lastMap);
+  const lastMap = plan.type === "rebuild" ? lastMapOf(plan.osds, plan.hidden) : plan.store.osdEpoch;
+  const newer = newerThan(lastMap, osds).filter((osd) => osd.fsid === plan.fsid && !lost.includes(osd));
   return [
     newer.length > 0 &&
       `The store lacks the newer maps of ${sayOsds(newer)}. --without does not keep OSDs from running, and they DELETE the pools that the store does not know; take them out of --without, unless you give up those pools.`,
@@ -88,11 +88,8 @@ export function explainRisks(plan: Plan, { osds, full }: Survey, trusted: string
   ].filter((line) => line !== false);
 }
 
-/** The newest OSD map that the plan's store has. An OSD that was not opened yet may give a rebuilt one any map. */
-function lastMapOf(plan: Plan): number {
-  if (plan.type !== "rebuild") return plan.store.osdEpoch;
-  return plan.hidden > 0 ? Infinity : Math.max(...plan.osds.map(({ epoch }) => epoch ?? Infinity));
-}
+const trustAnyway = (mon: string) =>
+  `--without keeps no OSD from starting, and one with a newer map DELETES the pools that the store does not know; to give those up, go on with --trust mon.${mon}`;
 
 const oldStoreRisk = "If it is older than the OSDs, they DELETE the pools that it does not know, with their data";
 
@@ -198,8 +195,10 @@ function explainStores(refusal: OfStores): string {
     case "storeTooOld": {
       const { store, osd } = refusal;
       const first = refusal.isLeftOut ? "take the OSDs out of --without, and " : "";
-      return `the freshest store, that of ${sayStore(store)}, has OSD map ${store.osdEpoch}, but osd.${osd.id} on ${osd.place} has ${osd.epoch}; bring back the node with a newer store, or ${first}rebuild one from the OSDs with --rebuild`;
+      return `the freshest store, that of ${sayStore(store)}, has OSD map ${store.osdEpoch}, but osd.${osd.id} on ${osd.place} has ${osd.epoch}; bring back the node with a newer store, or ${first}rebuild one from the OSDs with --rebuild${refusal.mayBeTrusted ? `. ${trustAnyway(store.name)}` : ""}`;
     }
+    case "newerLeftOut":
+      return `a rebuilt store would lack the newer maps of ${sayOsds(refusal.osds)}; take the OSDs out of --without. ${trustAnyway(refusal.mon)}`;
     case "storeNotCompared":
       return `the command can read no OSD that is up in the store of ${sayStore(refusal.store)}, so it cannot tell whether that store is current. ${oldStoreRisk}; bring back such an OSD, give a backup with its passphrase in --from, use --rebuild if the cluster has replaced all its OSDs since, or, if you are sure that no mon has run since this one, go on with --trust mon.${refusal.store.name}`;
     case "osdsUnknown":

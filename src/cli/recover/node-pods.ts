@@ -9,8 +9,10 @@ import type { Site } from "./observe.ts";
 import { hostnameLabel, type Place } from "./places.ts";
 import { awaitNo, type RecoveryOptions, type RecoveryTools, refusalFor } from "./recovery.ts";
 
+const dryRun = "jackdaw-dry-run";
+
 /** The label `app` of the command's Pods. A dry run has its own, so that it does not disturb a recovery that it looks at. */
-export const appFor = ({ isDryRun }: Pick<RecoveryOptions, "isDryRun">): string => (isDryRun ? "jackdaw-dry-run" : "jackdaw-recover");
+export const appFor = ({ isDryRun }: Pick<RecoveryOptions, "isDryRun">): string => (isDryRun ? dryRun : "jackdaw-recover");
 
 /** The name of the Pod for a place. */
 export const podName = (app: string, place: string): string => nodeObjectName(app, place.replace("/", "."));
@@ -89,22 +91,23 @@ function schedulingOf({ nodes, monNodes }: Site, { hostname }: Place): Pick<PodS
 export async function startPods(tools: RecoveryTools, site: Site, app: string): Promise<(place: string) => string> {
   const { context, image, places, nodes } = site;
   const { kube, clock } = tools;
+  // a kubelet whose disk is full admits only critical Pods; but those preempt others on a full node, which a dry run must not
+  const priority = app === dryRun ? {} : { priorityClassName: "system-node-critical" };
+  const ofDryRun = app === dryRun ? "; only without --dry-run does it get the priority for a full node or disk" : "";
   const own = () => kube.list(Pod, { namespace: context.namespace, labels: { app } });
   const podOf = (pods: readonly Pod[], place: string) => pods.find(({ metadata }) => metadata.name === podName(app, place));
   const awaitNoPod = (seconds: number, isLate: (pod: Pod) => boolean, what: string) =>
     awaitNo(clock, seconds, async () => {
       const late = (await own()).filter(isLate);
       const name = places.find((place) => podOf(late, place.name) !== undefined)?.name;
-      return name && `Pod ${podName(app, name)} ${what}, or go on with --without ${name}`;
+      return name && `Pod ${podName(app, name)} ${what}, or go on with --without ${name}${ofDryRun}`;
     });
   await removePods(tools, context.namespace, app);
   await awaitNoPod(120, () => true, "of an earlier run has not ended; check its node");
   for (const place of places) {
-    const create = (priority = {}) => kube.create(Pod, podFor(site, app, place, priority));
-    // a kubelet whose disk is full admits only critical Pods, but a quota or a policy may keep that class from this namespace
-    await create({ priorityClassName: "system-node-critical" }).catch((error: unknown) =>
-      isKubeError(error, "forbidden", "invalid") ? create() : Promise.reject(error),
-    );
+    const create = (wanted = {}) => kube.create(Pod, podFor(site, app, place, wanted));
+    // a quota or a policy may keep the class from this namespace
+    await create(priority).catch((error: unknown) => (isKubeError(error, "forbidden", "invalid") ? create() : Promise.reject(error)));
   }
   await awaitNoPod(60, ({ spec }) => spec?.nodeName === undefined, "finds no node; see its events, and bring back the node of its volume");
   await awaitNoPod(
@@ -116,7 +119,9 @@ export async function startPods(tools: RecoveryTools, site: Site, app: string): 
   const failures = places.flatMap(({ name }) => {
     const { phase, reason, message } = podOf(pods, name)?.status ?? {};
     const why = [reason, message].filter(Boolean).join(": ") || "Kubernetes gives no reason";
-    return phase === "Failed" ? [`Pod ${podName(app, name)} has failed (${why}); repair its node, or go on with --without ${name}`] : [];
+    return phase === "Failed"
+      ? [`Pod ${podName(app, name)} has failed (${why}); repair its node, or go on with --without ${name}${ofDryRun}`]
+      : [];
   });
   if (failures.length > 0) throw refusalFor(failures);
   return (place) => {

@@ -117,7 +117,14 @@ test.each([
     JSON.stringify(call[1]).includes("system-node-critical") ? Promise.reject(new KubeError(code, "denied")) : create(...call);
   jest.spyOn(kube, "create").mockImplementation(refusing);
 
-  expect(await scene.run({ isDryRun: true })).toBe(true);
+  expect(await scene.run()).toBe(true);
+});
+
+test("the Pods of a dry run have no priority with which they would preempt others", async () => {
+  const scene = await createRecoveryScene();
+  const create = jest.spyOn(scene.world.kube, "create");
+  await scene.run({ isDryRun: true });
+  expect(create.mock.calls.map(([, pod]) => (pod as Pod).spec?.priorityClassName ?? "none")).toEqual(["none", "none", "none"]);
 });
 
 describe("a second run", () => {

@@ -1,5 +1,6 @@
 import { names } from "../../daemons/names.ts";
 import { isKubeError, Lease } from "../../kube/index.ts";
+import { microTime } from "../../runtime/index.ts";
 import { RecoveryError, type RecoveryTools } from "./recovery.ts";
 
 const renewMs = 5000;
@@ -33,7 +34,7 @@ export async function becomeOnlyRun({ kube, clock, say }: RecoveryTools, namespa
 
   const isHeld = async () => {
     if ((await kube.get(Lease, key))?.metadata.uid !== uid) return false;
-    await kube.mergePatch(Lease, key, { spec: { renewTime: new Date(clock.now()).toISOString().replace("Z", "000Z") } });
+    await kube.mergePatch(Lease, key, { spec: { renewTime: microTime(clock.now()) } });
     return true;
   };
   let cancel: () => void;

@@ -13,6 +13,7 @@ import {
   isQuorumInDoubt,
   lostFilesystems,
   missingOsds,
+  newName,
   type Plan,
   type Refusal,
   type Survey,
@@ -223,9 +224,10 @@ async function planFor(run: Run, found: Survey): Promise<Plan> {
   return plan;
 }
 
-async function againstFlags({ kube, options }: Run, { folders, recovery }: Survey): Promise<string[]> {
+async function againstFlags({ kube, options }: Run, found: Survey): Promise<string[]> {
+  const { folders, recovery } = found;
   const { namespace, without, trusted, backup, dropsBackup } = options;
-  const named = [...without, trusted ?? ""].filter((each) => each.startsWith("mon."));
+  const named = [...without, trusted === `mon.${newName(found)}` ? "" : (trusted ?? "")].filter((each) => each.startsWith("mon."));
   // a run moves the folders that it has left out
   const unknown = recovery === undefined ? named.filter((each) => !folders.includes(each.slice("mon.".length))) : [];
   const former = (await kube.get(ConfigMap, { namespace, name: names.recovery }))?.data?.[backupKey];

@@ -93,10 +93,31 @@ export const mutants = [
   },
   {
     name: "recover-overlooks-left-out-osds",
-    what: "the recovery starts an old store once the user has left out all OSDs",
+    what: "the recovery starts an old store once the user has left out the OSDs with newer maps",
     ...comparing,
-    find: "? kept : osds",
-    put: "? kept : kept",
+    find: "newerThan(store.osdEpoch, osds)",
+    put: "newerThan(store.osdEpoch, kept)",
+  },
+  {
+    name: "recover-trusts-store-behind-all-osds",
+    what: "the recovery starts an old store that the user trusts, although no other OSD vouches for it",
+    ...comparing,
+    find: "isLeftOut && suffice(store, kept.filter(hasMap))",
+    put: "isLeftOut",
+  },
+  {
+    name: "recover-trusts-store-behind-kept-osd",
+    what: "the recovery starts a trusted store although an OSD that is not left out has a newer map",
+    ...comparing,
+    find: "newer.find((osd) => kept.includes(osd)) ?? newer[0]",
+    put: "newer[0]",
+  },
+  {
+    name: "recover-rebuilds-without-newest-map",
+    what: "the recovery rebuilds a store that is older than an OSD which is left out",
+    ...rules,
+    find: "newer.length > 0",
+    put: "false",
   },
   {
     name: "recover-overlooks-unknown-osds",
@@ -180,6 +201,13 @@ export const mutants = [
     what: "the recovery works while Rook's operator may undo it",
     ...withObstacles("recover", "that runs"),
     find: "await requireNoRook(kube, namespace);",
+    put: "",
+  },
+  {
+    name: "recover-dry-run-preempts",
+    what: "a dry run preempts the Pods of users",
+    ...withObstacles("node-pods", "would preempt"),
+    find: "app === dryRun ? {} : ",
     put: "",
   },
   {

@@ -52,7 +52,7 @@ export const mutants = [
     name: "recover-ignores-osd-epoch",
     what: "the recovery takes a store that is older than an OSD",
     ...comparing,
-    find: "(newest.epoch ?? 0) > store.osdEpoch",
+    find: "newest !== undefined",
     put: "false",
   },
   {

@@ -8,6 +8,7 @@ declare module "ws" {
     open: [];
     message: [data: Buffer];
     error: [error: Error];
+    ping: [];
     close: [];
     "unexpected-response": [request: ClientRequest, response: IncomingMessage];
   }> {
@@ -19,6 +20,8 @@ declare module "ws" {
     readonly protocol: string;
     /** Calls `sent` once the kernel has the message, or with the reason why it never will. */
     send(data: Buffer, sent?: (error?: Error | null) => void): void;
+    /** The other side answers it by itself. Throws before the connection is open. */
+    ping(): void;
     /** Stops reading from the connection; messages that were read already still arrive. */
     pause(): void;
     resume(): void;

@@ -8,7 +8,7 @@ import { finished } from "node:stream/promises";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { hasPython } from "../../test/support/has-python.ts";
 import { createSettledWorld, type TestWorld } from "../../test/support/test-world.ts";
-import { toolCommand, toolRequest } from "../ceph/exec/tool-call.ts";
+import { launcher, toolCommand, toolRequest } from "../ceph/exec/tool-call.ts";
 import { systemClock } from "../kube/index.ts";
 import { cephPrograms } from "../simceph/programs/ceph-programs.ts";
 import { type ApiServer, type SimExec, startApiServer } from "../simkube/index.ts";
@@ -68,7 +68,7 @@ describe("jackdaw tools", () => {
     const key = /key = ([\w+/=]{40,})/.exec(seen.input.toString())?.[1] ?? "";
     expect(seen.command).toEqual(toolCommand(line));
     expect(seen.command.join(" ")).not.toContain(key);
-    expect(seen.input.subarray(seen.input.indexOf("\n") + 1)).toEqual(bytes);
+    expect(seen.input.subarray(seen.input.indexOf("\n", launcher().length + 1) + 1)).toEqual(bytes);
   });
 
   const mebibyte = Buffer.alloc(2 ** 20);

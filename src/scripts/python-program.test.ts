@@ -3,10 +3,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { hasPython } from "../../test/support/has-python.ts";
 import { ownModules } from "../cli/recover/node-program.ts";
-import { type PythonModule, pythonProgram } from "./python-program.ts";
+import { commandFor, type PythonModule, pythonProgram } from "./python-program.ts";
 
 const folder = new URL("./", import.meta.url);
-const files = readdirSync(folder).filter((file) => file.endsWith(".py") && file !== "__init__.py" && file !== "loader.py");
+const files = readdirSync(folder).filter((file) => file.endsWith(".py") && !["__init__.py", "loader.py", "starter.py"].includes(file));
 const modules = files.map((file) => file.slice(0, -".py".length) as PythonModule);
 const python = (program: string, env = {}) =>
   spawnSync("python3", ["-S", "-c", program], { env: { ...process.env, ...env }, encoding: "utf8" });
@@ -63,5 +63,20 @@ withPython("a running Python program", () => {
     const main = "from .first import it\nfrom .second import it\nprint(__name__)";
 
     expect(python(pythonProgram("main", { main, first, second: "from .first import it" })).stdout).toBe("scripts.first\n__main__\n");
+  });
+});
+
+withPython("a program on standard input", () => {
+  const main = `# ${"long ".repeat(40_000)}\nimport os, sys\nprint(__name__, sys.argv[1:], os.read(0, 99))`;
+  const program = pythonProgram("main", { main });
+  const start = (input: string) => spawnSync("python3", ["-S", ...commandFor(program).slice(1), "a b"], { input, encoding: "utf8" });
+
+  test("has a short command, and gets its arguments and the rest of the input", () => {
+    expect(encodeURIComponent(commandFor(program).join(" ")).length).toBeLessThan(1024);
+    expect(start(`${program}\nrest`)).toMatchObject({ status: 0, stdout: "__main__ ['a b'] b'rest'\n" });
+  });
+
+  test("does not run if the input ends too early", () => {
+    expect(start(program)).toMatchObject({ status: 1, stdout: "", stderr: "the input has ended before the program was complete\n" });
   });
 });

@@ -23,6 +23,7 @@ import rotatePassphrase from "./rotate_passphrase.py";
 import runCommand from "./run_command.py";
 import runTool from "./run_tool.py";
 import sendHttp from "./send_http.py";
+import starter from "./starter.py";
 import twoStepRule from "./two_step_rule.py";
 import wipeOsd from "./wipe_osd.py";
 
@@ -88,6 +89,14 @@ export function pythonProgram<More extends string = never>(
 export function lazyProgram(main: PythonModule): () => string {
   let text: string | undefined;
   return () => (text ??= pythonProgram(main));
+}
+
+/**
+ * The command for an `exec` whose input begins with this program and a line break; the program gets the rest of the input. A command travels
+ * in the URL, for which gateways to the API server allow as little as 8 KiB.
+ */
+export function commandFor(program: string): string[] {
+  return ["python3", "-c", starter, String(Buffer.byteLength(program) + 1)];
 }
 
 /** A literal that keeps its lines, so that the program is readable in a Pod's YAML. */

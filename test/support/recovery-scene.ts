@@ -105,11 +105,11 @@ export async function createRecoveryScene(fsid?: string, isOnClaims = false): Pr
       if (writes.length >= end) throw new Error("killed");
       return result;
     };
-    const exec: PodExec = async ({ pod, stdin = "" }) => {
+    const exec: PodExec = async ({ pod, command, stdin = "" }) => {
       await endQuorum(world, [...nodes.values()]);
       const place = [...hostnames, ...claims].find((each) => pod.endsWith(podName("x", each).slice(1))) ?? "";
       const host = node((await world.kube.get(Pod, { namespace, name: pod }))?.spec?.nodeName ?? "");
-      const request = JSON.parse(stdin) as { action: keyof NodeActions };
+      const request = JSON.parse(stdin.slice(Number(command.at(-1)))) as { action: keyof NodeActions };
       const answer = async () => JSON.stringify(actionsOn(node(place), host, { ...content, name: "" })[request.action](request as never));
       const what = reads.includes(request.action) ? undefined : `${request.action} on ${place}`;
       return noting(what, async () => ({ stdout: await answer(), stderr: "", exitCode: 0 }));

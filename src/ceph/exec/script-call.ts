@@ -11,7 +11,10 @@ import { decodeRadosgwAdmin, isRadosgwAdmin, radosgwAdminCall, rootPoolCheck } f
 export type ScriptAnswer = CephAnswer & { readonly connected: boolean };
 
 /** The program that sends commands to Ceph, or runs them as a client, wherever Ceph's Python modules are. */
-export const scriptProgram: readonly string[] = ["python3", "-c", pythonProgram("run_command")];
+export const script = pythonProgram("run_command");
+
+/** The command that runs it on this machine. */
+export const scriptProgram: readonly string[] = ["python3", "-c", script];
 
 /** A command as the script reads it. It contains the key, so it belongs on standard input, where process lists do not show it. */
 export function scriptRequest(identity: CephIdentity, command: CephCommand, options: CephCommandOptions): object {

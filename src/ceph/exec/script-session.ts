@@ -1,7 +1,8 @@
 import type { OpenPodSession } from "../../kube/index.ts";
+import { commandFor } from "../../scripts/python-program.ts";
 import { parseJson } from "../../text.ts";
 import { CephError } from "../ceph-error.ts";
-import { type ScriptAnswer, scriptProgram } from "./script-call.ts";
+import { type ScriptAnswer, script } from "./script-call.ts";
 
 /** One process of `run_command.py` in a mon's Pod. */
 export interface ScriptSession {
@@ -29,7 +30,7 @@ export function openScriptSession(open: OpenPodSession, place: { readonly namesp
   let [lastId, isRetired] = [0, false];
   let ended: string | undefined;
   const session = open(
-    { ...place, container: "mon", command: scriptProgram },
+    { ...place, container: "mon", command: commandFor(script) },
     {
       onLine: (line) => {
         const answer = answerIn(line);
@@ -41,6 +42,7 @@ export function openScriptSession(open: OpenPodSession, place: { readonly namesp
       },
     },
   );
+  session.send(script);
   const closeIfDone = (): void => {
     if (!isRetired || waiting.size > 0) return;
     ended ??= "the session was closed";

@@ -2,8 +2,10 @@ import { describe, expect, test } from "@jest/globals";
 import type { OpenPodSession, SessionListener } from "../../kube/client/pod-session.ts";
 import type { Pod } from "../../kube/kinds.ts";
 import type { KubeReader } from "../../kube/kube.ts";
+import { commandFor } from "../../scripts/python-program.ts";
 import { createVirtualClock } from "../../simkube/virtual-clock.ts";
 import type { CephIdentity } from "../ceph.ts";
+import { script } from "./script-call.ts";
 import { createSessionConnector } from "./session-connector.ts";
 
 const identity: CephIdentity = { namespace: "rook-ceph", fsid: "f", monHost: "[v2:10.0.0.1:3300]", user: "client.admin", key: "SECRET" };
@@ -21,6 +23,7 @@ const allPods = [monPod("mon-a", "Pending", false), monPod("mon-c", "Running", t
 
 interface Opened extends SessionListener {
   readonly target: Parameters<OpenPodSession>[0];
+  program?: string;
   readonly requests: unknown[];
   isClosed: boolean;
 }
@@ -30,7 +33,11 @@ function setUp(pods = allPods) {
   const open: OpenPodSession = (target, listener) => {
     const session: Opened = { target, requests: [], isClosed: false, ...listener };
     sessions.push(session);
-    return { send: (line) => void session.requests.push(JSON.parse(line)), close: () => void (session.isClosed = true) };
+    const send = (line: string) => {
+      if (session.program === undefined) session.program = line;
+      else session.requests.push(JSON.parse(line));
+    };
+    return { send, close: () => void (session.isClosed = true) };
   };
   const kube: KubeReader = { get: () => Promise.resolve(undefined), list: <T>() => Promise.resolve(pods as unknown as T[]) };
   const clock = createVirtualClock();
@@ -74,7 +81,7 @@ describe("the exec transport", () => {
         ...{ command: '{"format":"json","prefix":"auth import"}', input: "[client.a]", target: { type: "osd", id: 3 }, timeoutSeconds: 3 },
       },
     ]);
-    expect(sessions[0]?.target.command.join(" ")).not.toContain("SECRET");
+    expect(sessions).toMatchObject([{ program: script, target: { command: commandFor(script) } }]);
   });
 
   test.each([

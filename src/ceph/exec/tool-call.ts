@@ -1,12 +1,13 @@
-import { lazyProgram } from "../../scripts/python-program.ts";
+import { commandFor, lazyProgram } from "../../scripts/python-program.ts";
 import type { CephIdentity } from "../ceph.ts";
 
-const launcher = lazyProgram("run_tool");
+/** The program that becomes one of Ceph's, with the admin's key. */
+export const launcher = lazyProgram("run_tool");
 
 /** The command that runs one of Ceph's programs in a container: `line` is its name and arguments. No shell reads them. */
-export const toolCommand = (line: readonly string[]): string[] => ["python3", "-c", launcher(), ...line];
+export const toolCommand = (line: readonly string[]): string[] => [...commandFor(launcher()), ...line];
 
-/** The first line of that command's input. Without `hasInput`, the program finds its own input empty. */
+/** The beginning of that command's input. Without `hasInput`, the program finds its own input empty. */
 export function toolRequest({ fsid, monHost, key }: CephIdentity, hasInput: boolean): string {
   const options = [
     ...[`fsid = ${fsid}`, `mon_host = ${monHost}`, `key = ${key}`],
@@ -15,5 +16,5 @@ export function toolRequest({ fsid, monHost, key }: CephIdentity, hasInput: bool
     // without a quorum, a program would be silent for five minutes
     "client_mount_timeout = 30",
   ];
-  return `${JSON.stringify({ configuration: `[global]\n${options.join("\n")}\n`, hasInput })}\n`;
+  return `${launcher()}\n${JSON.stringify({ configuration: `[global]\n${options.join("\n")}\n`, hasInput })}\n`;
 }

@@ -1,7 +1,7 @@
 import encryptedOsds from "../../scripts/encrypted_osds.py";
 import fromBackup from "../../scripts/from_backup.py";
 import monStores from "../../scripts/mon_stores.py";
-import { pythonProgram } from "../../scripts/python-program.ts";
+import { commandFor, pythonProgram } from "../../scripts/python-program.ts";
 import recoverNode from "../../scripts/recover_node.py";
 import type { SavedStore } from "../backup/contents.ts";
 import type { Backup } from "../backup/format.ts";
@@ -162,9 +162,10 @@ export const container = "recover";
 
 /** Runs the actions by exec and not as Jobs: keys must not be in the status of a Pod, and maps are too large for it. */
 export function onNodeBy(exec: PodExec, namespace: string, podOf: (place: string) => string): OnNode {
-  const command = ["python3", "-c", pythonProgram("recover_node", ownModules)];
+  const program = pythonProgram("recover_node", ownModules);
+  const command = commandFor(program);
   return async (place, action, request) => {
-    const stdin = JSON.stringify({ ...request, action });
+    const stdin = `${program}\n${JSON.stringify({ ...request, action })}`;
     const { stdout, stderr, exitCode } = await exec({ namespace, pod: podOf(place), container, command, stdin }, {});
     if (exitCode !== 0) throw new RecoveryError(`the step "${action}" failed on ${place}: ${lastLine(stderr)}`);
     return JSON.parse(lastLine(stdout)) as ReturnType<NodeActions[typeof action]>;

@@ -4,6 +4,7 @@ import { text } from "node:stream/consumers";
 import type { V1Status } from "@kubernetes/client-node";
 import type { WebSocketInterface } from "@kubernetes/client-node/dist/web-socket-handler.js";
 import type { WebSocket } from "ws";
+import { type Clock, systemClock } from "../clock.ts";
 import type { ClusterCredentials } from "../credentials/cluster-credentials.ts";
 import { withRenewedCredentials } from "../credentials/renew-credentials.ts";
 import { KubeError } from "../kube-error.ts";
@@ -41,16 +42,19 @@ export interface ExecSession {
 const handshakeTimeout = 30_000;
 /** Gateways limit the size of a message. */
 const chunkBytes = 32_768;
+/** Load balancers close a silent connection, often after 20 s. kubectl has the same interval. */
+const pingMs = 5000;
 
 /**
  * Starts commands in containers with client-node's `Exec`, over a connection with the same credentials and proxy as all other requests.
+ * It sends a ping every 5 s, so a command may be silent for any time.
  *
  * @example
  * const where = { namespace: "default", pod: "web", container: "web" };
  * const session = createExecSessions(credentials)({ ...where, command: ["cat"], input: "open", onStdout: console.log, onStderr: console.log });
  * session.write("hello\n");
  */
-export function createExecSessions(credentials: ClusterCredentials): (request: ExecRequest) => ExecSession {
+export function createExecSessions(credentials: ClusterCredentials, clock: Clock = systemClock): (request: ExecRequest) => ExecSession {
   const pool = createConnectionPool(credentials);
   return (request) => {
     const stdin = new Transform({
@@ -64,7 +68,9 @@ export function createExecSessions(credentials: ClusterCredentials): (request: E
       write: (input) => void stdin.write(Buffer.from(input)),
       endInput: () => void stdin.end(),
       pipeInput: (source) => void source.pipe(stdin),
-      exitCode: withRenewedCredentials(credentials, () => run(request, request.input === "none" ? null : stdin, { credentials, pool })),
+      exitCode: withRenewedCredentials(credentials, () =>
+        run(request, request.input === "none" ? null : stdin, { credentials, pool, clock }),
+      ),
     };
   };
 }
@@ -73,7 +79,7 @@ export function createExecSessions(credentials: ClusterCredentials): (request: E
 async function run(
   request: ExecRequest,
   stdin: Readable | null,
-  { credentials, pool }: { credentials: ClusterCredentials; pool: ConnectionPool },
+  { credentials, pool, clock }: { credentials: ClusterCredentials; pool: ConnectionPool; clock: Clock },
 ): Promise<number> {
   const [ws, { Exec, KubeConfig }] = await Promise.all([import("ws"), import("../credentials/client-library.ts")]);
   const [agent, headers] = [await pool.agent(), await identityHeaders(credentials)];
@@ -90,6 +96,7 @@ async function run(
     const protocols = request.input === "ending" ? ["v5.channel.k8s.io"] : ["v5.channel.k8s.io", "v4.channel.k8s.io"];
     const socket = new ws.WebSocket(credentials.server + path, protocols, { agent, headers, handshakeTimeout, perMessageDeflate: false });
     connection = socket;
+    keepAlive(socket, clock);
     socket.on("unexpected-response", (_request, response) => void refusal(what, response, headers).then(reject));
     socket.on("error", (error) => reject(noAnswer(what, credentials, error)));
     socket.on("close", () => reject(new KubeError("unreachable", `Cannot ${what}: the connection closed before the command exited`)));
@@ -119,6 +126,17 @@ async function run(
     signal?.removeEventListener("abort", onAbort);
     connection?.terminate();
   }
+}
+
+function keepAlive(socket: WebSocket, clock: Clock): void {
+  let cancel: (() => void) | undefined;
+  const pingLater = (): void => {
+    cancel = clock.after(pingMs, () => {
+      socket.ping();
+      pingLater();
+    });
+  };
+  socket.once("open", pingLater).once("close", () => cancel?.());
 }
 
 /** client-node sends all input at once. With this socket, the input rests until each message has left, and for good if one cannot. */

@@ -3,6 +3,7 @@ import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, test } from "@jest/globals";
 import { acceptExec, sendExecStatus } from "../../../test/support/mock-exec.ts";
 import { plainCredentials, sendStatus, until } from "../../../test/support/scripted-api.ts";
+import { createVirtualClock } from "../../simkube/virtual-clock.ts";
 import { createExecSessions } from "./exec-session.ts";
 import { createPodExec } from "./pod-exec.ts";
 
@@ -94,6 +95,23 @@ test("output that arrives together with the status, but after it, is delivered",
     request.socket.uncork();
   });
   expect(await createPodExec(credentials)({ ...where, command: ["date"] }, {})).toEqual({ stdout: "late", stderr: "", exitCode: 0 });
+});
+
+test("a silent command sends a ping every 5 s, until it ends", async () => {
+  const [clock, stop, seen] = [createVirtualClock(), new AbortController(), { pings: 0, isOpen: false }];
+  const credentials = await kubelet([v5], (socket) => {
+    socket.on("ping", () => (seen.pings += 1)).send(Buffer.from("\x01started"));
+  });
+  const output = { onStdout: () => (seen.isOpen = true), onStderr: () => {} };
+  const session = createExecSessions(credentials, clock)({ ...where, command: ["sleep"], input: "none", signal: stop.signal, ...output });
+  await until(() => seen.isOpen);
+
+  await clock.advance(20_000);
+  await until(() => seen.pings === 4);
+  stop.abort();
+
+  await expect(session.exitCode).rejects.toMatchObject({ code: "aborted" });
+  await until(() => clock.untilNextTimer() === undefined);
 });
 
 test("the signal cancels a command that the server has not accepted yet", async () => {

@@ -6,11 +6,12 @@ import { afterEach, beforeEach, describe, expect, test } from "@jest/globals";
 import { createSettledWorld, createTestWorld, type TestWorld } from "../../../test/support/test-world.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import type { CephConnector, CephIdentity } from "../../ceph/ceph.ts";
-import { scriptProgram, scriptRequest } from "../../ceph/exec/script-call.ts";
+import { script, scriptRequest } from "../../ceph/exec/script-call.ts";
 import { createSessionConnector } from "../../ceph/exec/session-connector.ts";
 import { getUser } from "../../ceph/gateway/users.ts";
 import { formatMonHost, monAddressAt } from "../../ceph/mon-host.ts";
 import { type ClusterCredentials, createPodExec, createPodSessions, loadCredentials, Pod, systemClock } from "../../kube/index.ts";
+import { commandFor } from "../../scripts/python-program.ts";
 import { type ApiServer, startApiServer } from "../../simkube/index.ts";
 import { cephPrograms } from "./ceph-programs.ts";
 
@@ -108,8 +109,8 @@ describe("an operator outside the cluster", () => {
     await fresh.clock.advance(100);
     const [mon] = await fresh.kube.list(Pod, { labels: { mon: "a" } });
     const monHost = formatMonHost(world.ceph.state()?.mons.map(({ host, port }) => monAddressAt(host, port)) ?? []);
-    const stdin = Readable.from([JSON.stringify(scriptRequest({ ...identity, monHost }, { prefix: "fsid" }, {}))]);
-    const call = { pod: mon as Pod, container: "mon", command: scriptProgram, stdin, stdout: () => {}, stderr: () => {} };
+    const stdin = Readable.from([`${script}\n`, JSON.stringify(scriptRequest({ ...identity, monHost }, { prefix: "fsid" }, {}))]);
+    const call = { pod: mon as Pod, container: "mon", command: commandFor(script), stdin, stdout: () => {}, stderr: () => {} };
 
     await cephPrograms(fresh.ceph, fresh.clock)(call);
 

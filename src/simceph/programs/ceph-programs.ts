@@ -2,14 +2,15 @@ import { createInterface } from "node:readline";
 import type { CephAnswer } from "../../ceph/answer.ts";
 import type { CephCommand, CephCommandOptions, CephIdentity } from "../../ceph/ceph.ts";
 import { errnoName, isCephError } from "../../ceph/ceph-error.ts";
-import { scriptProgram } from "../../ceph/exec/script-call.ts";
-import { toolCommand } from "../../ceph/exec/tool-call.ts";
+import { script } from "../../ceph/exec/script-call.ts";
+import { launcher } from "../../ceph/exec/tool-call.ts";
 import type { HttpRequest } from "../../ceph/gateway/exchange.ts";
 import type { Clock } from "../../kube/index.ts";
 import type { SimCommand, SimExec } from "../../simkube/index.ts";
 import type { FakeCeph } from "../fake-ceph.ts";
 import { parseCommandLine } from "./command-line.ts";
 import { gatewayAnswer } from "./gateway-answer.ts";
+import { startProgram } from "./start-program.ts";
 import { textOf } from "./text-answers.ts";
 
 /**
@@ -17,15 +18,15 @@ import { textOf } from "./text-answers.ts";
  * operator outside the cluster sends its commands.
  */
 export function cephPrograms(ceph: FakeCeph, clock: Clock): SimExec {
-  return async (call) => {
-    const { pod, container, stderr } = call;
+  return async (given) => {
+    const { pod, container, stderr } = given;
     const hasCeph = pod.spec?.containers.find(({ name }) => name === container)?.image?.includes("ceph") === true;
-    const startsWith = (words: readonly string[]) => hasCeph && words.every((word, index) => word === call.command[index]);
-    const launcher = toolCommand([]);
-    const command = call.command.slice(startsWith(launcher) ? launcher.length : 0);
-    if (hasCeph && command[0] === "ceph") return runCeph(ceph, clock, { ...call, command });
-    if (hasCeph && command[0] === "rbd") return runRbd(ceph, { ...call, command });
-    if (command.length === scriptProgram.length && startsWith(scriptProgram)) return runScript(ceph, call);
+    const started = hasCeph ? await startProgram(given) : undefined;
+    if (started?.program === script) return runScript(ceph, started);
+    const call = started?.program === launcher() ? started : given;
+    const { command } = call;
+    if (hasCeph && command[0] === "ceph") return runCeph(ceph, clock, call);
+    if (hasCeph && command[0] === "rbd") return runRbd(ceph, call);
     stderr(`${command[0] ?? ""}: not found: simulated Pods run no processes; those with a Ceph image answer "ceph status" and the like\n`);
     return 127;
   };

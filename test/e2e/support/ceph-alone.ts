@@ -3,9 +3,10 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Ceph } from "../../../src/ceph/ceph.ts";
-import { scriptProgram } from "../../../src/ceph/exec/script-call.ts";
+import { script as cephScript } from "../../../src/ceph/exec/script-call.ts";
 import { createSessionConnector } from "../../../src/ceph/exec/session-connector.ts";
 import { type KubeReader, type OpenPodSession, systemClock } from "../../../src/kube/index.ts";
+import { commandFor } from "../../../src/scripts/python-program.ts";
 import { run } from "./run.ts";
 import { top } from "./test-cluster.ts";
 
@@ -23,7 +24,7 @@ export interface CephAlone {
 /** Starts the Ceph of a Debian suite with a script of `test/cluster`. `preparation` are lines for its shell. */
 export async function startCephAlone(script: "ceph-alone" | "rgw-alone", suite: string, preparation: string): Promise<CephAlone> {
   const greet = `(set -e; ${preparation}\n) >&2 </dev/null && ceph auth get-key client.admin </dev/null && echo && exec "$@"`;
-  const child = spawn(join(top, "test/cluster", script), [suite, "bash", "-c", greet, "greet", ...scriptProgram]);
+  const child = spawn(join(top, "test/cluster", script), [suite, "bash", "-c", greet, "greet", ...commandFor(cephScript)]);
   let errors = "";
   child.stderr.on("data", (chunk: Buffer) => (errors = (errors + chunk.toString()).slice(-2000)));
   const exited = once(child, "close");

@@ -14,6 +14,10 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
     "check that Multus runs, and that network.selectors names a network that assigns addresses",
   ],
   [/unable to find any \S+ address in networks/i, "give the node such an address, or correct network.addressRanges"],
+  [
+    /CPU does not support x86-64-v\d/i,
+    "this image needs a newer CPU: give a virtual machine its host's type of CPU, or replace the node, or revert the image",
+  ],
   [/cannot allocate memory|std::bad_alloc/i, "give it more memory"],
   [/\b(parse|read|reading)\b.*(ceph\.conf|config)|ceph\.conf.*(parse|error)/i, "correct ConfigMap rook-config-override"],
 ];

@@ -21,7 +21,7 @@ export const mutants = [
   {
     name: "deletes-a-job-by-its-name",
     what: "a Job is deleted without its UID",
-    file: "src/kinds/ceph-cluster/version/step.ts",
+    file: "src/kinds/ceph-cluster/version/jobs.ts",
     find: "deleteStored(act.kube, Job, job, {",
     put: "act.kube.delete(Job, { namespace: job.metadata.namespace, name: job.metadata.name }, {",
     workload: "change-image",

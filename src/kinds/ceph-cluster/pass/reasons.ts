@@ -32,7 +32,7 @@ export const clusterReasons = {
       "restore the Secret from a backup, or run [`jackdaw recover`](../disasters.md#recover-a-cluster): the operator cannot re-create fsid and keys",
   },
   DetectingVersion: {
-    meaning: "a Job detects which Ceph version the image contains",
+    meaning: "a Job detects which Ceph version the image contains; before a new release, one also runs the image on each node with daemons",
     helps: "if the message names a problem of the Pod (image pull, scheduling), fix it",
   },
   UnsupportedVersion: {

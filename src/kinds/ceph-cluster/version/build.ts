@@ -2,29 +2,36 @@ import { appLabels } from "../../../daemons/labels.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { leaveLostNode } from "../../../daemons/pod/leave-lost-node.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
+import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import { imageEnv, imageOf, lastMessage } from "../../../daemons/pod/pod-parts.ts";
-import type { Job } from "../../../kube/index.ts";
+import type { Job, Named } from "../../../kube/index.ts";
 import { apps, names, serviceAccounts } from "../pass/names.ts";
 import { podTemplate, settingsOf } from "../pods/component-settings.ts";
 import { placementOf } from "../pods/placement.ts";
 import versionScript from "./version.sh";
 
-/** The Job that detects the Ceph version in the wanted image; its Pod's termination message contains the result. */
-export function versionJob(context: BuildContext): Job {
+/** The Job that detects the Ceph version in the wanted image, on this node or where a mon may run. Its Pod's termination message has the result. */
+export function versionJob(context: BuildContext, hostname?: string): Named<Job> {
   const labels = appLabels(apps.version, context.namespace);
   const settings = settingsOf(context, "cmdreporter");
   const { tolerations, affinity } = placementOf(context, "mon");
+  const nearMons = {
+    tolerations: leaveLostNode(tolerations),
+    ...(affinity?.nodeAffinity && { affinity: { nodeAffinity: affinity.nodeAffinity } }),
+  };
+  // a node with daemons may be cordoned, or have taints that only its own daemons tolerate
+  const place =
+    hostname === undefined ? nearMons : { nodeSelector: { "kubernetes.io/hostname": hostname }, tolerations: [{ operator: "Exists" }] };
   return {
     apiVersion: "batch/v1",
     kind: "Job",
-    metadata: ownedBy(context, names.versionJob, labels),
+    metadata: ownedBy(context, hostname === undefined ? names.versionJob : nodeObjectName(names.versionJob, hostname), labels),
     spec: {
       backoffLimit: 0,
       template: podTemplate(context, "cmdreporter", {
         labels,
         spec: {
-          tolerations: leaveLostNode(tolerations),
-          ...(affinity?.nodeAffinity ? { affinity: { nodeAffinity: affinity.nodeAffinity } } : {}),
+          ...place,
           serviceAccountName: serviceAccounts.reporter,
           automountServiceAccountToken: false,
           enableServiceLinks: false,

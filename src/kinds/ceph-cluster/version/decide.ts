@@ -4,6 +4,7 @@ import type { HealthReport } from "../../../ceph/commands/health.ts";
 import { isAtVersion, versionsOf } from "../../../ceph/daemons-at-version.ts";
 import { faultOfUpdate, faultsOf, type KnownFault } from "../../../ceph/known-faults.ts";
 import { majorOf } from "../../../ceph/releases.ts";
+import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import type { CephImage, DaemonImage } from "../../../daemons/image/daemon-images.ts";
 import { isUpdate, type VersionPlan } from "../../../daemons/image/plan-versions.ts";
 import { monType, osdType, updatedTypes } from "../pods/daemon-types.ts";
@@ -24,6 +25,13 @@ export type VersionRefusal =
   | { readonly type: "faultyUpdate"; readonly fault: KnownFault; readonly running: CephVersion }
   /** Ceph is in HEALTH_ERR with these errors. */
   | { readonly type: "unhealthy"; readonly errors: readonly string[] };
+
+/** A Job that has not answered yet. `againMs`: it has failed or was rejected, and the operator tries again after these milliseconds. */
+export interface Unanswered {
+  readonly trouble?: Trouble | undefined;
+  readonly againMs?: number | undefined;
+  readonly isRejected?: boolean;
+}
 
 /** The facts by which the operator checks the wanted image. */
 export interface VersionQuestion {
@@ -71,6 +79,11 @@ export function refusalOf(question: VersionQuestion): VersionRefusal | undefined
   const isNewer = compareCephVersions(oldest, wanted.version) < 0;
   const errors = health?.status === "HEALTH_ERR" ? errorsOf(health) : [];
   return isNewer && !hasBegun && errors.length > 0 && !skipUpgradeChecks ? { type: "unhealthy", errors } : undefined;
+}
+
+/** Whether the image has a later release than every daemon. Once a mon has it, there is no way back. */
+export function isNewRelease({ version }: CephImage, daemons: readonly DaemonImage[]): boolean {
+  return daemons.length > 0 && daemons.every((daemon) => daemon.version.major < version.major);
 }
 
 /** The refusal of a fault that the wanted version would bring to the cluster. A cluster that already has it everywhere loses nothing. */

@@ -1,19 +1,38 @@
 import { type CephVersion, compareCephVersions, formatCephVersion } from "../../../ceph/ceph-version.ts";
 import type { KnownFault } from "../../../ceph/known-faults.ts";
+import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
+import { sayObjects, sayTrouble, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { type CephImage, sayLabel } from "../../../daemons/image/daemon-images.ts";
+import { jobRetryMs } from "../../../kube/index.ts";
 import { names } from "../pass/names.ts";
 import type { ConditionReason } from "../pass/reasons.ts";
-import type { RunningType, VersionRefusal } from "./decide.ts";
+import type { RunningType, Unanswered, VersionRefusal } from "./decide.ts";
 
-/**
- * Reports that a Job is detecting the version of an image. `trouble` describes its Pod, and, if the Job failed, the retry interval in
- * milliseconds.
- */
-export function sayDetecting(image: string, trouble?: { readonly words: string; readonly againMs?: number }): string {
+/** Reports that a Job is detecting the version of an image, and what keeps it from answering. */
+export function sayDetecting(image: string, { trouble, againMs, isRejected }: Unanswered, now: number): string {
   const head = `Detecting Ceph version of ${image}`;
   if (trouble === undefined) return head;
-  const message = `${head}: Job ${names.versionJob} ${trouble.words}`;
-  return trouble.againMs === undefined ? message : `${message}; is it a Ceph image? The operator retries every ${trouble.againMs / 1000} s`;
+  const message = `${head}: Job ${names.versionJob} ${sayTrouble(trouble, now)}`;
+  const hasFailedSomehow = againMs !== undefined && isRejected !== true && remedyFor(trouble.detail) === undefined;
+  return hasFailedSomehow ? `${message}; is it a Ceph image? The operator retries every ${jobRetryMs / 1000} s` : message;
+}
+
+/** Of the `nodes` with daemons, `left` have not run the image yet. Those in `down` are not ready. */
+interface Trial {
+  readonly nodes: number;
+  readonly left: number;
+  readonly troubled: readonly Troubled[];
+  readonly down: readonly string[];
+}
+
+/** Reports how far the image of a new release has been tried on the nodes. */
+export function sayTrial({ label }: CephImage, { nodes, left, troubled, down }: Trial, now: number): string {
+  const are = down.length === 1 ? "is not ready; bring it back" : "are not ready; bring them back";
+  return [
+    `Trying the image of Ceph ${sayLabel(label)} on each node before the update: ${nodes - left} of ${nodes} have run it`,
+    ...sayTroubles(troubled, now),
+    ...(down.length === 0 ? [] : [`${sayObjects(down)} ${are}, or set continueUpgradeAfterChecksEvenIfNotHealthy`]),
+  ].join("; ");
 }
 
 /** Why the operator rejects an image, whatever version is running. */

@@ -95,7 +95,7 @@ describe("a version that damages data", () => {
 test.each([
   ["19.2.3", /runs Ceph 19\.2\.3, .*bluestore_elastic_shared_blobs.*70390\); update to 19\.2\.4 or later$/],
   ["19.2.4", /^Cluster created successfully$/],
-  ["20.2.0", /read affinity.*16839\), and .*allow_ec_optimizations.*71642\); update to 20\.2\.4 or later$/],
+  ["20.2.0", /read affinity.*16839\), and .*allow_ec_optimizations.*71642\); update to 20\.2\.5 or later$/],
 ])("a cluster with Ceph %s is Ready, and names the known faults", async (version, message) => {
   expect(await (await start(version)).condition("Ready")).toMatchObject({ status: "True", message: expect.stringMatching(message) });
 });
@@ -114,7 +114,7 @@ test("an update that is known to fail is refused, even with allowUnsupported", a
   await change(world, { image: imageOf("20.2.3") });
   expect(await world.condition("Ready")).toMatchObject({
     reason: "UpgradeRefused",
-    message: expect.stringMatching(/20\.2\.3, which lacks the cephx key type aes256k .*, but daemons run 19\.2\.6; use 20\.2\.4 or later/),
+    message: expect.stringMatching(/20\.2\.3, which lacks the cephx key type aes256k .*, but daemons run 19\.2\.6; use 20\.2\.5 or later/),
   });
   expect(await images(world)).toEqual([imageOf("19.2.6")]);
 

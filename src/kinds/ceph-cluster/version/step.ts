@@ -4,28 +4,13 @@ import { fsDump, withoutMds } from "../../../ceph/commands/fs.ts";
 import { osdDump } from "../../../ceph/commands/osd.ts";
 import { faultsOf } from "../../../ceph/known-faults.ts";
 import { orUndefined } from "../../../ceph/or-undefined.ts";
-import { jobTrouble } from "../../../daemons/diagnosis/job-trouble.ts";
-import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
-import { sayTrouble } from "../../../daemons/diagnosis/trouble.ts";
 import { daemonImages } from "../../../daemons/image/daemon-images.ts";
 import { lastingTypes } from "../../../daemons/image/lasting-types.ts";
 import { isUpdate, runningImage, type VersionPlan } from "../../../daemons/image/plan-versions.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { rotationOf } from "../../../daemons/key-rotation.ts";
 import { appOf, cephVersionLabel } from "../../../daemons/labels.ts";
-import { applier, fieldManager } from "../../../daemons/names.ts";
-import {
-  deleteStored,
-  isOutdated,
-  Job,
-  jobRetryMs,
-  type Pod,
-  podsOfJob,
-  rejectionOf,
-  retryAfter,
-  Secret,
-  type Stored,
-} from "../../../kube/index.ts";
+import { type Job, jobRetryMs, type Pod, podsOfJob, Secret } from "../../../kube/index.ts";
 import { sayWithoutMds } from "../../../reconcile/health/explain.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { hasExporters } from "../metrics/wants-exporters.ts";
@@ -35,10 +20,11 @@ import type { StepResult } from "../pass/outcome.ts";
 import { blocked, done, type Outcome, waiting } from "../pass/outcome.ts";
 import type { FoundVersion, Versions } from "../pass/versions.ts";
 import type { World } from "../pass/world.ts";
-import { updatedTypes, versionFields } from "../pods/daemon-types.ts";
+import { updatedTypes } from "../pods/daemon-types.ts";
 import { versionJob } from "./build.ts";
-import { otherVersions, refusalOf } from "./decide.ts";
+import { isNewRelease, otherVersions, refusalOf } from "./decide.ts";
 import { explainVersionRefusal, sayDetecting, sayFaults, sayGoingOn, sayOtherVersions, sayUnchecked, sayUnsupported } from "./explain.ts";
+import { endTrial, keepAsking, tryOnNodes } from "./jobs.ts";
 
 /**
  * Detects the Ceph version in the wanted image and decides whether the daemons may update to it. The version comes from the Pod of the
@@ -47,9 +33,11 @@ import { explainVersionRefusal, sayDetecting, sayFaults, sayGoingOn, sayOtherVer
  */
 export async function detectVersion(world: World, act: Act): Promise<StepResult<Versions>> {
   const { found, outcome } = await detect(world, act);
-  const refusal = found && (await refusalFor(world, act, found));
-  const target = refusal === undefined ? found : undefined;
   const daemons = daemonImages(world.deployments, updatedTypes);
+  const needsTrial = found !== undefined && isNewRelease(found, daemons) && !world.context.spec.upgrade.skipChecks;
+  if (!needsTrial) await endTrial(world, act);
+  const refusal = found && ((await refusalFor(world, act, found)) ?? (needsTrial ? await tryOnNodes(world, act, found) : undefined));
+  const target = refusal === undefined ? found : undefined;
   const plan: VersionPlan = { target, types: updatedTypes, daemons, lasting: lastingTypes(updatedTypes, world) };
   const architectures = world.nodes.flatMap(({ metadata }) => metadata.labels?.["kubernetes.io/arch"] ?? []);
   const remarks = [
@@ -86,30 +74,18 @@ async function detect(world: World, act: Act): Promise<{ found?: FoundVersion; o
     (found.hasCrash !== undefined || spec.crashCollector.disable) &&
     (found.hasExporter !== undefined || spec.monitoring.metricsDisabled);
   if (enough) return { found, outcome: done };
-  const asked = await ask(world, act, job, reported !== undefined);
+  const asked = await ask(world, act, reported !== undefined);
   return found === undefined ? { outcome: asked } : { found, outcome: done };
 }
 
-/**
- * Starts the detection Job. The operator deletes a Job that failed, lost its result or has another image; the next pass starts a new one.
- */
-async function ask(world: World, act: Act, job: Stored<Job> | undefined, isAnswered: boolean): Promise<Outcome> {
-  const { image } = world.context.spec;
-  const asking = waiting("DetectingVersion", sayDetecting(image), jobRetryMs);
-  if (job === undefined) {
-    const why = await rejectionOf(() => act.kube.apply(Job, versionJob(world.context), { fieldManager }));
-    if (why === undefined) return asking;
-    return blocked("DetectingVersion", sayDetecting(image, { words: sayTrouble(rejectionTrouble(why, versionFields)) }), jobRetryMs);
-  }
-  const isOther = requestedImageOf(job) !== image || isOutdated(job, versionJob(world.context), world, applier);
-  const againAfterMs = retryAfter(job, world.now);
-  if (isOther || againAfterMs === 0 || (job.status?.succeeded && !isAnswered))
-    await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
-  const trouble = isOther ? undefined : jobTrouble(world, job, versionFields);
-  if (trouble === undefined) return asking;
-  const words = sayTrouble(trouble, world.now);
-  if (againAfterMs === undefined) return waiting("DetectingVersion", sayDetecting(image, { words }), jobRetryMs);
-  return blocked("DetectingVersion", sayDetecting(image, { words, againMs: jobRetryMs }), Math.max(recheck.change, againAfterMs));
+/** Starts the detection Job, and says what keeps it from answering. */
+async function ask(world: World, act: Act, isAnswered: boolean): Promise<Outcome> {
+  const unanswered = await keepAsking(world, act, versionJob(world.context), isAnswered);
+  const message = sayDetecting(world.context.spec.image, unanswered, world.now);
+  const { againMs } = unanswered;
+  return againMs === undefined
+    ? waiting("DetectingVersion", message, jobRetryMs)
+    : blocked("DetectingVersion", message, Math.max(recheck.change, againMs));
 }
 
 /** Why the daemons cannot update to the detected version; undefined if they can. */

@@ -63,6 +63,7 @@ describe("an update of Ceph", () => {
     ]);
     expect(said).toEqual([
       "Detecting Ceph version of quay.io/ceph/ceph:v20.2.4; meanwhile the cluster stays at 18.2.7",
+      "Trying the image of Ceph 20.2.4 on each node before the update: 0 of 3 have run it; meanwhile the cluster stays at 18.2.7",
       "Updating mons: 0 of 3 at 20.2.4, 3 of 3 in quorum; mon.a is being changed",
       expect.stringMatching(/^Updating mons: 0 of 3 at 20.2.4, 2 of 3 in quorum; mon a on node1 is not ready \(since \d/),
       "Updating mons: 1 of 3 at 20.2.4, 3 of 3 in quorum; mon.b is being changed",

@@ -62,6 +62,11 @@ export const mutants = [
       'given["force-osd-removal"] !== "false"',
     ],
   ]),
+  ...inFile(`${cluster}/version/jobs.ts`, `${cluster}/version/jobs.test.ts`, [
+    ["release-despite-a-failed-trial", "reaches no mon", "job.status?.succeeded && requestedImageOf", "requestedImageOf"],
+    ["release-tried-with-another-image", "is tried again", " && requestedImageOf(job) === image.image", ""],
+    ["release-beside-a-node-that-is-down", "waits for a node", "open.length + down.length === 0", "open.length === 0"],
+  ]),
   ...inFile(`${cluster}/osd/rollout/require-release.ts`, `${cluster}/version/upgrade.test.ts`, [
     ["release-required-of-an-osd-that-is-down", "does not require the new release", "osd.in === 1 && osd.up === 0", "false"],
   ]),

@@ -1,0 +1,125 @@
+import { describe, expect, test } from "@jest/globals";
+import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { Deployment, Job, Node } from "../../../kube/kinds.ts";
+import { powerAnnotation } from "../../../simkube/index.ts";
+
+const key = { namespace: "rook-ceph", name: "rook-ceph" };
+const [old, next] = ["quay.io/ceph/ceph:v20.2.5", "quay.io/ceph/ceph:v21.2.0"];
+const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
+const nodeSelectorTerms = [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "NotIn", values: ["node4"] }] }];
+const placement = { all: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } } };
+const start = () => createSettledWorld({ nodes: 4, devices, spec: { cephVersion: { image: old, allowUnsupported: true }, placement } });
+
+/** Changes the spec, and runs the passes of five minutes. */
+async function change(world: TestWorld, spec: CephClusterSpec): Promise<void> {
+  await world.kube.mergePatch(CephCluster, key, { spec });
+  for (let pass = 0; pass < 20; pass += 1) {
+    await world.reconcile(key);
+    await world.clock.advance(15_000);
+  }
+}
+
+/** The nodes on which a Job has started with the new image, in order. `failing` cannot run it. */
+function watchTrials(world: TestWorld, failing?: string): string[] {
+  const nodes: string[] = [];
+  world.sim.faults.onStart(({ spec }, { metadata: { name = "" } }) => {
+    if (spec?.containers[0]?.image !== next || spec.nodeSelector === undefined) return undefined;
+    const isJob = spec.restartPolicy === "Never";
+    if (spec.containers[0].name === "cmd-reporter") nodes.push(name);
+    const failure = { exitCode: 127, log: "Fatal glibc error: CPU does not support x86-64-v3\n" };
+    return name !== failing ? undefined : isJob ? { type: "end", afterMs: 100, ...failure } : { type: "crash", ...failure };
+  });
+  return nodes;
+}
+
+async function monImages({ kube }: TestWorld): Promise<unknown[]> {
+  const mons = await kube.list(Deployment, { labels: { app: "rook-ceph-mon" } });
+  return [...new Set(mons.map(({ spec }) => spec?.template.spec?.containers[0]?.image))];
+}
+
+const trialJobs = async ({ kube }: TestWorld) =>
+  (await kube.list(Job)).map(({ metadata }) => metadata.name).filter((name) => name?.startsWith("rook-ceph-detect-version-"));
+
+const messages = (world: TestWorld) =>
+  world
+    .events()
+    .map(({ message }) => message)
+    .join("\n");
+
+describe("the image of a new release", () => {
+  test("runs once on each node with daemons, also on a cordoned one, and its Jobs go when the update begins", async () => {
+    const world = await start();
+    const tried = watchTrials(world);
+    await world.kube.mergePatch(Node, { name: "node3" }, { spec: { unschedulable: true } });
+
+    await change(world, { cephVersion: { image: next } });
+
+    expect(tried.toSorted()).toEqual(["node1", "node2", "node3"]);
+    expect(await monImages(world)).toContain(next);
+    expect(await trialJobs(world)).toEqual([]);
+  });
+
+  test("reaches no mon while a node cannot run it, and the user can go back", async () => {
+    const world = await start();
+    watchTrials(world, "node3");
+
+    await change(world, { cephVersion: { image: next }, continueUpgradeAfterChecksEvenIfNotHealthy: true });
+
+    expect(await monImages(world)).toEqual([old]);
+    expect(messages(world)).toMatch(
+      /2 of 3 have run it; Job rook-ceph-detect-version-node3 on node3 terminated .*CPU does not support x86-64-v3; this image needs a newer CPU.*stays at 20.2.5/,
+    );
+    await change(world, { cephVersion: { image: old } });
+    expect(await world.condition("Ready")).toMatchObject({ status: "True" });
+    expect(await trialJobs(world)).toEqual([]);
+  });
+
+  test("is tried again where another image has run", async () => {
+    const world = await start();
+    await world.kube.mergePatch(Node, { name: "node3" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.clock.advance(60_000);
+    await change(world, { cephVersion: { image: "quay.io/ceph/ceph:v21.1.0" } });
+    const tried = watchTrials(world);
+
+    await change(world, { cephVersion: { image: next } });
+
+    expect(tried.toSorted()).toEqual(["node1", "node2"]);
+  });
+
+  test("waits for a node that is down, unless the user goes on without it", async () => {
+    const world = await start();
+    await world.kube.mergePatch(Node, { name: "node3" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.clock.advance(60_000);
+    const said = async () => (await world.condition("Progressing"))?.message;
+
+    await change(world, { cephVersion: { image: next } });
+    expect(await monImages(world)).toEqual([old]);
+    expect(await said()).toContain(
+      "2 of 3 have run it; node3 is not ready; bring it back, or set continueUpgradeAfterChecksEvenIfNotHealthy",
+    );
+
+    await change(world, { continueUpgradeAfterChecksEvenIfNotHealthy: true });
+    expect(await said()).not.toContain("Trying the image");
+  });
+
+  test("is not tried with skipUpgradeChecks", async () => {
+    const world = await start();
+    const tried = watchTrials(world);
+
+    await change(world, { cephVersion: { image: next }, skipUpgradeChecks: true });
+
+    expect(tried).toEqual([]);
+    expect(await monImages(world)).toEqual([next]);
+  });
+});
+
+test("a later version of the same release is not tried on the nodes", async () => {
+  const world = await start();
+  world.kube.clearWrites();
+
+  await change(world, { cephVersion: { image: "quay.io/ceph/ceph:v20.2.6" } });
+
+  expect(await monImages(world)).toEqual(["quay.io/ceph/ceph:v20.2.6"]);
+  expect(world.kube.writes().filter(({ name }) => name.startsWith("rook-ceph-detect-version-"))).toEqual([]);
+});

@@ -14,11 +14,13 @@ RUN npm run build && rm -f dist/*.map dist/chunks/*.map \
  && cp node_modules/koffi/package.json node_modules/koffi/index.js /koffi/ \
  && cp -r "node_modules/koffi/build/koffi/linux_$([ "$TARGETARCH" = arm64 ] && echo arm64 || echo x64)" /koffi/build/koffi/
 
-FROM quay.io/ceph/ceph:v20.2.4
+FROM quay.io/ceph/ceph:v20.2.5
 COPY --from=build /usr/local/bin/node /usr/local/bin/node
 COPY --chmod=755 image/rook image/toolbox.sh /usr/local/bin/
 COPY --from=build /koffi /app/node_modules/koffi
 COPY --from=build /src/dist /app
+# Ceph's image has no compiled Python, and a Pod with a read-only root would compile the same modules for each command
+RUN python3 -m compileall -q -x '/(site-packages|dist-packages|tests?)/' "$(python3 -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')"
 RUN echo 'rook:x:2016:2016:Ceph operator:/var/lib/rook:/sbin/nologin' >>/etc/passwd \
  && echo 'rook:x:2016:' >>/etc/group \
  && install -d -o 2016 -g 2016 /etc/ceph /var/lib/rook

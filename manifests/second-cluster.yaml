@@ -176,7 +176,7 @@ metadata:
   namespace: rook-ceph-second
 spec:
   cephVersion:
-    image: quay.io/ceph/ceph:v20.2.4
+    image: quay.io/ceph/ceph:v20.2.5
   dataDirHostPath: /var/lib/rook-second
   mon:
     count: 3

@@ -63,7 +63,7 @@ const knownFaults: readonly KnownFault[] = [
       [20, 2, 0],
     ],
     isRefused: false,
-    instead: "20.2.4",
+    instead: "20.2.5",
     source: "https://github.com/rook/rook/issues/16839",
   },
   {
@@ -73,7 +73,7 @@ const knownFaults: readonly KnownFault[] = [
       [20, 2, 0],
     ],
     isRefused: false,
-    instead: "20.2.4",
+    instead: "20.2.5",
     source: "https://tracker.ceph.com/issues/71642",
   },
   {
@@ -87,7 +87,7 @@ const knownFaults: readonly KnownFault[] = [
       [19, 2, Infinity],
     ],
     isRefused: true,
-    instead: "20.2.4",
+    instead: "20.2.5",
     source: "https://github.com/ceph/ceph/pull/71803",
   },
 ];
@@ -108,6 +108,15 @@ export function faultsOf(version: CephVersion, architectures: readonly string[] 
 /** The fault of an update from one version to another; undefined if none is known. */
 export function faultOfUpdate(running: CephVersion, wanted: CephVersion): KnownFault | undefined {
   return knownFaults.find(({ versions, from }) => from !== undefined && isAmong(running, from) && isAmong(wanted, versions));
+}
+
+/**
+ * The version that mends these RGWs, if they refuse uploads whose Content-Type is not signed. That fault concerns only object stores.
+ * `rgw_sigv4_insecure` hides it, but reopens CVE-2026-54330.
+ */
+export function mendOfUploads({ major, minor, extra }: CephVersion): { readonly instead: string; readonly source: string } | undefined {
+  const isFaulty = ["19.2.6", "20.2.4"].includes(`${major}.${minor}.${extra}`);
+  return isFaulty ? { instead: "20.2.5", source: "https://github.com/ceph/ceph/pull/71192" } : undefined;
 }
 
 /** The defaults of options with which this version has to create OSDs; empty for most versions. */

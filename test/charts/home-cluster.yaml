@@ -1,4 +1,6 @@
 # The typical cluster of a home laboratory, with resources for small nodes; for the end-to-end tests of the charts.
+# the series, of which the test cluster has Debian's version
+cephImage: { tag: v20.2 }
 toolbox: { enabled: true }
 monitoring: { enabled: true, createPrometheusRules: true }
 cephClusterSpec:

@@ -95,7 +95,7 @@ describe.each(helmVersions)("with Helm %i", (version) => {
     expect(cluster["StorageClass images"]).toMatchObject({ parameters: { objectSize: "4194304", mapOptions: "", encrypted: "true" } });
     expect(cluster["CephCluster rook-ceph"]).toMatchObject({
       spec: {
-        cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" },
+        cephVersion: { image: "quay.io/ceph/ceph:v20.2.5" },
         cephConfig: { osd: { osd_memory_target: "4294967296", bdev_enable_discard: "true" } },
       },
     });

@@ -82,7 +82,7 @@ spec:
                       description: Allow Ceph versions newer than those that this operator supports.
                     image:
                       type: string
-                      description: Image of all Ceph daemons, such as quay.io/ceph/ceph:v20.2.4. Changing it updates the daemons in the order that Ceph requires.
+                      description: Image of all Ceph daemons, such as quay.io/ceph/ceph:v20.2.5. Changing it updates the daemons in the order that Ceph requires.
                     imagePullPolicy:
                       type: string
                       description: When nodes pull the image. Defaults to IfNotPresent.

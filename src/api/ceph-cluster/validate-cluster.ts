@@ -56,7 +56,7 @@ export function validateCluster(spec: CephClusterSpec): ClusterProblem[] {
 
 function checkCluster(spec: CephClusterSpec, normal: NormalizedClusterSpec, within: Within): void {
   const add = within({ type: "cluster" });
-  if (normal.image === "") add("cephVersion.image", spec.cephVersion?.image, "it must be a Ceph image, such as quay.io/ceph/ceph:v20.2.4");
+  if (normal.image === "") add("cephVersion.image", spec.cephVersion?.image, "it must be a Ceph image, such as quay.io/ceph/ceph:v20.2.5");
   if (!/^\/\S/.test(normal.dataDirHostPath))
     add("dataDirHostPath", spec.dataDirHostPath, "it must be a host directory for the mons' data, such as /var/lib/rook");
   else if (takenFolders.includes(posix.normalize(normal.dataDirHostPath)))

@@ -2,7 +2,8 @@ import { type CephObjectStore, gatewayOf, isExternal, joinedZoneOf, names } from
 import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { givenPool } from "../../api/shared/zone-pools.ts";
 import { refusalCode } from "../../ceph/gateway/gateway.ts";
-import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
+import { mendOfUploads } from "../../ceph/known-faults.ts";
+import { type CephImage, imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { youngest } from "../../daemons/pod/pods.ts";
 import { type Deployment, Node, Service } from "../../kube/index.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
@@ -15,7 +16,7 @@ import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.
 import { whyNotDefault } from "../../rgw/default-realm.ts";
 import { findJoinedSite } from "../../rgw/joined-site.ts";
 import { ensureZonePools, rootStateOf } from "../../rgw/zone-pools.ts";
-import { hasOldSettings, majorOf, rgwBudget, rgwDaemons, rgwService } from "./build.ts";
+import { hasOldSettings, rgwBudget, rgwDaemons, rgwService } from "./build.ts";
 import { checkCertificate } from "./certificate.ts";
 import { explainStore, type StoreFact } from "./explain.ts";
 import { type ServedZone } from "./flags.ts";
@@ -41,7 +42,7 @@ export async function reconcileStore(world: World, act: Act, steps: Steps): Prom
   }
   const { found: rgws } = await run("rgw lookup", () => observeRgws(world, act));
   if (rgws === undefined) return {};
-  const { seen, zone, deployment, major } = rgws;
+  const { seen, zone, deployment, image } = rgws;
   const status = statusOf(object, deployment);
   const former = zoneToLeave(object, zone, deployment);
   if (former !== undefined && !isDone(await run("change of zone", () => checkMove(world, act, former)))) return status;
@@ -59,11 +60,11 @@ export async function reconcileStore(world: World, act: Act, steps: Steps): Prom
 
   const canRunGateways = site !== undefined || deployment !== undefined;
   if (zone !== undefined && secrets !== undefined && canRunGateways) {
-    if (major !== undefined) await run("options", () => ensureOptions(world, act, secrets, major));
+    if (image !== undefined) await run("options", () => ensureOptions(world, act, secrets, image.version.major));
     await run("rgws", () => ensureRgws(world, act, { ...rgws, zone }, secrets));
   }
   const made = site && (await run("admin user", () => ensureAdminUser(world, act, site, { ...seen, answers })));
-  report(checkAnswers(world, answers, seen, major));
+  report(checkAnswers(world, answers, seen, image));
   const keys = admin?.gateway.keys ?? made?.found;
   if (site !== undefined && keys !== undefined)
     await run("dashboard user", () => ensureDashboardUser(world, act, site, { gateway: admin?.gateway, keys }));
@@ -76,8 +77,8 @@ interface Rgws {
   readonly zone: ServedZone | undefined;
   readonly deployment: Deployment | undefined;
   readonly replacement: ReturnType<typeof replacementOf>;
-  /** The major version of Ceph that they run, or will; undefined while that of the mons is unknown. */
-  readonly major: number | undefined;
+  /** The image that they run, or will; undefined while that of the mons is unknown. */
+  readonly image: CephImage | undefined;
 }
 
 async function observeRgws(world: World, act: Act): Promise<StepResult<Rgws>> {
@@ -86,7 +87,7 @@ async function observeRgws(world: World, act: Act): Promise<StepResult<Rgws>> {
   const deployment = seen.own.find(({ metadata }) => metadata.name === names.deployment(name));
   const replacement = replacementOf(deployment, { now: world.now, nodes: await act.kube.list(Node), pods: seen.pods });
   const image = (deployment && imageOfDeployment(deployment)) ?? seen.oldest;
-  return { outcome: done, found: { seen, zone, deployment, replacement, major: image && majorOf(image) } };
+  return { outcome: done, found: { seen, zone, deployment, replacement, image } };
 }
 
 /** Without usable Secrets, the Service keeps the ports of the RGWs that run. A missing one is created, because OpenShift issues a certificate for it. */
@@ -150,7 +151,7 @@ function checkAnswers(
   { object, now }: World,
   answers: Answers | undefined,
   seen: DaemonsSeen | undefined,
-  major = 20,
+  image?: CephImage,
 ): StepResult<never, StoreReason> {
   if (answers === undefined) return { outcome: notYet };
   if (answers.type === "noKeys") return { outcome: answers.outcome };
@@ -170,7 +171,9 @@ function checkAnswers(
   if (admin === undefined) facts.push({ type: "noAdminApi" });
   else if ("error" in admin) facts.push({ type: "noAdminOps", url: admin.url, words: admin.error.words });
   if (securePort && !isExternal(object) && tlsSecretOf(object) === undefined) facts.push({ type: "noCertificate" });
-  if (readAffinity !== undefined && major < 20) facts.push({ type: "noReadAffinity" });
+  if (readAffinity !== undefined && image !== undefined && image.version.major < 20) facts.push({ type: "noReadAffinity" });
+  const mend = image && mendOfUploads(image.version);
+  if (image && mend) facts.push({ type: "refusesUploads", label: image.label, ...mend });
   if ((instances ?? 0) < 0) facts.push({ type: "negativeInstances" });
   const ownPools = (["metadataPool", "dataPool"] as const).filter((field) => givenPool(object.spec[field]) !== undefined);
   if (joinedZoneOf(object) !== undefined && ownPools.length > 0) facts.push({ type: "poolsOfZone", fields: ownPools });

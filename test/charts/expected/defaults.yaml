@@ -10,7 +10,7 @@ kind: CephCluster
 metadata: { name: rook-ceph, namespace: rook-ceph }
 spec:
   monitoring: { enabled: false, metricsDisabled: false } # Rook's chart ignores the value metricsDisabled
-  cephVersion: { image: quay.io/ceph/ceph:v20.2.4, allowUnsupported: false }
+  cephVersion: { image: quay.io/ceph/ceph:v20.2.5, allowUnsupported: false }
   cleanupPolicy:
     allowUninstallWithVolumes: false
     confirmation: ""

@@ -12,7 +12,7 @@ import { eventually } from "../support/eventually.ts";
 import { kernelNode } from "../support/kernel-node.ts";
 import { applyObjects, execInPod, getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace } from "../support/operator.ts";
-import { filledIn } from "../support/reader.ts";
+import { filledIn, useCephOfNodes } from "../support/reader.ts";
 import { run } from "../support/run.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
 import { commitWorkingTree, UserFolder } from "../support/user-folder.ts";
@@ -44,6 +44,7 @@ async function edit(file: string, change: (document: Document) => void): Promise
 
 /** What the test cluster needs: named disks, a machine with a full disk and Debian's mgr, and applications on the node with a kernel. */
 async function adaptManifests(folder: string, cluster: string, storage: object): Promise<void> {
+  await useCephOfNodes(folder);
   await edit(join(folder, cluster), (document) => {
     document.setIn(["spec", "storage"], storage);
     document.setIn(["spec", "cephConfig", "mon", "mon_data_avail_warn"], "1");

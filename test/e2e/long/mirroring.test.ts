@@ -83,7 +83,9 @@ describe("two CephClusters that mirror each other", () => {
       });
       const lean = { dashboard: { enabled: false }, crashCollector: { disable: true }, dataDirHostPath: `/var/lib/${namespace}` };
       await applyCeph(namespace, "CephCluster", clusterName, { ...spec, ...lean });
-      await applyText((await manifest("toolbox.yaml")).replaceAll("namespace: rook-ceph", `namespace: ${namespace}`));
+      await applyText(
+        await testCluster.withCephImage((await manifest("toolbox.yaml")).replaceAll("namespace: rook-ceph", `namespace: ${namespace}`)),
+      );
     }
     for (const namespace of both) {
       await whenReady(namespace, "cephcluster", clusterName, 300);

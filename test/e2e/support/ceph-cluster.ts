@@ -1,6 +1,6 @@
-import { fileURLToPath } from "node:url";
+import { readFile } from "node:fs/promises";
 import type { KubeObject } from "../../../src/kube/object.ts";
-import { applyObjects, execInPod, execInPodBytes, getObject, kubectl } from "./kubectl.ts";
+import { applyObjects, applyText, execInPod, execInPodBytes, getObject, kubectl } from "./kubectl.ts";
 import { namespace } from "./operator.ts";
 import type { RunOptions } from "./run.ts";
 import { testCluster } from "./test-cluster.ts";
@@ -53,7 +53,7 @@ export async function cephCluster(shape: CephClusterShape): Promise<KubeObject &
     kind: "CephCluster",
     metadata: { name: clusterName, namespace },
     spec: {
-      cephVersion: { image: await testCluster.cephImage() },
+      cephVersion: { image: await testCluster.cephImage(), ...(process.env["CEPH_IMAGE"] && { allowUnsupported: true }) },
       dataDirHostPath: "/var/lib/rook",
       mon: { count: shape.mons, allowMultiplePerNode: false },
       mgr: { count: shape.mgrs, allowMultiplePerNode: false },
@@ -103,7 +103,7 @@ export async function waitForReady(seconds = 180): Promise<void> {
 
 /** Deploys the toolbox, as a user would, and waits until it is ready. */
 export async function deployToolbox(): Promise<void> {
-  await kubectl(["apply", "--server-side", "-f", fileURLToPath(new URL("../../../manifests/toolbox.yaml", import.meta.url))]);
+  await applyText(await testCluster.withCephImage(await readFile(new URL("../../../manifests/toolbox.yaml", import.meta.url), "utf8")));
   await kubectl(["rollout", "status", "-n", namespace, "deploy/rook-ceph-tools", "--timeout=60s"]);
 }
 

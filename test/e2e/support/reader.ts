@@ -23,6 +23,7 @@ export class Reader {
     await writeFile(join(folder, "bin/jackdaw"), `#!/bin/sh\nexec '${process.execPath}' '${top}/dist/main.mjs' "$@"\n`, { mode: 0o755 });
     await symlink(join(testCluster.state, "bin/helm"), join(folder, "bin/helm"));
     for (const name of ["manifests", "charts"]) await cp(join(top, name), join(folder, name), { recursive: true });
+    await useCephOfNodes(join(folder, "manifests"));
     return new Reader(folder);
   }
 
@@ -55,6 +56,14 @@ export class Reader {
     let printed = "";
     for (const block of blocks) printed += await this.do(block);
     return printed;
+  }
+}
+
+/** Gives the manifests in a copy of that folder a Ceph image that the nodes have. */
+export async function useCephOfNodes(manifests: string): Promise<void> {
+  for (const name of ["cluster.yaml", "cluster-test.yaml", "second-cluster.yaml", "toolbox.yaml"]) {
+    const file = join(manifests, name);
+    await writeFile(file, await testCluster.withCephImage(await readFile(file, "utf8")));
   }
 }
 

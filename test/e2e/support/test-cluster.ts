@@ -10,6 +10,8 @@ export const top = fileURLToPath(new URL("../../..", import.meta.url));
 
 const state = process.env["CLUSTER_STATE"] ?? "/var/tmp/testcluster";
 const script = join(top, "test/cluster/cluster");
+/** A file with the image that Ceph's daemons are to run instead of Debian's. */
+const givenImage = process.env["CEPH_IMAGE"];
 
 /** The real Kubernetes of `test/cluster`, on this machine: one at a time. */
 export const testCluster = {
@@ -30,13 +32,14 @@ export const testCluster = {
 
   /**
    * Starts it with this many nodes, `node1` and so on, all Ready and without a disk; one that is up already is ended first. `isDualStack`: there are
-   * addresses of IPv6 too, behind those of IPv4. `isNodev`: the containers' root file systems allow no devices.
+   * addresses of IPv6 too, behind those of IPv4. `isNodev`: the containers' root file systems allow no devices. `syncFrequency` is that of the kubelets.
    */
-  async up(nodes: number, { isDualStack = false, isNodev = false } = {}): Promise<void> {
+  async up(nodes: number, { isDualStack = false, isNodev = false, syncFrequency = "" } = {}): Promise<void> {
     if (process.env["E2E_LANE"] === "alone") throw new Error("this file needs the test cluster: take it out of `alone` in sequencer.cjs");
     await purge();
-    const env = { CLUSTER_DUAL_STACK: isDualStack ? "1" : "", CLUSTER_NODEV: isNodev ? "1" : "" };
+    const env = { CLUSTER_DUAL_STACK: isDualStack ? "1" : "", CLUSTER_NODEV: isNodev ? "1" : "", CLUSTER_SYNC_FREQUENCY: syncFrequency };
     await run(script, ["up", String(nodes)], { seconds: 300, env });
+    if (givenImage) await testCluster.loadImage(givenImage);
   },
 
   /**
@@ -108,12 +111,19 @@ export const testCluster = {
 
   /** Gives every node the images of a tar. */
   async loadImage(tar: string): Promise<void> {
-    await run(script, ["load", tar]);
+    await run(script, ["load", tar], { seconds: 600 });
   },
 
-  /** A Ceph image that the nodes have: the newest, or that of another of Debian's suites. */
-  async cephImage(suite: "sid" | "trixie" = "sid"): Promise<string> {
-    return (await readFile(join(state, `images/ceph-${suite}.name`), "utf8")).trim();
+  /** A Ceph image that the nodes have: that of one of Debian's suites; by default the one in `CEPH_IMAGE`, or else the newest. */
+  async cephImage(suite?: "sid" | "trixie"): Promise<string> {
+    if (suite !== undefined || !givenImage) return (await readFile(join(state, `images/ceph-${suite ?? "sid"}.name`), "utf8")).trim();
+    const [{ RepoTags }] = JSON.parse(await run("tar", ["-xOf", givenImage, "manifest.json"])) as [{ RepoTags: [string] }];
+    return RepoTags[0];
+  },
+
+  /** The text of a manifest, with a Ceph image that the nodes have in the place of the recommended one. */
+  async withCephImage(manifest: string): Promise<string> {
+    return manifest.replaceAll(/quay\.io\/ceph\/ceph:v[\d.]+/g, await testCluster.cephImage());
   },
 };
 

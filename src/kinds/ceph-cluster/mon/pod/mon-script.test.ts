@@ -96,7 +96,8 @@ test.each([
   ["an MDS takes over", 'echo \'{"checks":{"FS_DEGRADED":{}}}\'', "2 8 "],
   ["an MDS has taken over", 'echo \'{"checks":{"MDS_INSUFFICIENT_STANDBY":{}}}\'', "2 8 "],
   ["no other daemon ends", 'echo \'{"checks":{"MON_DISK_LOW":{}}}\'', "2 "],
-  ["the mons do not answer", "return 124", "2 "],
+  ["the answer takes too long", "return 124", "2 8 "],
+  ["the mons refuse the question", "return 13", "2 "],
 ])("if %s, a mon delays its end by these seconds", (_, answer, seconds) => {
   const standIns = `sleep() { printf '%s ' "$1"; }; timeout() { ${answer}; }\n`;
 

@@ -128,7 +128,7 @@ describe("the pages", () => {
     const [build = "", deploy = ""] = commandBlocks("README.md")
       .filter(({ section }) => section === "Deploy it")
       .map(({ commands }) => commands);
-    const [, built, pushed] = /^docker build -t (\S+) \. && docker push (\S+)$/m.exec(build) ?? [];
+    const [, built, pushed] = /^docker build --platform \S+ -t (\S+) \. && docker push (\S+)$/m.exec(build) ?? [];
     const dockerfile = textOf("Dockerfile");
     const copied = [...dockerfile.matchAll(/^COPY (?!--from)(?:--\S+ )?(.+) \S+$/gm)].flatMap(([, paths = ""]) => paths.split(" "));
     const ignored = textOf(".dockerignore").split("\n");

@@ -13,21 +13,18 @@ jobs:
     # the end-to-end tests build a Kubernetes of network namespaces and loop devices: root, on Debian
     container:
       image: debian:bookworm
-      options: --privileged
+      # the kubelets need the machine's root cgroup, the disks its /dev, and containerd a folder that is no overlay
+      options: --privileged --cgroupns=host
+      volumes: ["/dev:/dev", /var/tmp]
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git make gcc libc6-dev python3 fdisk xz-utils
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git make gcc libc6-dev python3 fdisk xz-utils bzip2
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
           node-version-file: .node-version
-      - uses: actions/setup-go@v5
+      # for Kubernetes, Python 3.9 and the checkers
+      - uses: mamba-org/setup-micromamba@v2
         with:
-          go-version: stable
-          cache: false
-      # Debian 12 has no ruff; .ci/run installs the other checkers
-      - uses: astral-sh/ruff-action@v3
-        with:
-          args: --version
-      - run: GOBIN=/usr/local/bin go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+          init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run

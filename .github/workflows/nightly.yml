@@ -1,4 +1,5 @@
-# Everything that .ci/run has no time for: all crash plans, in shards, all mutants, the long end-to-end tests, the CSI drivers, and Kubernetes 1.30.
+# Everything that .ci/run has no time for: all crash plans, in shards, all mutants, the long end-to-end tests, the CSI drivers, Kubernetes 1.30,
+# the Dockerfile, and Ceph's official images.
 name: nightly
 on:
   schedule:
@@ -50,12 +51,19 @@ jobs:
       fail-fast: false
       matrix:
         target: [e2e-all, chaos, e2e-csi, e2e KUBERNETES=1.30]
+        ceph: [""]
+        include:
+          - { target: e2e, ceph: v19.2.6 }
+          - { target: e2e, ceph: v20.2.5 }
+          - { target: e2e, ceph: v21.2.0 }
     # the end-to-end tests build a Kubernetes of network namespaces and loop devices: root, on Debian
     container:
       image: debian:bookworm
-      options: --privileged
+      # the kubelets need the machine's root cgroup, the disks its /dev, and containerd a folder that is no overlay
+      options: --privileged --cgroupns=host
+      volumes: ["/dev:/dev", /var/tmp]
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git make gcc libc6-dev python3 fdisk xz-utils skopeo
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git make gcc libc6-dev python3 fdisk xz-utils bzip2 skopeo
       - uses: actions/checkout@v4
         with:
           # a test builds the images of earlier releases
@@ -72,4 +80,16 @@ jobs:
         run: |
           node test/e2e/csi/check-images.ts >save-images.sh || sh -e save-images.sh
           rm save-images.sh
+      - name: save the official image of Ceph
+        if: matrix.ceph != ''
+        run: |
+          image=quay.io/ceph/ceph:${{ matrix.ceph }}
+          skopeo copy "docker://$image" "docker-archive:/var/tmp/ceph.tar:$image"
+          echo CEPH_IMAGE=/var/tmp/ceph.tar >>"$GITHUB_ENV"
       - run: make ${{ matrix.target }}
+  image:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - run: docker build --tag jackdaw . && docker run --rm jackdaw version

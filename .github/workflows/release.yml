@@ -24,23 +24,12 @@ jobs:
           node-version-file: .node-version
           registry-url: https://registry.npmjs.org
       - uses: azure/setup-helm@v4
-      - name: check the tag
+      - name: pack the package and the charts
         run: |
-          version=$(node --print 'require("./package.json").version')
-          [ "$GITHUB_REF_NAME" = "v$version" ] || { echo "the tag is $GITHUB_REF_NAME, but package.json has the version $version" >&2; exit 1; }
-          printf '%s\n' "VERSION=$version" "IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}" >>"$GITHUB_ENV"
-      - name: pack the charts
-        run: |
-          # the published chart installs the published image
-          sed -i -e "s|repository: jackdaw/operator$|repository: $IMAGE|; s|tag: dev$|tag: $VERSION|; /There is no released image/d" charts/rook-ceph/values.yaml
-          sed -i -e "s|\"jackdaw/operator\",\"tag\":\"dev\"|\"$IMAGE\",\"tag\":\"$VERSION\"|" charts/rook-ceph/files/value-defaults.json
-          helm package charts/* --version "$VERSION" --app-version "$VERSION" --destination build/charts
-      - name: pack the package
-        run: |
-          npm ci
-          # npm accepts a provenance only from the repository that the package names
-          npm pkg set repository="git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
-          npm pack --pack-destination build
+          image=ghcr.io/${GITHUB_REPOSITORY,,}
+          make install
+          tools/release "$GITHUB_REF_NAME" "$image" build/release
+          printf '%s\n' "VERSION=${GITHUB_REF_NAME#v}" "IMAGE=$image" "COMMIT=${GITHUB_SHA::12}" >>"$GITHUB_ENV"
       - uses: docker/setup-qemu-action@v3
       - uses: docker/setup-buildx-action@v3
       - uses: docker/login-action@v3
@@ -51,16 +40,18 @@ jobs:
       - name: publish the image
         uses: docker/build-push-action@v6
         with:
+          context: build/release/sources
+          build-args: JACKDAW_COMMIT=${{ env.COMMIT }}
           platforms: linux/amd64,linux/arm64
           push: true
           tags: ${{ env.IMAGE }}:${{ env.VERSION }}
           labels: org.opencontainers.image.source=${{ github.server_url }}/${{ github.repository }}
       - name: publish the charts
-        run: for chart in build/charts/*.tgz; do helm push "$chart" "oci://$IMAGE/charts"; done
+        run: for chart in build/release/charts/*.tgz; do helm push "$chart" "oci://$IMAGE/charts"; done
       - name: publish the package
         env:
           GH_TOKEN: ${{ github.token }}
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
         run: |
-          gh release create "$GITHUB_REF_NAME" --verify-tag --notes "The changes are in CHANGELOG.md. The image is $IMAGE:$VERSION." build/*.tgz build/charts/*.tgz
-          [ -z "$NODE_AUTH_TOKEN" ] || npm publish "./build/jackdaw-$VERSION.tgz" --provenance --access public
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes "The changes are in CHANGELOG.md. The image is $IMAGE:$VERSION." build/release/*.tgz build/release/charts/*.tgz
+          [ -z "$NODE_AUTH_TOKEN" ] || npm publish "./build/release/jackdaw-$VERSION.tgz" --provenance --access public

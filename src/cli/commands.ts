@@ -96,7 +96,10 @@ export const commands = {
     summary: "print the objects that install the operator",
     details: "It prints the CRDs, the operator with its rights, and the CSI drivers. Apply the CRDs first.",
     flags: {
-      image: { value: "IMAGE", about: "the operator's image; required without --crds" },
+      image: {
+        value: "IMAGE",
+        about: "the operator's image; default: that of the release. A build from a clone needs it, except with --crds",
+      },
       ...namespaceFlag("the operator's namespace; default: rook-ceph"),
       crds: { about: "print only the CRDs" },
       "no-csi": { about: "leave out the CSI drivers" },

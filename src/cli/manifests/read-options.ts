@@ -21,9 +21,14 @@ const imageReference =
 /** ceph-csi-operator labels Pods with `NAMESPACE.cephfs.csi.ceph.com-ctrlplugin`, and a label's value has at most 63 characters. */
 const longestCsiNamespace = 63 - ".cephfs.csi.ceph.com-ctrlplugin".length;
 
-/** Reads the flags of `jackdaw manifests`. `--crds` accepts all others, so that both steps can have the same ones. @throws SettingsError */
-export function readManifestOptions(given: ManifestFlags): ManifestOptions {
-  const { image } = given;
+/**
+ * Reads the flags of `jackdaw manifests`. `--crds` accepts all others, so that both steps can have the same ones. `published` is the image of
+ * the release, if this program is one.
+ *
+ * @throws SettingsError
+ */
+export function readManifestOptions(given: ManifestFlags, published?: string): ManifestOptions {
+  const { image = published } = given;
   if (image === undefined && !given.crds)
     throw new SettingsError(
       "--image is required: the operator's image, such as registry.example.com/jackdaw:0.1.0; only --crds needs none",

@@ -5,8 +5,17 @@ import type { ManifestOptions } from "./read-options.ts";
 /** The texts of the files in manifests/ that make up an installation. */
 export type ManifestFiles = Readonly<Record<"bucketClaims" | "common" | "crds" | "csi" | "csiCrds" | "operator" | "protection", string>>;
 
-/** The namespace, the image and the policy that these files name. */
-const inFiles = { namespace: "rook-ceph", image: "jackdaw/operator:dev", policy: "keep-ceph.rook-ceph" } as const;
+/** The namespace and the policy that these files name. */
+const inFiles = { namespace: "rook-ceph", policy: "keep-ceph.rook-ceph" } as const;
+
+/** The image of a clone, which no registry has. */
+const unpublished = "jackdaw/operator:dev";
+
+/** The image that a release has written into the files; undefined for those of a clone. */
+export function publishedImage({ operator }: ManifestFiles): string | undefined {
+  const [, image] = /^ *image: (\S+)$/m.exec(operator) ?? [];
+  return image === unpublished ? undefined : image;
+}
 
 /** The objects of an installation as YAML, each after those that it needs. Without an image, only the CRDs. */
 export function renderManifests(files: ManifestFiles, options: ManifestOptions): string {
@@ -18,10 +27,11 @@ export function renderManifests(files: ManifestFiles, options: ManifestOptions):
   // the policy comes last, so that `kubectl delete` of this text meets its refusal before it removes the policy
   if (hasProtection) texts.push(files.protection);
   const objects = texts.flatMap((text) => parseAllDocuments(text)).map((document) => document.toJS() as KubeObject);
+  const written = publishedImage(files) ?? unpublished;
   const replace = (key: unknown, value: unknown) => {
     if (key === "namespace" && value === inFiles.namespace) return namespace;
     if (value === inFiles.policy) return `keep-ceph.${namespace}`;
-    return key === "image" && value === inFiles.image ? image : value;
+    return key === "image" && value === written ? image : value;
   };
   // kubectl reads YAML 1.1, in which a namespace such as `on` needs quotes
   const documents = objects.map((object) => stringify(renamed(object, namespace), replace, { version: "1.1", lineWidth: 0 }));

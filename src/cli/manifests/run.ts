@@ -6,9 +6,10 @@ import csiCrds from "../../../manifests/csi-crds.yaml" with { type: "text" };
 import operator from "../../../manifests/operator.yaml" with { type: "text" };
 import protection from "../../../manifests/protection.yaml" with { type: "text" };
 import { type ManifestFlags, readManifestOptions } from "./read-options.ts";
-import { renderManifests } from "./render.ts";
+import { publishedImage, renderManifests } from "./render.ts";
 
 /** What `jackdaw manifests` prints. The files are part of the bundle, so the command also works in the operator's image. @throws SettingsError */
 export function runManifests(flags: ManifestFlags): string {
-  return renderManifests({ bucketClaims, common, crds, csi, csiCrds, operator, protection }, readManifestOptions(flags));
+  const files = { bucketClaims, common, crds, csi, csiCrds, operator, protection };
+  return renderManifests(files, readManifestOptions(flags, publishedImage(files)));
 }

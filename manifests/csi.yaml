@@ -1081,6 +1081,9 @@ spec:
     serviceAccountName: rook-ceph-csi-rbd-nodeplugin
   controllerPlugin:
     priorityClassName: system-cluster-critical
+    containerExtraArgs:
+      csi-provisioner:
+        - --retry-interval-max=10s
     serviceAccountName: rook-ceph-csi-rbd-ctrlplugin
   imageSet:
     name: rook-csi-operator-image-set-configmap
@@ -1097,6 +1100,9 @@ spec:
     serviceAccountName: rook-ceph-csi-cephfs-nodeplugin
   controllerPlugin:
     priorityClassName: system-cluster-critical
+    containerExtraArgs:
+      csi-provisioner:
+        - --retry-interval-max=10s
     serviceAccountName: rook-ceph-csi-cephfs-ctrlplugin
   imageSet:
     name: rook-csi-operator-image-set-configmap

@@ -1,6 +1,7 @@
 import { CephCluster } from "./api/ceph-cluster/ceph-cluster.ts";
 import type { CephConnector } from "./ceph/ceph.ts";
 import { createLane } from "./ceph/lane.ts";
+import { relayConfig } from "./csi/configure/config-relay.ts";
 import { createCsiProbe } from "./csi/configure/csi-probe.ts";
 import type { HostAccess } from "./daemons/pod/host-access.ts";
 import { daemonTypes, dependentKinds, operatorKinds, wantedDaemons } from "./kinds/index.ts";
@@ -128,6 +129,8 @@ export function assembleOperator(parts: OperatorParts): Operator {
   const dependencies = dependenciesOf(parts, { kube: manager.kube, connector, events: manager.events, hasCsi: () => csi.hasCsi() });
   controllers.push(...operatorKinds.map((definition) => addController(manager, definition, dependencies, looksAgain)));
   manager.add(csi);
+  if (looksAgain)
+    manager.add({ name: "csi-config", run: ({ stop }) => relayConfig({ kube, clock, log, namespace }, stop), health: () => undefined });
   return { manager, triggerAll: () => triggerAll(), close: () => connector.close() };
 }
 

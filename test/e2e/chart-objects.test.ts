@@ -231,7 +231,11 @@ test.each(["rook-ceph", "rook-ceph-cluster"] as const)("a Driver of %s has all i
     ...rest,
     imageSet: { name: "rook-csi-operator-image-set-configmap" },
     snapshotPolicy: "volumeSnapshot",
-    controllerPlugin: { priorityClassName: "system-cluster-critical", serviceAccountName: `rook-ceph-csi-${type}-ctrlplugin` },
+    controllerPlugin: {
+      priorityClassName: "system-cluster-critical",
+      serviceAccountName: `rook-ceph-csi-${type}-ctrlplugin`,
+      containerExtraArgs: { "csi-provisioner": ["--retry-interval-max=10s"] },
+    },
     nodePlugin: { ...nodePlugin, priorityClassName: "system-node-critical", serviceAccountName: `rook-ceph-csi-${type}-nodeplugin` },
   });
 

@@ -21,6 +21,12 @@ export function driversIn(kube: Pick<StoredReader, "list">, namespace: string): 
   return unlessKubeError(kube.list(Driver, { namespace }), "notFound", "forbidden");
 }
 
+/** Selects the Pods of these drivers: those that create volumes, and those that mount them. */
+export function podsOfDrivers(drivers: readonly Stored<Driver>[], namespace: string) {
+  const values = drivers.flatMap(({ metadata: { name } }) => [`${name}-ctrlplugin`, `${name}-nodeplugin`]);
+  return { namespace, expressions: [{ key: "app", operator: "In", values } as const] };
+}
+
 /** The StorageClasses for volumes in the cluster of a namespace. */
 export function classesOf(all: readonly Stored<StorageClass>[], namespace: string): Stored<StorageClass>[] {
   return all.filter(({ provisioner, parameters }) => provisioner.endsWith(driverSuffix) && parameters?.["clusterID"] === namespace);

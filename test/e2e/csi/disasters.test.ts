@@ -2,13 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import {
-  addCsiImages,
-  installOperator,
-  installSmallCluster,
-  whenDriversKnowCeph,
-  whenSmallClusterIsReady,
-} from "../support/csi-cluster.ts";
+import { addCsiImages, installOperator, installSmallCluster, whenSmallClusterIsReady } from "../support/csi-cluster.ts";
 import { keepDisk, loseEtcd, recover } from "../support/disasters.ts";
 import { kernelNode } from "../support/kernel-node.ts";
 import { applyObjects, execInPod, kubectl } from "../support/kubectl.ts";
@@ -43,7 +37,6 @@ async function startApplication(): Promise<void> {
   };
   const pod = { apiVersion: "v1", kind: "Pod", metadata: metadata("application"), spec };
   const claims = [volumeClaim("block", "ceph-block", "ReadWriteOnce"), volumeClaim("shared", "ceph-filesystem", "ReadWriteMany")];
-  await whenDriversKnowCeph();
   await applyObjects(...claims, bucketClaim, pod);
   await kubectl(["wait", "--for=condition=Ready", "pod/application", "--timeout=500s"], { seconds: 510 });
 }

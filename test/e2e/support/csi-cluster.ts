@@ -80,17 +80,3 @@ export async function whenSmallClusterIsReady(): Promise<void> {
   const kinds = "cephcluster,cephblockpool,cephfilesystem,cephfilesystemsubvolumegroup,cephobjectstore";
   await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=600s", kinds, "--all"], { seconds: 620 });
 }
-
-/**
- * Waits until the kubelet has given the cluster's address to the drivers that create volumes. They take an earlier claim for invalid, and try
- * it again only after more than five minutes.
- */
-export async function whenDriversKnowCeph(): Promise<void> {
-  for (const type of ["rbd", "cephfs"]) {
-    const plugin = [`deployment/${namespace}.${type}.csi.ceph.com-ctrlplugin`, `--container=csi-${type}plugin`];
-    const isNamed = ["grep", `"clusterID":"${namespace}"`, "/etc/ceph-csi-config/config.json"];
-    await eventually(`the ${type} driver knows Ceph`, () => kubectl(["exec", "-n", namespace, ...plugin, "--", ...isNamed]), {
-      seconds: 180,
-    });
-  }
-}

@@ -1,5 +1,4 @@
 import { expect } from "@jest/globals";
-import { whenDriversKnowCeph } from "./csi-cluster.ts";
 import { eventually } from "./eventually.ts";
 import { kernelNode } from "./kernel-node.ts";
 import { applyObjects, execInPod, kubectl, listObjects } from "./kubectl.ts";
@@ -30,7 +29,6 @@ export const volumeWriter = {
       ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: volume, namespace: "default" } },
       spec: { storageClassName, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
     }));
-    await whenDriversKnowCeph();
     await applyObjects(...claims);
   },
 

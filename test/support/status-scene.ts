@@ -27,14 +27,22 @@ export const claimOf = (name: string, storageClassName: string, more: object = {
   spec: { storageClassName, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, ...more },
 });
 
+/** The Deployment of an operator. Only its probe and its image tell the two apart. */
+export function operatorDeployment(name: "Jackdaw" | "Rook"): Deployment {
+  const app = "rook-ceph-operator";
+  const own =
+    name === "Rook"
+      ? { image: "docker.io/rook/ceph:v1.20.6" }
+      : { image: "jackdaw:v1.2.3", readinessProbe: { httpGet: { path: "/readyz", port: 8080 } } };
+  const template = { metadata: { labels: { app } }, spec: { containers: [{ name: "main", ...own }] } };
+  return { apiVersion: "apps/v1", kind: "Deployment", metadata: keyOf(app), spec: { selector: { matchLabels: { app } }, template } };
+}
+
 async function prepare(): Promise<TestWorldState> {
   const world = await createTestWorld(options);
   const { kube } = world;
   makeNamespace(typedStore(world.sim.store), "shop");
-  const app = "rook-ceph-operator";
-  const template = { metadata: { labels: { app } }, spec: { containers: [{ name: "main", image }] } };
-  const spec = { selector: { matchLabels: { app } }, template };
-  await kube.create(Deployment, { apiVersion: "apps/v1", kind: "Deployment", metadata: keyOf(app), spec });
+  await kube.create(Deployment, operatorDeployment("Jackdaw"));
   await kube.create(CephBlockPool, objectOf(CephBlockPool, "images", { replicated: { size: 3 } }));
   await kube.create(CephFilesystem, exampleFilesystem);
   await kube.create(CephObjectStore, objectOf(CephObjectStore, "my-store", storeSpec(3)));

@@ -1,23 +1,24 @@
 // What Kubernetes shows about the daemons and the operator, by the operator's own diagnosis. It needs neither Ceph nor a status.
 
 import type { DaemonType } from "../../daemons/daemon-type.ts";
-import { advise, command } from "../../daemons/diagnosis/advice.ts";
-import { daemonTrouble, deploymentTrouble } from "../../daemons/diagnosis/daemon-trouble.ts";
+import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
+import { daemonTrouble } from "../../daemons/diagnosis/daemon-trouble.ts";
 import { nodeTrouble } from "../../daemons/diagnosis/node-trouble.ts";
 import { adviceOf, sayObjects, type Trouble } from "../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { labelled, named, withHostname } from "../../daemons/lookups.ts";
-import { boundTo, isReady, timeOf } from "../../daemons/pod/pods.ts";
+import { boundTo, isReady, readySince } from "../../daemons/pod/pods.ts";
 import { scaledDown } from "../../daemons/pod/scale.ts";
 import { explainMonExit, explainOsdExit } from "../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../kinds/index.ts";
 import type { Deployment, Node, Stored } from "../../kube/index.ts";
-import { explainRecovery } from "../../reconcile/cluster/recovery.ts";
+import { recoveryWords } from "../../reconcile/cluster/recovery.ts";
 import { operatorName } from "../connect.ts";
 import { bucketClaims, claimsOnNodes } from "./claims.ts";
+import { storeAnswerOf } from "./mon-findings.ts";
 import { isUnready, type Observed } from "./observe.ts";
-import { type Finding, helpToWait } from "./problems.ts";
-import { splitMessage } from "./remedy.ts";
+import { isRook, type OperatorState } from "./operator.ts";
+import { type Finding, helpToWait, patienceMs } from "./problems.ts";
 
 /** A daemon whose Pod is not ready. */
 export interface Away {
@@ -28,19 +29,21 @@ export interface Away {
   readonly node: Stored<Node> | undefined;
   /** Undefined while it starts normally. */
   readonly trouble: Trouble | undefined;
+  /** Since when its Pod is not ready, in milliseconds since 1970; undefined if it has none. */
+  readonly since: number | undefined;
 }
 
 const exitWords: Readonly<Record<string, (trouble: Trouble) => Trouble>> = { mon: explainMonExit, osd: explainOsdExit };
 /** The fields that configure the Pods of the operator and of the drivers. */
-export const ownFields = { resources: "resources", placement: "placement" } as const;
-/** Milliseconds after its last renewal for which a Lease shows that its holder runs. They leave room for a wrong clock of the user. */
-const leaseMs = 60_000;
+
+/** Whether the operator is removing or replacing a daemon. Rook knows no request for a removal. */
+function isGoing(seen: Observed, deployment: Deployment): boolean {
+  const isRequested = (goal: string) => deployment.metadata.annotations?.[`osd.rook.io/${goal}`]?.startsWith("yes-really-") === true;
+  return scaledDown(deployment)?.by === "operator" || isRequested("replace") || (isRequested("remove") && !isRook(seen));
+}
 
 /** The daemons that are away, in the order of their types. Those that the operator is removing are no problem. */
 export function daemonsAway(seen: Observed): Away[] {
-  const isGoing = (deployment: Deployment) =>
-    scaledDown(deployment)?.by === "operator" ||
-    ["remove", "replace"].some((goal) => deployment.metadata.annotations?.[`osd.rook.io/${goal}`]?.startsWith("yes-really-"));
   const away = (type: DaemonType, deployment: Stored<Deployment>): Away => {
     const { name: deploymentName, labels } = deployment.metadata;
     const id = labels?.["ceph_daemon_id"] ?? deploymentName;
@@ -48,11 +51,11 @@ export function daemonsAway(seen: Observed): Away[] {
     const [node] = pod?.spec?.nodeName ? named(seen.nodes, pod.spec.nodeName) : withHostname(seen.nodes, boundTo(deployment) ?? "");
     const found = daemonTrouble(seen, deploymentName, type.fields);
     const trouble = found && (exitWords[type.type]?.(found) ?? found);
-    return { name: `${type.type}${type.type === "osd" ? "." : " "}${id}`, type, deployment, node, trouble };
+    return { name: `${type.type}${type.type === "osd" ? "." : " "}${id}`, type, deployment, node, trouble, since: pod && readySince(pod) };
   };
   return daemonTypes.flatMap((type) =>
     labelled(seen.deployments, "app", type.app)
-      .filter((deployment) => isUnready(deployment) && !isGoing(deployment))
+      .filter((deployment) => isUnready(deployment) && !isGoing(seen, deployment))
       .map((deployment) => away(type, deployment))
       .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
   );
@@ -65,9 +68,9 @@ const formatAre = (names: readonly string[]) => `${sayObjects(names)} ${names.le
 /** `jackdaw recover` stops daemons, and the operator then reports nothing. */
 export function recoveryFindings({ recovery }: Observed): Finding[] {
   if (recovery === undefined) return [];
-  const { cause, help } = splitMessage(explainRecovery(recovery));
+  const { what, help } = recoveryWords(recovery);
   const explains = ["recovery", "operator", ...daemonTypes.map(({ type }) => type)];
-  return [{ severity: "progress", code: "Recovering", summary: cause, help: [help], explains }];
+  return [{ severity: "progress", code: "Recovering", summary: what, help, explains }];
 }
 
 /** One finding for all nodes that are not ready and have daemons or volumes of the cluster. */
@@ -88,7 +91,7 @@ export function nodeFindings(seen: Observed, away: readonly Away[]): Finding[] {
       detail: first.detail,
       since: first.since,
       help: adviceOf(first),
-      fallback: `for details: kubectl describe node ${names[0]}`,
+      fallback: advise("for details", command`kubectl describe node ${names[0]}`),
       effects: daemons.length === 0 ? [] : [`${formatAre(daemons.map(({ name }) => name))} down`],
       claims: [...claimsOnNodes(seen, nodes), ...harm.claims],
       explains: [...typesOf(daemons), ...(hasOperator ? ["operatorNode"] : [])],
@@ -119,14 +122,14 @@ export function groupTroubles<T extends Pick<Away, "name" | "trouble"> & Partial
 /** The daemons that cannot run although their nodes do. */
 export function troubleFindings(seen: Observed, away: readonly Away[]): Finding[] {
   const troubled = away
-    .filter((daemon) => daemon.trouble !== undefined && !isOnLostNode(daemon))
+    .filter((daemon) => daemon.trouble !== undefined && !isOnLostNode(daemon) && storeAnswerOf(daemon) === undefined)
     .map((daemon) => ({ ...daemon, name: daemon.node === undefined ? daemon.name : `${daemon.name} on ${daemon.node.metadata.name}` }));
   return groupTroubles(troubled, (group, first) => ({
     ...harmOf(seen, group),
     code: "DaemonDown",
-    fallback: `for details: kubectl describe pod -l ${selectorOf(first.deployment)}`,
+    fallback: describePods(first),
     explains: typesOf(group),
-    follows: ["recovery"],
+    follows: ["recovery", "stores"],
   }));
 }
 
@@ -136,51 +139,49 @@ function harmOf(seen: Observed, daemons: readonly Away[]): { readonly severity: 
   return { severity: stores.length > 0 ? "outage" : "fault", claims: bucketClaims(seen, (store) => stores.includes(store)) };
 }
 
-function selectorOf(deployment: Deployment): string {
-  return `app=${appOf(deployment)},ceph_daemon_id=${deployment.metadata.labels?.["ceph_daemon_id"]}`;
+function describePods({ deployment }: Away): Advice {
+  const id = deployment.metadata.labels?.["ceph_daemon_id"];
+  const app = appOf(deployment);
+  return advise(
+    "for details",
+    id === undefined ? command`kubectl describe pod -l app=${app}` : command`kubectl describe pod -l app=${app},ceph_daemon_id=${id}`,
+  );
 }
 
-/** The daemons that are on their way. */
-export function startingFindings(away: readonly Away[]): Finding[] {
+/** The daemons that have been on their way for too long, and the others. */
+export function startingFindings(seen: Observed, away: readonly Away[]): Finding[] {
+  const { now } = seen;
   const starting = away.filter((daemon) => daemon.trouble === undefined && !isOnLostNode(daemon));
-  if (starting.length === 0) return [];
-  const summary = `${formatAre(starting.map(({ name }) => name))} not ready yet`;
-  const types = typesOf(starting);
+  const isLate = ({ since = now }: Away) => now - since > patienceMs;
+  return [starting.filter(isLate), starting.filter((each) => !isLate(each))].flatMap((group): Finding[] => {
+    const [first] = group;
+    if (first === undefined) return [];
+    const [are, types] = [formatAre(group.map(({ name }) => name)), typesOf(group)];
+    const common = { code: "DaemonStarting", explains: types, follows: types };
+    if (!isLate(first)) return [{ ...common, severity: "progress", summary: `${are} not ready yet`, help: [helpToWait] }];
+    return [{ ...common, ...harmOf(seen, group), summary: `${are} still not ready`, since: first.since, help: [describePods(first)] }];
+  });
+}
+
+/** The OSDs that serve, and on which Ceph keeps no data, although the operator is not removing them. */
+export function outFindings(seen: Observed): Finding[] {
+  const osdMap = seen.ceph.type === "answered" ? seen.ceph.health.osdMap : undefined;
+  const isRemoving = seen.cluster?.status?.conditions?.some(({ reason }) => reason === "RemovingOSDs") === true;
+  if (osdMap === undefined || isRemoving) return [];
+  const isWanted = (id: number) => labelled(seen.deployments, "ceph-osd-id", String(id)).some((each) => !isGoing(seen, each));
+  const ids = osdMap.osds.flatMap(({ osd, up, in: isIn }) => (up === 1 && isIn === 0 && isWanted(osd) ? osd : []));
+  if (ids.length === 0) return [];
+  const unbar = osdMap.flags_set.includes("noin") ? [command`ceph osd unset noin`] : [];
   return [
     {
-      severity: "progress",
-      code: "DaemonStarting",
-      summary,
-      help: [],
-      fallback: helpToWait,
-      explains: types,
-      follows: types,
+      // with Rook, that is how a user empties an OSD before its removal
+      severity: isRook(seen) ? "warning" : "fault",
+      code: "OSDsOut",
+      summary: `${formatAre(ids.map((id) => `osd.${id}`))} up but out`,
+      help: [advise("unless that is to empty a disk, let Ceph use it again", ...unbar, ...ids.map((id) => command`ceph osd in ${id}`))],
+      explains: ["osd"],
     },
   ];
-}
-
-/** Whether the operator works. `unknown`: nothing shows that one has ever run, or the user may not look. */
-export type OperatorState = { readonly type: "running" | "unknown" } | { readonly type: "down"; readonly trouble: Trouble };
-
-/** The Lease shows an operator outside the cluster, and one that hangs. */
-export function operatorState(seen: Observed): OperatorState {
-  const { deployment, pods = [], lease } = seen.operator ?? {};
-  const { holderIdentity: holder = "", renewTime } = lease?.spec ?? {};
-  const renewed = timeOf(renewTime);
-  const isFresh = holder !== "" && renewed !== undefined && seen.now - renewed < leaseMs;
-  const down = (trouble: Trouble) => ({ type: "down", trouble }) as const;
-  if (isFresh && !holder.startsWith(`${operatorName}-`)) return { type: "running" };
-  if (deployment === undefined)
-    return lease === undefined
-      ? { type: "unknown" }
-      : down({ what: "is not installed", since: renewed, help: "install it, as docs/install.md describes" });
-  const logs = [advise("see", command`kubectl logs -n ${seen.operatorNamespace} deployment/${operatorName}`)];
-  if ((deployment.status?.readyReplicas ?? 0) === 0)
-    return down(
-      deploymentTrouble(deployment, pods, { ...seen, fields: ownFields }) ?? { what: "is not ready", since: undefined, help: logs },
-    );
-  const hangs = !isFresh && pods.some(({ metadata }) => holder.startsWith(`${metadata.name}_`));
-  return hangs ? down({ what: "does not renew its Lease", since: renewed, help: logs }) : { type: "running" };
 }
 
 /** An operator that is down explains every status, because none is current. */
@@ -189,7 +190,7 @@ export function operatorFindings(seen: Observed, state: OperatorState): Finding[
   return groupTroubles([{ name: "The operator", trouble: state.trouble }], () => ({
     severity: "fault",
     code: "OperatorDown",
-    fallback: `for details: kubectl -n ${seen.operatorNamespace} describe pod -l app=${operatorName}`,
+    fallback: advise("for details", command`kubectl -n ${seen.operatorNamespace} describe pod -l app=${operatorName}`),
     effects: ["Ceph keeps running, but nothing is repaired or changed, and the status of every object is stale"],
     explains: ["operator"],
     follows: ["operatorNode"],

@@ -1,6 +1,7 @@
 import { compareCephVersions, parseCephVersion } from "../../ceph/ceph-version.ts";
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
 import { classesOf, hasRegistered } from "../../csi/observe/drivers.ts";
+import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
 import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { sayLabel } from "../../daemons/image/daemon-images.ts";
 import { cephVersionLabel } from "../../daemons/labels.ts";
@@ -12,16 +13,20 @@ import {
   daemonsAway,
   nodeFindings,
   operatorFindings,
-  operatorState,
+  outFindings,
   recoveryFindings,
   startingFindings,
   troubleFindings,
 } from "./daemon-findings.ts";
 import { driverFindings } from "./driver-findings.ts";
-import { formatTitles, objectFindings, objectStates } from "./object-findings.ts";
+import { addressFindings, storeFindings } from "./mon-findings.ts";
+import { formatTitles, objectFindings } from "./object-findings.ts";
+import { objectStates } from "./object-states.ts";
 import { isUnready, type Observed } from "./observe.ts";
-import { type Finding, type Problem, problemsOf, type Severity } from "./problems.ts";
+import { type OperatorProgram, operatorProgram, operatorState } from "./operator.ts";
+import { type Finding, helpToWait, type Problem, problemsOf, type Severity } from "./problems.ts";
 import { type Step, stepsOf, type Target } from "./remedy.ts";
+import { sourceOf } from "./source.ts";
 
 /** All that `jackdaw status` says; `--output json` prints it, and docs/troubleshooting.md describes it. */
 export interface Status {
@@ -43,6 +48,9 @@ export interface Status {
   /** For each type, how many daemons run the newest version; undefined if all do. */
   readonly update: readonly DaemonCount[] | undefined;
   readonly operator: "running" | "down" | "unknown";
+  readonly operatorProgram: OperatorProgram | undefined;
+  /** What applies the CephCluster, such as `Flux's Kustomization flux-system/storage`. */
+  readonly source: string | undefined;
   /** The CSI drivers of the cluster's StorageClasses and of ceph-csi-operator, and on how many nodes each is registered. */
   readonly drivers: readonly { readonly name: string; readonly nodes: number; readonly isMissing: boolean }[];
   readonly objects: { readonly total: number; readonly notReady: readonly NotReady[] };
@@ -98,10 +106,13 @@ export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): 
     ...clusterFindings(seen),
     ...recoveryFindings(seen),
     ...nodeFindings(seen, away),
+    ...storeFindings(seen, away),
+    ...addressFindings(seen),
     ...troubleFindings(seen, away),
+    ...outFindings(seen),
     ...operatorFindings(seen, operator),
     ...ofObjects.causes,
-    ...startingFindings(away),
+    ...startingFindings(seen, away),
     ...cephFindings(seen, isOperatorDown),
     ...driverFindings(seen),
     ...gapFindings(seen),
@@ -126,6 +137,8 @@ export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): 
     ...cephFigures(seen, isOperatorDown),
     ...daemonFigures(seen),
     operator: operator.type,
+    operatorProgram: operatorProgram(seen),
+    source: seen.cluster && sourceOf(seen.cluster),
     drivers: driverFigures(seen),
     objects: { total: states.length, notReady },
     problems,
@@ -135,8 +148,8 @@ export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): 
 function clusterFindings({ cluster, clusters, namespace }: Observed): Finding[] {
   if (cluster !== undefined || clusters === undefined) return [];
   const others = [...new Set(clusters.map(({ metadata }) => metadata.namespace))].sort().slice(0, 3);
-  const help = others.map((other) => `choose the namespace of one: jackdaw status -n ${other}`);
-  const fallback = "create one, as docs/install.md describes; to check the installation: jackdaw check";
+  const help = others.map((other) => advise("choose the namespace of one", command`jackdaw status -n ${other}`));
+  const fallback = advise("create one, as docs/install.md describes; to check the installation", command`jackdaw check`);
   return [
     {
       severity: "fault",
@@ -156,20 +169,32 @@ function gapFindings({ gaps, clusters }: Observed): Finding[] {
   const [failure] = gaps.flatMap((gap) => ("words" in gap ? gap.words : []));
   const why = [...(rights.length === 0 ? [] : [`you may not ${sayObjects(rights)}`]), ...(failure === undefined ? [] : [failure])];
   const help =
-    rights.length === 0 ? "try again: jackdaw status" : "ask an administrator for these rights; to list yours: kubectl auth can-i --list";
+    rights.length === 0
+      ? advise("try again", command`jackdaw status`)
+      : advise("ask an administrator for these rights; to list yours", command`kubectl auth can-i --list`);
   const isBlind = clusters === undefined || failure !== undefined;
   return [
     { severity: isBlind ? "fault" : "warning", code: "Incomplete", summary: `This status is incomplete: ${why.join("; ")}`, help: [help] },
   ];
 }
 
+/** Whether the steps of `help` already have the command of a last resort, apart from its flags. */
+function repeats(lastResort: Advice | string, help: Finding["help"]): boolean {
+  const namesOf = (advice: Advice | string) =>
+    typeof advice === "string" ? [] : (advice.commands ?? []).map(({ program, args }) => `${program} ${args[0]}`);
+  return namesOf(lastResort).some((name) => help.flatMap(namesOf).includes(name));
+}
+
 function tell({ severity, cause, effects }: Problem, target: Target): ToldProblem {
-  const { code, summary, detail, since, help, fallback } = cause;
+  const { code, summary, detail, since } = cause;
+  // waiting is no remedy for work that has an effect for which a user has to act
+  const isWorse = severity !== cause.severity && cause.help.includes(helpToWait);
+  const { help, fallback } = (isWorse ? effects.find((each) => each.severity === severity) : undefined) ?? cause;
   const own = stepsOf(help, target);
   const hasCommand = own.some(({ commands }) => commands.length > 0);
   const more = [
     ...(hasCommand || fallback === undefined ? [] : [fallback]),
-    ...[cause, ...effects].flatMap(({ lastResort }) => lastResort ?? []),
+    ...[cause, ...effects].flatMap(({ lastResort }) => lastResort ?? []).filter((each) => !repeats(each, help)),
   ];
   const titles = effects.flatMap(({ objects = [] }) => objects);
   const kinds = [...Map.groupBy(titles, (title) => title.split(" ")[0]).values()].map(formatTitles);

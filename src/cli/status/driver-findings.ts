@@ -6,8 +6,9 @@ import { named } from "../../daemons/lookups.ts";
 import { isReady } from "../../daemons/pod/pods.ts";
 import { explainCsi } from "../../kinds/ceph-cluster/for-commands.ts";
 import { claimsOfDriver, pathOf } from "./claims.ts";
-import { groupTroubles, ownFields } from "./daemon-findings.ts";
+import { groupTroubles } from "./daemon-findings.ts";
 import type { Observed } from "./observe.ts";
+import { ownFields } from "./operator.ts";
 import type { Finding } from "./problems.ts";
 import { splitMessage } from "./remedy.ts";
 

@@ -1,37 +1,18 @@
-// What the operator has written into the status of its objects.
+// What is wrong with the objects of a cluster, and what may have caused it. Their messages are shown whole.
 
 import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
-import { isBucketProvisioner } from "../../api/object-bucket-claim/storage-class.ts";
 import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
-import { named } from "../../daemons/lookups.ts";
-import { timeOf } from "../../daemons/pod/pods.ts";
-import { childKinds } from "../../kinds/index.ts";
-import { formatFault } from "../../reconcile/health/explain.ts";
+import { explainFault, formatFault } from "../../reconcile/health/explain.ts";
 import { healthReasons } from "../../reconcile/health/reasons.ts";
-import { typeServedWithout } from "../../reconcile/health/spare-daemons.ts";
-import { commonReasons } from "../../reconcile/status/common-reasons.ts";
-import type { Meanings } from "../../reconcile/status/meanings.ts";
+import { servedWithout } from "../../reconcile/health/spare-daemons.ts";
+import { warningMark } from "../../reconcile/status/verdict.ts";
 import { faultsOf } from "./ceph-findings.ts";
 import { claimsOfObject, pathOf } from "./claims.ts";
-import { explainLack } from "./driver-findings.ts";
-import type { Managed, Observed } from "./observe.ts";
-import { type Finding, helpToWait, type Severity } from "./problems.ts";
-import { splitMessage } from "./remedy.ts";
-
-/** An object of the cluster, and what its status says. */
-export interface ObjectState extends Managed {
-  /** `CephBlockPool images`; with its namespace if that is not the cluster's. */
-  readonly title: string;
-  /** Also false while the status is about an earlier spec, and during a deletion. */
-  readonly isReady: boolean;
-  /** Whether the operator, Ceph or Kubernetes is still working. */
-  readonly isProgressing: boolean;
-  readonly reason: string;
-  readonly message: string;
-  /** The dangers that the status names after its message. */
-  readonly warnings: readonly string[];
-  readonly since: number | undefined;
-}
+import { remedyOf } from "./object-remedies.ts";
+import type { ObjectState } from "./object-states.ts";
+import type { Observed } from "./observe.ts";
+import { type Finding, helpToWait } from "./problems.ts";
+import { unseen } from "./rook-status.ts";
 
 /** Reasons that are mere effects, and the topics that may cause them. */
 const ofEffect: Readonly<Record<string, readonly string[]>> = {
@@ -46,6 +27,7 @@ const ofEffect: Readonly<Record<string, readonly string[]>> = {
   StoreNotReady: ["rgw"],
   FilesystemNotServed: ["mds"],
   ClusterMissing: ["cluster"],
+  ReconcileFailed: ["mon", "inactive", "osdsFull", "paused"],
 };
 
 /** The topics that other reasons explain. */
@@ -59,58 +41,8 @@ const ofCause: Readonly<Record<string, readonly string[]>> = {
   CertificateExpired: ["rgw"],
 };
 
-/** Reasons that say that the object's own daemons are away. */
-const aboutDaemons = /^(Starting|Updating|Scaling|Replacing|NodeDrained|MonFailoverBlocked)/;
-const outages: readonly string[] = [...Object.keys(healthReasons), "CertificateExpired", "FilesystemDamaged", "FilesystemFailed"];
-/** Phases of Rook's objects that mean Ready; most of them have no condition. */
-const readyPhases: readonly string[] = ["Ready", "Connected", "Bound"];
-
-/** The objects that belong to the cluster, and those that belong to none. */
-export function objectStates(seen: Observed): ObjectState[] {
-  const homes = new Set(seen.clusters?.map(({ metadata }) => metadata.namespace));
-  return seen.objects
-    .filter((managed) => {
-      const home = homeOf(seen, managed);
-      return home === seen.namespace || (home !== undefined && !homes.has(home));
-    })
-    .map((managed) => stateOf(seen, managed));
-}
-
-/** The namespace in which an object looks for its CephCluster; undefined for a claim of another provisioner. */
-function homeOf({ csi }: Observed, { definition, object }: Managed): string | undefined {
-  const own = object.metadata.namespace;
-  if (definition.kind.kind !== ObjectBucketClaim.kind)
-    return childKinds.find((each) => each === definition)?.clusterNamespace?.(object) ?? own;
-  const [found] = named(csi.classes, (object as ObjectBucketClaim).spec.storageClassName ?? "");
-  if (found === undefined) return object.status?.conditions === undefined ? undefined : own;
-  return isBucketProvisioner(found.provisioner) ? (found.parameters?.["objectStoreNamespace"] ?? own) : undefined;
-}
-
-function stateOf({ namespace }: Observed, managed: Managed): ObjectState {
-  const { metadata, status, kind } = managed.object;
-  const condition = (type: string) => status?.conditions?.find((each) => each.type === type);
-  const ready = condition("Ready");
-  const isBlocked = condition("DeletionIsBlocked")?.status === "True";
-  const told = isBlocked ? condition("DeletionIsBlocked") : ready;
-  // the message of Ready is shortened
-  const whole = !isBlocked && condition("Progressing")?.reason === ready?.reason ? condition("Progressing") : told;
-  const [message = "", ...warnings] = (whole?.message ?? "").split("; warning: ");
-  const state = {
-    ...managed,
-    title: `${kind} ${metadata.namespace === namespace ? metadata.name : pathOf(managed.object)}`,
-    isReady: told === undefined ? readyPhases.includes(status?.phase ?? "") : !isBlocked && told.status === "True",
-    isProgressing: !isBlocked && condition("Progressing")?.status !== "False",
-    reason: told?.reason ?? status?.phase ?? "",
-    message,
-    warnings,
-    since: timeOf(told?.lastTransitionTime),
-  };
-  const isBehind = (told?.observedGeneration ?? status?.observedGeneration ?? Infinity) < (metadata.generation ?? 0);
-  const isUnseen = status === undefined || isBehind || (state.isReady && metadata.deletionTimestamp !== undefined);
-  if (!isUnseen) return state;
-  const unseen = { reason: "NotObserved", message: "the operator has not seen its last change yet", since: undefined };
-  return { ...state, ...unseen, isReady: false, isProgressing: true };
-}
+/** Reasons that say that the object's own daemons are away. Rook has the last two for whatever it waits for. */
+const aboutDaemons = /^(Starting|Updating|Scaling|Replacing|NodeDrained|MonFailoverBlocked|Progressing|ReconcileFailed)/;
 
 /** The findings about objects: those that may explain what Ceph reports, and those that may follow from it. */
 export function objectFindings(
@@ -118,74 +50,55 @@ export function objectFindings(
   states: readonly ObjectState[],
   isOperatorDown: boolean,
 ): { readonly causes: Finding[]; readonly effects: Finding[] } {
-  const withoutLive = liveRemover(seen);
-  const alike = ({ object, reason, message }: ObjectState) => `${object.kind} ${reason} ${message.replaceAll(object.metadata.name, "")}`;
+  const alike = (state: ObjectState) =>
+    [state.object.kind, state.reason, isOfTenant(seen, state), state.message.replaceAll(state.object.metadata.name, "")].join(" ");
   const groups = Map.groupBy(
     states.filter(({ isReady }) => !isReady),
     alike,
   );
-  const all = [...groups.values()].flatMap((group) => unreadyFinding(seen, group, withoutLive));
+  const all = [...groups.values()].flatMap((group) => unreadyFinding(seen, group));
   // what a stale status says may be over
   if (isOperatorDown)
     return { causes: [], effects: all.map((each) => ({ ...each, severity: "fault", claims: [], explains: [], follows: ["operator"] })) };
-  const remarkOf = ({ isReady, message }: ObjectState) => (isReady ? [withoutLive(message).split("; ").slice(1).join("; ")] : []);
   return {
     causes: all.filter(({ code }) => !(code in ofEffect)),
-    effects: [
-      ...all.filter(({ code }) => code in ofEffect),
-      ...sideFindings(states, "warning", ({ warnings }) => warnings.map(withoutLive)),
-      ...sideFindings(states, "note", remarkOf),
-    ],
+    effects: [...all.filter(({ code }) => code in ofEffect), ...sideFindings(seen, states)],
   };
 }
 
-/** Returns a function that takes out of a message what other findings say from a look of their own. */
-function liveRemover(seen: Observed): (message: string) => string {
-  // an object names only its own pools, so the sentences about a fault have just their remedy in common
-  const remedies = faultsOf(seen).map((fault) => formatFault(fault, seen.cluster ?? { spec: {} }).replace(/^.*?; /, "; "));
-  const lack = explainLack(seen);
-  return (message) => {
-    let rest = `; ${lack === undefined ? message : message.replace(`; ${lack}`, "")}`;
-    for (const remedy of remedies) {
-      const at = rest.indexOf(remedy);
-      if (at > 0) rest = rest.slice(0, rest.lastIndexOf("; ", at - 1)) + rest.slice(at + remedy.length);
-    }
-    return rest.slice(2);
-  };
+/** Whoever may create objects in an application's namespace can make them fail. A script still waits until the operator has seen them. */
+function isOfTenant({ namespace }: Observed, { object }: ObjectState): boolean {
+  return object.kind === ObjectBucketClaim.kind || object.metadata.namespace !== namespace;
 }
 
-function unreadyFinding(seen: Observed, group: readonly ObjectState[], withoutLive: (message: string) => string): Finding[] {
+function unreadyFinding(seen: Observed, group: readonly ObjectState[]): Finding[] {
   const [first] = group;
   if (first === undefined) return [];
-  const { definition, object, reason } = first;
+  const { definition, object, reason, message } = first;
   // Ceph's own answer is newer than the status: if the fault lasts, this finding is only its effect
   const isOutdated = reason in healthReasons && seen.ceph.type === "answered";
-  const { cause, help } = splitMessage(
-    isOutdated ? "Ceph reports this no longer, and the operator has yet to notice" : withoutLive(first.message),
-  );
-  const severity = isOutdated ? "progress" : severityOf(first, help);
-  const meanings: Meanings = { ...commonReasons, ...healthReasons, ...definition.reasons };
-  const remedy = help || (severity === "progress" ? helpToWait : plainHelp(meanings[reason]?.helps));
+  const remedy = isOutdated
+    ? ({ severity: "progress", detail: "Ceph reports this no longer, and the operator has yet to notice", help: [helpToWait] } as const)
+    : remedyOf(seen, first);
   const isDeleting = object.metadata.deletionTimestamp !== undefined;
-  const where = `-n ${object.metadata.namespace}`;
-  const which = `${definition.kind.kind.toLowerCase()} ${object.metadata.name}`;
-  const isInSpec = !isDeleting && /\b(correct|revert|choose|reduce|lower|raise)\b/.test(remedy);
   const own = aboutDaemons.test(reason) ? (definition.daemonTypes ?? []).map(({ type }) => type) : [];
   const objects = group.map(({ title }) => title);
   const predicate = isDeleting ? (first.isProgressing ? "being deleted" : "not deleted yet") : "not Ready";
+  // in a larger cluster, a device that is not used takes nothing away
+  const lacksOsds = reason === "DevicesRefused" && seen.ceph.type === "answered" && seen.ceph.health.status.osdmap.num_osds < 3;
+  const affectsData = remedy.severity === "outage" || isDeleting || reason === "NotEnoughDomains";
   return [
     {
-      severity,
+      ...remedy,
       code: reason,
       summary: `${formatTitles(objects)} ${objects.length === 1 ? "is" : "are"} ${predicate}${reason === "" ? "" : ` (${reason})`}`,
-      detail: cause,
+      detail: [isOutdated ? "" : message, remedy.detail].filter(Boolean).join("; "),
       since: first.since,
-      help: [remedy],
-      fallback: isInSpec ? `to edit the spec: kubectl ${where} edit ${which}` : `for details: kubectl ${where} describe ${which}`,
-      claims: group.flatMap((each) => affectedBy(seen, each, severity === "outage" || isDeleting || reason === "NotEnoughDomains")),
+      claims: group.flatMap((each) => affectedBy(seen, each, affectsData)),
       objects,
-      explains: ofCause[reason] ?? own,
-      follows: ["recovery", ...(ofEffect[reason] ?? own)],
+      isOfTenant: isOfTenant(seen, first) && !(reason === unseen.reason && remedy.severity === "progress"),
+      explains: lacksOsds ? ["placement"] : (ofCause[reason] ?? own),
+      follows: ["recovery", ...(ofEffect[reason] ?? []), ...own],
     },
   ];
 }
@@ -195,41 +108,29 @@ function affectedBy(seen: Observed, { object }: ObjectState, affectsData: boolea
   return affectsData ? claimsOfObject(seen, object) : [];
 }
 
-/** The operator also waits for what only a user can mend, such as an image that does not exist. Then its message has a remedy. */
-function severityOf({ reason, isProgressing }: ObjectState, help: string): Severity {
-  if (outages.includes(reason)) return "outage";
-  if (reason === "NotReconciled") return "warning";
-  return isProgressing && (help === "" || help.startsWith("if ")) ? "progress" : "fault";
-}
-
-/** A remedy from the reference of reasons, without its Markdown. */
-function plainHelp(helps = "–"): string {
-  return helps === "–"
-    ? ""
-    : helps
-        .replaceAll(/ \(\[[^\]]*\]\([^)]*\)\)/g, "")
-        .replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1")
-        .replaceAll("`", "");
-}
-
 /** `CephBlockPool a, b and c` for titles of one kind. */
 export function formatTitles(titles: readonly string[]): string {
   return sayObjects(titles.map((title, index) => (index === 0 ? title : title.slice(title.indexOf(" ") + 1))));
 }
 
-/** One finding for each text that objects have beside their verdict. */
-function sideFindings(states: readonly ObjectState[], severity: "warning" | "note", textsOf: (state: ObjectState) => string[]): Finding[] {
-  const told = states.flatMap((state) => textsOf(state).map((text) => ({ title: state.title, text })));
-  return [...Map.groupBy(told, ({ text }) => text)].flatMap(([text, [first, ...others]]): Finding[] => {
-    if (text === "" || first === undefined) return [];
-    const { cause, help } = splitMessage(text);
-    const who = `${first.title}${others.length === 0 ? "" : ` (also ${others.length} more)`}`;
-    const type = typeServedWithout(text);
-    if (type === undefined)
-      return [{ severity, code: severity === "note" ? "Remark" : "AtRisk", summary: `${who}: ${cause}`, help: [help] }];
-    // the object is Ready, but a user has to act, also if Kubernetes finds nothing wrong with the Pod
-    const [without, ...details] = cause.split("; ");
-    const found = { summary: `${who}: ${without}`, detail: details.join("; "), help: [help], explains: [type], follows: [type] };
-    return [{ ...found, severity: "fault", code: "DaemonDown", fallback: "for details: ceph health detail" }];
+/** One finding for each warning that no other finding makes from a look of its own, and one for each remark of objects that are Ready. */
+function sideFindings(seen: Observed, states: readonly ObjectState[]): Finding[] {
+  const cluster = seen.cluster ?? { spec: {} };
+  // an object names only its own pools, so the operator's sentences about a fault have just their remedy in common
+  const remedies = faultsOf(seen).map((fault) => formatFault(fault, cluster).slice(explainFault(fault, cluster).what.length));
+  const isNew = (warning: string) => !warning.startsWith(servedWithout) && !remedies.some((remedy) => warning.endsWith(remedy));
+  const told = states.flatMap(({ title, definition, object, isReady, message }) => {
+    const [verdict = "", ...warnings] = message.split(warningMark);
+    const done = `${definition.traits.done(object).message}; `;
+    const remarks = isReady && verdict.startsWith(done) ? [verdict.slice(done.length)] : [];
+    return [
+      ...warnings.filter(isNew).map((text) => ({ title, text, severity: "warning" as const, code: "AtRisk" })),
+      ...remarks.map((text) => ({ title, text, severity: "note" as const, code: "Remark" })),
+    ];
+  });
+  return [...Map.groupBy(told, ({ text }) => text).values()].flatMap(([first, ...others]) => {
+    if (first === undefined) return [];
+    const { severity, code, title, text } = first;
+    return [{ severity, code, summary: `${title}${others.length === 0 ? "" : ` (also ${others.length} more)`}: ${text}`, help: [] }];
   });
 }

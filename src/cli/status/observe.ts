@@ -4,12 +4,13 @@ import type { Seen } from "../../daemons/diagnosis/daemon-trouble.ts";
 import { warningsAbout } from "../../daemons/diagnosis/warnings.ts";
 import { apps, names } from "../../daemons/names.ts";
 import { daemonTypes, operatorKinds } from "../../kinds/index.ts";
-import { ConfigMap, Deployment, isKubeError, type Kind, type KubeObject, Lease, Node, Pod, type Stored } from "../../kube/index.ts";
+import { ConfigMap, Deployment, isKubeError, type Kind, type KubeObject, Node, Pod, type Stored } from "../../kube/index.ts";
 import type { KindDefinition, ManagedObject } from "../../reconcile/kind-definition.ts";
-import { operatorName } from "../connect.ts";
 import { askCeph, type CephAnswer } from "./ask-ceph.ts";
 import { type Gap, type Look, read, type Sources } from "./look.ts";
+import { type Causes, observeCauses } from "./observe-causes.ts";
 import { type CsiObjects, observeCsi } from "./observe-csi.ts";
+import { type OperatorObjects, observeOperator, operatorProgram } from "./operator.ts";
 
 /** One look at a cluster. What could not be read is empty or undefined, and `gaps` says why. `pods` has only those of unready daemons. */
 export interface Observed extends Seen {
@@ -26,6 +27,7 @@ export interface Observed extends Seen {
   /** The ConfigMap of `jackdaw recover`. */
   readonly recovery: Stored<ConfigMap> | undefined;
   readonly csi: CsiObjects;
+  readonly causes: Causes;
   readonly gaps: readonly Gap[];
 }
 
@@ -33,13 +35,6 @@ export interface Observed extends Seen {
 export interface Managed {
   readonly definition: KindDefinition;
   readonly object: Stored<ManagedObject>;
-}
-
-/** What shows whether the operator runs. */
-export interface OperatorObjects {
-  readonly deployment: Stored<Deployment> | undefined;
-  readonly pods: readonly Stored<Pod>[];
-  readonly lease: Stored<Lease> | undefined;
 }
 
 /** The most daemons whose Pods one selector names. */
@@ -69,9 +64,12 @@ export async function observe(sources: Sources): Promise<Observed> {
     observeCsi(look, operatorNamespace, askingNodes),
   ]);
   const now = sources.clock.now();
-  const warnings = await warningsAbout(kube, { pods: [...daemons.pods, ...(operator?.pods ?? []), ...csi.pods], jobs: [], now });
+  const mayBeRook = operatorProgram({ operator, now })?.name !== "Jackdaw";
+  const causes = await observeCauses(look, { cluster, objects: objects.flat().map(({ object }) => object), mayBeRook });
+  const pods = [...daemons.pods, ...causes.jobPods, ...(operator?.pods ?? []), ...csi.pods];
+  const warnings = await warningsAbout(kube, { pods, jobs: causes.jobs, now });
   const place = { now, namespace, operatorNamespace, clusters, cluster };
-  return { ...place, ...daemons, objects: objects.flat(), ceph, nodes, warnings, operator, recovery, csi, gaps: look.gaps };
+  return { ...place, ...daemons, objects: objects.flat(), ceph, nodes, warnings, operator, recovery, csi, causes, gaps: look.gaps };
 }
 
 const byAge = (a: Stored<KubeObject>, b: Stored<KubeObject>) =>
@@ -115,14 +113,4 @@ async function observeDaemons(look: Look): Promise<Pick<Seen, "deployments" | "p
   const canSelect = values.length === ids.length && ids.length <= mostSelected;
   const expressions = canSelect ? [ofDaemons, { key: "ceph_daemon_id", operator: "In", values } as const] : [ofDaemons];
   return { deployments, pods: (await read(look, kube.list(Pod, { ...selection, expressions }))) ?? [] };
-}
-
-async function observeOperator(look: Look, namespace: string): Promise<OperatorObjects | undefined> {
-  const { kube } = look;
-  const [deployments, pods = [], lease] = await Promise.all([
-    read(look, kube.list(Deployment, { namespace, fields: { "metadata.name": operatorName } })),
-    read(look, kube.list(Pod, { namespace, labels: { app: operatorName } })),
-    read(look, kube.get(Lease, { namespace, name: operatorName })),
-  ]);
-  return deployments && { deployment: deployments[0], pods, lease };
 }

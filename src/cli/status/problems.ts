@@ -42,6 +42,9 @@ export interface Problem {
   readonly effects: readonly Finding[];
 }
 
+/** Milliseconds without any sign of work after which progress counts as a fault. A mon is replaced, and an OSD marked out, after 10 minutes. */
+export const patienceMs = 15 * 60_000;
+
 /** The remedy for work in progress. */
 export const helpToWait: Readonly<Advice> = advise("wait; to follow it", command`jackdaw status --watch`);
 

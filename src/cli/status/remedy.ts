@@ -88,7 +88,9 @@ function aimAt({ namespace, program: self = "jackdaw", kubeconfig, context }: Ta
   const access = [...(kubeconfig ? ["--kubeconfig", kubeconfig] : []), ...(context ? ["--context", context] : [])];
   const hasNamespace = args.some((arg) => ["-n", "--namespace", "-A"].includes(arg));
   if (program === "kubectl") {
-    const needsNamespace = !hasNamespace && !args.slice(0, 2).some((arg) => clusterScoped.test(arg));
+    const needsNamespace = !hasNamespace && args[0] !== "apply" && !args.slice(0, 2).some((arg) => clusterScoped.test(arg));
+    // kubectl takes no flag before the name of a plugin
+    if (args[0] === "rook-ceph") return [program, "rook-ceph", ...access, ...args.slice(1)];
     return [program, ...access, ...(needsNamespace ? ["-n", namespace] : []), ...args];
   }
   const where = namespace === "rook-ceph" ? [] : ["-n", namespace];

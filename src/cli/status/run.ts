@@ -2,7 +2,7 @@ import { asStored, type Clock, isKubeError } from "../../kube/index.ts";
 import type { Io } from "../command.ts";
 import { chooseNamespace, withKubernetes } from "../connect.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
-import { screenOf } from "../terminal.ts";
+import { formatJson, printable, screenOf } from "../terminal.ts";
 import { awaitedIn, decide, exitCodeOf, type Status } from "./decide.ts";
 import { observe } from "./observe.ts";
 import { renderStatus } from "./screen.ts";
@@ -83,7 +83,7 @@ export async function follow({ look, clock, show, stop, waitMs }: Following): Pr
 const redraws = ({ output }: StatusFlags, { stdout, env }: Io) => output !== "json" && stdout.isTTY && env["TERM"] !== "dumb";
 
 function textOf(status: Status, { output, all, watch }: StatusFlags, { stdout, env }: Io): string {
-  if (output === "json") return `${JSON.stringify(status, null, watch ? undefined : 2)}\n`;
+  if (output === "json") return formatJson(status, watch ? 0 : 2);
   // the prompt needs a line
   const height = all ? undefined : (stdout.rows || usualHeight) - 1;
   return renderStatus(status, { ...screenOf(stdout, env), height });
@@ -94,12 +94,13 @@ function liveOutput(flags: StatusFlags, io: Io): Following["show"] {
   let last = "";
   return (result) => {
     const isError = result instanceof Error;
-    if (redraws(flags, io)) return void io.print(`\u001b[H\u001b[J${isError ? `${result.message}\n` : textOf(result, flags, io)}`);
+    if (redraws(flags, io))
+      return void io.print(`\u001b[H\u001b[J${isError ? `${printable(result.message)}\n` : textOf(result, flags, io)}`);
     const awaited = isError ? result.message : awaitedIn(result)?.summary;
     const essence = (isError || !flags.watch ? awaited : JSON.stringify({ ...result, time: "", capacity: undefined })) ?? "";
     if (essence === last) return;
     last = essence;
     if (!isError && flags.watch) io.print(`${flags.output === "json" ? "" : `--- ${result.time}\n`}${textOf(result, flags, io)}`);
-    else if (essence !== "") io.stderr.write(`waiting: ${essence}\n`);
+    else if (essence !== "") io.stderr.write(`waiting: ${printable(essence)}\n`);
   };
 }

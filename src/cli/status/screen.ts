@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
-import { type Screen, saySize, wrap } from "../terminal.ts";
+import { printable, type Screen, saySize, wrap } from "../terminal.ts";
 import type { DaemonCount, Status, ToldProblem } from "./decide.ts";
 import type { Severity } from "./problems.ts";
 
@@ -18,6 +18,8 @@ const barWidth = 20;
 const widest = 120;
 /** The most problems that get one line each when the page is full. */
 const mostBrief = 5;
+/** The figures that stay longest on a small screen. */
+const mainFigures: readonly string[] = ["Ceph", "Data", "Daemons"];
 /** A blank at which no line breaks. */
 const glue = "\u00a0";
 
@@ -39,15 +41,38 @@ const headlines: Readonly<Record<Status["state"], string>> = {
 };
 
 /** The status for a reader: the verdict, the figures, and then the problems. Only commands are wider than the page: a break would spoil them. */
-export function renderStatus(status: Status, given: Page): string {
-  const page = { ...given, width: Math.min(given.width, widest) };
+export function renderStatus(raw: Status, given: Page): string {
+  const [status, page] = [printable(raw), { ...given, width: Math.min(given.width, widest) }];
   const who = status.name === undefined ? `Namespace ${status.namespace}` : `CephCluster ${status.namespace}/${status.name}`;
   const headline = wrap(`${page.paint("bold", who)} ${page.paint(styles[status.state], headlines[status.state])}`, page.width);
-  const figures = figuresOf(status, page).flatMap(([label, text]) => (text === undefined ? [] : row(label, text, page)));
-  const blocks = [headline, ...(status.name === undefined && status.daemons.length === 0 ? [] : [figures.join("\n")])];
-  const now = Date.parse(status.time);
-  const linesWith = (block: string) => [...blocks, block].join("\n\n").split("\n").length;
-  const groups = groupByRemedy(status.problems);
+  const figures = status.name === undefined && status.daemons.length === 0 ? [] : figuresOf(status, page);
+  const fits = (blocks: readonly string[], spare = 0) => heightOf(blocks, given.width) + spare <= (page.height ?? Infinity);
+  // figures make room for the first problem, and if that is not enough, the verdict stands at the end too
+  const layouts = [figures, figures.filter(([label]) => mainFigures.includes(label)), []].map((some) => {
+    const rows = some.flatMap(([label, text]) => (text === undefined ? [] : row(label, text, page)));
+    return withProblems([headline, ...(rows.length === 0 ? [] : [rows.join("\n")])], status, page, fits);
+  });
+  const blocks = layouts.find((each) => fits(each)) ?? [...(layouts.at(-1) ?? []), headline];
+  return `${blocks.join("\n\n").replaceAll(glue, " ")}\n`;
+}
+
+/** The lines that blocks fill in a terminal, which breaks a long command by itself. */
+function heightOf(blocks: readonly string[], width: number): number {
+  const lines = stripVTControlCharacters(blocks.join("\n\n")).split("\n");
+  return lines.reduce((sum, line) => sum + Math.max(1, Math.ceil(line.length / width)), 0);
+}
+
+/** Adds whole problems while they fit, and then one line for each of some more. */
+function withProblems(
+  head: readonly string[],
+  status: Status,
+  page: Page,
+  fits: (blocks: readonly string[], spare: number) => boolean,
+): string[] {
+  const [blocks, now] = [[...head], Date.parse(status.time)];
+  // beside a real problem, the objects' remarks mostly repeat it
+  const showsNotes = page.height === undefined || status.state === "healthy" || status.state === "warning";
+  const groups = groupByRemedy(status.problems.filter(({ severity }) => showsNotes || severity !== "note"));
   for (const [index, group] of groups.entries()) {
     const block = group
       .map((problem, at) => renderProblem(at === group.length - 1 ? problem : { ...problem, remedy: [] }, now, page))
@@ -55,13 +80,10 @@ export function renderStatus(status: Status, given: Page): string {
     const later = groups.slice(index + 1).flat();
     const roomForLater = later.length === 0 ? 0 : Math.min(later.length, mostBrief) + 2;
     const isFirst = index === 0 && status.state !== "healthy";
-    if (!isFirst && linesWith(block) + roomForLater > (page.height ?? Infinity)) {
-      blocks.push(renderBriefly([...group, ...later], page));
-      break;
-    }
+    if (!isFirst && !fits([...blocks, block], roomForLater)) return [...blocks, renderBriefly([...group, ...later], page)];
     blocks.push(block);
   }
-  return `${blocks.join("\n\n").replaceAll(glue, " ")}\n`;
+  return blocks;
 }
 
 /** A few problems of one line that are equally severe and have the same remedy, as Ceph's warnings do, stand above one copy of it. */
@@ -82,8 +104,8 @@ function row(label: string, text: string, { width, paint }: Page, style: Style =
   return wrap(text, width, start + bullet, " ".repeat(labelWidth + bullet.length));
 }
 
-/** Messages quote the logs of containers and the values of specs, which must not steer the terminal. */
-const clean = (text: string) => stripVTControlCharacters(text).replaceAll(/\p{Cc}/gu, " ");
+/** With blanks of its own, a quoted value could put words where the commands stand. */
+const clean = (text: string) => text.replaceAll(/\s+/g, " ").trim();
 
 function renderProblem(problem: ToldProblem, now: number, page: Page): string {
   const { severity, summary, detail, since, effects, claims, remedy } = problem;
@@ -96,7 +118,7 @@ function renderProblem(problem: ToldProblem, now: number, page: Page): string {
     .map((word) => (severity === "note" ? word : paint("bold", word)));
   const steps = remedy.flatMap(({ text, commands }, index) => [
     ...(text === "" && index > 0 ? [] : labelled(index === 0 ? "Remedy" : "", [commands.length === 0 ? text : `${text || "run"}:`])),
-    ...commands.map((command) => `${" ".repeat(labelWidth + 2)}${paint("cyan", clean(command))}`),
+    ...commands.map((command) => `${" ".repeat(labelWidth + 2)}${paint("cyan", command)}`),
   ]);
   return [
     row(severity.toUpperCase(), title.join(" ") + age, page, styles[severity]),
@@ -127,6 +149,7 @@ function figuresOf(status: Status, page: Page): (readonly [label: string, text: 
       )
       .join(", ");
   const ready = `${formatCount(objects.total - objects.notReady.length)} of ${formatCount(objects.total)} Ready`;
+  const program = [status.operatorProgram?.name, status.operatorProgram?.version].join(" ").trim();
   const operatorWords = { running: "running", down: paint("red", "down"), unknown: "not found; it may run outside Kubernetes" };
   return [
     ["Ceph", formatCeph(status, page)],
@@ -137,7 +160,8 @@ function figuresOf(status: Status, page: Page): (readonly [label: string, text: 
     ["Update", update && `to ${versions.at(-1)}: ${counts(update, "cyan")}`],
     ["Objects", operator === "down" ? `${ready} when the operator stopped` : objects.notReady.length > 0 ? paint("yellow", ready) : ready],
     ["Drivers", formatDrivers(status, page)],
-    ["Operator", operatorWords[operator]],
+    ["Operator", `${program === "" ? "" : `${program}, `}${operatorWords[operator]}`],
+    ["Source", status.source],
   ];
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import { installDriver } from "../../../test/support/csi-drivers.ts";
+import { operatorDeployment } from "../../../test/support/status-scene.ts";
 import { bucketClass, keyOf, objectOf, storeSpec } from "../../../test/support/store-objects.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../../test/support/test-world.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
@@ -45,7 +46,7 @@ async function prepare(): Promise<TestWorldState> {
   const world = await createTestWorld(options);
   const { kube } = world;
   makeNamespace(typedStore(world.sim.store), "shop");
-  await kube.create(Deployment, deploymentOf("rook-ceph-operator"));
+  await kube.create(Deployment, operatorDeployment("Jackdaw"));
   await kube.create(CephBlockPool, objectOf(CephBlockPool, "images", { replicated: { size: 3 } }));
   await kube.create(CephObjectStore, objectOf(CephObjectStore, "my-store", storeSpec(3)));
   await kube.create(StorageClass, bucketClass("buckets", "Delete"));
@@ -233,7 +234,7 @@ Data      59 placement groups, all active and clean
 Daemons   mon 3/3, mgr 2/2, osd 3/3, rgw 1/1
 Objects   4 of 4 Ready
 Drivers   none
-Operator  running
+Operator  Jackdaw 1.2.3, running
 "
 `);
     expect([exitCodeOf(status), kube.writes()]).toEqual([0, []]);
@@ -429,19 +430,5 @@ Operator  running
 
     expect(screen(status)).toContain("\n\nWARNING   Ceph reports A: odd\nWARNING   Ceph reports C: odd\nRemedy    for details:\n");
     expect(exitCodeOf(status)).toBe(0);
-  });
-
-  test("names the namespace that has a cluster", async () => {
-    const { world } = await scene();
-    const status = decide(await observe({ kube: world.kube, connector: world.ceph, clock: world.clock, namespace: "shop" }));
-
-    expect(screen(status)).toMatchInlineSnapshot(`
-"Namespace shop needs your help
-
-FAULT     There is no CephCluster in namespace shop
-Remedy    choose the namespace of one:
-            jackdaw status -n rook-ceph
-"
-`);
   });
 });

@@ -28,7 +28,7 @@ const slot = "\0";
  */
 export function command(template: TemplateStringsArray, ...values: readonly (string | number | undefined)[]): Command {
   const left = values.map((value) => String(value ?? ""));
-  const isPrintable = left.every((value) => value !== "" && !/[\p{C}\p{Zl}\p{Zp}]/u.test(value));
+  const isPrintable = left.every((value) => value !== "" && !/\p{C}|[^\S ]/u.test(value));
   const stages = template
     .join(slot)
     .split(" | ")

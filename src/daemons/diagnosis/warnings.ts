@@ -34,11 +34,19 @@ export async function warningsAbout(
 }
 
 async function lastWarning(live: KubeReader, object: Stored<KubeObject>): Promise<[uid: string, warning: Warning] | undefined> {
-  const { uid } = object.metadata;
+  const newest = await lastEvent(live, object, ({ type }) => type === "Warning");
+  return newest && [object.metadata.uid, { reason: newest.reason ?? "", message: newest.message ?? "" }];
+}
+
+/** The newest of the events about an object that `matters`; undefined if there is none. */
+export async function lastEvent(
+  live: KubeReader,
+  object: Stored<KubeObject>,
+  matters: (event: Event) => boolean,
+): Promise<Event | undefined> {
   // without permission to read events the diagnosis has fewer details
-  const events = await unlessKubeError(live.list(Event, { namespace: namespaceOf(object), about: uid }));
-  const newest = events?.filter(({ type }) => type === "Warning").sort((a, b) => told(b) - told(a))[0];
-  return newest === undefined ? undefined : [uid, { reason: newest.reason ?? "", message: newest.message ?? "" }];
+  const events = await unlessKubeError(live.list(Event, { namespace: namespaceOf(object), about: object.metadata.uid }));
+  return events?.filter(matters).sort((a, b) => told(b) - told(a))[0];
 }
 
 /** A Pod that has a node and neither runs nor has a container that says why. */

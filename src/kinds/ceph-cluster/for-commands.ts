@@ -1,11 +1,13 @@
 // The rules and words of the CephCluster's topics that commands share with the operator. Only this folder may import a topic.
 export { explainCsi } from "./csi/explain.ts";
-export { explainMonExit } from "./mon/pod/explain-exit.ts";
+export { nodeAddresses } from "./mon/network/node-address.ts";
+export { explainMonExit, monCodes } from "./mon/pod/explain-exit.ts";
 export { explainRefusal, explainRefusalOfClaim } from "./osd/devices/device-refusal.ts";
 export { findingsOf } from "./osd/devices/findings.ts";
 export { explainOsdExit } from "./osd/explain-exit.ts";
 export { refusedIn, withLostOsds } from "./osd/inspect.ts";
 export { apps } from "./pass/names.ts";
 export { nodesWithOldKernels } from "./pass/old-kernels.ts";
+export { prepareFields, versionFields } from "./pods/daemon-types.ts";
 export { claimLabels } from "./storage/osd-claims.ts";
 export { osdOfDeployment } from "./storage/placed-osd.ts";

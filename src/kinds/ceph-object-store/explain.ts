@@ -1,5 +1,6 @@
 import { type CephObjectStore, gatewayOf, nameOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { visible } from "../../ceph/quote.ts";
+import { type Command, command, sayCommand } from "../../daemons/diagnosis/advice.ts";
 import { sayTime } from "../../daemons/diagnosis/trouble.ts";
 import { sayLabel } from "../../daemons/image/daemon-images.ts";
 
@@ -73,11 +74,21 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
   }
 }
 
-function explainExpiry(namespace: string, { secret, secretType, isPair, until, hasExpired }: CertificateEnds): string {
+function explainExpiry(namespace: string, ends: CertificateEnds): string {
+  const { secret, until, hasExpired } = ends;
   const at = sayTime(until, Infinity);
   const what = hasExpired ? `expired at ${at}, so HTTPS clients refuse the RGWs` : `expires at ${at}`;
-  // the type of a Secret cannot change
-  const files = isPair ? "--from-file=tls.crt --from-file=tls.key" : "--from-file=cert";
-  const content = secretType === "kubernetes.io/tls" ? `tls ${secret} --cert=tls.crt --key=tls.key` : `generic ${secret} ${files}`;
-  return `The certificate in Secret ${secret} ${what}; renew it: kubectl -n ${namespace} create secret ${content} --dry-run=client -o yaml | kubectl apply -f -`;
+  return `The certificate in Secret ${secret} ${what}; renew it: ${sayCommand(renewalCommand(namespace, ends))}`;
+}
+
+/** The command that puts a new certificate into a store's Secret, whose type cannot change. */
+export function renewalCommand(
+  namespace: string,
+  { secret, secretType, isPair }: Pick<CertificateEnds, "secret" | "secretType" | "isPair">,
+): Command {
+  if (secretType === "kubernetes.io/tls")
+    return command`kubectl -n ${namespace} create secret tls ${secret} --cert=tls.crt --key=tls.key --dry-run=client -o yaml | kubectl apply -f -`;
+  return isPair
+    ? command`kubectl -n ${namespace} create secret generic ${secret} --from-file=tls.crt --from-file=tls.key --dry-run=client -o yaml | kubectl apply -f -`
+    : command`kubectl -n ${namespace} create secret generic ${secret} --from-file=cert --dry-run=client -o yaml | kubectl apply -f -`;
 }

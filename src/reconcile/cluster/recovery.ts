@@ -1,4 +1,5 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { type Advice, advise, command, sayHelp } from "../../daemons/diagnosis/advice.ts";
 import { names } from "../../daemons/names.ts";
 import { ConfigMap, type KubeReader, missingRight } from "../../kube/index.ts";
 
@@ -23,8 +24,21 @@ export async function recoveryIn(kube: KubeReader, namespace: string): Promise<s
 export const backupKey = "backup";
 
 /** The message of the status during a recovery. The command waits for it: it shows that the CephCluster's last pass has ended. */
-export function explainRecovery({ metadata: { namespace, creationTimestamp }, data }: ConfigMap): string {
+export function explainRecovery(sign: ConfigMap): string {
+  const { what, help } = recoveryWords(sign);
+  return `${what}; ${sayHelp(help)}`;
+}
+
+/** The parts of that message. */
+export function recoveryWords({ metadata: { namespace, creationTimestamp }, data }: ConfigMap): { what: string; help: Advice[] } {
   const backup = data?.[backupKey];
-  const [withBackup, flags] = backup === undefined ? ["", ""] : [` with the backup of ${backup}`, " --from FILE --key FILE"];
-  return `A recovery began at ${creationTimestamp}, and the operator leaves the cluster alone until it ends (ConfigMap ${names.recovery}); if the command was interrupted, run it again${withBackup}: jackdaw recover --namespace ${namespace}${flags}`;
+  const again = "if the command was interrupted, run it again";
+  return {
+    what: `A recovery began at ${creationTimestamp}, and the operator leaves the cluster alone until it ends (ConfigMap ${names.recovery})`,
+    help: [
+      backup === undefined
+        ? advise(again, command`jackdaw recover --namespace ${namespace}`)
+        : advise(`${again} with the backup of ${backup}`, command`jackdaw recover --namespace ${namespace} --from FILE --key FILE`),
+    ],
+  };
 }

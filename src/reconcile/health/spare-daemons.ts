@@ -17,12 +17,10 @@ export function hasServed(deployment: Deployment | undefined): boolean {
   return hasWantedPod(deployment) && deployment.status?.conditions?.some(({ reason }) => reason === "NewReplicaSetAvailable") === true;
 }
 
+/** How the warning about daemons that are away begins. */
+export const servedWithout = "it serves without";
+
 /** The warning about `daemons`, such as `osd.3`. `troubles` say why they are away. */
 export function sayServedWithout(daemons: readonly string[], troubles: readonly string[]): string[] {
-  return daemons.length === 0 ? [] : [[`it serves without ${sayObjects(daemons)}`, ...troubles].join("; ")];
-}
-
-/** The type of the daemons in a warning of `sayServedWithout`; undefined for other warnings. */
-export function typeServedWithout(warning: string): string | undefined {
-  return /^it serves without (\w+)\./.exec(warning)?.[1];
+  return daemons.length === 0 ? [] : [[`${servedWithout} ${sayObjects(daemons)}`, ...troubles].join("; ")];
 }

@@ -1,3 +1,4 @@
+import { type Command, command, sayCommand } from "../../daemons/diagnosis/advice.ts";
 import type { MissingRight } from "../../kube/index.ts";
 import { blocked, recheck, type StepOutcome } from "./outcome.ts";
 
@@ -7,6 +8,11 @@ export function withoutRight({ verb, resource, namespace }: MissingRight, operat
   const isCommon = namespace === undefined || resource === "namespaces" || resource.endsWith(".csi.ceph.io");
   const message = isCommon
     ? `The operator is not allowed to ${verb} ${resource}: run "kubectl apply -f manifests/common.yaml" with the file of this release`
-    : `The operator is not allowed to ${verb} ${resource} in namespace ${namespace}: run "kubectl -n ${operatorNamespace} exec deploy/rook-ceph-operator -- rook rights ${namespace} | kubectl apply -f -"`;
+    : `The operator is not allowed to ${verb} ${resource} in namespace ${namespace}: run "${sayCommand(rightsCommand(namespace, operatorNamespace))}"`;
   return blocked("MissingRights", message, recheck.repair);
+}
+
+/** The command that gives the operator its rights in a namespace. */
+export function rightsCommand(namespace: string, operatorNamespace: string): Command {
+  return command`kubectl -n ${operatorNamespace} exec deploy/rook-ceph-operator -- rook rights ${namespace} | kubectl apply -f -`;
 }

@@ -1,0 +1,70 @@
+// The facts behind objects that are not Ready. A cluster that is well costs no request here.
+
+import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import type { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { unlessKubeError } from "../../api/if-installed.ts";
+import type { Command } from "../../daemons/diagnosis/advice.ts";
+import { lastEvent } from "../../daemons/diagnosis/warnings.ts";
+import { apps } from "../../kinds/ceph-cluster/for-commands.ts";
+import { readCertificate } from "../../kinds/ceph-object-store/certificate.ts";
+import { renewalCommand } from "../../kinds/ceph-object-store/explain.ts";
+import { Job, jobEnd, Pod, type Stored } from "../../kube/index.ts";
+import type { ManagedObject } from "../../reconcile/kind-definition.ts";
+import { type Look, read } from "./look.ts";
+import { isWellUnderRook } from "./rook-status.ts";
+
+/** What the command has found out by itself about objects that are not Ready. The maps are by the objects' UIDs. */
+export interface Causes {
+  /** The CephCluster's Jobs that have not completed, and their Pods. */
+  readonly jobs: readonly Stored<Job>[];
+  readonly jobPods: readonly Stored<Pod>[];
+  /** The errors of Rook's last passes, which only its events have. */
+  readonly rooksErrors: ReadonlyMap<string, string>;
+  /** The commands that renew the expired certificates of stores. */
+  readonly renewals: ReadonlyMap<string, Command>;
+}
+
+/** The most objects of one sort about which the command asks: each costs a request. */
+const mostAsked = 20;
+
+/** `mayBeRook` is false if Jackdaw's operator is known to run. */
+export async function observeCauses(
+  look: Look,
+  {
+    cluster,
+    objects,
+    mayBeRook,
+  }: { cluster: Stored<CephCluster> | undefined; objects: readonly Stored<ManagedObject>[]; mayBeRook: boolean },
+): Promise<Causes> {
+  const unwell = mayBeRook ? objects.filter((object) => !isWellUnderRook(object)) : [];
+  const expired = objects.filter(({ status }) => status?.conditions?.some(({ reason }) => reason === "CertificateExpired"));
+  const [jobs, rooksErrors, renewals] = await Promise.all([
+    cluster === undefined || isWellUnderRook(cluster) ? { jobs: [], jobPods: [] } : observeJobs(look),
+    askEach(unwell, async (object) => {
+      const last = await lastEvent(look.kube, object, ({ reason }) => reason === "ReconcileFailed" || reason === "ReconcileSucceeded");
+      return last?.reason === "ReconcileFailed" ? last.message : undefined;
+    }),
+    askEach(expired, async (store) => {
+      const found = await unlessKubeError(readCertificate(look.kube, store as CephObjectStore));
+      return found && renewalCommand(store.metadata.namespace, { secret: found.name, secretType: found.secret.type, isPair: found.isPair });
+    }),
+  ]);
+  return { ...jobs, rooksErrors, renewals };
+}
+
+async function askEach<T>(
+  objects: readonly Stored<ManagedObject>[],
+  ask: (object: Stored<ManagedObject>) => Promise<T | undefined>,
+): Promise<Map<string, T>> {
+  const answers = await Promise.all(objects.slice(0, mostAsked).map(async (object) => [object.metadata.uid, await ask(object)] as const));
+  return new Map(answers.flatMap(([uid, answer]) => (answer === undefined ? [] : [[uid, answer] as const])));
+}
+
+async function observeJobs(look: Look): Promise<Pick<Causes, "jobs" | "jobPods">> {
+  const { kube, namespace } = look;
+  const among = (key: string, values: readonly string[]) => ({ namespace, expressions: [{ key, operator: "In", values } as const] });
+  const all = (await read(look, kube.list(Job, among("app", [apps.version, apps.prepare, apps.osdWipe])))) ?? [];
+  const jobs = all.filter((job) => jobEnd(job, "Complete") === undefined).slice(0, mostAsked);
+  const names = jobs.map(({ metadata }) => metadata.name);
+  return { jobs, jobPods: jobs.length === 0 ? [] : ((await read(look, kube.list(Pod, among("job-name", names)))) ?? []) };
+}

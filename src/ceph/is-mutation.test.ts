@@ -14,6 +14,8 @@ const reading = [
   "config-key get",
   "config-key ls",
   "csi image get",
+  "csi mount ls",
+  "csi watcher ls",
   "dashboard ac-user-show",
   "df",
   "fs dump",

@@ -26,12 +26,14 @@ export const commands = {
       wait: { about: "wait until there are at most warnings" },
       timeout: { value: "TIME", about: "how long to wait, such as 90s or 1h; default: 10m" },
     },
+    operands: "[pvc/NAME | pod/NAME]",
     examples: [
       ["status", "the first look when something is wrong"],
+      ["status pod/db-0 -n shop", "follow a Pod's volumes from its claims to Ceph"],
       ["status --watch", "follow an update"],
       ["status --wait --timeout 30m", "in a script, after kubectl apply"],
     ],
-    run: async ({ flags }, io) => (await import("./status/run.ts")).runStatus(flags, io),
+    run: async ({ flags, operands }, io) => (await import("./status/run.ts")).runStatus(flags, io, operands),
   }),
 
   disks: defineCommand({

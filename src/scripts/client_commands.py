@@ -16,8 +16,8 @@ def run_in_client(cluster, command, data=""):
         return run_rbd_mirror(cluster, command, data)
     if command["prefix"].startswith("csi "):
         # loaded on demand, because the operator never needs it
-        from .csi_volumes import read_volumes
-        return json.dumps(read_volumes(cluster, command))
+        from .csi_volumes import run_csi
+        return json.dumps(run_csi(cluster, command))
     if command["prefix"] == "fs pin get":
         return json.dumps(pins_of(cluster, command["vol_name"], command["path"]))
     if command["prefix"] == "rados purge namespaces":

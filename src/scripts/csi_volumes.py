@@ -1,5 +1,5 @@
 # Reads what Ceph and its CSI drivers have recorded about images and subvolumes. It changes nothing. See ceph/commands/csi-volumes.ts.
-import struct
+import json, struct
 from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING, Any, Optional
 
@@ -9,6 +9,39 @@ if TYPE_CHECKING:
 UUID_LENGTH = 36
 # the superblock of btrfs is the last one
 HEADER_BYTES = 68 * 1024
+
+
+def run_csi(cluster: "rados.Rados", command: dict[str, Any]) -> list[Any]:
+    if command["prefix"] == "csi watcher ls":
+        return watchers_of(cluster, command)
+    if command["prefix"] == "csi mount ls":
+        return mounts_of(cluster, command["filesystem"])
+    return read_volumes(cluster, command)
+
+
+def watchers_of(cluster: "rados.Rados", command: dict[str, Any]) -> list[str]:
+    import rbd
+    with cluster.open_ioctx(command["pool"]) as pool:
+        pool.set_namespace(command["namespace"])
+        with rbd.Image(pool, command["name"], read_only=True) as image:
+            return [watcher["addr"] for watcher in image.watchers_list()]
+
+
+def mounts_of(cluster: "rados.Rados", filesystem: str) -> list[dict[str, str]]:
+    import cephfs
+    client = cephfs.LibCephFS(rados_inst=cluster)
+    client.init()
+    try:
+        code, out, words = client.mds_command(filesystem + ":0", json.dumps({"prefix": "session ls", "format": "json"}), b"")
+    finally:
+        client.shutdown()
+    if code != 0:
+        raise OSError(-code, words)
+    sessions = [(session["entity"]["addr"], session["client_metadata"]) for session in json.loads(out)]
+    return [
+        {"address": "%s/%s" % (address["addr"], address["nonce"]), "hostname": about.get("hostname", ""), "root": about.get("root", "")}
+        for address, about in sessions
+    ]
 
 
 def read_volumes(cluster: "rados.Rados", command: dict[str, Any]) -> list[dict[str, Any]]:

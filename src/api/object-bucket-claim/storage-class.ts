@@ -4,6 +4,7 @@ import { defineKind, type KubeObject } from "../../kube/index.ts";
 export interface StorageClass extends KubeObject {
   provisioner: string;
   reclaimPolicy?: string;
+  volumeBindingMode?: string;
   parameters?: Record<string, string>;
 }
 

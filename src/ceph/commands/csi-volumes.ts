@@ -45,6 +45,24 @@ export async function csiRecords(
   return records;
 }
 
+/** The clients that have an image open, such as `10.0.0.1:0/1234`. A client that dies stays in the list for 30 s. */
+export function imageWatchers(ceph: Ceph, place: RbdPlace, name: string): Promise<string[]> {
+  return ceph.command({ prefix: "csi watcher ls", ...place, name }, { target: "client" });
+}
+
+/** A client that has mounted a folder of a file system. */
+export interface FsMount {
+  /** `10.0.0.1:0/1234` */
+  readonly address: string;
+  readonly hostname: string;
+  readonly root: string;
+}
+
+/** The sessions of a file system's first rank, which every mount has until Ceph evicts it. It waits for an active MDS. */
+export function filesystemMounts(ceph: Ceph, filesystem: string): Promise<FsMount[]> {
+  return ceph.command({ prefix: "csi mount ls", filesystem }, { target: "client" });
+}
+
 /** `ceph fs subvolume info`, only the fields in use, with the subvolume's metadata. */
 export interface Subvolume {
   readonly bytes_quota: number | "infinite";

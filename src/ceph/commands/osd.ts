@@ -26,6 +26,10 @@ export interface OsdMap {
   readonly max_osd: number;
   /** Flags of buckets and single OSDs, by name: `{"node2": ["noout"]}`. */
   readonly crush_node_flags: Readonly<Record<string, readonly string[]>>;
+  /** Until when Ceph refuses one client, `10.0.0.1:0/1234`, or all with an address, `10.0.0.1:0/0`. */
+  readonly blocklist?: Readonly<Record<string, string>>;
+  /** The same for networks: `cidr:10.0.0.0:0/24`. */
+  readonly range_blocklist?: Readonly<Record<string, string>>;
 }
 
 export interface OsdMapEntry {

@@ -2,12 +2,10 @@
 
 import { poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
-import type { KubeObject, Node, PersistentVolume } from "../../kube/index.ts";
+import type { Node, PersistentVolume } from "../../kube/index.ts";
 import type { ManagedObject } from "../../reconcile/kind-definition.ts";
+import { pathOf } from "./applications/waits.ts";
 import type { Observed } from "./observe.ts";
-
-/** `namespace/name` */
-export const pathOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
 
 function volumeClaims(
   { csi }: Observed,

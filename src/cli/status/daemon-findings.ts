@@ -94,7 +94,7 @@ export function nodeFindings(seen: Observed, away: readonly Away[]): Finding[] {
       fallback: advise("for details", command`kubectl describe node ${names[0]}`),
       effects: daemons.length === 0 ? [] : [`${formatAre(daemons.map(({ name }) => name))} down`],
       claims: [...claimsOnNodes(seen, nodes), ...harm.claims],
-      explains: [...typesOf(daemons), ...(hasOperator ? ["operatorNode"] : [])],
+      explains: [...typesOf(daemons), ...names.map((name) => `node ${name}`), ...(hasOperator ? ["operatorNode"] : [])],
     },
   ];
 }

@@ -8,6 +8,8 @@ import { cephVersionLabel } from "../../daemons/labels.ts";
 import { labelled } from "../../daemons/lookups.ts";
 import { daemonTypes } from "../../kinds/index.ts";
 import type { Deployment } from "../../kube/index.ts";
+import { applicationFindings } from "./applications/findings.ts";
+import { concernsSubject, type SubjectStatus, subjectStatus } from "./applications/links.ts";
 import { cephFindings, countPgs, recordOf } from "./ceph-findings.ts";
 import {
   daemonsAway,
@@ -54,6 +56,8 @@ export interface Status {
   /** The CSI drivers of the cluster's StorageClasses and of ceph-csi-operator, and on how many nodes each is registered. */
   readonly drivers: readonly { readonly name: string; readonly nodes: number; readonly isMissing: boolean }[];
   readonly objects: { readonly total: number; readonly notReady: readonly NotReady[] };
+  /** The claim or Pod about which the user has asked. `state` and `problems` then are only its own. */
+  readonly subject: SubjectStatus | undefined;
   /** The worst first. */
   readonly problems: readonly ToldProblem[];
 }
@@ -90,8 +94,10 @@ export function exitCodeOf({ state }: Pick<Status, "state">): number {
 }
 
 /** The worst problem for which `--wait` waits; undefined if there is none. */
-export function awaitedIn({ problems }: Pick<Status, "problems">): ToldProblem | undefined {
-  return problems.find(({ severity, isOfTenant }) => !isOfTenant && severity !== "warning" && severity !== "note");
+export function awaitedIn({ problems, subject }: Pick<Status, "problems" | "subject">): ToldProblem | undefined {
+  return problems.find(
+    ({ severity, isOfTenant }) => (!isOfTenant || subject !== undefined) && severity !== "warning" && severity !== "note",
+  );
 }
 
 /** The status of what was observed. `access` has the flags with which the user has reached Kubernetes. */
@@ -117,8 +123,11 @@ export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): 
     ...driverFindings(seen),
     ...gapFindings(seen),
     ...ofObjects.effects,
+    ...applicationFindings(seen),
   ];
-  const problems = problemsOf(findings).map((problem) => tell(problem, { ...access, namespace: seen.namespace }));
+  const problems = problemsOf(findings)
+    .map((problem) => tell(problem, { ...access, namespace: seen.namespace }))
+    .filter((problem) => concernsSubject(seen, problem));
   const worst = problems[0]?.severity ?? "note";
   const notReady = states
     .filter(({ isReady }) => !isReady)
@@ -141,6 +150,7 @@ export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): 
     source: seen.cluster && sourceOf(seen.cluster),
     drivers: driverFigures(seen),
     objects: { total: states.length, notReady },
+    subject: subjectStatus(seen),
     problems,
   };
 }
@@ -174,7 +184,13 @@ function gapFindings({ gaps, clusters }: Observed): Finding[] {
       : advise("ask an administrator for these rights; to list yours", command`kubectl auth can-i --list`);
   const isBlind = clusters === undefined || failure !== undefined;
   return [
-    { severity: isBlind ? "fault" : "warning", code: "Incomplete", summary: `This status is incomplete: ${why.join("; ")}`, help: [help] },
+    {
+      severity: isBlind ? "fault" : "warning",
+      code: "Incomplete",
+      summary: `This status is incomplete: ${why.join("; ")}`,
+      help: [help],
+      effects: [...new Set(gaps.flatMap(({ unchecked }) => unchecked ?? []))].sort().map((what) => `Not checked: ${what}`),
+    },
   ];
 }
 

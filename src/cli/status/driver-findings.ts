@@ -1,48 +1,79 @@
 import { hasRegistered } from "../../csi/observe/drivers.ts";
+import { advise, command } from "../../daemons/diagnosis/advice.ts";
+import { deploymentTrouble } from "../../daemons/diagnosis/daemon-trouble.ts";
 import { nodeTrouble } from "../../daemons/diagnosis/node-trouble.ts";
 import { podTroubleOf } from "../../daemons/diagnosis/pod-trouble.ts";
-import { appOf } from "../../daemons/labels.ts";
+import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { named } from "../../daemons/lookups.ts";
 import { isReady } from "../../daemons/pod/pods.ts";
-import { explainCsi } from "../../kinds/ceph-cluster/for-commands.ts";
-import { claimsOfDriver, pathOf } from "./claims.ts";
+import { explainHowToGetDriver } from "../../kinds/ceph-cluster/for-commands.ts";
+import { topicOf } from "./applications/cause.ts";
+import { pathOf } from "./applications/waits.ts";
+import { claimsOfDriver } from "./claims.ts";
 import { groupTroubles } from "./daemon-findings.ts";
 import type { Observed } from "./observe.ts";
+import { podsOf, type Role, workloadOf } from "./observe-csi.ts";
 import { ownFields } from "./operator.ts";
 import type { Finding } from "./problems.ts";
-import { splitMessage } from "./remedy.ts";
-
-/** The operator's sentence about StorageClasses without a driver; undefined if there are none. */
-export function explainLack({ csi: { lack }, operatorNamespace }: Observed): string | undefined {
-  return lack && explainCsi({ type: "classWithoutDriver", ...lack, namespace: operatorNamespace });
-}
 
 /** CSI drivers that are missing, have no Pods, or have Pods that cannot run. */
 export function driverFindings(seen: Observed): Finding[] {
-  const { csi, operatorNamespace: namespace } = seen;
-  const { cause, help } = splitMessage(explainLack(seen) ?? "");
-  const summary = cause.charAt(0).toUpperCase() + cause.slice(1);
-  const fallback = `for details: kubectl describe storageclass ${csi.lack?.classes[0]}`;
-  const missing: Finding = { severity: "fault", code: "DriverMissing", summary, help: [help], fallback, claims: csi.stranded.map(pathOf) };
-  const ofDrivers = csi.drivers.flatMap(({ metadata: { name } }): Finding[] => {
-    const pods = csi.pods.filter((pod) => appOf(pod)?.startsWith(`${name}-`));
-    const common = { severity: "fault", code: "DriverDown" } as const;
-    const runsElsewhere = seen.nodes.length === 0 || seen.nodes.some((node) => hasRegistered(node, name));
-    if (pods.length === 0 && !runsElsewhere) {
-      const help = [`check that ceph-csi-operator runs: kubectl -n ${namespace} get deployments,daemonsets`];
-      return [{ ...common, summary: `CSI driver ${name} has no Pods`, help, claims: claimsOfDriver(seen, name) }];
-    }
+  const ofDrivers = seen.csi.driverNames.flatMap((driver) => [
+    ...absenceFindings(seen, driver),
+    ...podFindings(seen, driver, "provisioner"),
+    ...podFindings(seen, driver, "plugin"),
+  ]);
+  // the Pods of a driver explain why no node has it
+  return [...ofDrivers, ...lackFindings(seen)];
+}
+
+function lackFindings({ csi: { lack, claims }, operatorNamespace }: Observed): Finding[] {
+  if (lack === undefined) return [];
+  return [
+    {
+      severity: "fault",
+      code: "DriverMissing",
+      summary: `Claims of StorageClass ${sayObjects(lack.classes)} get no volumes, because Kubernetes has no CSI driver ${sayObjects(lack.provisioners)}`,
+      help: [advise(explainHowToGetDriver(operatorNamespace, lack.drivers))],
+      fallback: advise("for details", command`kubectl describe storageclass ${lack.classes[0]}`),
+      claims: claims.filter(({ spec }) => lack.classes.includes(spec?.storageClassName ?? "")).map(pathOf),
+      explains: ["driverMissing"],
+      follows: lack.provisioners.map((driver) => `driver ${driver}`),
+    },
+  ];
+}
+
+function absenceFindings(seen: Observed, driver: string): Finding[] {
+  const { csi, nodes, operatorNamespace: namespace } = seen;
+  const common = { severity: "fault", code: "DriverDown", explains: [topicOf(driver, "provisioner"), `driver ${driver}`] } as const;
+  const name = workloadOf(csi, driver, "provisioner");
+  const [deployment] = named(csi.deployments, name);
+  const trouble = deployment && deploymentTrouble(deployment, [], { ...seen, fields: ownFields });
+  const fallback = advise("for details", command`kubectl -n ${namespace} describe deployment ${name}`);
+  if (trouble !== undefined) return groupTroubles([{ name: `Deployment ${name}`, trouble }], () => ({ ...common, fallback }));
+  const hasPods = csi.pods === undefined || podsOf(csi, driver, "provisioner").length + podsOf(csi, driver, "plugin").length > 0;
+  const runsElsewhere = nodes.length === 0 || nodes.some((node) => hasRegistered(node, driver));
+  if (named(csi.drivers, driver).length === 0 || hasPods || runsElsewhere) return [];
+  const help = [advise("check that ceph-csi-operator runs", command`kubectl -n ${namespace} get deployments,daemonsets`)];
+  return [{ ...common, summary: `CSI driver ${driver} has no Pods`, help, claims: claimsOfDriver(seen, driver) }];
+}
+
+function podFindings(seen: Observed, driver: string, role: Role): Finding[] {
+  const pods = podsOf(seen.csi, driver, role);
+  // a second provisioner is only a standby, for which a single node has no room
+  const needsEvery = role === "plugin" || !pods.some(isReady);
+  const troubled = pods
+    .filter((pod) => !isReady(pod) && (needsEvery || pod.spec?.nodeName !== undefined))
     // a lost node is a problem of its own, if it matters
-    const troubled = pods
-      .filter((pod) => !isReady(pod) && named(seen.nodes, pod.spec?.nodeName ?? "").every((node) => nodeTrouble(node) === undefined))
-      .map((pod) => {
-        const trouble = podTroubleOf(pod, { ...seen, fields: ownFields, warning: seen.warnings.get(pod.metadata.uid) });
-        return { name: `Pod ${pod.metadata.name}`, pod, trouble };
-      });
-    return groupTroubles(troubled, (_group, { pod }) => ({
-      ...common,
-      fallback: `for details: kubectl -n ${namespace} describe pod ${pod.metadata.name}`,
-    }));
-  });
-  return csi.lack === undefined ? ofDrivers : [missing, ...ofDrivers];
+    .filter((pod) => named(seen.nodes, pod.spec?.nodeName).every((node) => nodeTrouble(node) === undefined))
+    .map((pod) => {
+      const trouble = podTroubleOf(pod, { ...seen, fields: ownFields, warning: seen.warnings.get(pod.metadata.uid) });
+      return { name: `Pod ${pod.metadata.name}`, pod, trouble };
+    });
+  return groupTroubles(troubled, (group, { pod }) => ({
+    severity: "fault",
+    code: "DriverDown",
+    fallback: advise("for details", command`kubectl -n ${seen.operatorNamespace} describe pod ${pod.metadata.name}`),
+    explains: [`driver ${driver}`, ...group.map((each) => topicOf(driver, role, each.pod.spec?.nodeName))],
+  }));
 }

@@ -8,10 +8,19 @@ export interface Sources {
   readonly clock: Pick<Clock, "now">;
   /** The namespace of the CephCluster. */
   readonly namespace: string;
+  /** With it, the command looks at no other application. */
+  readonly subject?: Subject | undefined;
 }
 
-/** A request that failed: for lack of a right, or with these words. */
-export type Gap = { readonly right: MissingRight } | { readonly words: string };
+/** The claim or Pod about which the user asks. */
+export interface Subject {
+  readonly kind: "PersistentVolumeClaim" | "Pod";
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** A request that failed: for lack of a right, or with these words. `unchecked` is the question that it leaves open. */
+export type Gap = ({ readonly right: MissingRight } | { readonly words: string }) & { readonly unchecked?: string | undefined };
 
 /** One look at a cluster, with the requests that have failed so far. */
 export interface Look extends Sources {
@@ -19,13 +28,13 @@ export interface Look extends Sources {
 }
 
 /** The answer; undefined if the request fails. A kind that Kubernetes lacks is no gap. */
-export async function read<T>({ gaps }: Look, request: Promise<T>): Promise<T | undefined> {
+export async function read<T>({ gaps }: Look, request: Promise<T>, unchecked?: string): Promise<T | undefined> {
   try {
     return await request;
   } catch (error) {
     if (!isKubeError(error)) throw error;
     const right = missingRight(error);
-    if (error.code !== "notFound") gaps.push(right === undefined ? { words: error.message } : { right });
+    if (error.code !== "notFound") gaps.push(right === undefined ? { words: error.message, unchecked } : { right, unchecked });
     return undefined;
   }
 }

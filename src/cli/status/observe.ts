@@ -6,6 +6,7 @@ import { apps, names } from "../../daemons/names.ts";
 import { daemonTypes, operatorKinds } from "../../kinds/index.ts";
 import { ConfigMap, Deployment, isKubeError, type Kind, type KubeObject, Node, Pod, type Stored } from "../../kube/index.ts";
 import type { KindDefinition, ManagedObject } from "../../reconcile/kind-definition.ts";
+import { type Applications, observeApplications } from "./applications/observe.ts";
 import { askCeph, type CephAnswer } from "./ask-ceph.ts";
 import { type Gap, type Look, read, type Sources } from "./look.ts";
 import { type Causes, observeCauses } from "./observe-causes.ts";
@@ -28,6 +29,7 @@ export interface Observed extends Seen {
   readonly recovery: Stored<ConfigMap> | undefined;
   readonly csi: CsiObjects;
   readonly causes: Causes;
+  readonly applications: Applications;
   readonly gaps: readonly Gap[];
 }
 
@@ -61,15 +63,29 @@ export async function observe(sources: Sources): Promise<Observed> {
     askingNodes,
     observeOperator(look, operatorNamespace),
     read(look, kube.get(ConfigMap, { namespace, name: names.recovery })),
-    observeCsi(look, operatorNamespace, askingNodes),
+    observeCsi(look, { operatorNamespace, clusters: clusters ?? [], askingNodes }),
   ]);
+  const applications = await observeApplications(look, { csi, nodes, operatorNamespace, mons: ceph.type === "answered" ? mons : [] });
   const now = sources.clock.now();
   const mayBeRook = operatorProgram({ operator, now })?.name !== "Jackdaw";
   const causes = await observeCauses(look, { cluster, objects: objects.flat().map(({ object }) => object), mayBeRook });
-  const pods = [...daemons.pods, ...causes.jobPods, ...(operator?.pods ?? []), ...csi.pods];
+  const pods = [...daemons.pods, ...causes.jobPods, ...(operator?.pods ?? []), ...(csi.pods ?? [])];
   const warnings = await warningsAbout(kube, { pods, jobs: causes.jobs, now });
   const place = { now, namespace, operatorNamespace, clusters, cluster };
-  return { ...place, ...daemons, objects: objects.flat(), ceph, nodes, warnings, operator, recovery, csi, causes, gaps: look.gaps };
+  return {
+    ...place,
+    ...daemons,
+    objects: objects.flat(),
+    ceph,
+    nodes,
+    warnings,
+    operator,
+    recovery,
+    csi,
+    applications,
+    causes,
+    gaps: look.gaps,
+  };
 }
 
 const byAge = (a: Stored<KubeObject>, b: Stored<KubeObject>) =>

@@ -3,6 +3,7 @@ import type { Io } from "../command.ts";
 import { chooseNamespace, withKubernetes } from "../connect.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { formatJson, printable, screenOf } from "../terminal.ts";
+import { findSubject, readSubject } from "./applications/subject.ts";
 import { awaitedIn, decide, exitCodeOf, type Status } from "./decide.ts";
 import { observe } from "./observe.ts";
 import { renderStatus } from "./screen.ts";
@@ -31,12 +32,16 @@ const usualHeight = 50;
  *
  * @throws SettingsError, ConfigurationError, KubeError
  */
-export async function runStatus(flags: StatusFlags, io: Io): Promise<number> {
+export async function runStatus(flags: StatusFlags, io: Io, operands: readonly string[] = []): Promise<number> {
+  const wanted = readSubject(operands);
   const waitMs = waitMsOf(flags);
   return withKubernetes(flags, { env: io.env, agent: "jackdaw-status" }, async (connection) => {
-    const namespace = await chooseNamespace(connection, flags.namespace);
+    const sources = { ...connection, kube: asStored(connection.kube) };
+    const place = wanted
+      ? await findSubject(sources, wanted, flags.namespace)
+      : { namespace: await chooseNamespace(connection, flags.namespace) };
     const access = { program: io.program, kubeconfig: flags.kubeconfig, context: flags.context };
-    const look = async () => decide(await observe({ ...connection, kube: asStored(connection.kube), namespace }), access);
+    const look = async () => decide(await observe({ ...sources, ...place }), access);
     const isLive = flags.watch || flags.wait;
     const show = isLive ? liveOutput(flags, io) : undefined;
     const { clock } = connection;

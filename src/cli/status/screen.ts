@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { printable, type Screen, saySize, wrap } from "../terminal.ts";
+import type { Link } from "./applications/links.ts";
 import type { DaemonCount, Status, ToldProblem } from "./decide.ts";
 import type { Severity } from "./problems.ts";
 
@@ -43,14 +44,18 @@ const headlines: Readonly<Record<Status["state"], string>> = {
 /** The status for a reader: the verdict, the figures, and then the problems. Only commands are wider than the page: a break would spoil them. */
 export function renderStatus(raw: Status, given: Page): string {
   const [status, page] = [printable(raw), { ...given, width: Math.min(given.width, widest) }];
-  const who = status.name === undefined ? `Namespace ${status.namespace}` : `CephCluster ${status.namespace}/${status.name}`;
-  const headline = wrap(`${page.paint("bold", who)} ${page.paint(styles[status.state], headlines[status.state])}`, page.width);
-  const figures = status.name === undefined && status.daemons.length === 0 ? [] : figuresOf(status, page);
+  const { subject, state } = status;
+  const who =
+    subject?.title ?? (status.name === undefined ? `Namespace ${status.namespace}` : `CephCluster ${status.namespace}/${status.name}`);
+  const verdict = subject !== undefined && state === "healthy" ? "has no problem with a volume of this cluster" : headlines[state];
+  const headline = wrap(`${page.paint("bold", who)} ${page.paint(styles[state], verdict)}`, page.width);
+  const links = subject?.claims.map((claim) => renderLinks(claim.links, page)) ?? [];
+  const figures = subject !== undefined || (status.name === undefined && status.daemons.length === 0) ? [] : figuresOf(status, page);
   const fits = (blocks: readonly string[], spare = 0) => heightOf(blocks, given.width) + spare <= (page.height ?? Infinity);
   // figures make room for the first problem, and if that is not enough, the verdict stands at the end too
   const layouts = [figures, figures.filter(([label]) => mainFigures.includes(label)), []].map((some) => {
     const rows = some.flatMap(([label, text]) => (text === undefined ? [] : row(label, text, page)));
-    return withProblems([headline, ...(rows.length === 0 ? [] : [rows.join("\n")])], status, page, fits);
+    return withProblems([headline, ...links, ...(rows.length === 0 ? [] : [rows.join("\n")])], status, page, fits);
   });
   const blocks = layouts.find((each) => fits(each)) ?? [...(layouts.at(-1) ?? []), headline];
   return `${blocks.join("\n\n").replaceAll(glue, " ")}\n`;
@@ -84,6 +89,14 @@ function withProblems(
     blocks.push(block);
   }
   return blocks;
+}
+
+function renderLinks(links: readonly Link[], { paint, width }: Page): string {
+  const marks = { ok: paint("green", "ok    "), broken: paint(styles.fault, "broken"), open: paint("dim", "-     ") };
+  const indent = " ".repeat(labelWidth + "broken  ".length);
+  return links
+    .map(({ name, state, text }) => wrap(text, width, `${paint("dim", name.padEnd(labelWidth))}${marks[state]}  `, indent))
+    .join("\n");
 }
 
 /** A few problems of one line that are equally severe and have the same remedy, as Ceph's warnings do, stand above one copy of it. */

@@ -14,8 +14,7 @@ export async function monsInCsiConfig(
 ): Promise<readonly string[] | undefined> {
   try {
     const found = await kube.get(ConfigMap, { namespace: operatorNamespace, name: rooksCsiConfig });
-    const entries = entriesIn(found?.data?.["csi-cluster-config-json"] ?? "[]");
-    const own = entries.filter((entry) => entry?.clusterID === namespace || entry?.namespace === namespace);
+    const own = entriesIn(found).filter((entry) => entry?.clusterID === namespace || entry?.namespace === namespace);
     return [...new Set(own.flatMap((entry) => (Array.isArray(entry?.monitors) ? entry.monitors.map(String) : [])))];
   } catch (error) {
     if (isKubeError(error, "forbidden")) return undefined;
@@ -23,10 +22,17 @@ export async function monsInCsiConfig(
   }
 }
 
+/** The cluster ids in this ConfigMap, each with the namespace of its CephCluster if Rook has written the entry. */
+export function idsInCsiConfig(found: ConfigMap | undefined): { readonly id: string; readonly cluster: unknown }[] {
+  return entriesIn(found).flatMap((entry) =>
+    typeof entry?.clusterID === "string" ? { id: entry.clusterID, cluster: entry.namespace } : [],
+  );
+}
+
 type Entry = { readonly clusterID?: unknown; readonly namespace?: unknown; readonly monitors?: unknown } | null;
 
 /** Empty for a text that the drivers could not read either. */
-function entriesIn(text: string): readonly Entry[] {
-  const parsed = parseJson(text);
+function entriesIn(found: ConfigMap | undefined): readonly Entry[] {
+  const parsed = parseJson(found?.data?.["csi-cluster-config-json"] ?? "[]");
   return Array.isArray(parsed) ? (parsed as Entry[]) : [];
 }

@@ -1,5 +1,5 @@
 // The rules and words of the CephCluster's topics that commands share with the operator. Only this folder may import a topic.
-export { explainCsi } from "./csi/explain.ts";
+export { explainCsi, explainHowToGetDriver } from "./csi/explain.ts";
 export { nodeAddresses } from "./mon/network/node-address.ts";
 export { explainMonExit, monCodes } from "./mon/pod/explain-exit.ts";
 export { explainRefusal, explainRefusalOfClaim } from "./osd/devices/device-refusal.ts";

@@ -61,7 +61,8 @@ export function explainCsi(fact: CsiFact): string {
   }
 }
 
-function explainHowToGetDriver(namespace: string, drivers: readonly string[] | undefined): string {
+/** The remedy for a StorageClass without a driver. `drivers` are those in the namespace; undefined without that kind. */
+export function explainHowToGetDriver(namespace: string, drivers: readonly string[] | undefined): string {
   if (drivers === undefined)
     return 'install the drivers with "jackdaw manifests" or the charts, as docs/install.md#volumes-in-pods describes';
   const create = `create a Driver (drivers.csi.ceph.io) of that name in namespace ${namespace}`;

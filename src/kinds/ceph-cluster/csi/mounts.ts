@@ -1,6 +1,6 @@
-import { BlockList, isIP } from "node:net";
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { type ClientSession, clientSessions, quorumStatus, reconnectMs } from "../../../ceph/commands/mon.ts";
+import { hasAddress } from "../../../csi/observe/client-addresses.ts";
 import { driverSuffix } from "../../../csi/observe/volumes.ts";
 import { isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node } from "../../../kube/index.ts";
@@ -42,13 +42,3 @@ export function mountHold(user: string, { sessions, quorumAgeMs, nodes }: Mounts
 
 /** The kubelet names a volume `kubernetes.io/csi/DRIVER^HANDLE`. */
 const hasCephVolumes = ({ status }: Node) => status?.volumesInUse?.some((name) => name.includes(`${driverSuffix}^`)) === true;
-
-/** On its way to a mon's Pod, a node often has an address from the range of its own Pods. */
-function hasAddress({ spec, status }: Node, address: string): boolean {
-  if (status?.addresses?.some((each) => each.address === address) === true) return true;
-  const familyOf = (ip: string) => (isIP(ip) === 6 ? "ipv6" : "ipv4");
-  const ranges = new BlockList();
-  for (const [network = "", length] of (spec?.podCIDRs ?? []).map((range) => range.split("/")))
-    ranges.addSubnet(network, Number(length), familyOf(network));
-  return isIP(address) !== 0 && ranges.check(address, familyOf(address));
-}

@@ -1,0 +1,64 @@
+// What Ceph knows of the clients on a node: its blocklist, and the sessions of CephFS.
+
+import type { FsMount } from "../../../ceph/commands/csi-volumes.ts";
+import type { OsdMap } from "../../../ceph/commands/osd.ts";
+import { hasAddress, isInNetworks, parseClient } from "../../../csi/observe/client-addresses.ts";
+import { onceFor } from "../../../daemons/lookups.ts";
+import type { Node, PersistentVolume, Stored } from "../../../kube/index.ts";
+import { attachedTo } from "./waits.ts";
+
+/** An entry of the blocklist. It refuses one `client`, or every client with an `address` or in a `range`. */
+export interface Blocked {
+  readonly scope: "client" | "address" | "range";
+  /** As `ceph osd blocklist` takes it. */
+  readonly entry: string;
+  readonly ip: string;
+  readonly nonce: number;
+}
+
+const blockedIn = onceFor(({ blocklist = {}, range_blocklist: ranges = {} }: OsdMap) =>
+  [...Object.keys(blocklist), ...Object.keys(ranges)].flatMap((key): Blocked[] => {
+    const client = parseClient(key);
+    if (client === undefined) return [];
+    return [{ ...client, entry: key.replace(/^cidr:/, ""), scope: key in ranges ? "range" : client.nonce === 0 ? "address" : "client" }];
+  }),
+);
+
+/** The entries for single clients on a node. Those of a mgr that has run there are among them. */
+export function blockedClients(osdMap: OsdMap | undefined, node: Node): Blocked[] {
+  return osdMap === undefined ? [] : blockedIn(osdMap).filter(({ scope, ip }) => scope === "client" && hasAddress(node, ip));
+}
+
+/** The entries that refuse all clients with an address of the node, as the drivers add them to fence it. */
+export function fencesOf(osdMap: OsdMap | undefined, node: Node): Blocked[] {
+  const coversNode = ({ ip, nonce }: Blocked) => node.status?.addresses?.some(({ address }) => isInNetworks(address, [`${ip}/${nonce}`]));
+  return (osdMap === undefined ? [] : blockedIn(osdMap)).filter(
+    (each) => each.scope !== "client" && (hasAddress(node, each.ip) || (each.scope === "range" && coversNode(each))),
+  );
+}
+
+/** Whether a client, as Ceph prints it, is on a node. */
+export const isOn = (node: Node, client: string): boolean => hasAddress(node, parseClient(client)?.ip ?? "");
+
+/** The folder of a CephFS volume that its nodes mount; undefined for other volumes, and for one that shows a snapshot. */
+export function rootOf({ spec }: PersistentVolume): string | undefined {
+  const { subvolumePath, rootPath, backingSnapshot } = spec?.csi?.volumeAttributes ?? {};
+  const isPlain = spec?.csi?.driver.endsWith("cephfs.csi.ceph.com") === true && backingSnapshot !== "true";
+  const isForReaders = spec?.accessModes?.includes("ReadOnlyMany") === true;
+  return isPlain && !isForReaders ? (subvolumePath ?? rootPath)?.replace(/(.)\/+$/, "$1") : undefined;
+}
+
+/**
+ * The nodes to which a volume is attached, and which have no session for it. A session may have a name and an address that Kubernetes does
+ * not know, so nodes count only if there are too few sessions, and no more of them than are missing.
+ */
+export function nodesWithoutSession(nodes: readonly Stored<Node>[], volume: PersistentVolume, mounts: readonly FsMount[]): Stored<Node>[] {
+  const root = rootOf(volume);
+  if (root === undefined) return [];
+  const own = mounts.filter((mount) => mount.root === root);
+  const attached = attachedTo(nodes, volume);
+  const isOf = (node: Node, { hostname, address }: FsMount) =>
+    [node.metadata.name, node.metadata.labels?.["kubernetes.io/hostname"]].includes(hostname) || isOn(node, address);
+  const unmatched = attached.filter((node) => !own.some((mount) => isOf(node, mount)));
+  return unmatched.length === attached.length - own.length ? unmatched : [];
+}

@@ -1,0 +1,300 @@
+// The errors of the kubelet, the sidecars and Ceph-CSI that name a cause. A text only chooses a row: no part of it becomes a command.
+
+import { csiGroup } from "../../../ceph/commands/subvolume-groups.ts";
+import { advise, command } from "../../../daemons/diagnosis/advice.ts";
+import { named } from "../../../daemons/lookups.ts";
+import type { Observed } from "../observe.ts";
+import { type Cause, describe, nodeNameOf, parametersOf, readLog, restartDriver } from "./cause.ts";
+import { brokenMountCause, inUseCause } from "./node-causes.ts";
+import { inUsePattern, secretOf } from "./observe.ts";
+import type { Stage, Wait } from "./waits.ts";
+
+interface Row {
+  readonly pattern: RegExp;
+  /** Without it, the row is for all stages. */
+  readonly stage?: Stage;
+  readonly cause: (seen: Observed, wait: Wait) => Cause;
+}
+
+/** The Secret with which the driver does what is awaited. */
+function secretIn({ stage, volume, storageClass }: Wait): string {
+  const { nodeStageSecretRef, controllerExpandSecretRef } = volume?.spec?.csi ?? {};
+  const reference = stage === "mount" ? nodeStageSecretRef : stage === "resize" ? controllerExpandSecretRef : undefined;
+  const path = reference
+    ? `${reference.namespace}/${reference.name}`
+    : stage === "create" && storageClass && secretOf(storageClass, "provisioner");
+  return path ? `Secret ${path}` : "its Secret";
+}
+
+const showSource = ({ volume, storageClass }: Wait) =>
+  volume
+    ? command`kubectl get pv ${volume.metadata.name} -o yaml`
+    : command`kubectl get storageclass ${storageClass?.metadata.name} -o yaml`;
+
+const ofClaims: readonly Row[] = [
+  {
+    pattern: /clone from snapshot is (already in progress|pending)|flatten in progress/,
+    cause: () => ({ code: "VolumeCloning", because: "Ceph is still copying its source", help: [], isPassing: true }),
+  },
+  {
+    pattern: /error getting handle for DataSource|snapshot \S+ is not (Ready|bound)/,
+    stage: "create",
+    cause: (_seen, { claim, object: { metadata } }) => {
+      const kind = claim?.spec?.dataSource?.kind === "VolumeSnapshot" ? "volumesnapshot" : "pvc";
+      const show = command`kubectl -n ${metadata.namespace} describe ${kind} ${claim?.spec?.dataSource?.name}`;
+      const help = [
+        advise("the source must exist, be ready, and be no larger than the claim; snapshots need the snapshot controller", show),
+      ];
+      return { code: "SourceUnusable", link: "Claim", because: "the driver cannot use its dataSource", help };
+    },
+  },
+  {
+    pattern: /readOnly accessMode is supported only with content source|multi node access modes are only supported/,
+    cause: () => ({
+      ...{ code: "AccessModeUnsupported", link: "Claim", because: "the driver refuses its access modes" },
+      help: [
+        advise(
+          "create the claim again with ReadWriteOnce; ReadOnlyMany needs a dataSource, and ReadWriteMany needs CephFS or volumeMode Block",
+        ),
+      ],
+    }),
+  },
+  {
+    pattern: /subvolume group '[^']*' does not exist/,
+    stage: "create",
+    cause: ({ csi }, wait) => {
+      const { fsName, clusterID } = parametersOf(wait);
+      const group = named(csi.profiles, clusterID)[0]?.spec.cephFs?.subVolumeGroup || csiGroup;
+      const help = [
+        advise(
+          "create a CephFilesystemSubVolumeGroup for it, or only the group",
+          command`ceph fs subvolumegroup create ${fsName} ${group}`,
+        ),
+      ];
+      return { code: "SubvolumeGroupMissing", link: "Pool", because: `file system ${fsName} has no subvolume group ${group}`, help };
+    },
+  },
+  {
+    pattern: /pool not found|invalid pool layout|volume not found|missing required field fsName|missing or empty pool name/,
+    stage: "create",
+    cause: (_seen, wait) => ({
+      ...{ code: "PoolMissing", link: "Pool", because: "the driver does not find the pool or file system of its StorageClass" },
+      help: [advise("compare the class with the names in Ceph, and create it again", showSource(wait))],
+    }),
+  },
+  {
+    pattern: /has snapshots/,
+    stage: "delete",
+    cause: () => ({
+      ...{ code: "VolumeHasSnapshots", because: "it still has snapshots" },
+      help: [advise("it goes with the last of them; delete those that nobody needs", command`kubectl get volumesnapshots -A`)],
+    }),
+  },
+  {
+    pattern: /is still attached to node/,
+    stage: "delete",
+    cause: () => ({
+      ...{ code: "VolumeNotDetached", link: "Attach", because: "it is still attached to a node" },
+      help: [advise("find the node, and bring it back or let it unmount the volume", command`kubectl get volumeattachments`)],
+    }),
+  },
+];
+
+const ofNodes: readonly Row[] = [
+  { pattern: inUsePattern, cause: inUseCause },
+  {
+    pattern:
+      /stat \S*mount\S*: (permission denied|transport endpoint is not connected|stale (NFS )?file handle|input\/output error)|is not a mountpoint/i,
+    stage: "mount",
+    cause: brokenMountCause,
+  },
+  {
+    pattern: /not found in the list of registered CSI drivers|does not contain driver|csi\.sock: connect: /,
+    stage: "mount",
+    cause: (seen, wait) => ({
+      ...{
+        code: "DriverNotOnNode",
+        link: "Plugin",
+        because: `the kubelet of node ${nodeNameOf(wait)} does not reach the CSI driver ${wait.driver}`,
+      },
+      help: [readLog(seen, wait.driver, nodeNameOf(wait)), restartDriver(seen, wait, "if it shows no error")],
+    }),
+  },
+  {
+    pattern:
+      /failed to load rbd kernel module|modprobe of kernel module|ceph filesystem not supported by the system|unknown filesystem type 'ceph'/,
+    stage: "mount",
+    cause: (_seen, wait) => ({
+      ...{ code: "KernelModuleMissing", because: `the kernel of node ${nodeNameOf(wait)} cannot load Ceph's module` },
+      help: [
+        advise("load the modules rbd and ceph on the node itself, also at each boot; some distributions have them in an extra package"),
+      ],
+    }),
+  },
+  {
+    pattern: /feature set mismatch|unsupported krbd Feature|map failed: \(6\)/,
+    stage: "mount",
+    cause: (_seen, wait) => ({
+      ...{ code: "KernelTooOld", because: `the kernel of node ${nodeNameOf(wait)} lacks a feature of the image` },
+      help: [advise("update the kernel to 5.4 or later, or use a class whose imageFeatures is only layering")],
+    }),
+  },
+  {
+    pattern: /map failed: \(22\)|mount error 22|adding ceph secret key to kernel failed/,
+    stage: "mount",
+    cause: (_seen, wait) => ({
+      ...{ code: "KernelRefusesOptions", because: `the kernel of node ${nodeNameOf(wait)} refuses an option or the key` },
+      help: [
+        advise(
+          "dmesg on the node names it. Encryption and requireMsgr2 need Linux 5.11; keys of the type aes256k need 7.0, so set security.cephx.csi.keyType to aes",
+        ),
+      ],
+    }),
+  },
+  {
+    pattern: /'fsck' found errors|wrong fs type, bad option, bad superblock|Structure needs cleaning/,
+    stage: "mount",
+    cause: (_seen, wait) => ({
+      ...{ code: "FilesystemCorrupt", because: "the file system in the image is damaged, or a mount option is wrong" },
+      help: [
+        advise(
+          "check mountOptions. Before any repair with fsck or xfs_repair, which can lose files, stop the Pod and take a snapshot",
+          showSource(wait),
+        ),
+      ],
+    }),
+  },
+  {
+    pattern: /^Setting volume ownership/,
+    cause: () => ({
+      ...{ code: "ChangingOwnership", because: "the kubelet gives each of its files to the Pod's fsGroup", isPassing: true },
+      help: [advise("to spare later starts this, set the Pod's securityContext.fsGroupChangePolicy to OnRootMismatch")],
+    }),
+  },
+  {
+    pattern: /it is not primary/,
+    cause: () => ({
+      ...{ code: "ImageNotPrimary", link: "Volume", because: "its image is the mirror of one in another cluster" },
+      help: [advise("use it in the other cluster, or fail over as docs/mirroring.md describes")],
+    }),
+  },
+  {
+    pattern: /image not found|volume not found|key not found|subvolume '[^']*' does not exist/,
+    stage: "mount",
+    cause: () => ({
+      ...{ code: "VolumeGone", link: "Volume", because: "Ceph does not have its image or subvolume, or the driver's record of it" },
+      help: [advise("compare the volumes with what Ceph has", command`jackdaw volumes -o wide`)],
+    }),
+  },
+];
+
+const ofAccess: readonly Row[] = [
+  {
+    pattern: /configuration for cluster ID|failed to fetch monitor list/,
+    cause: ({ operatorNamespace }) => ({
+      ...{ code: "ClusterIDUnknown", link: "Driver", because: "the driver had no addresses of mons for its clusterID" },
+      help: [
+        advise(
+          "ceph-csi-operator must run, and have a ClientProfile of that name",
+          command`kubectl -n ${operatorNamespace} get clientprofiles,deployments`,
+        ),
+      ],
+    }),
+  },
+  {
+    pattern:
+      /error getting secret|failed to find the secret|provided secret is empty|secrets cannot be nil or empty|missing (ID|key) field/,
+    cause: (_seen, wait) => ({
+      ...{ code: "SecretMissing", link: "Class", because: `the driver gets no user and key from ${secretIn(wait)}` },
+      help: [
+        advise(
+          "the class must name a Secret with userID and userKey for each use, and a volume keeps the names from its creation",
+          showSource(wait),
+        ),
+      ],
+    }),
+  },
+  {
+    pattern: /ret=-(1|13),|RADOS permission|map failed: \((1|13)\)|mount error (1|13) =/,
+    cause: (_seen, wait) => ({
+      ...{ code: "KeyRefused", link: "Client", because: `Ceph refuses the user in ${secretIn(wait)}, or what it asks for` },
+      help: [
+        advise(
+          "the Secret must have the user's present key, and the user's caps must cover the pool. To see the Secret's name",
+          showSource(wait),
+        ),
+      ],
+    }),
+  },
+  {
+    pattern: /ret=-108,|\(108\) Cannot send/,
+    cause: (seen, wait) => ({
+      ...{ code: "DriverBlocklisted", link: "Client", because: "Ceph has blocklisted the client that the driver uses" },
+      help: [restartDriver(seen, wait, "to get a new client"), advise("if the kernel's client is blocklisted, drain and reboot the node")],
+    }),
+  },
+  {
+    pattern: /ret=-(28|122),|Disk quota exceeded/,
+    cause: () => ({
+      ...{ code: "QuotaReached", link: "Pool", because: "its pool or subvolume group is full, or has reached its quota" },
+      help: [advise("raise the quota, or delete data", command`ceph df detail`)],
+      follows: ["osdsFull", "quotaReached"],
+    }),
+  },
+  {
+    pattern: /encryption kms|passphrase|cryptsetup/i,
+    cause: (seen, wait) => ({
+      ...{ code: "EncryptionFailed", because: "the driver cannot get or use the volume's passphrase" },
+      help: [advise("check encryptionKMSID of the class, and the key service that it names"), readLog(seen, wait.driver, nodeNameOf(wait))],
+    }),
+  },
+];
+
+/** The cause that the newest error with a row names, with that error. */
+export function errorCause(seen: Observed, wait: Wait): Cause | undefined {
+  const rows = [...ofClaims, ...ofNodes, ...ofAccess].filter(({ stage = wait.stage }) => stage === wait.stage);
+  for (const { message } of wait.failures) {
+    const row = rows.find(({ pattern }) => pattern.test(message));
+    if (row !== undefined) return { detail: message, ...row.cause(seen, wait) };
+  }
+  return undefined;
+}
+
+/** Errors that only say that a call hangs: an earlier attempt still runs, or a time limit has passed. */
+const hangs =
+  /an operation with the given .* already exists|DeadlineExceeded|deadline exceeded|timed out|ret=-110,|no mds server is up|mount error 110/i;
+
+/** What is left to say if neither facts nor a row name a cause. */
+export function lastCause(seen: Observed, wait: Wait): Cause {
+  const node = nodeNameOf(wait);
+  const unknown = wait.failures.find(({ message }) => !hangs.test(message));
+  const log = readLog(seen, wait.driver, node);
+  if (unknown !== undefined) return { code: "VolumeError", because: undefined, detail: unknown.message, help: [describe(wait), log] };
+  const [newest] = wait.failures;
+  const isInCeph = wait.failures.some(({ message }) => !/timed out waiting for/.test(message));
+  if (!isInCeph) {
+    const isAttaching = newest?.message.includes("external-attacher") === true;
+    const ofFiles = wait.pod?.spec?.securityContext?.fsGroup === undefined || isAttaching ? [] : [manyFiles];
+    const help = [...ofFiles, describe(wait), isAttaching ? readLog(seen, wait.driver, undefined) : log];
+    return { code: "VolumeWaiting", because: undefined, detail: newest?.message ?? "no event says why", help };
+  }
+  const who = node === undefined ? "the driver's provisioner" : `node ${node}`;
+  const network = `check that ${who} reaches the mons on ports 3300 and 6789, and the other daemons on 6800 to 7568: firewalls, NetworkPolicies and the MTU are the usual obstacles`;
+  return {
+    code: "DriverHangs",
+    link: "Client",
+    because: `${who} gets no answer from Ceph`,
+    detail: newest?.message,
+    help: [
+      advise(network, command`ceph mon dump`, command`kubectl get networkpolicies -A`),
+      log,
+      restartDriver(seen, wait, "if a call still hangs after the repair"),
+    ],
+  };
+}
+
+const manyFiles = Object.freeze(
+  advise(
+    "if the volume has many files, the kubelet may be giving them to fsGroup: set securityContext.fsGroupChangePolicy to OnRootMismatch",
+  ),
+);

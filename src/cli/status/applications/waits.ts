@@ -1,0 +1,182 @@
+// Which claims, Pods and volumes of the cluster wait for something, and which errors Kubernetes has about them.
+
+import type { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
+import { lookupBy, named } from "../../../daemons/lookups.ts";
+import { timeOf } from "../../../daemons/pod/pods.ts";
+import type { Event, KubeObject, Node, PersistentVolume, PersistentVolumeClaim, Pod, Stored } from "../../../kube/index.ts";
+import type { CsiObjects } from "../observe-csi.ts";
+
+/**
+ * What does not happen. `create`: a claim gets its volume. `mount`: a Pod gets it, which includes the attachment. `use`: a running Pod
+ * reaches its files. `release`: a deleted claim goes. `delete`: its volume goes.
+ */
+export type Stage = "create" | "mount" | "use" | "resize" | "release" | "delete";
+
+/** The text of a warning event or a condition, and its time in milliseconds since 1970. */
+export interface Failure {
+  readonly message: string;
+  readonly at: number;
+}
+
+/** One step that is overdue for one volume. */
+export interface Wait {
+  readonly stage: Stage;
+  /** The one that waits: a Pod, a claim, or the volume. */
+  readonly object: Stored<KubeObject>;
+  /** `namespace/name` */
+  readonly claimPath: string;
+  /** Empty for a claim whose StorageClass does not exist. */
+  readonly driver: string;
+  /** Milliseconds since 1970; undefined if nothing records it. */
+  readonly since: number | undefined;
+  readonly claim?: Stored<PersistentVolumeClaim> | undefined;
+  readonly storageClass?: Stored<StorageClass> | undefined;
+  readonly volume?: Stored<PersistentVolume> | undefined;
+  readonly pod?: Stored<Pod>;
+  /** The newest first. */
+  readonly failures: readonly Failure[];
+}
+
+/** Milliseconds before a wait counts: one with an error, and one without. A sidecar gives the driver 150 s for each attempt. */
+export const patience = { failingMs: 60_000, silentMs: 180_000 } as const;
+/** Milliseconds before an object's newest warning in which the others still count. Kubernetes repeats an event at least every 5 minutes. */
+const togetherMs = 600_000;
+const volumeReasons = /^(FailedMount|FailedAttachVolume|FailedMapVolume|VolumePermissionChangeInProgress|FileSystemResizeFailed)$/;
+
+/** `namespace/name` */
+export const pathOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
+
+/** `namespace/name` of the claim that a volume has or had. */
+export const claimPathOf = ({ spec }: PersistentVolume): string => `${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`;
+
+const withClaim = lookupBy(claimPathOf);
+
+/** The cluster's volume of a claim. One that was released has belonged to an earlier claim of that name. */
+export function volumeOf({ volumes }: Pick<CsiObjects, "volumes">, claimPath: string): Stored<PersistentVolume> | undefined {
+  return withClaim(volumes, claimPath).find((volume) => !isReleased(volume));
+}
+
+const isReleased = ({ status }: PersistentVolume) => status?.phase === "Released" || status?.phase === "Failed";
+
+/** The claims of a Pod as `namespace/name`, each with the name that the Pod has for the volume. */
+export function claimsOf({ metadata, spec }: Pod): { readonly path: string; readonly alias: string }[] {
+  return (spec?.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }) => {
+    const claim = ephemeral === undefined ? persistentVolumeClaim?.claimName : `${metadata.name}-${name}`;
+    return claim === undefined ? [] : { path: `${metadata.namespace}/${claim}`, alias: name };
+  });
+}
+
+/** Whether a Pod has this claim. */
+export const usesClaim = (pod: Pod, claimPath: string): boolean => claimsOf(pod).some(({ path }) => path === claimPath);
+
+/** The name of a volume in the status of a Node. */
+export const nameOnNodes = ({ spec }: PersistentVolume): string => `kubernetes.io/csi/${spec?.csi?.driver}^${spec?.csi?.volumeHandle}`;
+
+/** The nodes to which a volume is attached. */
+export function attachedTo(nodes: readonly Stored<Node>[], volume: PersistentVolume): Stored<Node>[] {
+  const name = nameOnNodes(volume);
+  return nodes.filter(({ status }) => status?.volumesAttached?.some((each) => each.name === name));
+}
+
+/** The claims that are Pending, Lost, being enlarged or being deleted. With `isAsked`, also one whose StorageClass is nobody's. */
+export function claimWaits(csi: CsiObjects, claims: readonly Stored<PersistentVolumeClaim>[], isAsked: boolean): Wait[] {
+  return claims.flatMap((claim): Wait[] => {
+    const { metadata, spec, status } = claim;
+    const className = spec?.storageClassName ?? "";
+    const [storageClass] = named(csi.ownClasses, className);
+    const volume = volumeOf(csi, pathOf(claim));
+    const driver = volume?.spec?.csi?.driver ?? storageClass?.provisioner ?? "";
+    // only the name of a class that does not exist tells whether it was meant for Ceph
+    const lacksClass = !spec?.volumeName && named(csi.classes, className).length === 0 && (isAsked || /ceph|rook|rbd/.test(className));
+    if (driver === "" && !(lacksClass && csi.classes.length > 0)) return [];
+    const wait = { object: claim, claim, claimPath: pathOf(claim), driver, storageClass, volume, failures: [] };
+    if (metadata.deletionTimestamp !== undefined) return [{ ...wait, stage: "release", since: timeOf(metadata.deletionTimestamp) }];
+    if (status?.phase !== "Bound")
+      return isDue(claim, storageClass) ? [{ ...wait, stage: "create", since: dueSince(claim, storageClass) }] : [];
+    // FileSystemResizePending only waits for the next Pod
+    const resizing = (status.conditions ?? []).filter(({ type }) => /^Resizing$|ResizeError$/.test(type));
+    const times = resizing.map(({ lastTransitionTime }) => timeOf(lastTransitionTime) ?? 0);
+    const failures = resizing.flatMap(({ message }, index) => (message ? { message, at: times[index] ?? 0 } : []));
+    return resizing.length === 0 ? [] : [{ ...wait, stage: "resize", since: Math.min(...times), failures }];
+  });
+}
+
+const waitsForPod = (storageClass: StorageClass | undefined) => storageClass?.volumeBindingMode === "WaitForFirstConsumer";
+
+/** Whether it is the driver's turn. It is not before the claim's first Pod has a node, or while another controller fills the volume. */
+export function isDue({ metadata, spec }: PersistentVolumeClaim, storageClass: StorageClass | undefined): boolean {
+  const isPopulated = !["PersistentVolumeClaim", "VolumeSnapshot", undefined].includes(spec?.dataSourceRef?.kind);
+  const hasNode = metadata.annotations?.["volume.kubernetes.io/selected-node"] !== undefined;
+  return !isPopulated && (hasNode || !waitsForPod(storageClass) || Boolean(spec?.volumeName));
+}
+
+/** The scheduler may choose a node days after the claim was created, and only `managedFields` has that time. */
+function dueSince({ metadata }: Stored<PersistentVolumeClaim>, storageClass: StorageClass | undefined): number {
+  const changes = waitsForPod(storageClass) ? (metadata.managedFields ?? []).map(({ time }) => timeOf(time) ?? 0) : [];
+  return Math.max(Date.parse(metadata.creationTimestamp), ...changes);
+}
+
+/** The volumes that should have gone with their claims. */
+export function volumeWaits({ volumes }: CsiObjects): Wait[] {
+  return volumes
+    .filter((volume) => isReleased(volume) && volume.spec?.persistentVolumeReclaimPolicy === "Delete")
+    .map((volume) => ({
+      ...{ stage: "delete", object: volume, volume, claimPath: claimPathOf(volume), driver: volume.spec?.csi?.driver ?? "" },
+      since: timeOf(volume.status?.lastPhaseTransitionTime),
+      failures: volume.status?.message ? [{ message: volume.status.message, at: 0 }] : [],
+    }));
+}
+
+/** One wait for each of the cluster's volumes of a Pod. */
+export function podWaits(csi: CsiObjects, pod: Stored<Pod>, stage: "mount" | "use"): Wait[] {
+  const scheduled = pod.status?.conditions?.find(({ type }) => type === "PodScheduled")?.lastTransitionTime;
+  const since = stage === "use" ? undefined : timeOf(scheduled ?? pod.metadata.creationTimestamp);
+  return claimsOf(pod).flatMap(({ path }) => {
+    const volume = volumeOf(csi, path);
+    const driver = volume?.spec?.csi?.driver;
+    return driver === undefined ? [] : { stage, object: pod, pod, claimPath: path, volume, driver, since, failures: [] };
+  });
+}
+
+/** Whether a Pod has a node, and may lack a volume there. The kubelet mounts all of them before it creates the sandbox or pulls an image. */
+export function isMounting({ metadata, spec, status }: Pod): boolean {
+  const hasSandbox = status?.conditions?.some((each) => each.type === "PodReadyToStartContainers" && each.status === "True") === true;
+  const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  const haveNotBegun = containers.every(({ state }) => ["ContainerCreating", "PodInitializing"].includes(state?.waiting?.reason ?? ""));
+  return status?.phase === "Pending" && Boolean(spec?.nodeName) && metadata.deletionTimestamp === undefined && !hasSandbox && haveNotBegun;
+}
+
+const about = lookupBy(({ involvedObject }: Event) => involvedObject.uid);
+
+/** The wait with the failures in these events. Undefined for a Pod whose events show that it waits for something else than this volume. */
+export function withEvents(wait: Wait, events: readonly Event[]): Wait | undefined {
+  const all = about(events, wait.object.metadata.uid)
+    .filter(({ reason }) => reason !== "FailedScheduling")
+    .map(({ reason = "", message = "", series, lastTimestamp, eventTime, metadata }) => {
+      const at = timeOf(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp) ?? 0;
+      return { reason, message, at };
+    })
+    .sort((a, b) => b.at - a.at);
+  const recent = all.filter(({ at }) => (all[0]?.at ?? 0) - at < togetherMs);
+  if (wait.pod === undefined) return { ...wait, failures: [...recent, ...wait.failures] };
+  const failures = recent.filter(({ reason, message }) => volumeReasons.test(reason) && isAboutVolume(message, wait));
+  const hasMountedAll = all.some(({ reason }) => reason === "Pulling" || reason === "FailedCreatePodSandBox");
+  const waitsForOther = failures.length === 0 && recent.length > 0;
+  return waitsForOther || (hasMountedAll && !volumeReasons.test(all[0]?.reason ?? "")) ? undefined : { ...wait, failures };
+}
+
+/** A kubelet names a volume by its PersistentVolume, by its folder, or by the names that the Pod has for those that it lacks. */
+function isAboutVolume(message: string, { pod, volume, claimPath }: Wait): boolean {
+  const [, quoted, folder] = /for volume "([^"]+)"|^Setting volume ownership for \S+~csi\/([^/]+)/.exec(message) ?? [];
+  if ((quoted ?? folder) !== undefined) return (quoted ?? folder) === volume?.metadata.name;
+  const unmounted = /unmounted volumes=\[([^\]]*)\]/.exec(message)?.[1]?.split(" ");
+  return (
+    unmounted === undefined ||
+    (pod !== undefined && claimsOf(pod).some(({ path, alias }) => path === claimPath && unmounted.includes(alias)))
+  );
+}
+
+/** Whether a wait has lasted long enough to be a problem. */
+export function isOverdue({ since, failures }: Wait, now: number): boolean {
+  return since === undefined ? failures.length > 0 : now - since >= (failures.length > 0 ? patience.failingMs : patience.silentMs);
+}

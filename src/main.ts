@@ -123,7 +123,9 @@ try {
   if (code === 1) process.exit(1);
   process.exitCode = code;
 } catch (error) {
-  process.stderr.write(`jackdaw: ${say(error)}\n`);
+  // an error may quote an object, or a server
+  const { printable } = await import("./cli/terminal.ts");
+  process.stderr.write(`jackdaw: ${printable(say(error).split("\n")).join("\n")}\n`);
   process.exitCode = 1;
 } finally {
   clearInterval(alive);

@@ -1,4 +1,4 @@
-import { type Screen, wrap } from "../terminal.ts";
+import { printable, type Screen, wrap } from "../terminal.ts";
 import type { FilesResult } from "./check-files.ts";
 import type { Check } from "./decide.ts";
 
@@ -8,7 +8,7 @@ const colors = { ok: "green", warning: "yellow", unknown: "yellow", failed: "red
 
 /** One line for each finding, in the form that editors and CI systems link to the file, and a summary. */
 export function explainFiles({ files, checked, passedOver, findings }: FilesResult, { paint }: Screen): string {
-  const lines = findings.map(
+  const lines = printable(findings).map(
     ({ file, line, column, severity, object, message }) =>
       `${file}:${line}:${column}: ${paint(colors[severity], severity)}: ${object === undefined ? "" : `${object}: `}${message}\n`,
   );
@@ -32,7 +32,7 @@ const titles: Readonly<Record<Check["name"], string>> = {
 
 /** The checks and a summary. A command stays on one line, so that users can copy it. */
 export function explainChecks(checks: readonly Check[], { width, paint }: Screen): string {
-  const lines = checks.flatMap(({ name, result, message, command }) => [
+  const lines = printable(checks).flatMap(({ name, result, message, command }) => [
     wrap(message, width, `${paint(colors[result], result.padEnd(9))}${titles[name].padEnd(14)}`, " ".repeat(23)),
     ...(command === undefined ? [] : [`${" ".repeat(9)}${paint("bold", command)}`]),
   ]);

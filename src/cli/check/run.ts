@@ -4,7 +4,7 @@ import type { Io } from "../command.ts";
 import { accessFlags, withKubernetes } from "../connect.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";
-import { screenOf } from "../terminal.ts";
+import { formatJson, screenOf } from "../terminal.ts";
 import { checkFiles, loadResources } from "./check-files.ts";
 import { explainChecks, explainFiles } from "./explain.ts";
 import { readManifestFiles } from "./read-files.ts";
@@ -21,7 +21,7 @@ export async function runCheck(flags: CheckFlags, more: readonly string[], io: I
   const screen = screenOf(io.stdout, io.env);
   const end = (result: object, text: string, grades: readonly string[]): number => {
     const passed = grades.every((grade) => grade === "ok" || (!flags.strict && grade !== "error" && grade !== "failed"));
-    io.print(flags.output === "json" ? `${JSON.stringify({ passed, ...result }, null, 2)}\n` : text);
+    io.print(flags.output === "json" ? formatJson({ passed, ...result }) : text);
     return passed ? 0 : 2;
   };
   if (flags.filename.length > 0) {

@@ -10,7 +10,7 @@ import {
   refusedIn,
   withLostOsds,
 } from "../../kinds/ceph-cluster/for-commands.ts";
-import { type Screen, saySize, table } from "../terminal.ts";
+import { printable, type Screen, saySize, table } from "../terminal.ts";
 import type { DiskWorld } from "./observe.ts";
 
 /** The disk of an OSD. What neither Kubernetes nor Ceph has said is undefined. */
@@ -115,7 +115,7 @@ export function unusedDisks({ jobs, pods, dump }: DiskWorld): UnusedDisk[] {
 export function formatDisks(used: readonly UsedDisk[], unused: readonly UnusedDisk[], screen: Screen, isWide: boolean): string {
   const room = isWide ? { ...screen, width: Number.POSITIVE_INFINITY } : screen;
   const head = ["NODE", "DEVICE", "OSD", "CLASS", "SIZE", "USE", "STATE", "MODEL AND SERIAL", ...(isWide ? ["METADATA", "ENCRYPTED"] : [])];
-  const rows = used.map((disk) => {
+  const rows = printable(used).map((disk) => {
     const { bytes, usedBytes } = disk;
     const state = disk.state.join(",");
     return [
@@ -130,7 +130,7 @@ export function formatDisks(used: readonly UsedDisk[], unused: readonly UnusedDi
       ...(isWide ? [disk.metadataDevice ?? "-", disk.isEncrypted ? "yes" : "no"] : []),
     ];
   });
-  const reasons = unused.map(({ node = "-", device, why, help, needsHelp }) => [
+  const reasons = printable(unused).map(({ node = "-", device, why, help, needsHelp }) => [
     node,
     visible(device) || "-",
     needsHelp || isWide ? `${why}; ${help}` : why,

@@ -1,6 +1,6 @@
 import type { CephCommand } from "../../ceph/ceph.ts";
 import { saySome } from "../../text.ts";
-import { type Screen, wrap } from "../terminal.ts";
+import { printable, type Screen, wrap } from "../terminal.ts";
 import type { FieldChange } from "./field-changes.ts";
 import { isEmpty, type ObjectChange, type Plan, type PlannedStatus, type Progress, refusedIn } from "./make-plan.ts";
 
@@ -108,7 +108,7 @@ function restartLines({ restarts }: Plan): string[] {
 function sections(parts: readonly Section[], format: (line: string) => string): string[] {
   return parts
     .filter(([, lines]) => lines.length > 0)
-    .map(([title, lines]) => `${title}\n${lines.map((line) => `${format(line)}\n`).join("")}`);
+    .map(([title, lines]) => `${title}\n${lines.map((line) => `${format(printable(line))}\n`).join("")}`);
 }
 
 const nameOf = ({ kind, namespace, name }: Pick<ObjectChange, "kind" | "namespace" | "name">) => `${kind} ${namespace}/${name}`;

@@ -5,7 +5,7 @@ import { createPodSessions, silentLogger } from "../../kube/index.ts";
 import type { Io } from "../command.ts";
 import { withKubernetes } from "../connect.ts";
 import { type GivenSettings, readSettings } from "../settings.ts";
-import { screenOf } from "../terminal.ts";
+import { formatJson, screenOf } from "../terminal.ts";
 import { explainPlan, explainProgress, summarizePlan } from "./explain.ts";
 import { exitCodeOf, makePlan, type Progress } from "./make-plan.ts";
 import { planSettings, settingsWarnings } from "./plan-settings.ts";
@@ -38,7 +38,7 @@ export async function runPlan(
         claimFields: settings.claimFields,
       });
       const plan = { ...made, warnings: [...(await settingsWarnings(read, kube)), ...made.warnings] };
-      if (flags.output === "json") io.print(`${JSON.stringify(plan, null, 2)}\n`);
+      if (flags.output === "json") io.print(formatJson(plan));
       else io.print(flags.details ? explainPlan(plan) : summarizePlan(plan, screenOf(io.stdout, env)));
       return exitCodeOf(plan);
     } finally {

@@ -4,7 +4,7 @@ import type { Backup } from "../backup/format.ts";
 import { withKubernetes } from "../connect.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";
-import { confirmationFor } from "../terminal.ts";
+import { confirmationFor, printable } from "../terminal.ts";
 import { recover } from "./recover.ts";
 import type { RecoveryOptions } from "./recovery.ts";
 
@@ -51,7 +51,7 @@ export async function runRecover(given: Given, { env, stdin, stdout }: Pick<Node
   const options = readRecoveryFlags(given, await backupIn(given));
   const confirm = confirmationFor(given, { stdin, stdout });
   return withKubernetes(options, { env, agent: "jackdaw-recover" }, async ({ kube, credentials, clock }) => {
-    const say = (line: string) => void stdout.write(`${line}\n`);
+    const say = (line: string) => void stdout.write(`${printable(line)}\n`);
     return (await recover({ kube: asStored(kube), exec: createPodExec(credentials), clock, say, confirm }, options)) ? 0 : 1;
   });
 }

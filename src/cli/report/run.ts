@@ -8,7 +8,7 @@ import { SettingsError, type Texts } from "../read-flags.ts";
 import { decide } from "../status/decide.ts";
 import { observe } from "../status/observe.ts";
 import { renderStatus } from "../status/screen.ts";
-import { plainScreen, saySize, screenOf, wrap } from "../terminal.ts";
+import { plainScreen, printable, saySize, screenOf, wrap } from "../terminal.ts";
 import { writeArchive } from "./archive.ts";
 import { collectReport, type Output, type Report } from "./collect.ts";
 
@@ -69,7 +69,9 @@ const mostNamed = 5;
 function explainReport({ missing }: Report, file: string, width: number): string {
   const more = missing.length > mostNamed ? [`  and ${missing.length - mostNamed} more; see missing.txt in the archive`] : [];
   const lacks =
-    missing.length === 0 ? [] : ["It lacks:", ...missing.slice(0, mostNamed).map((line) => wrap(line, width, "  ", "    ")), ...more];
+    missing.length === 0
+      ? []
+      : ["It lacks:", ...missing.slice(0, mostNamed).map((line) => wrap(printable(line), width, "  ", "    ")), ...more];
   const advice = "Secrets are withheld, but it names nodes, addresses, pools, buckets and users. Look through it before you publish it.";
   return `${[`Wrote ${file}`, ...lacks, wrap(advice, width)].join("\n")}\n`;
 }

@@ -1,6 +1,6 @@
 import { hasClusterId } from "../../csi/observe/volumes.ts";
 import { parseQuantity, type VolumeAttachment } from "../../kube/index.ts";
-import { type Screen, saySize, table } from "../terminal.ts";
+import { printable, type Screen, saySize, table } from "../terminal.ts";
 import { keyOf, recordedClaim } from "./decide.ts";
 import { formatPlace, type Inventory, isDriver, type Located, uuidIn } from "./observe.ts";
 
@@ -57,16 +57,18 @@ export function volumeRows(
 
 /** The table. Unless it `isWide`, a name keeps only the first part of its UUID, and the nodes after the first are counted. */
 export function formatVolumes(rows: readonly VolumeRow[], screen: Screen, isWide: boolean): string {
-  const cells = rows.map(({ claim = "-", type, parent = "", group = "", name, bytes, nodes, state, persistentVolume, storageClass }) => {
-    const size = bytes === undefined ? "-" : saySize(bytes);
-    const shown = state === "Bound" ? state : screen.paint(state === "Missing" ? "red" : "yellow", state);
-    if (isWide) {
-      const place = name === undefined ? "-" : formatPlace({ parent, group, name });
-      return [claim, place, size, nodes.join(",") || "-", shown, type ?? "-", persistentVolume ?? "-", storageClass || "-"];
-    }
-    const short = name !== undefined && uuidIn(name) !== undefined ? `${name.slice(0, -28)}…` : (name ?? "-");
-    return [claim, short, size, `${nodes[0] ?? "-"}${nodes.length > 1 ? ` +${nodes.length - 1}` : ""}`, shown];
-  });
+  const cells = printable(rows).map(
+    ({ claim = "-", type, parent = "", group = "", name, bytes, nodes, state, persistentVolume, storageClass }) => {
+      const size = bytes === undefined ? "-" : saySize(bytes);
+      const shown = state === "Bound" ? state : screen.paint(state === "Missing" ? "red" : "yellow", state);
+      if (isWide) {
+        const place = name === undefined ? "-" : formatPlace({ parent, group, name });
+        return [claim, place, size, nodes.join(",") || "-", shown, type ?? "-", persistentVolume ?? "-", storageClass || "-"];
+      }
+      const short = name !== undefined && uuidIn(name) !== undefined ? `${name.slice(0, -28)}…` : (name ?? "-");
+      return [claim, short, size, `${nodes[0] ?? "-"}${nodes.length > 1 ? ` +${nodes.length - 1}` : ""}`, shown];
+    },
+  );
   const head = ["CLAIM", "IMAGE OR SUBVOLUME", "SIZE", "NODE", "STATE", ...(isWide ? ["TYPE", "PERSISTENTVOLUME", "CLASS"] : [])];
   return table(head, cells, isWide ? { ...screen, width: Number.POSITIVE_INFINITY } : screen, ["SIZE"]);
 }

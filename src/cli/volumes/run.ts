@@ -13,7 +13,7 @@ import {
 import type { Io } from "../command.ts";
 import { chooseNamespace, reachCeph, withKubernetes } from "../connect.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
-import { confirmationFor, screenOf, wrap } from "../terminal.ts";
+import { confirmationFor, formatJson, printable, screenOf, wrap } from "../terminal.ts";
 import { observeBuckets, planBuckets, returnBucket } from "./buckets.ts";
 import { decideVolumes } from "./decide.ts";
 import { explainBucketPlan, explainUnread, explainVolumePlan, type Finding } from "./explain.ts";
@@ -40,7 +40,9 @@ function inCluster(where: Where, io: Io, use: (kube: StoredKube, ceph: Ceph, nam
 
 function write(stream: Io["stderr"] | Io["stdout"], { env }: Io, findings: readonly Finding[]): void {
   const { width } = screenOf(stream, env);
-  const blocks = findings.map(({ text, items }) => [wrap(text, width), ...items.map((item) => wrap(item, width, "  ", "    "))].join("\n"));
+  const blocks = printable(findings).map(({ text, items }) =>
+    [wrap(text, width), ...items.map((item) => wrap(item, width, "  ", "    "))].join("\n"),
+  );
   if (blocks.length > 0) stream.write(`${blocks.join("\n\n")}\n`);
 }
 
@@ -75,7 +77,7 @@ export function runVolumes(flags: Where & Texts<"output">, io: Io): Promise<numb
     const [inventory, attachments] = await Promise.all([observeVolumes(kube, ceph, namespace), kube.list(VolumeAttachment)]);
     const rows = volumeRows(inventory, attachments);
     const notes = explainUnread(inventory);
-    if (flags.output === "json") io.print(`${JSON.stringify({ volumes: rows, unread: inventory.unread }, undefined, 2)}\n`);
+    if (flags.output === "json") io.print(formatJson({ volumes: rows, unread: inventory.unread }));
     else if (rows.length === 0) notes.push({ text: `The cluster in namespace ${namespace} shows no volumes.`, items: [] });
     else {
       io.print(formatVolumes(rows, screenOf(io.stdout, io.env), flags.output === "wide"));

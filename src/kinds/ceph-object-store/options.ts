@@ -3,6 +3,7 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import { type ConfigSetting, configDump, configRemove, configSet, settingOwner } from "../../ceph/commands/config.ts";
 import { optionType } from "../../ceph/commands/config-help.ts";
 import { failureOf } from "../../ceph/or-undefined.ts";
+import { withoutValue } from "../../ceph/quote.ts";
 import { isStoredAs } from "../../ceph/stored-value.ts";
 import { blocked, done, recheck } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
@@ -52,7 +53,13 @@ export async function ensureOptions(
     const error = await failureOf(configSet(ceph, section, name, value, { isSecret: name in fromSecrets }), "EINVAL", "ENOENT", "EPERM");
     if (error === undefined) return [];
     // Ceph's error may repeat the value
-    return [explainStore(object, { type: "optionRefused", option: name, words: name in fromSecrets ? error.code : error.words })];
+    return [
+      explainStore(object, {
+        type: "optionRefused",
+        option: name,
+        words: name in fromSecrets ? error.code : withoutValue(error.words, { name, value }),
+      }),
+    ];
   };
   // in parallel, because all of them wait for the same Paxos round of the mons
   const refused = (await Promise.all(Object.entries(wanted).map(set))).flat();

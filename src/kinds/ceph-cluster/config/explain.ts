@@ -1,3 +1,4 @@
+import { isQuotable, withoutValue } from "../../../ceph/quote.ts";
 import { insecureReclaim, oldClientsCheck } from "./default-options.ts";
 import { mclockSwitch } from "./overridden-by-mclock.ts";
 import type { WantedOption } from "./wanted-options.ts";
@@ -32,7 +33,8 @@ export function sayOldClients(): string {
 
 function sayRefused({ option, words }: Extract<ConfigProblem, { type: "refused" }>): string {
   const { section, name, value, secret } = option;
-  return secret === undefined ? `${section} ${name} = "${value}": ${words}` : `${section} ${name}, from Secret ${secret}`;
+  if (secret !== undefined) return `${section} ${name}, from Secret ${secret}`;
+  return `${section} ${name}${isQuotable(name, value) ? ` = "${value}"` : ""}: ${withoutValue(words, option)}`;
 }
 
 function sayMissing({ type, field, secret, key }: Exclude<ConfigProblem, { type: "refused" }>): string {

@@ -55,6 +55,23 @@ test.each([
   expect(helpFor(endedIn(field, name, "OOMKilled"))).toBe(help);
 });
 
+const traceback = 'Traceback (most recent call last):\n  File "<string>", line 9, in <module>\n';
+
+test.each([
+  [`${traceback}FileNotFoundError: [Errno 2] No such file or directory\n`, "the daemon has not opened its admin socket"],
+  ["/run/ceph/ceph-mon.a.asok: [Errno 111] Connection refused\n", "the daemon has not opened its admin socket"],
+  [`${traceback}socket.timeout: timed out\n`, "the daemon does not answer on its admin socket"],
+  [`${traceback}PermissionError: [Errno 13] Permission denied\n`, "PermissionError: [Errno 13] Permission denied"],
+  ["dial tcp 10.0.0.1:80: connect: connection refused", "dial tcp 10.0.0.1:80: connect: connection refused"],
+])("a probe that fails with %j is one sentence", (output, words) => {
+  const pod = stored<Pod>({ apiVersion: "v1", kind: "Pod", metadata: { namespace: "lab", name: "a" } });
+  const warning = { reason: "Unhealthy", message: `Startup probe failed: ${output}` };
+
+  const trouble = podTroubleOf(pod, { now, warning, fields: { resources: "resources", placement: "placement" } });
+
+  expect(trouble?.detail).toBe(`Startup probe failed: ${words}`);
+});
+
 function helpFor(pod: Stored<Pod>): string {
   return sayHelp(podTroubleOf(pod, { now, fields: { resources: "resources", placement: "placement" } })?.help ?? "");
 }

@@ -158,7 +158,7 @@ function warningTrouble(pod: Stored<Pod>, { reason, message }: Warning): Trouble
     return {
       what: "fails its probe",
       since,
-      detail: message,
+      detail: probeDetail(message),
       help: [seeLog(pod, undefined, false), advise("if the node is only slow, lengthen healthCheck.startupProbe")],
     };
   return {
@@ -167,6 +167,15 @@ function warningTrouble(pod: Stored<Pod>, { reason, message }: Warning): Trouble
     detail: message,
     help: remedyFor(message) ?? "fix this error; Kubernetes retries automatically",
   };
+}
+
+/** The probes of daemons ask the admin socket with Python, whose error the kubelet quotes, often with a traceback. */
+function probeDetail(message: string): string {
+  const [, intro, output] = /^(.*? probe failed: )((?:Traceback |\S+\.asok: ).*)$/s.exec(message.trim()) ?? [];
+  if (intro === undefined || output === undefined) return message;
+  const error = output.slice(output.lastIndexOf("\n") + 1);
+  if (/No such file or directory|Connection refused/.test(error)) return `${intro}the daemon has not opened its admin socket`;
+  return intro + (error.endsWith("timed out") ? "the daemon does not answer on its admin socket" : error);
 }
 
 function exitOf({ exitCode, signal, reason }: { exitCode: number; signal?: number | undefined; reason?: string | undefined }): string {

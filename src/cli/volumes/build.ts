@@ -11,6 +11,8 @@ export interface Restored {
   readonly claim: Stored<PersistentVolumeClaim> | undefined;
   readonly storageClass: Stored<StorageClass>;
   readonly mode: "Block" | "Filesystem";
+  /** The access modes that the user has named. */
+  readonly access: readonly string[] | undefined;
 }
 
 /** The provisioner reads the parameters with this prefix itself. */
@@ -18,7 +20,7 @@ const ofProvisioner = "csi.storage.k8s.io/";
 
 /** The PersistentVolume as the provisioner would have written it, but with Retain, and reserved for its claim. */
 export function buildVolume(restored: Restored): PersistentVolume {
-  const { orphan, name, key, claim, storageClass, mode } = restored;
+  const { orphan, name, key, claim, storageClass, mode, access } = restored;
   const { provisioner: driver, parameters = {}, mountOptions } = storageClass;
   const [namespace = "", claimName = ""] = key.split("/");
   const volumeHandle = handleOf(parameters["clusterID"] ?? "", orphan);
@@ -26,7 +28,7 @@ export function buildVolume(restored: Restored): PersistentVolume {
   const deletion = secret("provisioner");
   const isSeen = orphan.content !== undefined && orphan.content !== "luks";
   const fsType = isSeen ? orphan.content : parameters[`${ofProvisioner}fstype`];
-  // only the claim can allow a second node to map an image
+  // only the claim or the user can allow a second node to map an image
   const usualAccess = orphan.type === "rbd" ? ["ReadWriteOnce"] : ["ReadWriteMany", "ReadWriteOnce"];
   // a claim that was bound accepts its volume only with its UID; any other must be able to be created again
   const uid = claim?.spec?.volumeName === name ? { uid: claim.metadata.uid } : {};
@@ -47,7 +49,7 @@ export function buildVolume(restored: Restored): PersistentVolume {
       persistentVolumeReclaimPolicy: "Retain",
       storageClassName: claim?.spec?.storageClassName ?? storageClass.metadata.name,
       capacity: { storage: quantityOf(orphan.size) },
-      accessModes: claim?.spec?.accessModes ?? usualAccess,
+      accessModes: [...(access ?? claim?.spec?.accessModes ?? usualAccess)],
       volumeMode: mode,
       ...(mountOptions && { mountOptions }),
       ...(claim?.spec?.volumeAttributesClassName && { volumeAttributesClassName: claim.spec.volumeAttributesClassName }),

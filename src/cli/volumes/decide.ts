@@ -8,6 +8,8 @@ export interface Choices {
   readonly claims: ReadonlyMap<string, string>;
   readonly classes: ReadonlyMap<string, string>;
   readonly modes: ReadonlyMap<string, string>;
+  /** Access modes, separated by commas. */
+  readonly access: ReadonlyMap<string, string>;
 }
 
 /** All that the decision rests on. */
@@ -22,9 +24,11 @@ export type Obstacle =
       readonly type:
         | "notOfDriver"
         | "claimUnknown"
+        | "claimTemporary"
         | "otherNamespace"
         | "modeUnknown"
         | "wouldFormat"
+        | "wouldShare"
         | "beingProvisioned"
         | "severalVolumes";
     }
@@ -53,6 +57,8 @@ export interface VolumePlan {
   readonly mismatches: readonly Mismatch[];
   /** Volumes that several StorageClasses fit; they get the first. */
   readonly ambiguous: readonly { readonly orphan: Orphan; readonly classes: readonly string[] }[];
+  /** Images in the mode Block that get ReadWriteOnce by default, although virtual machines usually ask for ReadWriteMany. */
+  readonly exclusive: readonly Orphan[];
 }
 
 type Claim = Stored<PersistentVolumeClaim>;
@@ -60,8 +66,20 @@ type Claim = Stored<PersistentVolumeClaim>;
 /** `namespace/name`. */
 export const keyOf = ({ namespace, name }: { readonly namespace?: string; readonly name?: string }): string => `${namespace}/${name}`;
 
-/** The claim that the driver has recorded. A clone inherits the metadata of its source, so they must name this very volume. */
-export function recordedClaim({ metadata, journal }: Orphan): string | undefined {
+/**
+ * A volume populator provisions through a claim of its own, and then binds the volume to the real one, whose UID ends this name. The prefixes
+ * are those of lib-volume-populator and KubeVirt's CDI, of VolSync, and of CDI's clones.
+ */
+const temporaryClaim = /\/(prime|vs-prime|tmp-pvc)-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+
+/** The claim that the driver has recorded, unless that was a temporary one. */
+export function recordedClaim(orphan: Orphan): string | undefined {
+  const key = firstClaim(orphan);
+  return key === undefined || temporaryClaim.test(key) ? undefined : key;
+}
+
+/** The claim for which the driver has provisioned. A clone inherits the metadata of its source, so they must name this very volume. */
+function firstClaim({ metadata, journal }: Orphan): string | undefined {
   const [namespace, name, volume] = ["pvc/namespace", "pvc/name", "pv/name"].map((key) => metadata[`csi.storage.k8s.io/${key}`]);
   return namespace && name && volume === journal["csi.volname"] ? keyOf({ namespace, name }) : undefined;
 }
@@ -73,12 +91,14 @@ export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan 
   const waiting = world.volumes.filter(({ spec }) => spec?.claimRef !== undefined && !spec.claimRef.uid);
   const reserved = new Map(waiting.map(({ metadata, spec }) => [keyOf(spec?.claimRef ?? {}), metadata.name]));
   const plan = { volumes: [] as PersistentVolume[], held: [] as Held[], ambiguous: [] as VolumePlan["ambiguous"][number][] };
+  const exclusive: Orphan[] = [];
 
   for (const { orphan, key, isContested, isForeign } of assignClaims(world, choices)) {
     const hold = (obstacle: Obstacle) => plan.held.push({ orphan, claim: key, obstacle });
     const name = orphan.journal["csi.volname"];
     if (name === undefined || key === undefined) {
-      hold({ type: name === undefined ? "notOfDriver" : "claimUnknown" });
+      const whyNoClaim = firstClaim(orphan) === undefined ? "claimUnknown" : "claimTemporary";
+      hold({ type: name === undefined ? "notOfDriver" : whyNoClaim });
       continue;
     }
     const claim = claims.get(key);
@@ -89,6 +109,8 @@ export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan 
     const classes = classesFor(orphan, world, { asked: choices.classes.get(orphan.name), ofClaim: claim?.spec?.storageClassName });
     const [storageClass] = classes;
     const mode = modeOf(orphan, choices.modes.get(orphan.name) ?? (claim && (claim.spec?.volumeMode ?? "Filesystem")));
+    const access = choices.access.get(orphan.name)?.split(",");
+    const sharesFilesystem = orphan.type === "rbd" && mode === "Filesystem" && access?.includes("ReadWriteMany") === true;
     if (existing.has(name)) hold({ type: "nameTaken", volume: name });
     else if (!bound && name === `pvc-${claim?.metadata.uid}`) hold({ type: "beingProvisioned" });
     else if (isForeign) hold({ type: "otherNamespace" });
@@ -96,8 +118,10 @@ export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan 
     else if (isContested) hold({ type: "severalVolumes" });
     else if (storageClass === undefined) hold({ type: "noClass", asked: choices.classes.get(orphan.name) });
     else if (mode === "modeUnknown" || mode === "wouldFormat") hold({ type: mode });
+    else if (sharesFilesystem) hold({ type: "wouldShare" });
     else {
-      plan.volumes.push(buildVolume({ orphan, name, key, claim, storageClass, mode }));
+      plan.volumes.push(buildVolume({ orphan, name, key, claim, storageClass, mode, access }));
+      if (mode === "Block" && (access ?? claim) === undefined) exclusive.push(orphan);
       if (classes.length > 1) plan.ambiguous.push({ orphan, classes: classes.map(({ metadata }) => metadata.name) });
     }
   }
@@ -105,7 +129,7 @@ export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan 
   const released = world.volumes
     .filter(({ metadata, status }) => status?.phase === "Released" && world.referred.has(metadata.name))
     .map(({ metadata, spec }): Mismatch => ({ type: "released", claim: keyOf(spec?.claimRef ?? {}), volume: metadata.name }));
-  return { ...plan, mismatches: [...released, ...unbound.flatMap((volume) => mismatchesOf(volume, claims, existing))] };
+  return { ...plan, exclusive, mismatches: [...released, ...unbound.flatMap((volume) => mismatchesOf(volume, claims, existing))] };
 }
 
 /**

@@ -23,6 +23,8 @@ function findingsOf<Type extends string, Fact extends { readonly type: Type }>(
 
 const obstacles: Readonly<Record<Obstacle["type"], string>> = {
   claimUnknown: "The driver has recorded no claim for these volumes. Name each with --claim VOLUME=NAMESPACE/NAME:",
+  claimTemporary:
+    "A populator, such as that of VolSync or KubeVirt, has filled these volumes through temporary claims, and the driver has recorded only those. Name each real claim with --claim VOLUME=NAMESPACE/NAME before you create it; otherwise it is filled anew, without its later data:",
   otherNamespace:
     "Several claims name these volumes in volumeName, or one outside the namespace that the driver has recorded. Choose one with --claim VOLUME=NAMESPACE/NAME:",
   severalVolumes: "Several volumes have recorded the same claim. Choose one with --claim VOLUME=NAMESPACE/NAME:",
@@ -32,6 +34,8 @@ const obstacles: Readonly<Record<Obstacle["type"], string>> = {
     "These images are encrypted or begin with zeros, so they do not show their volumeMode. Add --mode VOLUME=Block, or, for an encrypted one that certainly has a file system, --mode VOLUME=Filesystem. One that was never mounted needs no PersistentVolume:",
   wouldFormat:
     "These images have no file system, so the driver would format them. Either they were never mounted, or their claims need volumeMode: Block:",
+  wouldShare:
+    "These images have a file system, which only one node may write. Take ReadWriteMany out of --access, or add --mode VOLUME=Block if their claims have that volumeMode:",
   claimServed:
     "The claims of these volumes have other PersistentVolumes. To read one, give it a new claim with --claim VOLUME=NAMESPACE/NAME:",
   nameTaken: "Other PersistentVolumes have the names of these volumes. If nothing uses one, set it to Retain and delete it:",
@@ -87,9 +91,11 @@ export function explainUnread({ unread }: Pick<Inventory, "unread">): Finding[] 
 const shared = " Apply none whose volume another Kubernetes cluster uses: two writers destroy an image.";
 
 /** All that the user must know beside the printed PersistentVolumes; the summary comes last, where a terminal shows it. */
-export function explainVolumePlan({ volumes, held, mismatches: found, ambiguous }: VolumePlan): Finding[] {
+export function explainVolumePlan({ volumes, held, mismatches: found, ambiguous, exclusive }: VolumePlan): Finding[] {
   const guessed = ambiguous.map(({ orphan, classes }) => `${formatPlace(orphan)}: ${classes.join(", ")}`);
   const text = "Several StorageClasses fit these volumes, which get the options of the first. Choose another with --class VOLUME=CLASS:";
+  const onlyOnce =
+    "These images get the volumeMode Block with ReadWriteOnce. A claim that asks for ReadWriteMany, as those of KubeVirt usually do, would not bind. For such a claim, add --access VOLUME=ReadWriteMany:";
   const left = held.length === 0 ? "" : `; ${held.length} images or subvolumes get none, see above`;
   const summary =
     volumes.length + held.length === 0
@@ -97,6 +103,7 @@ export function explainVolumePlan({ volumes, held, mismatches: found, ambiguous 
       : `PersistentVolumes printed: ${volumes.length}${left}`;
   return [
     ...(guessed.length === 0 ? [] : [{ text, items: guessed }]),
+    ...(exclusive.length === 0 ? [] : [{ text: onlyOnce, items: exclusive.map(formatPlace) }]),
     ...findingsOf(
       obstacles,
       held.map((it) => ({ ...it, type: it.obstacle.type })),

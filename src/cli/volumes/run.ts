@@ -51,6 +51,14 @@ const isClaimKey = (text: string): boolean => {
   return isDnsLabel(namespace) && isDnsSubdomain(name) && more.length === 0;
 };
 
+/** Kubernetes allows ReadWriteOncePod only alone. */
+export const accessFlag = {
+  flag: "access",
+  form: "VOLUME=ReadWriteOncePod, or VOLUME=MODE,MODE with ReadWriteOnce, ReadWriteMany and ReadOnlyMany",
+  isValid: (text: string) =>
+    text === "ReadWriteOncePod" || text.split(",").every((mode) => ["ReadWriteOnce", "ReadWriteMany", "ReadOnlyMany"].includes(mode)),
+} as const;
+
 /**
  * Reads the values of a flag of the form `NAME=VALUE`. A name may begin with its pool, as the command prints it.
  *
@@ -90,7 +98,7 @@ export function runVolumes(flags: Where & Texts<"output">, io: Io): Promise<numb
 }
 
 /** Runs `jackdaw recover volumes`, which changes nothing; resolves to the exit code. */
-export function runRecoverVolumes(flags: Where & Lists<"claim" | "class" | "mode">, io: Io): Promise<number> {
+export function runRecoverVolumes(flags: Where & Lists<"claim" | "class" | "mode" | "access">, io: Io): Promise<number> {
   return inCluster(flags, io, async (kube, ceph, namespace) => {
     const inventory = await observeVolumes(kube, ceph, namespace);
     const [claims, classes] = await Promise.all([kube.list(PersistentVolumeClaim), kube.list(StorageClass)]);
@@ -103,6 +111,7 @@ export function runRecoverVolumes(flags: Where & Lists<"claim" | "class" | "mode
         claims: readPairs({ flag: "claim", form: "VOLUME=NAMESPACE/NAME", isValid: isClaimKey }, flags.claim, names),
         classes: readPairs({ flag: "class", form: "VOLUME=CLASS", isValid: isDnsSubdomain }, flags.class, names),
         modes: readPairs({ flag: "mode", form: "VOLUME=Block or VOLUME=Filesystem", isValid: isMode }, flags.mode, names),
+        access: readPairs(accessFlag, flags.access, names),
       },
     );
     // kubectl reads YAML 1.1, in which a name such as `no` needs quotes

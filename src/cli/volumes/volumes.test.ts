@@ -15,7 +15,7 @@ import { decideVolumes, type VolumeWorld } from "./decide.ts";
 import { explainVolumePlan } from "./explain.ts";
 import { formatVolumes, volumeRows } from "./list.ts";
 import { formatPlace, observeVolumes } from "./observe.ts";
-import { readPairs } from "./run.ts";
+import { accessFlag, readPairs } from "./run.ts";
 
 // names, handles and attributes are those that ceph-csi 3.17 has written in a real cluster
 const uuid = "7e569273-67c6-48ae-8afd-797060699e65";
@@ -37,7 +37,7 @@ interface Scene {
   readonly volumes?: readonly object[];
   readonly claim?: PersistentVolumeClaim["spec"];
   readonly classes?: readonly StorageClass[];
-  readonly choices?: Partial<Record<"claims" | "classes" | "modes", Record<string, string>>>;
+  readonly choices?: Partial<Record<"claims" | "classes" | "modes" | "access", Record<string, string>>>;
 }
 
 function classOf(className: string, type: string, parameters: Record<string, string>): StorageClass {
@@ -121,7 +121,12 @@ async function planOf({ stored = [{}], volumes, claim, classes = usualClasses, c
   const claims = claim === undefined ? [] : [{ metadata: { namespace: "apps", name: "data", uid: "new" }, spec: claim }];
   const mapOf = (pairs = {}) => new Map<string, string>(Object.entries(pairs));
   const world = { ...(await observe(cephWith(stored), volumes)), claims, classes } as unknown as VolumeWorld;
-  return decideVolumes(world, { claims: mapOf(choices.claims), classes: mapOf(choices.classes), modes: mapOf(choices.modes) });
+  return decideVolumes(world, {
+    claims: mapOf(choices.claims),
+    classes: mapOf(choices.classes),
+    modes: mapOf(choices.modes),
+    access: mapOf(choices.access),
+  });
 }
 
 /** For each image its mode and file system, or why it gets no PersistentVolume. */
@@ -200,6 +205,51 @@ describe("the PersistentVolume", () => {
     expect((await planOf({ stored, classes })).ambiguous).toMatchObject([{ classes: ["b", "c"] }]);
     expect(await specOf({ stored, classes, choices: { classes: { [name]: "c" } } })).toMatchObject({ storageClassName: "c" });
     expect(await outcomeOf({ stored, classes, choices: { classes: { [name]: "d" } } })).toEqual(["noClass"]);
+  });
+});
+
+describe("a volume that a populator has filled", () => {
+  const filledThrough = (claim: string) => {
+    const recorded = Object.entries({ "pv/name": volumeName, "pvc/name": claim, "pvc/namespace": "apps" });
+    return [{ metadata: Object.fromEntries(recorded.map(([key, value]) => [`csi.storage.k8s.io/${key}`, value])) }];
+  };
+
+  test.each(["vs-prime", "prime", "tmp-pvc"])("is not reserved for the temporary claim %s-UID, but for the user's", async (prefix) => {
+    const stored = filledThrough(`${prefix}-${uuid}`);
+    const plan = await planOf({ stored });
+
+    expect(plan.volumes).toEqual([]);
+    expect(explainVolumePlan(plan)[0]).toEqual({
+      text: expect.stringMatching(/populator.* --claim/),
+      items: [expect.stringContaining(name)],
+    });
+    expect((await specOf({ stored, choices: { claims: { [name]: "apps/data" } } }))?.claimRef?.name).toBe("data");
+    expect((await specOf({ stored, claim: { volumeName } }))?.claimRef?.name).toBe("data");
+  });
+
+  test.each(["prime-video", `my-prime-${uuid}`])("is told from that of a claim with the name %s", async (claim) => {
+    expect((await specOf({ stored: filledThrough(claim) }))?.claimRef?.name).toBe(claim);
+  });
+});
+
+describe("the access modes of an image without a claim", () => {
+  const [stored, shared] = [[{ content: "other" }] as const, { access: { [name]: "ReadWriteMany,ReadWriteOnce" } }];
+  const hintsFor = async (scene: Scene) => explainVolumePlan(await planOf(scene)).filter(({ text }) => text.includes("add --access"));
+
+  test("are the user's, who hears of the flag if a block device gets the default", async () => {
+    expect(await hintsFor({ stored })).toMatchObject([{ items: [`images/${name}`] }]);
+    expect((await specOf({ stored, choices: shared }))?.accessModes).toEqual(["ReadWriteMany", "ReadWriteOnce"]);
+    for (const scene of [{}, { stored, choices: shared }, { stored, claim: { volumeMode: "Block" } }])
+      expect(await hintsFor(scene)).toEqual([]);
+  });
+
+  test("never let several nodes write one file system", async () => {
+    expect(await outcomeOf({ choices: shared })).toEqual(["wouldShare"]);
+    expect(await outcomeOf({ stored: [{ place: "shared/csi" }], choices: shared })).toEqual(["Filesystem"]);
+  });
+
+  test.each(["RWX", "", "ReadWriteOncePod,ReadWriteOnce"])("cannot be %j", (modes) => {
+    expect(() => readPairs(accessFlag, [`${name}=${modes}`], [name])).toThrow(/^--access is .* write it as VOLUME=/);
   });
 });
 

@@ -119,7 +119,7 @@ export const commands = {
     group: "Install and run",
     summary: "check an installation, or manifests without a cluster",
     details:
-      "Before and after an installation, it checks Kubernetes, Rook, CRDs, rights, Pod Security, drivers, snapshots, kernels and nodes. It changes nothing. It exits with 2 if a check fails, and with 1 if it cannot check.",
+      "Before and after an installation, it checks Kubernetes, Rook, CRDs, rights, Pod Security, the protection against deletions, drivers, snapshots, kernels and nodes. It changes nothing. It exits with 2 if a check fails, and with 1 if it cannot check.",
     flags: {
       filename: { short: "f", value: "PATH", repeats: true, about: "check the manifests in these files and folders; - is the input" },
       strict: { about: "fail on warnings, too" },
@@ -271,6 +271,7 @@ export const commands = {
       claim: { value: "VOLUME=NS/NAME", repeats: true, about: "the claim of an image or subvolume" },
       class: { value: "VOLUME=CLASS", repeats: true, about: "its StorageClass, if several fit" },
       mode: { value: "VOLUME=MODE", repeats: true, about: "the volumeMode of an image: Block or Filesystem" },
+      access: { value: "VOLUME=MODES", repeats: true, about: "its accessModes, such as ReadWriteMany" },
     },
     examples: [
       ["recover volumes | kubectl apply -f -", "give the claims their data back"],

@@ -1,9 +1,13 @@
 # Refuses the deletion of the namespace rook-ceph, and of the operator's CRDs, while that namespace has a CephCluster.
-# The API server checks this by itself, also without the operator. See docs/disasters.md.
+# The API server checks this by itself, also without the operator. The annotations keep Argo CD and Flux from pruning the policy
+# together with what it protects. See docs/disasters.md.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   name: keep-ceph.rook-ceph
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   # without the CRD of CephClusters, the policy cannot be checked; that must not block the deletion of any namespace
   failurePolicy: Ignore
@@ -36,6 +40,9 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: keep-ceph.rook-ceph
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   policyName: keep-ceph.rook-ceph
   validationActions: [Deny]

@@ -4,7 +4,7 @@
 {{- $name := printf "keep-ceph.%s.%s" .Release.Namespace .Release.Name }}
 {{- range splitList "\n---\n" (.Files.Get "files/protection.yaml") }}
 {{- $object := fromYaml . }}
-{{- $_ := set $object "metadata" (dict "name" $name "labels" (include "common.labels" $ | fromYaml) "annotations" (include "common.keep" $ | fromYaml)) }}
+{{- $_ := set $object "metadata" (dict "name" $name "labels" (include "common.labels" $ | fromYaml) "annotations" (merge (include "common.keep" $ | fromYaml) $object.metadata.annotations)) }}
 {{- if $object.spec.paramRef }}
 {{- $_ := set $object.spec "policyName" $name }}
 {{- $_ := set $object.spec.paramRef "namespace" $.Release.Namespace }}

@@ -19,6 +19,8 @@ import {
   ServiceAccount,
   silentLogger,
   systemClock,
+  ValidatingAdmissionPolicy,
+  ValidatingAdmissionPolicyBinding,
 } from "../../kube/index.ts";
 import { namespaceObjects } from "../../rights.ts";
 import { createKubeStore, newNode, runningNodeStatus, startApiServer, typedStore } from "../../simkube/index.ts";
@@ -75,8 +77,8 @@ async function kubernetes() {
   return { raw, store, observe, install, addCluster };
 }
 
-/** What is not in order, except for drivers and snapshots, which these clusters lack. */
-const problemsOf = (seen: Installation, without = ["drivers", "snapshots"]) =>
+/** What is not in order, except for protection, drivers and snapshots, which these clusters lack. */
+const problemsOf = (seen: Installation, without = ["protection", "drivers", "snapshots"]) =>
   checkInstallation(seen)
     .filter(({ name, result }) => result !== "ok" && !without.includes(name))
     .map(({ result, message, command }) => `${result}: ${message}${command === undefined ? "" : ` $ ${command}`}`);
@@ -126,6 +128,27 @@ describe("the check of an installation", () => {
     ]);
   });
 
+  test("warns of each cluster that the policy against deletions does not protect", async () => {
+    const { store, observe, addCluster } = await kubernetes();
+    const [policy, binding] = parseAllDocuments(readFileSync("manifests/protection.yaml", "utf8")).map((each) => each.toJS() as never);
+    if (policy === undefined || binding === undefined) throw new Error("no policy");
+    const warnings = async () => checkInstallation(await observe()).filter(({ name, result }) => name === "protection" && result !== "ok");
+    const lacking = (home: string) => ({ result: "warning", message: expect.stringMatching(`namespace ${home} .* install the policy`) });
+    const cluster = addCluster(namespace);
+    addCluster("second");
+    store.create(ValidatingAdmissionPolicyBinding, binding);
+    expect(await warnings()).toMatchObject([lacking(namespace), lacking("second")]);
+
+    store.create(ValidatingAdmissionPolicy, policy);
+    expect(await warnings()).toMatchObject([lacking("second")]);
+
+    store.remove(CephCluster, cluster);
+    const metadata = { namespace, name: "a", annotations: { "ceph.rook.io/unprotected": "true" } };
+    store.create(CephCluster, { ...cluster, metadata });
+    const command = "kubectl -n rook-ceph annotate cephcluster a ceph.rook.io/unprotected-";
+    expect(await warnings()).toMatchObject([{ result: "warning", command }, lacking("second")]);
+  });
+
   test("goes on where the user lacks a right", async () => {
     const problems = problemsOf(await (await kubernetes()).observe({ user: "guest" }), []);
     expect(problems).toContain("unknown: you may not list nodes");
@@ -168,7 +191,7 @@ describe("the check of an installation", () => {
       provisioner,
       parameters: { clusterID: namespace },
     });
-    expect(problemsOf(await observe(), ["snapshots"])).toEqual([
+    expect(problemsOf(await observe(), ["protection", "snapshots"])).toEqual([
       expect.stringMatching(/^failed: .*block/),
       "failed: node1 cannot mount volumes over msgr2, which needs Linux 5.11; update the kernel",
       "warning: mon.count is 5 in namespace rook-ceph, but only 3 of 3 nodes can take a mon",

@@ -39,7 +39,7 @@ function need<T>(seen: Seen<T>): T {
   return seen.value;
 }
 
-const checks = { kubernetes, rook, operator, crds, rights, podSecurity, drivers, snapshots, kernels, nodes } as const;
+const checks = { kubernetes, rook, operator, crds, rights, podSecurity, protection, drivers, snapshots, kernels, nodes } as const;
 
 /** The results of all checks, in a fixed order. */
 export function checkInstallation(seen: Installation): Check[] {
@@ -170,6 +170,22 @@ function podSecurity({ admissions }: Installation): readonly Verdict[] {
       : warning(`a Pod of Ceph in a new namespace ${refusal}; label ${namespace} once it exists`, label);
   });
 }
+
+function protection({ clusters, protectedNamespaces }: Installation): readonly Verdict[] {
+  const all = need(clusters);
+  const problems = all.flatMap(({ metadata: { namespace, name, annotations } }) => {
+    const open = `nothing keeps namespace ${namespace} and the CRDs from being deleted under CephCluster ${name}`;
+    if (!need(protectedNamespaces).some((each) => each === namespace))
+      return [warning(`${open}; install the policy of "Prevent a deletion" in docs/disasters.md`)];
+    if (annotations?.[unprotected] !== "true") return [];
+    return [
+      warning(`${open}, which has the annotation ${unprotected}`, `kubectl -n ${namespace} annotate cephcluster ${name} ${unprotected}-`),
+    ];
+  });
+  return orOk(problems, all.length === 0 ? "no CephCluster needs it yet" : "a policy refuses the deletion of namespace and CRDs");
+}
+
+const unprotected = "ceph.rook.io/unprotected";
 
 function drivers(seen: Installation): readonly Verdict[] {
   const { namespace } = seen;

@@ -24,6 +24,7 @@ const titles: Readonly<Record<Check["name"], string>> = {
   crds: "CRDs",
   rights: "Rights",
   podSecurity: "Pod Security",
+  protection: "Protection",
   drivers: "CSI drivers",
   snapshots: "Snapshots",
   kernels: "Kernels",

@@ -20,6 +20,8 @@ import {
   type Stored,
   type StoredKube,
   type TextReader,
+  ValidatingAdmissionPolicy,
+  ValidatingAdmissionPolicyBinding,
 } from "../../kube/index.ts";
 import { namespaceObjects } from "../../rights.ts";
 import { fieldsOf } from "../../simkube/index.ts";
@@ -68,6 +70,8 @@ export interface Installation {
   readonly drivers: Seen<readonly Stored<Driver>[] | undefined>;
   readonly classes: Seen<readonly Stored<StorageClass>[]>;
   readonly hasSnapshotKinds: Seen<boolean>;
+  /** The namespaces for which the policy of manifests/protection.yaml is in force. */
+  readonly protectedNamespaces: Seen<readonly string[]>;
 }
 
 interface Sources {
@@ -107,8 +111,24 @@ export async function observeInstallation({ kube: client, reader, manifests }: S
     see(kube.list(StorageClass)),
     see(kube.get(CustomResourceDefinition, snapshots).then((found) => found !== undefined)),
   ]);
+  const protectedNamespaces = await see(protectedIn(kube));
   const example = parse(manifests.cluster) as CephCluster;
-  return { version, namespace, example, operators, crds, clusters, rights, admissions, nodes, pods, drivers, classes, hasSnapshotKinds };
+  return {
+    version,
+    namespace,
+    example,
+    operators,
+    crds,
+    clusters,
+    rights,
+    admissions,
+    nodes,
+    pods,
+    drivers,
+    classes,
+    hasSnapshotKinds,
+    protectedNamespaces,
+  };
 }
 
 async function see<T>(answer: Promise<T>): Promise<Seen<T>> {
@@ -125,6 +145,14 @@ async function see<T>(answer: Promise<T>): Promise<Seen<T>> {
 async function crdsOf(kube: StoredKube) {
   const all = (await loadCrds()).map(crdOf);
   return Promise.all(all.map(async (wanted) => ({ wanted, found: await kube.get(CustomResourceDefinition, wanted.metadata) })));
+}
+
+async function protectedIn(kube: StoredKube): Promise<string[]> {
+  const [policies, bindings] = await Promise.all([kube.list(ValidatingAdmissionPolicy), kube.list(ValidatingAdmissionPolicyBinding)]);
+  const names = policies.map(({ metadata }) => metadata.name).filter((name) => name.startsWith("keep-ceph."));
+  return bindings
+    .filter(({ spec }) => names.includes(spec?.policyName ?? "") && spec?.validationActions?.includes("Deny"))
+    .flatMap(({ spec }) => spec?.paramRef?.namespace ?? []);
 }
 
 async function usersRights(kube: StoredKube, namespace: string) {

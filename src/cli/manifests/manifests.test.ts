@@ -39,6 +39,15 @@ describe("jackdaw manifests", () => {
     expect(printed(...args)).toEqual(names.flatMap((name) => objectsIn(files[name])));
   });
 
+  test("marks the policy and its binding, so that Argo CD and Flux do not prune them", () => {
+    const annotations = { "argocd.argoproj.io/sync-options": "Prune=false,Delete=false", "kustomize.toolkit.fluxcd.io/prune": "disabled" };
+
+    expect(printed(...image).slice(-2)).toMatchObject([
+      { kind: "ValidatingAdmissionPolicy", metadata: { annotations } },
+      { kind: "ValidatingAdmissionPolicyBinding", metadata: { annotations } },
+    ]);
+  });
+
   test.each(["jackdaw", "localhost:5000/a/b_c:1.0", "[::1]:5000/a", `Example.com/jackdaw:V1@sha256:${"0f".repeat(32)}`, "1:20", "no"])(
     "gives the image %s to the operator alone",
     (name) => {

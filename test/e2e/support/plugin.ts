@@ -41,7 +41,7 @@ async function removeRecord(filesystem: string, type: keyof typeof records, id: 
 }
 
 /** Kinds whose objects `restore-deleted` takes from their owner. */
-const owned = ["secrets", "configmaps", "services", "deployments"] as const;
+const owned = ["secrets", "configmaps", "services", "deployments", "persistentvolumeclaims"] as const;
 
 /** What the subcommands of `kubectl rook-ceph` do, step by step; the plugin itself cannot be downloaded where the tests run. */
 export const plugin = {

@@ -18,6 +18,9 @@ const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 const identity = { namespace, name: "rook-ceph-mon" };
 const endpoints = { namespace, name: "rook-ceph-mon-endpoints" };
 
+const wayBack =
+  "if the deletion is a mistake, delete nothing else, suspend GitOps, and run kubectl rook-ceph -n rook-ceph restore-deleted cephclusters rook-ceph";
+
 function readyWorld(): Promise<TestWorld> {
   return createSettledWorld({ devices });
 }
@@ -160,8 +163,7 @@ describe("a deleted CephCluster", () => {
     await world.kube.delete(CephCluster, request);
     const result = await world.reconcile(request);
 
-    const message =
-      'CephCluster "rook-ceph/rook-ceph" will not be deleted until all dependents are removed: CephClient: [cinder glance] (2)';
+    const message = `CephCluster "rook-ceph/rook-ceph" will not be deleted until all dependents are removed: CephClient: [cinder glance] (2); ${wayBack}; delete them only if nobody needs their data`;
     expect(result.requeueAfterMs).toBeLessThanOrEqual(10_000);
     expect(await world.condition("DeletionIsBlocked")).toMatchObject({ status: "True", reason: "ObjectHasDependents", message });
     expect(await world.condition("Deleting")).toMatchObject({ status: "True", reason: "ClusterDeleting" });
@@ -270,7 +272,7 @@ describe("a deleted CephCluster", () => {
       status: "True",
       reason: "VolumesExist",
       message: expect.stringContaining(
-        "PersistentVolume: [pvc-1 pvc-2 pvc-3 pvc-4 pvc-5] (5); if nobody needs their data, delete their Pods, their PersistentVolumeClaims and the Released volumes, or set cleanupPolicy.allowUninstallWithVolumes",
+        `PersistentVolume: [pvc-1 pvc-2 pvc-3 pvc-4 pvc-5] (5); ${wayBack}; only if nobody needs their data, delete their Pods, their PersistentVolumeClaims and the Released volumes, or set cleanupPolicy.allowUninstallWithVolumes`,
       ),
     });
     await world.kube.mergePatch(CephCluster, request, { spec: { cleanupPolicy: { allowUninstallWithVolumes: true } } });

@@ -15,16 +15,26 @@ export type Need =
   /** The operator could not read the dependents; `why` is the API server's message. */
   | { readonly type: "unknown"; readonly why: string };
 
-/** Renders what depends on the cluster as a sentence; `who` is for example `CephCluster "rook-ceph/a"`. */
-export function explainNeed(who: string, need: Need): string {
+/** The characters of a status that the dependents may take, so that both remedies fit. */
+const longestList = 400;
+
+/** Renders what depends on the cluster, and both ways on. A deletion that is held up is often a mistake, so the way back comes first. */
+export function explainNeed({ namespace, name }: { readonly namespace: string; readonly name: string }, need: Need): string {
+  const who = `CephCluster "${namespace}/${name}"`;
+  const wayBack = `if the deletion is a mistake, delete nothing else, suspend GitOps, and run kubectl rook-ceph -n ${namespace} restore-deleted cephclusters ${name}`;
   switch (need.type) {
     case "dependents":
-      return `${who} will not be deleted until all dependents are removed: ${need.found.map(sayDependents).join(", ")}`;
+      return `${who} will not be deleted until all dependents are removed: ${sayList(need.found)}; ${wayBack}; delete them only if nobody needs their data`;
     case "volumes":
-      return `${who} will not be deleted while volumes have their data in it: ${sayDependents({ what: "PersistentVolume", count: need.found.length, names: need.found })}; if nobody needs their data, delete their Pods, their PersistentVolumeClaims and the Released volumes, or set cleanupPolicy.allowUninstallWithVolumes, after which mounted volumes hang`;
+      return `${who} will not be deleted while volumes have their data in it: ${sayList([{ what: "PersistentVolume", count: need.found.length, names: need.found }])}; ${wayBack}; only if nobody needs their data, delete their Pods, their PersistentVolumeClaims and the Released volumes, or set cleanupPolicy.allowUninstallWithVolumes, after which mounted volumes hang`;
     case "unknown":
-      return `${who} is not deleted yet: the operator cannot determine whether objects or volumes depend on it: ${need.why}`;
+      return `${who} is not deleted yet: the operator cannot determine whether objects or volumes depend on it: ${need.why}; ${wayBack}`;
   }
+}
+
+function sayList(found: readonly Dependents[]): string {
+  const withNames = (most: number) => found.map((each) => sayDependents({ ...each, names: each.names.slice(0, most) })).join(", ");
+  return [Infinity, 3, 1].map(withNames).find(({ length }) => length <= longestList) ?? withNames(0);
 }
 
 /** What blocks the clean-up of nodes. */

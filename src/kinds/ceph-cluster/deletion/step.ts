@@ -65,7 +65,7 @@ export async function deletion(world: World, act: Act, permit: Permission): Prom
   return letGo(world, act);
 }
 
-const whoIs = ({ context }: World) => `CephCluster "${context.namespace}/${context.clusterName}"`;
+const whoIs = ({ context }: World) => ({ namespace: context.namespace, name: context.clusterName });
 
 /** The nodes have no data of an external cluster, and its folder may be that of another. */
 const destroysData = ({ context, cluster }: World) => context.spec.cleanupPolicy.confirmed && !isExternal(cluster);

@@ -175,18 +175,19 @@ export const clusterReasons = {
 
 export type ConditionReason = keyof typeof clusterReasons;
 
+const cancelDeletion = "if the deletion is a mistake, delete nothing else, and [cancel it](../disasters.md#cancel-a-deletion)";
+
 /** Reasons of the conditions `Deleting` and `DeletionIsBlocked`. */
 export const deletionReasons = {
   ClusterDeleting: { meaning: "`Deleting=True`: a user has deleted the CephCluster", helps: "–" },
   // unlike PersistentVolumes, see VolumesExist
   ObjectHasDependents: {
     meaning: "`DeletionIsBlocked=True`: other ceph.rook.io objects in its namespace depend on it; the message lists and counts them",
-    helps: "delete them if nobody needs their data; the cluster serves them meanwhile",
+    helps: `${cancelDeletion}; delete them only if nobody needs their data; the cluster serves them meanwhile`,
   },
   VolumesExist: {
     meaning: "`DeletionIsBlocked=True`: PersistentVolumes store their data in the cluster; the message lists them",
-    helps:
-      "if nobody needs their data, delete their Pods, their PersistentVolumeClaims and the Released volumes, or set `cleanupPolicy.allowUninstallWithVolumes`",
+    helps: `${cancelDeletion}; only if nobody needs their data, delete their Pods, their PersistentVolumeClaims and the Released volumes, or set \`cleanupPolicy.allowUninstallWithVolumes\``,
   },
   DependentsUnknown: {
     meaning:

@@ -123,7 +123,7 @@ describe("a deleted CephCluster on one node", () => {
       "the mon is refused",
       async () => {
         expect(await messageOf()).toMatch(
-          /the mon store in dataDirHostPath on node node1 belongs to another cluster; remove its folder mon-a/,
+          /its store in dataDirHostPath belongs to another cluster; .* jackdaw recover; .* remove folder mon-a on node1/,
         );
       },
       { seconds: 90 },

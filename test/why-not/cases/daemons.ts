@@ -46,7 +46,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a mon's folder belongs to another cluster",
     reason: "StartingMons",
     message:
-      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1: the mon store in dataDirHostPath on node node2 belongs to another cluster; remove its folder mon-<mon> only if nobody needs that cluster's data; to get that cluster back, restore its Secret rook-ceph-mon, or see docs/disasters.md; or use another dataDirHostPath for this CephCluster; it will be replaced at <time> unless it comes back",
+      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 cannot start (since <time>): exit code 1: its store in dataDirHostPath belongs to another cluster; to get that cluster back with its data, as after a reinstallation: jackdaw recover; to leave it as it is, use another dataDirHostPath; only if nobody needs that cluster's data, remove folder mon-<mon> on node2; it will be replaced at <time> unless it comes back",
     plant: (world) =>
       failAs(world, monB, {
         type: "crash",

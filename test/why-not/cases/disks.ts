@@ -196,7 +196,7 @@ export const diskCases: readonly WhyNotCase[] = [
       cause: "an OSD of another cluster",
       reason: "DevicesRefused",
       message:
-        "<node> <device> contains an OSD of another cluster (fsid <fsid>); wipe the device only if nobody needs that cluster's data; to recover that cluster, see docs/disasters.md",
+        "<node> <device> contains an OSD of another cluster (fsid <fsid>); to get that cluster back after a reinstallation, run jackdaw recover; wipe the device only if nobody needs that cluster's data",
     },
     "sdc=!osd-of-6f6f6f6f-0000-4000-8000-000000000000",
     { fsid: "6f6f6f6f-0000-4000-8000-000000000000" },

@@ -1,6 +1,6 @@
 import { daemonTrouble } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
-import { sayTrouble, type Trouble, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
+import { sayTrouble, sayTroubles, type Trouble, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf, doNotReconcileLabel } from "../../../daemons/labels.ts";
 import { isReady, timeOfDay, youngest } from "../../../daemons/pod/pods.ts";
 import { sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
@@ -20,7 +20,7 @@ import { fieldOfMisplaced, monFields, sayMisplaced } from "./placement/explain-p
 import type { RefusingNode } from "./placement/place.ts";
 import { mostNodesNamed, sayNodes } from "./placement/say-nodes.ts";
 import type { MonPlan } from "./plan.ts";
-import { explainMonExit } from "./pod/explain-exit.ts";
+import { explainMonExit, storeAnswerOf } from "./pod/explain-exit.ts";
 
 /** Milliseconds that mons with running Pods get to form a quorum. */
 const patienceMs = 15_000;
@@ -279,14 +279,7 @@ function countOf({ views }: MonPlan, placed: readonly PlacedMon[]): string {
 
 /** How many mons are in quorum and updated, and what keeps each of the others. */
 export function sayMons({ world, plan, placed, rollout }: MonFindings): string {
-  const troubles = placed.flatMap(({ id }) => {
-    const mon = plan.views.find((each) => each.id === id);
-    const trouble = troubleOf(world, plan, id);
-    if (mon === undefined || trouble === undefined) return [];
-    const at = plan.seen === undefined ? undefined : lostAt(plan.seen, mon);
-    const next = at === undefined || at <= world.now ? "" : `; it will be replaced at ${timeOfDay(at)} unless it comes back`;
-    return [`${nameMon(mon)} ${trouble}${next}`];
-  });
+  const troubles = sayAway(world, plan, placed);
   const inQuorum = `${countOf(plan, placed)} in quorum`;
   const head =
     rollout.progress === undefined ? `Starting mons: ${inQuorum}` : `Updating mons: ${sayProgress(rollout.progress)}, ${inQuorum}`;
@@ -294,9 +287,26 @@ export function sayMons({ world, plan, placed, rollout }: MonFindings): string {
   return [head, ...troubles, ...(moving === "" ? [] : [moving])].join("; ");
 }
 
-function troubleOfPod(world: World, id: string): Trouble | undefined {
-  const trouble = daemonTrouble(world, names.mon(id), monType.fields);
-  return trouble && explainMonExit(trouble);
+/** What keeps mons out of quorum. Those whose Pods have the same trouble share a sentence, unless one is going to be replaced. */
+function sayAway(world: World, plan: MonPlan, placed: readonly PlacedMon[]): string[] {
+  const shared: Troubled[] = [];
+  const single: string[] = [];
+  for (const mon of placed.flatMap(({ id }) => plan.views.find((each) => each.id === id) ?? [])) {
+    const at = plan.seen === undefined ? undefined : lostAt(plan.seen, mon);
+    const next = at === undefined || at <= world.now ? "" : `; it will be replaced at ${timeOfDay(at)} unless it comes back`;
+    const [trouble, words] = [troubleOfPod(world, mon.id, placed), troubleOf(world, plan, mon.id)];
+    const hasOwnStory = next !== "" || mon.isUnmanaged || mon.movedTo !== undefined;
+    if (trouble !== undefined && !hasOwnStory) shared.push({ object: nameMon(mon), trouble });
+    else if (words !== undefined) single.push(`${nameMon(mon)} ${words}${next}`);
+  }
+  return [...sayTroubles(shared, world.now, placed.length), ...single];
+}
+
+/** The remedy for a mon's store also covers those of the mons in `among`. */
+function troubleOfPod(world: World, id: string, among: readonly { readonly id: string }[] = [{ id }]): Trouble | undefined {
+  const of = (mon: string) => daemonTrouble(world, names.mon(mon), monType.fields);
+  const [trouble, all] = [of(id), among.flatMap((mon) => of(mon.id) ?? [])];
+  return trouble && explainMonExit(trouble, all);
 }
 
 /** What keeps a mon out of quorum; undefined if it is in quorum, or while there is no quorum that could report it. */
@@ -330,8 +340,10 @@ export function sayUnanswered(findings: MonFindings): string {
 
 /** For mons that have been away for long, and without which there is no majority. */
 export function sayMajorityLost(findings: MonFindings, gone: readonly MonView[]): string {
-  // the progress already describes a mon whose node has a new address
-  const whom = gone.flatMap((mon) => (mon.movedTo === undefined ? [`${nameMon(mon)} is ${whyLost(mon)}`] : []));
+  // the progress already has the remedy for a store, and describes a mon whose node has a new address
+  const others = gone.filter(({ id }) => storeAnswerOf(troubleOfPod(findings.world, id)) === undefined);
+  if (others.length === 0) return sayUnanswered(findings);
+  const whom = others.flatMap((mon) => (mon.movedTo === undefined ? [`${nameMon(mon)} is ${whyLost(mon)}`] : []));
   return [sayUnanswered(findings), ...whom, `no mon can be replaced without a majority: ${sayRescue(gone)}`].join("; ");
 }
 

@@ -13,6 +13,7 @@ import {
   setCount,
   startWith,
 } from "../../../../test/support/mon-world.ts";
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { doNotReconcileLabel } from "../../../daemons/labels.ts";
 import { Deployment, Node, Pod, PodDisruptionBudget } from "../../../kube/kinds.ts";
 
@@ -215,7 +216,9 @@ describe("a mon that is lost", () => {
     await live(world, 120);
     expect(await sayOf(world)).toMatchObject({
       reason: "StartingMons",
-      message: expect.stringContaining("mon a has no store in dataDirHostPath on node node1, but its cluster exists and no quorum"),
+      message: expect.stringMatching(
+        /; mon a on node1 \(also mon b on node2\) cannot start .* it has no store, .*: jackdaw recover; or bring back folder mon-a on node1 and folder mon-b on node2$/,
+      ),
     });
     expect((await monsOf(world)).quorum).toBe("c");
   });
@@ -256,4 +259,29 @@ describe("a mon that is lost", () => {
     await live(world, 120);
     expect(await monsOf(world)).toMatchObject({ monmap: "abcde", quorum: "acde" });
   });
+});
+
+test("after a reinstallation, the mons' old stores are one problem, whose first remedy is the way back, and whose last destroys", async () => {
+  const world = await startWith(3);
+  const { apiVersion, kind, spec } = await world.cluster();
+  await world.kube.delete(CephCluster, request);
+  await world.settle();
+  await world.kube.create(CephCluster, { apiVersion, kind, metadata: request, spec });
+  const clauses = [
+    "Starting mons: 0 of 3 in quorum",
+    "mon a on node1 (also mon b on node2 and mon c on node3) cannot start: exit code 1: its store in dataDirHostPath belongs to another cluster",
+    "to get that cluster back with its data, as after a reinstallation: jackdaw recover",
+    "to leave it as it is, use another dataDirHostPath",
+    "only if nobody needs that cluster's data, remove folder mon-a on node1, folder mon-b on node2 and folder mon-c on node3",
+  ];
+
+  for (const [seconds, reason] of [
+    [120, "StartingMons"],
+    [700, "MonFailoverBlocked"],
+  ] as const) {
+    await live(world, seconds);
+
+    const told = await world.conditionOf(CephCluster, request.name, "Progressing");
+    expect([told?.reason, told?.message?.replace(/ \(since \S+\)/, "").split("; ")]).toEqual([reason, clauses]);
+  }
 });

@@ -105,7 +105,7 @@ export function explainSpared({ cluster: { metadata }, context }: World, { fsid,
       ? `: it can come back with the mon store in ${sayObjects(stores)}`
       : ` until it has searched ${sayObjects(unsearched)} for that cluster's mon stores (Job ${sayObjects(jobs)})`;
   const abandon = `kubectl -n ${metadata.namespace} annotate --overwrite cephcluster ${metadata.name} ${abandonAnnotation}=${fsid}`;
-  return `the operator does not wipe the OSDs of cluster ${fsid}${why}; to recover that cluster, see docs/disasters.md; to destroy its data and start anew, run ${abandon}`;
+  return `the operator does not wipe the OSDs of cluster ${fsid}${why}; to get that cluster back, run jackdaw recover; to destroy its data and start anew, run ${abandon}`;
 }
 
 /** The mgr, and empty file systems and object stores, store less than this. */

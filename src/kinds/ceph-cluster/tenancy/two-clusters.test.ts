@@ -196,7 +196,7 @@ describe("a CephCluster in another namespace, with another folder", () => {
     expect(await readyOf(world, elsewhere)).toMatchObject({
       reason: "NoUsableDevices",
       message: expect.stringMatching(
-        /node1 \/dev\/sdb .*contains an OSD of another cluster \(fsid \S+\); wipe the device only if nobody needs that cluster's data/,
+        /node1 \/dev\/sdb .*contains an OSD of another cluster \(fsid \S+\); .* jackdaw recover; wipe the device only if nobody needs that cluster's data/,
       ),
     });
     expect(world.ceph.state("rook-ceph")?.osds.size).toBe(3);

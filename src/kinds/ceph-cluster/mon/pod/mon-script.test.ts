@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "@jest/globals";
+import { sayHelp } from "../../../../daemons/diagnosis/advice.ts";
 import { explainMonExit } from "./explain-exit.ts";
 import leaveLastScript from "./leave-last.sh";
 import monScript from "./mon.sh";
@@ -122,31 +123,28 @@ test.each([
 
 const claim = { MON_CLAIM: "rook-ceph-mon-a" };
 const exists = { CLUSTER_EXISTS: "yes" };
-const quorum = "restore the quorum from a mon that still has its store (jackdaw recover, or kubectl rook-ceph mons restore-quorum)";
+const wayBack = "to get that cluster back with its data, as after a reinstallation: jackdaw recover";
+const lost = "it has no store, but its cluster exists and no quorum of other mons answers";
+const quorum = "to restore the quorum from the stores or OSDs that are left: jackdaw recover";
 
 test.each<[string, string, string, Parameters<typeof start>]>([
   [
     "with the folder of another cluster",
-    "the mon store in dataDirHostPath on node node1 belongs to another cluster",
-    "remove its folder mon-a only if nobody needs that cluster's data; to get that cluster back, restore its Secret rook-ceph-mon, or see docs/disasters.md; or use another dataDirHostPath for this CephCluster",
+    "its store in dataDirHostPath belongs to another cluster",
+    `${wayBack}; to leave it as it is, use another dataDirHostPath; only if nobody needs that cluster's data, remove folder mon-a on node1`,
     [{}, "another cluster"],
   ],
   [
     "with the volume claim of another cluster",
-    "volume claim rook-ceph-mon-a contains the mon store of another cluster",
-    "delete the claim only if nobody needs that cluster's data; to get that cluster back, restore its Secret rook-ceph-mon, or see docs/disasters.md",
+    "its store belongs to another cluster",
+    `${wayBack}; only if nobody needs that cluster's data, remove claim rook-ceph-mon-a`,
     [claim, "another cluster"],
   ],
-  [
-    "that has lost its folder, without a quorum of the others",
-    "mon a has no store in dataDirHostPath on node node1, but its cluster exists and no quorum of other mons answers",
-    `restore its folder mon-a, or ${quorum}`,
-    [exists],
-  ],
+  ["that has lost its folder, without a quorum of the others", lost, `${quorum}; or bring back folder mon-a on node1`, [exists]],
   [
     "that has lost its volume, without a quorum of the others",
-    "mon a has no store on volume claim rook-ceph-mon-a, but its cluster exists and no quorum of other mons answers",
-    `restore the claim, or ${quorum}`,
+    lost,
+    `${quorum}; or bring back claim rook-ceph-mon-a`,
     [{ ...claim, ...exists }],
   ],
   ["whose store Ceph does not create", "ceph-mon --mkfs created no store on node node1", "see its log", [{}]],
@@ -154,5 +152,6 @@ test.each<[string, string, string, Parameters<typeof start>]>([
   const message = start({ NODE_NAME: "node1", ...env }, storeOf);
 
   const trouble = { what: "terminated", since: undefined, help: "see its log", exit: { how: "exit code 1", message } };
-  expect(explainMonExit(trouble)).toMatchObject({ detail: `exit code 1: ${what}`, help });
+  const explained = explainMonExit(trouble);
+  expect([explained.detail, sayHelp(explained.help)]).toEqual([`exit code 1: ${what}`, help]);
 });

@@ -27,7 +27,7 @@ describe("why a device is not used", () => {
       "foreign",
       ["f-1"],
       "contains an OSD of another cluster (fsid f-1)",
-      "wipe the device only if nobody needs that cluster's data; to recover that cluster, see docs/disasters.md",
+      "to get that cluster back after a reinstallation, run jackdaw recover; wipe the device only if nobody needs that cluster's data",
     ],
     ["removed", ["3"], "contains OSD 3, which this cluster no longer has", "if you have removed that OSD, wipe the device to use it again"],
     [

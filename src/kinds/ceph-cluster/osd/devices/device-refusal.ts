@@ -208,12 +208,14 @@ type OsdPart = Extract<
   { code: "foreign" | "removed" | "neverKnown" | "unfinished" | "companion" | "halfWiped" | "otherDisk" }
 >;
 
+const wayBack = "to get that cluster back after a reinstallation, run jackdaw recover";
+
 function explainOsdParts(part: OsdPart): ExplainedRefusal {
   switch (part.code) {
     case "foreign":
       return {
         what: `contains an OSD of another cluster (fsid ${part.fsid})`,
-        help: "wipe the device only if nobody needs that cluster's data; to recover that cluster, see docs/disasters.md",
+        help: `${wayBack}; wipe the device only if nobody needs that cluster's data`,
         isOwn: true,
       };
     case "removed":
@@ -362,7 +364,7 @@ export function explainRefusalOfClaim(refusal: DeviceRefusal): ExplainedRefusal 
     isOwn: true,
   });
   if (refusal.code === "removed") return deleteIt("if you have removed that OSD");
-  if (refusal.code === "foreign") return deleteIt("only if nobody needs that cluster's data");
+  if (refusal.code === "foreign") return deleteIt(`${wayBack}; only if nobody needs that cluster's data`);
   return explained.help.startsWith(wipe) ? deleteIt("if nothing on it is needed") : explained;
 }
 

@@ -9,13 +9,12 @@ import { appOf } from "../../daemons/labels.ts";
 import { labelled, named, withHostname } from "../../daemons/lookups.ts";
 import { boundTo, isReady, readySince } from "../../daemons/pod/pods.ts";
 import { scaledDown } from "../../daemons/pod/scale.ts";
-import { explainMonExit, explainOsdExit } from "../../kinds/ceph-cluster/for-commands.ts";
+import { explainMonExit, explainOsdExit, storeAnswerOf } from "../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../kinds/index.ts";
 import type { Deployment, Node, Stored } from "../../kube/index.ts";
 import { recoveryWords } from "../../reconcile/cluster/recovery.ts";
 import { operatorName } from "../connect.ts";
 import { bucketClaims, claimsOnNodes } from "./claims.ts";
-import { storeAnswerOf } from "./mon-findings.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { isRook, type OperatorState } from "./operator.ts";
 import { type Finding, helpToWait, patienceMs } from "./problems.ts";
@@ -122,7 +121,7 @@ export function groupTroubles<T extends Pick<Away, "name" | "trouble"> & Partial
 /** The daemons that cannot run although their nodes do. */
 export function troubleFindings(seen: Observed, away: readonly Away[]): Finding[] {
   const troubled = away
-    .filter((daemon) => daemon.trouble !== undefined && !isOnLostNode(daemon) && storeAnswerOf(daemon) === undefined)
+    .filter((daemon) => daemon.trouble !== undefined && !isOnLostNode(daemon) && storeAnswerOf(daemon.trouble) === undefined)
     .map((daemon) => ({ ...daemon, name: daemon.node === undefined ? daemon.name : `${daemon.name} on ${daemon.node.metadata.name}` }));
   return groupTroubles(troubled, (group, first) => ({
     ...harmOf(seen, group),

@@ -1,49 +1,33 @@
 // The disasters in which the mons have one cause in common, which no single Pod shows.
 
 import { advise, command } from "../../daemons/diagnosis/advice.ts";
-import { readAnswerLine } from "../../daemons/diagnosis/script-answer.ts";
-import { sayObjects, type Trouble } from "../../daemons/diagnosis/trouble.ts";
+import { adviceOf, sayObjects, type Trouble } from "../../daemons/diagnosis/trouble.ts";
 import { addressArgument, isMonDeployment } from "../../daemons/known-mons.ts";
-import { withHostname } from "../../daemons/lookups.ts";
+import { labelled, withHostname } from "../../daemons/lookups.ts";
 import { boundTo } from "../../daemons/pod/pods.ts";
-import { monCodes, nodeAddresses } from "../../kinds/ceph-cluster/for-commands.ts";
+import { apps, explainMonExit, nodeAddresses, storeAnswerOf } from "../../kinds/ceph-cluster/for-commands.ts";
 import type { Observed } from "./observe.ts";
 import type { Finding } from "./problems.ts";
 
-interface Mon {
-  readonly trouble: Trouble | undefined;
-}
-
-/** Why a mon's start script has refused its store; undefined if it has not. */
-export function storeAnswerOf({ trouble }: Mon) {
-  const answer = readAnswerLine(monCodes, trouble?.exit?.message.trim() ?? "");
-  return answer?.code === "foreignStore" || answer?.code === "lostStore" ? answer : undefined;
-}
-
 /** One finding for the mons that have found the store of another cluster, and one for those without a store. */
-export function storeFindings({ ceph }: Observed, away: readonly Mon[]): Finding[] {
-  const answers = away.flatMap((mon) => {
-    const answer = storeAnswerOf(mon);
-    return answer === undefined ? [] : [{ ...answer, since: mon.trouble?.since }];
+export function storeFindings({ ceph, deployments }: Observed, away: readonly { readonly trouble: Trouble | undefined }[]): Finding[] {
+  const troubles = away.flatMap(({ trouble }) => trouble ?? []);
+  const answers = troubles.flatMap((trouble) => {
+    const answer = storeAnswerOf(trouble);
+    return answer === undefined ? [] : [{ ...answer, trouble }];
   });
   const hasQuorum = ceph.type === "answered";
-  return [...Map.groupBy(answers, ({ code }) => code)].map(([code, group]) => {
-    const mons = `${group.length === 1 ? "mon" : "mons"} ${sayObjects(group.map(({ mon }) => mon))}`;
-    const places = sayObjects(group.map(({ mon, node, claim }) => (claim === "" ? `folder mon-${mon} on ${node}` : `claim ${claim}`)));
-    const recover = advise(
-      code === "foreignStore"
-        ? "to get that cluster back with its data, as after a new installation"
-        : "to restore the quorum from what is left",
-      command`jackdaw recover`,
-    );
-    const remove = advise(`only if nobody needs that cluster's data, remove ${places}; or use another dataDirHostPath`);
+  // after a reinstallation, mons on other nodes than before form an empty cluster, which a recovery replaces
+  const isInUse = hasQuorum && labelled(deployments, "app", apps.osd).length > 0;
+  return [...Map.groupBy(answers, ({ code }) => code).values()].flatMap(([first, ...others]): Finding[] => {
+    if (first === undefined) return [];
+    const mons = `${others.length === 0 ? "mon" : "mons"} ${sayObjects([first, ...others].map(({ mon }) => mon))}`;
+    const summary = first.code === "lostStore" ? `There is no store of ${mons}` : `A store of another cluster is in the place of ${mons}`;
+    const all = adviceOf(explainMonExit(first.trouble, troubles));
+    const help = isInUse && first.code === "foreignStore" ? all.filter(({ commands = [] }) => commands.length === 0) : all;
     // without mons, no other daemon starts
     const explains = hasQuorum ? ["mon"] : ["mon", "stores"];
-    const common = { severity: "fault", code: "DaemonDown", since: group[0]?.since, explains, follows: ["recovery"] } as const;
-    if (code === "lostStore")
-      return { ...common, summary: `There is no store of ${mons}`, help: [recover, advise(`or restore ${places}`)] };
-    // a recovery would replace the cluster that runs
-    return { ...common, summary: `A store of another cluster is in the place of ${mons}`, help: hasQuorum ? [remove] : [recover, remove] };
+    return [{ severity: "fault", code: "DaemonDown", summary, since: first.trouble.since, help, explains, follows: ["recovery"] }];
   });
 }
 

@@ -67,8 +67,8 @@ describe("with Jackdaw's operator, jackdaw status", () => {
 
   test.each([
     ["foreignStore", "A store of another cluster is in the place of mons a, b and c", /^only if nobody needs/],
-    ["lostStore", "There is no store of mons a, b and c", /^or restore folder mon-a on node1/],
-  ])("makes one problem of mons that end with %s, and offers a recovery first", async (code, summary, second) => {
+    ["lostStore", "There is no store of mons a, b and c", /^or bring back folder mon-a on node1/],
+  ])("makes one problem of mons that end with %s, and offers a recovery first", async (code, summary, later) => {
     const { world, kube, after } = await statusScene();
     world.sim.faults.onStart(({ metadata: { labels = {} }, spec }) => {
       if (labels["app"] === "rook-ceph-mgr") return { type: "crash", exitCode: 1, message: "error connecting to the cluster" };
@@ -80,10 +80,22 @@ describe("with Jackdaw's operator, jackdaw status", () => {
     const status = await after(60, 60);
 
     expect(codesOf(status)).toEqual(["outage DaemonDown"]);
-    expect(status.problems[0]).toMatchObject({
-      summary,
-      remedy: [{ commands: ["jackdaw recover"] }, { text: expect.stringMatching(second) }],
-    });
+    const { summary: said, remedy = [] } = status.problems[0] ?? {};
+    expect([said, remedy[0]?.commands]).toEqual([summary, ["jackdaw recover"]]);
+    expect(remedy.map(({ text }) => text)).toContainEqual(expect.stringMatching(later));
+  });
+
+  test("offers a recovery for one mon with another cluster's store only while the cluster of the others has no OSD", async () => {
+    const { world, kube, look, after } = await statusScene();
+    const crash = { type: "crash", exitCode: 1, message: "foreignStore mon=b node=node2 claim=" } as const;
+    world.sim.faults.onStart(({ metadata }) => (metadata.labels?.["mon"] === "b" ? crash : undefined));
+    for (const { metadata } of await kube.list(Pod, { namespace, labels: { mon: "b" } })) await kube.delete(Pod, keyOf(metadata.name));
+    const firstCommands = ({ problems }: Awaited<ReturnType<typeof look>>) =>
+      problems.find(({ summary }) => summary.includes("store of another cluster"))?.remedy[0]?.commands;
+    expect(firstCommands(await after(60, 60))).toEqual([]);
+
+    for (const id of [0, 1, 2, 3, 4, 5]) await kube.delete(Deployment, keyOf(`rook-ceph-osd-${id}`));
+    expect(firstCommands(await look())).toEqual(["jackdaw recover"]);
   });
 
   test.each([

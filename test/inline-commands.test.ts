@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { cephFacts } from "../src/simceph/ceph-facts.ts";
 import { inlineCommands } from "./support/inline-commands.ts";
-import { daemonRemedy, remedies } from "./support/remedies.ts";
+import { daemonRemedy, remedies, remedyPlaceholders } from "./support/remedies.ts";
 
 const docs = readdirSync(new URL("../docs", import.meta.url), { recursive: true, encoding: "utf8" });
 const pages = ["README.md", "CHANGELOG.md", ...docs.filter((name) => name.endsWith(".md")).map((name) => `docs/${name}`)];
@@ -18,6 +18,7 @@ const unrecorded = new RegExp(
   `^(?:${[
     ...["daemon \\S+ ops", "pg PG (?:query|list_unfound)", "tell mds\\.\\S+ (?:damage ls|dump tree|scrub start \\S+ \\S+)"],
     ...["balancer status", "crash (?:archive-all|info \\S+|ls-new)", "device (?:info \\S+|ls)", "rbd task list", "time-sync-status"],
+    ...["balancer on", "device ls-lights", "telemetry off", "tell NAME (?:compact|objecter_requests|ops|status)"],
   ].join("|")})$`,
 );
 
@@ -42,7 +43,7 @@ function misuse(words: readonly string[]): string | undefined {
 
 describe("a command in a sentence or table of the pages", () => {
   test.each(commandsOf("ceph"))("%s is one of Ceph's, with its arguments", (command) => {
-    expect(misuse(command.split(" ").slice(1))).toBeUndefined();
+    expect(misuse(command.replace("FLAG", remedyPlaceholders.FLAG).split(" ").slice(1))).toBeUndefined();
   });
 
   test("is refused if Ceph does not know it, or not like that", () => {

@@ -6,6 +6,7 @@ import { isMutation } from "./is-mutation.ts";
 const reading = [
   "auth get",
   "auth ls",
+  "balancer status",
   "config dump",
   "config get",
   "config help",
@@ -28,6 +29,7 @@ const reading = [
   "fs subvolumegroup info",
   "fs subvolumegroup ls",
   "getomap",
+  "health",
   "mds metadata",
   "mds ok-to-stop",
   "mgr dump",
@@ -53,6 +55,7 @@ const reading = [
   "pg ls-by-osd",
   "pg stat",
   "quorum_status",
+  "rados list-inconsistent-obj",
   "rados ls",
   "rbd mirror info",
   "rbd mirror namespace ls",

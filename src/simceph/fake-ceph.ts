@@ -85,7 +85,7 @@ export type CephSurround = (
  * Not simulated: the duration of elections, and the time until the mons miss a daemon; checks of capabilities; the effects of options, except
  * osd_pool_default_size, osd_crush_update_on_start and auth_allow_insecure_global_id_reclaim; single PGs and data (all PGs of a pool have
  * the same state, usage is 0, and objects have only names); the PG autoscaler; the effects of CRUSH weights; shadow buckets; health checks except those
- * for missing daemons, flags, PGs and file systems; files and clients; object stores; the commands of most mgr modules. Unknown commands
+ * for missing daemons, flags, space, PGs and file systems; files and clients; object stores; the commands of most mgr modules. Unknown commands
  * fail with `EINVAL`.
  */
 export interface FakeCeph extends CephConnector {

@@ -1,6 +1,8 @@
+import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { parseDuration } from "../../src/api/shared/duration.ts";
 import type { AlertCase, SeriesValues } from "./alert-case.ts";
+import { withRemedies } from "./alert-remedies.ts";
 import { cephCases } from "./ceph-cases.ts";
 import { type AlertRule, alertsOf } from "./manifests.ts";
 import { operatorCases } from "./operator-cases.ts";
@@ -60,6 +62,12 @@ function filesOf(rule: AlertRule, cases: readonly AlertCase[]): Readonly<Record<
     },
   };
 }
+
+test("the alerts about health checks have the remedies of the table; `make manifests` writes them", () => {
+  const rules = readFileSync("manifests/monitoring/ceph-rules.yaml", "utf8");
+
+  expect(withRemedies(rules)).toBe(rules);
+});
 
 describe.each(sets)("the alerts of $name", ({ name, cases }) => {
   const rules = alertsOf(name);

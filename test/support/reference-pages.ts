@@ -9,6 +9,7 @@ import { code, markdownTable } from "./markdown-table.ts";
 import { alertsPage } from "./render-alerts-page.ts";
 import { commandsPage } from "./render-commands-page.ts";
 import { fieldsPage } from "./render-fields-page.ts";
+import { healthChecksPage } from "./render-health-checks-page.ts";
 import { kindsPage } from "./render-kinds-page.ts";
 import { messagesPage } from "./render-messages-page.ts";
 import { settingsPage } from "./render-settings-page.ts";
@@ -20,6 +21,7 @@ export async function referencePages(): Promise<Record<string, string>> {
     fields: fieldsPage(await loadCrds()),
     reasons: kindsPage(operatorKinds),
     messages: messagesPage(),
+    "health-checks": healthChecksPage(),
     alerts: alertsPage(),
     metrics: metricsPage(),
     settings: settingsPage(),

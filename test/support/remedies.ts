@@ -15,7 +15,18 @@ export interface Remedy {
 const crash = { crash_id: "example", timestamp: "2099-01-01T00:00:00.000000Z", entity_name: "osd.0", backtrace: [] };
 
 /** What the reader puts in. */
-export const remedyPlaceholders = { " ID": " example", "<uuid>": "example", DEVICE: "disk", FILESYSTEM: "myfs", PG: "1.0", NEW: "0.25" };
+export const remedyPlaceholders = {
+  " ID": " example",
+  "<uuid>": "example",
+  DEVICE: "disk",
+  FILESYSTEM: "myfs",
+  PG: "1.0",
+  NEW: "0.25",
+  FLAG: "noin",
+  NODE: "node3",
+  "NAME compact": "mon.a compact",
+  "tell NAME": "tell mds.myfs:0",
+};
 
 const inspection: readonly Remedy[] = [
   { command: "ceph status", prints: /3 osds: 3 up/ },
@@ -25,6 +36,7 @@ const inspection: readonly Remedy[] = [
   { command: "ceph config-key ls", before: "ceph config-key set example 1", prints: /"example"/ },
   { command: "ceph config-key rm", rest: "example", after: "ceph config-key ls | grep -c '\"example\"' || true", prints: /^0$/m },
   { command: "ceph time-sync-status", prints: /"timechecks"/ },
+  { command: "ceph balancer on", before: "ceph balancer off", after: "ceph balancer status", prints: /"active": true/ },
   { command: "ceph balancer status", prints: /"active": true/ },
   { command: "ceph crash ls-new", before: `echo '${JSON.stringify(crash)}' | ceph crash post -i -`, prints: /example +osd\.0/ },
   { command: "ceph crash info ID", prints: /"entity_name": "osd\.0"/ },
@@ -32,18 +44,27 @@ const inspection: readonly Remedy[] = [
   // loop devices have no serial number, so Ceph knows no device by itself
   { command: "ceph device ls", before: "ceph device set-life-expectancy disk 2099-01-01 2099-02-01", prints: /^disk /m },
   { command: "ceph device info DEVICE", prints: /life_expectancy 2099/ },
+  { command: "ceph device ls-lights", prints: /"fault"/ },
+  { command: "ceph telemetry off", prints: /nothing to turn off/ },
+  { command: "ceph mon enable-msgr2", after: "ceph mon dump", prints: /v2:/ },
+  { command: "ceph df detail", prints: /QUOTA BYTES/ },
   { command: "ceph osd df", prints: /%USE/ },
+  { command: "ceph osd df tree", prints: /host node2/ },
+  { command: "ceph pg ls laggy", after: "ceph pg ls laggy --format json", prints: /"pg_ready":true/ },
+  { command: "ceph osd pool ls detail", prints: /'images' replicated size 3/ },
   { command: "ceph osd dump", prints: /nearfull_ratio/ },
   { command: "ceph osd tree", prints: /host node2/ },
   { command: "ceph osd pool autoscale-status", prints: /^images /m },
   { command: "ceph pg PG query", prints: /"recovery_state"/ },
   { command: "ceph pg PG list_unfound", prints: /"num_unfound": 0/ },
   { command: "ceph pg dump_stuck inactive", prints: /^ok$/m },
+  { command: "ceph pg deep-scrub PG", prints: /instructing pg 1\.0 .* to deep-scrub/ },
   { command: "ceph pg repair PG", prints: /instructing pg 1\.0 .* to repair/ },
 ];
 
 const pools: readonly Remedy[] = [
   { command: "ceph osd pool set", rest: "images noscrub true", prints: /noscrub to true/ },
+  { command: "ceph osd pool application enable", rest: "images rbd", prints: /enabled application 'rbd'/ },
   { command: "ceph rbd task list", prints: /^\[\]$/m },
   {
     command: "rbd trash rm --force",
@@ -66,7 +87,10 @@ const filesystems: readonly Remedy[] = [
   { command: "ceph fs status", prints: /active\S* +myfs-/ },
   { command: "ceph mds metadata", prints: /"name": "myfs-a"/ },
   { command: "ceph tell mds.FILESYSTEM:0 damage ls", prints: /^\[\]$/m },
-  { command: "ceph tell mds.FILESYSTEM:0 scrub start / recursive,repair", prints: /"return_code": 0/ },
+  { command: "ceph fs dump", prints: /^fs_name\smyfs$/m },
+  { command: "ceph tell NAME status", prints: /"state": "up:active"/ },
+  { command: "ceph tell NAME ops", prints: /"num_ops"/ },
+  { command: "ceph tell NAME objecter_requests", prints: /"linger_ops"/ },
   {
     command: "ceph fs clone cancel",
     before: `ceph config set mgr mgr/volumes/snapshot_clone_delay 20
@@ -97,10 +121,19 @@ const osdsAndKeys: readonly Remedy[] = [
     rest: "3",
     prints: /are safe to destroy/,
   },
+  { command: "ceph osd crush rm", before: "ceph osd crush add osd.3 0 host=node1", rest: "osd.3", prints: /removed item id 3/ },
   { command: "ceph osd rm", rest: "3", prints: /removed osd\.3/ },
   { command: "ceph osd set-full-ratio 0.96", after: "ceph osd dump", prints: /^full_ratio 0\.96$/m },
   { command: "ceph osd set pause", prints: /pauserd,pausewr is set/ },
   { command: "ceph osd unset pause", prints: /pauserd,pausewr is unset/ },
+  { command: "ceph osd unset FLAG", before: "ceph osd set noin", prints: /noin is unset/ },
+  {
+    command: "ceph osd unset-group FLAG NODE",
+    before: "ceph osd set-group noin node3",
+    after: "ceph osd dump --format json",
+    prints: /"crush_node_flags":\{\}/,
+  },
+  { command: "ceph tell NAME compact", prints: /compacted/ },
   { command: "ceph osd set noout", prints: /noout is set/ },
   { command: "ceph osd add-noout osd.1", after: "ceph osd dump", prints: /^osd\.1 .*noout/m },
   { command: "ceph osd set-group noout node1", after: "ceph health detail", prints: /host node1 has flags noout/ },
@@ -124,6 +157,7 @@ const osdsAndKeys: readonly Remedy[] = [
   { command: "ceph osd destroy 1 --force", prints: /destroyed osd\.1/ },
   { command: "ceph auth rotate --key-type=aes256k client.x", before: "ceph auth get-or-create client.x", prints: /\[client\.x\]/ },
   { command: "ceph auth rotate osd.0", prints: /\[osd\.0\]/ },
+  { command: "ceph mgr fail", before: "ceph mgr stat >/tmp/mgr", after: "ceph mgr stat | cmp - /tmp/mgr || true", prints: /differ/ },
 ];
 
 /** In the order in which they run: the last ones damage the cluster. */

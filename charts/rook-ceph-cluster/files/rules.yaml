@@ -45,7 +45,7 @@ groups:
           type: ceph_default
         annotations:
           summary: "{{ $labels.ceph_daemon }} of Ceph cluster {{ $labels.cluster }} is not in quorum"
-          description: The operator replaces a mon that stays down for 10 minutes, if another node can take it. The message of the CephCluster says why the mon is down, and what blocks its replacement.
+          description: A mon is out of quorum; clients work while most mons are in it. The message of the CephCluster says why. Stop no other node with a mon; after 10 minutes the operator replaces this one, if another node can take it. `jackdaw status` shows the details.
       - alert: CephMonDiskspaceCritical
         expr: max by (cluster) (ceph_health_detail{name="MON_DISK_CRIT"}) == 1
         for: 1m
@@ -55,7 +55,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.3.2
         annotations:
           summary: A mon of Ceph cluster {{ $labels.cluster }} has almost no disk space left
-          description: The mon stops when its disk is full. Enlarge the file system of `dataDirHostPath` on its node, or delete files outside that folder, which holds the mon's store. `ceph health detail` names the mon.
+          description: A mon stops when so little space is left, and without most mons all clients stop. Free space on the file system of `dataDirHostPath` on the mon's node, such as unused images and old logs, or enlarge it or the mon's claim; delete nothing in that folder. `jackdaw status` shows the details.
       - alert: CephMonDiskspaceLow
         expr: max by (cluster) (ceph_health_detail{name="MON_DISK_LOW"}) == 1
         for: 5m
@@ -64,7 +64,7 @@ groups:
           type: ceph_default
         annotations:
           summary: A mon of Ceph cluster {{ $labels.cluster }} has little disk space left
-          description: Enlarge the file system of `dataDirHostPath` on its node, or delete files outside that folder, which holds the mon's store. `ceph health detail` names the mon.
+          description: The disk with a mon's store fills up; the mon stops when 5% are left. Free space on the file system of `dataDirHostPath` on the mon's node, such as unused images and old logs, or enlarge it or the mon's claim; delete nothing in that folder. If the disk is large and its use is steady, set `cephConfig.mon.mon_data_avail_warn` of the CephCluster to "10". `jackdaw status` shows the details.
       - alert: CephMonClockSkew
         expr: max by (cluster) (ceph_health_detail{name="MON_CLOCK_SKEW"}) == 1
         for: 5m
@@ -73,7 +73,7 @@ groups:
           type: ceph_default
         annotations:
           summary: The clocks of the mons of Ceph cluster {{ $labels.cluster }} differ
-          description: Mons lose their quorum if their clocks differ too much. Check the time synchronisation (NTP) of the nodes. `ceph time-sync-status` shows the differences.
+          description: "The clocks of the mons' nodes differ; with a larger difference, the mons lose their quorum and refuse logins. Let all nodes use the same time servers (NTP, chrony); Ceph may need 5 minutes to notice: `ceph time-sync-status`. `jackdaw status` shows the details."
   - name: osd
     rules:
       - alert: CephOSDDownHigh
@@ -97,7 +97,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.8
         annotations:
           summary: All OSDs of a node of Ceph cluster {{ $labels.cluster }} are down
-          description: Bring the node back. `ceph osd tree down` names it. If it is lost, remove its OSDs with the annotation `osd.rook.io/remove`, which waits until Ceph has their data elsewhere. Keep its disks until then.
+          description: "The data of these OSDs lacks a copy, until they return or Ceph has copied it elsewhere. Bring back their nodes and disks: `ceph osd tree down`. The message of the CephCluster says why. If a disk is lost, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks.md). `jackdaw status` shows the details."
       - alert: CephOSDDown
         expr: max by (cluster, ceph_daemon) (ceph_osd_up) == 0
         for: 5m
@@ -107,7 +107,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.2
         annotations:
           summary: "{{ $labels.ceph_daemon }} of Ceph cluster {{ $labels.cluster }} is down"
-          description: The message of the CephCluster says why, and names its node. If the disk is broken, replace it. The alert ends when the OSD is up or purged.
+          description: "The data of these OSDs lacks a copy, until they return or Ceph has copied it elsewhere. Bring back their nodes and disks: `ceph osd tree down`. The message of the CephCluster says why. If a disk is lost, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks.md). `jackdaw status` shows the details."
       - alert: CephOSDNearFull
         expr: max by (cluster) (ceph_health_detail{name="OSD_NEARFULL"}) == 1
         for: 5m
@@ -117,7 +117,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.3
         annotations:
           summary: An OSD of Ceph cluster {{ $labels.cluster }} is nearly full
-          description: Add disks or delete data. `ceph osd df` shows the use of each OSD; if only a few are full, check that the balancer is on (`ceph balancer status`).
+          description: "One full OSD will stop all writes to its pools. Add disks or delete data; see the use of each OSD: `ceph osd df`. If only a few are full, check that the balancer is on: `ceph balancer status`. `jackdaw status` shows the details."
       - alert: CephOSDFull
         expr: max by (cluster) (ceph_health_detail{name="OSD_FULL"}) == 1
         for: 1m
@@ -127,7 +127,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.6
         annotations:
           summary: An OSD of Ceph cluster {{ $labels.cluster }} is full, and clients cannot write
-          description: Ceph refuses writes to every pool that uses this OSD. Add disks. To be able to delete data, increase `storage.fullRatio` of the CephCluster slightly, and restore it afterwards.
+          description: "Ceph holds all writes to the pools that use a full OSD. Add disks or delete data; see the use of each OSD: `ceph osd df`. To be able to delete data, raise `storage.fullRatio` of the CephCluster slightly, and lower it afterwards. `jackdaw status` shows the details."
       - alert: CephOSDBackfillFull
         expr: max by (cluster) (ceph_health_detail{name="OSD_BACKFILLFULL"}) == 1
         for: 1m
@@ -136,7 +136,7 @@ groups:
           type: ceph_default
         annotations:
           summary: An OSD of Ceph cluster {{ $labels.cluster }} is too full to take data from other OSDs
-          description: Ceph cannot restore missing copies on this OSD. Add disks or delete data. `ceph osd df` shows the use of each OSD.
+          description: "Ceph moves no data to these OSDs, so it may be unable to restore the copies of a lost disk. Add disks or delete data; see the use of each OSD: `ceph osd df`. `jackdaw status` shows the details."
       - alert: CephOSDTooManyRepairs
         expr: max by (cluster) (ceph_health_detail{name="OSD_TOO_MANY_REPAIRS"}) == 1
         for: 1m
@@ -145,7 +145,7 @@ groups:
           type: ceph_default
         annotations:
           summary: An OSD of Ceph cluster {{ $labels.cluster }} had to repair many read errors
-          description: Its disk is probably failing. `ceph health detail` names the OSD. Check the kernel log of its node, and replace the disk.
+          description: Ceph has repaired many unreadable objects from other copies, so the disk is probably failing. Check the disk's SMART data, and the kernel log of its node. If it has errors, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks.md). `jackdaw status` shows the details.
       - alert: CephOSDTimeoutsPublicNetwork
         expr: max by (cluster) (ceph_health_detail{name="OSD_SLOW_PING_TIME_FRONT"}) == 1
         for: 1m
@@ -154,7 +154,7 @@ groups:
           type: ceph_default
         annotations:
           summary: OSDs of Ceph cluster {{ $labels.cluster }} respond slowly to heartbeats on the public network
-          description: Check the network between the nodes that `ceph health detail` lists for packet loss and overload.
+          description: OSDs answer each other slowly, so clients are slow too; it can stay for 15 minutes after a restart. Check the network between these nodes for lost packets, overload and different MTUs, and the nodes for a lack of CPU. `jackdaw status` shows the details.
       - alert: CephOSDTimeoutsClusterNetwork
         expr: max by (cluster) (ceph_health_detail{name="OSD_SLOW_PING_TIME_BACK"}) == 1
         for: 1m
@@ -163,7 +163,7 @@ groups:
           type: ceph_default
         annotations:
           summary: OSDs of Ceph cluster {{ $labels.cluster }} respond slowly to heartbeats on the cluster network
-          description: Check the network between the nodes that `ceph health detail` lists for packet loss and overload. Without a cluster network of its own, Ceph uses the public network.
+          description: OSDs answer each other slowly, so clients are slow too; it can stay for 15 minutes after a restart. Check the network between these nodes for lost packets, overload and different MTUs, and the nodes for a lack of CPU. `jackdaw status` shows the details.
       - alert: CephOSDInternalDiskSizeMismatch
         expr: max by (cluster) (ceph_health_detail{name="BLUESTORE_DISK_SIZE_MISMATCH"}) == 1
         for: 1m
@@ -172,7 +172,7 @@ groups:
           type: ceph_default
         annotations:
           summary: An OSD of Ceph cluster {{ $labels.cluster }} has a disk of another size than its metadata says
-          description: The OSD may crash later. `ceph health detail` names it. Replace it with the annotation `osd.rook.io/replace`, which waits until Ceph has its data elsewhere, and then for another disk.
+          description: The disk has another size than the OSD has recorded, so the OSD may crash. While all other OSDs are up, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks.md). `jackdaw status` shows the details.
       - alert: CephDeviceFailurePredicted
         expr: max by (cluster) (ceph_health_detail{name="DEVICE_HEALTH"}) == 1
         for: 1m
@@ -181,7 +181,7 @@ groups:
           type: ceph_default
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} expects a disk to fail soon
-          description: Replace the disk. `ceph device ls` shows when Ceph expects each disk to fail, and `ceph device info DEVICE` its OSD.
+          description: "Ceph expects a disk to fail soon. See when; `ceph device info DEVICE` has the details: `ceph device ls`. Before then, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks.md). `jackdaw status` shows the details."
       - alert: CephDeviceFailurePredictionTooHigh
         expr: max by (cluster) (ceph_health_detail{name="DEVICE_HEALTH_TOOMANY"}) == 1
         for: 1m
@@ -191,7 +191,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.7
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} expects so many disks to fail that it cannot empty all of them
-          description: Add disks first, so that Ceph has space for the data. Then replace the disks that `ceph device ls` lists, one at a time.
+          description: "Ceph expects so many disks to fail that it cannot empty all of them. Add disks first; see which ones fail: `ceph device ls`. Then, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks.md). `jackdaw status` shows the details."
       - alert: CephDeviceFailureRelocationIncomplete
         expr: max by (cluster) (ceph_health_detail{name="DEVICE_HEALTH_IN_USE"}) == 1
         for: 1m
@@ -200,7 +200,7 @@ groups:
           type: ceph_default
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} cannot move all data away from a disk that it expects to fail
-          description: Ceph marked its OSD out, but the OSD still has data. Add disks if the others are full, and do not remove the disk before `ceph osd safe-to-destroy` allows it.
+          description: "Ceph has marked the OSD of a failing disk out, but the OSD still has data. Add disks or delete data; see the use of each OSD: `ceph osd df`. Keep the disk until `ceph osd safe-to-destroy` allows its removal. `jackdaw status` shows the details."
       - alert: CephOSDFlapping
         expr: max by (cluster, ceph_daemon) (resets(ceph_osd_up[30m])) >= 3
         labels:
@@ -218,7 +218,7 @@ groups:
           type: ceph_default
         annotations:
           summary: An OSD of Ceph cluster {{ $labels.cluster }} reads wrong data at the first attempt
-          description: A second read succeeded, so no data is lost. The disk, its controller or the node's memory may be faulty. `ceph health detail` names the OSD; check the kernel log of its node.
+          description: A read was wrong, and right at the second attempt; no data is lost, but the disk, its controller or the memory may be faulty. Check the disk's SMART data, and the kernel log of its node. `jackdaw status` shows the details.
       - alert: CephPGImbalance
         expr: |-
           abs(
@@ -249,7 +249,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.5.1
         annotations:
           summary: Metadata of a file system in Ceph cluster {{ $labels.cluster }} is damaged
-          description: Some files or directories are inaccessible. `ceph tell mds.FILESYSTEM:0 damage ls` lists them. Repair them with a scrub (`ceph tell mds.FILESYSTEM:0 scrub start / recursive,repair`), or restore them from a backup.
+          description: "Metadata is damaged, so some files cannot be used; a damaged rank does not start at all. If the rank runs, list the damage: `ceph tell mds.FILESYSTEM:0 damage ls`. Check that all PGs are active and consistent, and back up what you can read. Then follow Ceph's page on disaster recovery of CephFS; its tools that reset the journal or tables lose data. `jackdaw status` shows the details."
       - alert: CephFilesystemOffline
         expr: max by (cluster) (ceph_health_detail{name="MDS_ALL_DOWN"}) == 1
         for: 1m
@@ -259,7 +259,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.5.3
         annotations:
           summary: A file system of Ceph cluster {{ $labels.cluster }} has no MDS, and its clients wait
-          description: The message of the CephFilesystem says why its MDSs do not run.
+          description: "No MDS serves a file system, so all its mounts hang. The message of the CephFilesystem says why. If they run, check that no user has failed it: `ceph fs dump`. `jackdaw status` shows the details."
       - alert: CephFilesystemDegraded
         expr: max by (cluster) (ceph_health_detail{name="FS_DEGRADED"}) == 1
         for: 5m
@@ -269,7 +269,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.5.4
         annotations:
           summary: A file system of Ceph cluster {{ $labels.cluster }} is degraded
-          description: One of its MDSs is down or still recovering, so parts of the file system do not respond. `ceph fs status` shows the state of each MDS, and the message of the CephFilesystem says why one is down.
+          description: "An MDS is taking over a rank, whose directories hang until it is active. See the state of each MDS: `ceph fs status`. See whether it advances; a restart begins the replay again, and a reset of the journal loses data: `ceph tell NAME status`. Read its log: `kubectl logs POD -c mds`. If Kubernetes restarts it meanwhile, raise the memory in `metadataServer.resources` of the CephFilesystem, or disable its `livenessProbe` there. `jackdaw status` shows the details."
       - alert: CephFilesystemMDSRanksLow
         expr: max by (cluster) (ceph_health_detail{name="MDS_UP_LESS_THAN_MAX"}) == 1
         for: 5m
@@ -278,7 +278,7 @@ groups:
           type: ceph_default
         annotations:
           summary: A file system of Ceph cluster {{ $labels.cluster }} has fewer active MDSs than it should have
-          description: The file system works, but more slowly. The message of the CephFilesystem says why MDSs are missing.
+          description: "A file system has fewer active MDSs than requested, and is slower. The message of the CephFilesystem says why. See the state of each MDS: `ceph fs status`. `jackdaw status` shows the details."
       - alert: CephFilesystemInsufficientStandby
         expr: max by (cluster) (ceph_health_detail{name="MDS_INSUFFICIENT_STANDBY"}) == 1
         for: 5m
@@ -287,7 +287,7 @@ groups:
           type: ceph_default
         annotations:
           summary: A file system of Ceph cluster {{ $labels.cluster }} has too few standby MDSs
-          description: If an active MDS fails now, the file system stops until Kubernetes has restarted it. The message of the CephFilesystem says why MDSs are missing.
+          description: "If an active MDS fails now, its file system hangs until Kubernetes has restarted it. The message of the CephFilesystem says why. See the state of each MDS: `ceph fs status`. `jackdaw status` shows the details."
       - alert: CephFilesystemFailureNoStandby
         expr: max by (cluster) (ceph_health_detail{name="FS_WITH_FAILED_MDS"}) == 1
         for: 1m
@@ -297,7 +297,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.5.5
         annotations:
           summary: An MDS of Ceph cluster {{ $labels.cluster }} failed, and no standby can replace it
-          description: Parts of the file system do not respond. The message of the CephFilesystem says why MDSs do not run.
+          description: "A rank has lost its MDS, and no standby can take it, so its directories hang. The message of the CephFilesystem says why. See the state of each MDS: `ceph fs status`. `jackdaw status` shows the details."
       - alert: CephFilesystemReadOnly
         expr: max by (cluster) (ceph_health_detail{name="MDS_READ_ONLY"}) == 1
         for: 1m
@@ -307,7 +307,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.5.2
         annotations:
           summary: A file system of Ceph cluster {{ $labels.cluster }} is read-only
-          description: An MDS could not write to the metadata pool. Check that the pool is not full and has no inactive PGs, then restart the MDS that `ceph health detail` names.
+          description: "An MDS could not write to its metadata pool, and refuses all changes until it restarts. Check that this pool is not full, and that its PGs are active and consistent: `ceph status`. Then restart the MDS: `kubectl delete pod POD`. `jackdaw status` shows the details."
   - name: rgw
     rules:
       - alert: CephRGWsDown
@@ -332,7 +332,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.6.1
         annotations:
           summary: A module of the mgr of Ceph cluster {{ $labels.cluster }} crashed
-          description: Functions of this module are missing until the mgr restarts. `ceph crash ls-new` lists the crash, `ceph crash info ID` shows it, and `ceph crash archive-all` ends the alert.
+          description: "A module of the mgr has crashed within two weeks; data is safe. List the crashes; `ceph crash info ID` shows one: `ceph crash ls-new`. When you have read them, end the warning: `ceph crash archive-all`. If it returns, disable the module in `mgr.modules` of the CephCluster; the module `rook` often causes it, and storage does not need it. `jackdaw status` shows the details."
       - alert: CephMgrPrometheusModuleInactive
         expr: |-
           max by (cluster) (up{job="rook-ceph-mgr"}) == 0
@@ -360,7 +360,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.7.1
         annotations:
           summary: "{{ $value }} PGs of pool {{ $labels.name }} in Ceph cluster {{ $labels.cluster }} are inactive"
-          description: Clients cannot read or write the data in these PGs. Bring back the OSDs that are down. `ceph pg dump_stuck inactive` lists the PGs, and `ceph pg PG query` says what a PG waits for.
+          description: "Clients cannot read or write the data in these PGs. Bring back the OSDs that are down, and keep their disks; list the PGs: `ceph pg dump_stuck inactive`. See what one waits for: `ceph pg PG query`. `jackdaw status` shows the details."
       - alert: CephPGsUnclean
         expr: |-
           (
@@ -384,7 +384,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.7.4
         annotations:
           summary: Copies of data in Ceph cluster {{ $labels.cluster }} differ ({{ $labels.name }})
-          description: A scrub found damaged or different copies. `ceph health detail` names the PGs; `ceph pg repair PG` restores them from a good copy. If the same OSD is affected again, replace its disk.
+          description: "A scrub has found copies that are unreadable or differ. Where the scrub has marked the bad copy and the others agree, a repair is safe; it takes as long as a deep scrub: `ceph pg repair PG`. Where it has not, a repair may keep the wrong copy; back up the data, and compare the copies: `rados list-inconsistent-obj PG`. Where Ceph lists no object, scrub again, and read the log of the PG's first OSD: `ceph pg deep-scrub PG`. Check the disk with the bad copy, and replace it if this happens again. `jackdaw status` shows the details."
       - alert: CephPGRecoveryAtRisk
         expr: max by (cluster) (ceph_health_detail{name="PG_RECOVERY_FULL"}) == 1
         for: 1m
@@ -394,7 +394,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.7.5
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} has no space to restore missing copies
-          description: The next failure may lose data. Add disks or delete data now. `ceph osd df` shows which OSDs are full.
+          description: "Ceph cannot restore or move copies, because the OSDs that should get them are too full. Add disks or delete data; see the use of each OSD: `ceph osd df`. `jackdaw status` shows the details."
       - alert: CephPGUnavailableBlockingIO
         expr: max by (cluster) (ceph_health_detail{name="PG_AVAILABILITY"}) == 1
         for: 1m
@@ -404,7 +404,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.7.3
         annotations:
           summary: Some data of Ceph cluster {{ $labels.cluster }} is unavailable, and its clients wait
-          description: Bring back the OSDs that are down. `ceph health detail` names the PGs, and `ceph pg PG query` says what a PG waits for.
+          description: "Clients cannot read or write the data in these PGs. Bring back the OSDs that are down, and keep their disks; list the PGs: `ceph pg dump_stuck inactive`. See what one waits for: `ceph pg PG query`. `jackdaw status` shows the details."
       - alert: CephPGBackfillAtRisk
         expr: max by (cluster) (ceph_health_detail{name="PG_BACKFILL_FULL"}) == 1
         for: 1m
@@ -414,7 +414,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.7.6
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} cannot move data, because OSDs are too full
-          description: Ceph cannot complete all copies where they belong. Add disks or delete data. `ceph osd df` shows which OSDs are full.
+          description: "Ceph cannot restore or move copies, because the OSDs that should get them are too full. Add disks or delete data; see the use of each OSD: `ceph osd df`. `jackdaw status` shows the details."
       - alert: CephPGNotScrubbed
         expr: max by (cluster) (ceph_health_detail{name="PG_NOT_SCRUBBED"}) == 1
         for: 5m
@@ -423,7 +423,7 @@ groups:
           type: ceph_default
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} is late with scrubs
-          description: Scrubs find copies that differ. Check that no flag `noscrub` is set (`ceph osd dump`). If the cluster is too busy, extend the hours for scrubs, or set `osd_max_scrubs` to a higher value.
+          description: 'Scrubs are late, so damaged copies stay unnoticed; Ceph scrubs only clean PGs. Remove the flags that stop them: `ceph osd unset FLAG`. Scrub a PG now: `ceph pg deep-scrub PG`. If the disks are too slow for one deep scrub a week, set `cephConfig.global.osd_deep_scrub_interval` of the CephCluster to "1209600". `jackdaw status` shows the details.'
       - alert: CephPGsHighPerOSD
         expr: max by (cluster) (ceph_health_detail{name="TOO_MANY_PGS"}) == 1
         for: 1m
@@ -432,7 +432,7 @@ groups:
           type: ceph_default
         annotations:
           summary: The OSDs of Ceph cluster {{ $labels.cluster }} have too many PGs
-          description: Many PGs cost memory and slow down recovery. Turn on the autoscaler (`ceph osd pool autoscale-status`), delete unused pools, or add disks.
+          description: "Many PGs cost memory and slow down recovery, and above the limit Ceph creates no more. Add disks, delete unused pools, or lower `pg_num` and `pg_num_min` in the pools' `parameters`; see the pools: `ceph osd pool autoscale-status`. If the OSDs have memory to spare, raise `cephConfig.global.mon_max_pg_per_osd` of the CephCluster. `jackdaw status` shows the details."
       - alert: CephPGNotDeepScrubbed
         expr: max by (cluster) (ceph_health_detail{name="PG_NOT_DEEP_SCRUBBED"}) == 1
         for: 5m
@@ -441,7 +441,7 @@ groups:
           type: ceph_default
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} is late with deep scrubs
-          description: Deep scrubs find unreadable or damaged data. Check that no flag `nodeep-scrub` is set (`ceph osd dump`). If the cluster is too busy, extend the hours for scrubs, or set `osd_deep_scrub_interval` to a higher value.
+          description: 'Scrubs are late, so damaged copies stay unnoticed; Ceph scrubs only clean PGs. Remove the flags that stop them: `ceph osd unset FLAG`. Scrub a PG now: `ceph pg deep-scrub PG`. If the disks are too slow for one deep scrub a week, set `cephConfig.global.osd_deep_scrub_interval` of the CephCluster to "1209600". `jackdaw status` shows the details.'
   - name: nodes
     rules:
       - alert: CephNodeRootFilesystemFull
@@ -537,7 +537,7 @@ groups:
           type: ceph_default
         annotations:
           summary: A pool of Ceph cluster {{ $labels.cluster }} uses OSDs that are too full to take data from others
-          description: Ceph cannot restore missing copies of this pool on them. Add disks or delete data. `ceph health detail` names the pool.
+          description: "Ceph moves no data to these OSDs, so it may be unable to restore the copies of a lost disk. Add disks or delete data; see the use of each OSD: `ceph osd df`. `jackdaw status` shows the details."
       - alert: CephPoolFull
         expr: max by (cluster) (ceph_health_detail{name="POOL_FULL"}) == 1
         for: 1m
@@ -547,7 +547,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.9.1
         annotations:
           summary: A pool of Ceph cluster {{ $labels.cluster }} is full, and clients cannot write to it
-          description: The pool has reached its quota, or one of its OSDs is full. `ceph health detail` names the pool. Increase `quotas` of the CephBlockPool, add disks, or delete data.
+          description: "Ceph holds all writes to a pool that has reached its quota, or has a full OSD. Raise `quotas` in the pool's spec, add disks, or delete data; see the usage: `ceph df detail`. `jackdaw status` shows the details."
       - alert: CephPoolNearFull
         expr: max by (cluster) (ceph_health_detail{name="POOL_NEARFULL"}) == 1
         for: 5m
@@ -556,7 +556,7 @@ groups:
           type: ceph_default
         annotations:
           summary: A pool of Ceph cluster {{ $labels.cluster }} is nearly full
-          description: The pool is close to its quota, or one of its OSDs is nearly full. `ceph health detail` names the pool. Increase `quotas` of the CephBlockPool, add disks, or delete data.
+          description: "One full OSD will stop all writes to its pools. Add disks or delete data; see the use of each OSD: `ceph osd df`. If only a few are full, check that the balancer is on: `ceph balancer status`. `jackdaw status` shows the details."
   - name: healthchecks
     rules:
       - alert: CephSlowOps
@@ -567,7 +567,7 @@ groups:
           type: ceph_default
         annotations:
           summary: "{{ $value }} requests to Ceph cluster {{ $labels.cluster }} have waited for more than 30 seconds"
-          description: Disks or the network are overloaded or broken. CephDaemonSlowOps names the daemons; if it is always the same OSD, check its disk.
+          description: "Requests have waited for more than 30 s, and the applications that sent them hang. See what they wait for: `ceph tell NAME ops`. A mon can keep a request whose client is gone; if only a mon is named, restart it: `kubectl delete pod POD`. If the daemons share a node, check its disks, load and clock; otherwise the network between the nodes, and its MTU. `jackdaw status` shows the details."
       - alert: CephDaemonSlowOps
         expr: max by (cluster, ceph_daemon) (ceph_daemon_health_metrics{type="SLOW_OPS"}) > 0
         for: 1m
@@ -576,7 +576,7 @@ groups:
           type: ceph_default
         annotations:
           summary: "{{ $labels.ceph_daemon }} of Ceph cluster {{ $labels.cluster }} has {{ $value }} requests that waited for more than 30 seconds"
-          description: Check the disk of this daemon, the kernel log of its node, and the network. `ceph daemon NAME ops` in its Pod shows what the requests wait for.
+          description: "Requests have waited for more than 30 s, and the applications that sent them hang. See what they wait for: `ceph tell NAME ops`. A mon can keep a request whose client is gone; if only a mon is named, restart it: `kubectl delete pod POD`. If the daemons share a node, check its disks, load and clock; otherwise the network between the nodes, and its MTU. `jackdaw status` shows the details."
   - name: mirroring
     rules:
       - alert: CephRBDMirrorImagesNotInSync
@@ -612,7 +612,7 @@ groups:
           type: ceph_default
         annotations:
           summary: An NVMe-oF gateway of Ceph cluster {{ $labels.cluster }} is down
-          description: The other gateways of its group serve its namespaces. `ceph health detail` names it, and the message of the CephNVMeOFGateway says why it does not run.
+          description: The other gateways of its group, if any, serve the namespaces of this one. The message of the CephNVMeOFGateway says why. `jackdaw status` shows the details.
       - alert: NVMeoFSingleGateway
         expr: max by (cluster) (ceph_health_detail{name="NVMEOF_SINGLE_GATEWAY"}) == 1
         for: 5m
@@ -621,7 +621,7 @@ groups:
           type: ceph_default
         annotations:
           summary: A group of NVMe-oF gateways in Ceph cluster {{ $labels.cluster }} has only one gateway
-          description: Its clients wait whenever this gateway restarts. Set `instances` of the CephNVMeOFGateway to 2 or more.
+          description: The clients of a group wait whenever its only gateway restarts. Set `instances` of the CephNVMeOFGateway to 2 or more. `jackdaw status` shows the details.
   - name: PrometheusServer
     rules:
       - alert: PrometheusJobMissing
@@ -657,7 +657,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.10.1
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} does not find the latest copy of some objects
-          description: Clients that read these objects wait. Bring back the OSDs that are down, because one of them may have the copy. `ceph health detail` names the PGs, and `ceph pg PG list_unfound` the objects.
+          description: "No OSD that is up has the newest version of some objects, and requests for them hang. Bring back the OSDs that are down or removed; giving the objects up loses their data, and is the last resort. List the objects: `ceph pg PG list_unfound`. `jackdaw status` shows the details."
   - name: generic
     rules:
       - alert: CephDaemonCrash
@@ -669,4 +669,4 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.1.2
         annotations:
           summary: A daemon of Ceph cluster {{ $labels.cluster }} crashed
-          description: Kubernetes has restarted it. `ceph crash ls-new` lists the crash, `ceph crash info ID` shows it, and `ceph crash archive-all` ends the alert.
+          description: "A daemon has crashed within two weeks; Kubernetes restarts such daemons. List the crashes; `ceph crash info ID` shows one: `ceph crash ls-new`. When you have read them, end the warning: `ceph crash archive-all`. `jackdaw status` shows the details."

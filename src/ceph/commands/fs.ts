@@ -83,6 +83,11 @@ export function isServed({ info }: MdsMap): boolean {
   return Object.values(info).some(({ rank, state }) => rank === 0 && state === "up:active");
 }
 
+/** The MDSs that are taking over an existing rank. Its directories hang meanwhile. */
+export function takingOver({ info }: MdsMap): MdsInfo[] {
+  return Object.values(info).filter(({ state }) => /^up:(replay|resolve|reconnect|rejoin|clientreplay)$/.test(state));
+}
+
 /** The names of the file systems with ranks that have lost their MDSs, and without any other MDS. */
 export function withoutMds({ filesystems }: FsMap): string[] {
   const isDeserted = ({ failed, info }: MdsMap) => failed.length > 0 && Object.values(info).every((mds) => mds.laggy_since !== undefined);

@@ -26,6 +26,11 @@ export interface HealthMute {
   readonly ttl?: string;
 }
 
+/** The checks with their `detail`. Ceph limits the lines about PGs to 50. */
+export function healthDetail(ceph: Ceph): Promise<HealthReport> {
+  return ceph.command({ prefix: "health", detail: "detail" });
+}
+
 /**
  * Mutes a health check, whether or not it is currently raised. With `sticky` the mute survives when the check clears and returns. Example
  * of `ttl`: `1h`.

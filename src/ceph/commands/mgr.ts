@@ -79,3 +79,8 @@ export async function enableMgrModule(ceph: Ceph, module: string, options: { rea
 export async function disableMgrModule(ceph: Ceph, module: string): Promise<void> {
   await ceph.command({ prefix: "mgr module disable", module });
 }
+
+/** Whether the balancer evens out the PGs of the OSDs. Requires an active mgr. */
+export async function isBalancerOn(ceph: Ceph): Promise<boolean> {
+  return (await ceph.command<{ readonly active: boolean }>({ prefix: "balancer status" }, { target: "mgr" })).active;
+}

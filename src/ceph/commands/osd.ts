@@ -95,6 +95,7 @@ export function osdTree(ceph: Ceph, options?: CephCommandOptions): Promise<OsdTr
 /** The size of an OSD, and its share of the data. */
 export interface OsdUse {
   readonly id: number;
+  readonly device_class?: string;
   /** In TiB, unless a user has changed it. */
   readonly crush_weight: number;
   /** In KiB; 0 while it is down. */
@@ -126,6 +127,11 @@ export interface OsdMetadata {
 
 export function osdMetadata(ceph: Ceph): Promise<readonly OsdMetadata[]> {
   return ceph.command({ prefix: "osd metadata" });
+}
+
+/** The same for one OSD; `ENOENT` if it does not exist. */
+export function metadataOfOsd(ceph: Ceph, id: number): Promise<OsdMetadata> {
+  return ceph.command({ prefix: "osd metadata", id });
 }
 
 /** The details of Ceph's verdict on stopping OSDs: the affected PGs (`2.1a`, pool id first) by reason. Absent: no PGs. */

@@ -82,3 +82,25 @@ async function stuckPgs(ceph: Ceph, stuckops: readonly string[], seconds: number
   );
   return stuck_pg_stats;
 }
+
+/** An object whose copies differ, only the fields in use. */
+export interface InconsistentObject {
+  /** Differences between its copies, such as `data_digest_mismatch`. They blame none of them. */
+  readonly errors: readonly string[];
+  /** Its copies or chunks, each with its own errors, such as `read_error`. A scrub that is not deep computes no digests. */
+  readonly shards: readonly {
+    readonly osd: number;
+    readonly errors: readonly string[];
+    readonly size?: number;
+    readonly data_digest?: string;
+    readonly omap_digest?: string;
+  }[];
+}
+
+/** What the last scrub of a PG has found. `ENOENT` if its OSDs have changed since. */
+export async function inconsistentObjects(ceph: Ceph, pgid: string): Promise<readonly InconsistentObject[]> {
+  const command = { prefix: "rados list-inconsistent-obj", pgid };
+  return (
+    (await ceph.command<{ readonly inconsistents?: readonly InconsistentObject[] }>(command, { target: "client" })).inconsistents ?? []
+  );
+}

@@ -31,6 +31,11 @@ export function scriptRequest(identity: CephIdentity, command: CephCommand, opti
 
 function targetOf(identity: CephIdentity, command: CephCommand, { target }: CephCommandOptions): object {
   if (isRadosgwAdmin(command)) return { type: "program", check: encodeCommand(rootPoolCheck), ...radosgwAdminCall(identity, command) };
+  // Python's librados cannot list what a scrub has found; the program `rados` takes the same options as radosgw-admin
+  if (command.prefix === "rados list-inconsistent-obj") {
+    const call = radosgwAdminCall(identity, { prefix: command.prefix });
+    return { type: "program", check: encodeCommand({ prefix: "fsid" }), ...call, command: [...call.command, String(command["pgid"])] };
+  }
   return target === "mgr" && needsOwnMgrSession(command) ? { type: "mgrItself" } : parseTarget(target);
 }
 

@@ -4,11 +4,12 @@ import { clusterStatus } from "../../ceph/commands/cluster.ts";
 import { type Deployment, missingRight, type Stored } from "../../kube/index.ts";
 import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
 import { type HealthFacts, observeHealth } from "../../reconcile/health/observe.ts";
+import { type CheckFacts, observeChecks } from "./health-checks/observe.ts";
 import { type Look, read } from "./look.ts";
 
 /** `hasMajority`: the Pods of most mons are ready. Ceph is not asked if it is external or has no mons, or if the user lacks a right. */
 export type CephAnswer =
-  | { readonly type: "answered"; readonly health: HealthFacts }
+  | { readonly type: "answered"; readonly health: HealthFacts; readonly checks: CheckFacts }
   | { readonly type: "silent"; readonly hasMajority: boolean; readonly words: string }
   | { readonly type: "notAsked" };
 
@@ -26,7 +27,8 @@ export async function askCeph(look: Look, mons: readonly Stored<Deployment>[], u
     const connection = look.connector.connect(identity);
     const ceph: Ceph = { ...connection, command: (command, options) => connection.command(command, { ...options, timeoutMs }) };
     try {
-      return { type: "answered", health: await observeHealth(ceph, await clusterStatus(ceph), look.clock.now()) };
+      const health = await observeHealth(ceph, await clusterStatus(ceph), look.clock.now());
+      return { type: "answered", health, checks: await observeChecks(look, ceph, health) };
     } catch (error) {
       if (!isCephError(error)) throw error;
       words = error.words;

@@ -1,45 +1,47 @@
-// What Ceph says, by the operator's verdicts on its health. The tables here only say what may be the effect of what.
+// What Ceph says: the operator's verdicts on its health, what only its maps show, and its health checks.
 
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
+import { type MdsMap, takingOver } from "../../ceph/commands/fs.ts";
+import type { OsdUse } from "../../ceph/commands/osd.ts";
+import { visible } from "../../ceph/quote.ts";
+import { parseStamp } from "../../ceph/stamp.ts";
+import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
+import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { labelled } from "../../daemons/lookups.ts";
-import { apps } from "../../kinds/ceph-cluster/for-commands.ts";
+import { apps, osdOfDeployment } from "../../kinds/ceph-cluster/for-commands.ts";
 import { explainFault } from "../../reconcile/health/explain.ts";
 import { type Fault, healthFaults } from "../../reconcile/health/faults.ts";
-import { allClaims, claimsInPools } from "./claims.ts";
+import { allClaims, claimsInPools, claimsOfFilesystems } from "./claims.ts";
+import { helpRank } from "./health-checks/cephfs-rows.ts";
+import { checkFindings, helpOf, namedBy } from "./health-checks/findings.ts";
+import { type Mentioned, nameOf } from "./health-checks/mentions.ts";
+import { deploymentOf, formatLines, formatPlaces, podOf, type Surroundings } from "./health-checks/places.ts";
+import { addDomains } from "./health-checks/pool-rows.ts";
+import { offer, unsetFlags } from "./health-checks/row.ts";
+import { rowOf } from "./health-checks/table.ts";
 import { isUnready, type Observed } from "./observe.ts";
-import { type Finding, helpToWait } from "./problems.ts";
+import { copiesFindings, laggyFindings, peeringFindings, restoresAll } from "./pg-findings.ts";
+import { type Finding, helpToWait, type Severity } from "./problems.ts";
+import { adviseEdit } from "./source.ts";
 
-/** The code of each fault, and the topics that may cause it. It explains the topic of its own name. */
-const ofFault: Readonly<Record<Fault["code"], { readonly code: string; readonly follows: readonly string[] }>> = {
+/** The code of each fault, the topics that may cause it, and the check with its detail. It explains the topic of its own name. */
+const ofFault: Readonly<Record<Fault["code"], { readonly code: string; readonly follows: readonly string[]; readonly check?: string }>> = {
   paused: { code: "ClientsPaused", follows: [] },
-  inactive: { code: "PlacementGroupsInactive", follows: ["osd", "placement"] },
+  inactive: { code: "PlacementGroupsInactive", follows: ["osd", "placement"], check: "PG_AVAILABILITY" },
   osdsFull: { code: "OSDsFull", follows: [] },
   quotaReached: { code: "PoolQuotaReached", follows: [] },
-  unfound: { code: "ObjectsUnfound", follows: ["osd"] },
+  unfound: { code: "ObjectsUnfound", follows: ["osd"], check: "OBJECT_UNFOUND" },
   degraded: { code: "DataDegraded", follows: ["osd"] },
   nearlyFull: { code: "OSDsNearlyFull", follows: ["osdsFull"] },
 };
 
-/** The topics that may cause each of Ceph's health checks. */
-const ofCheck: readonly (readonly [RegExp, readonly string[]])[] = [
-  [/^MON_DOWN$/, ["mon"]],
-  [/^MGR_DOWN$/, ["mgr"]],
-  [/^(OSD_(\w+_)?DOWN|OSD_SLOW_PING_TIME_\w+|OSD_FLAGS|TOO_FEW_OSDS|OBJECT_MISPLACED)$/, ["osd"]],
-  [/^OBJECT_UNFOUND$/, ["osd", "unfound"]],
-  [/^PG_(AVAILABILITY|DEGRADED)$/, ["inactive", "osd", "placement"]],
-  [/FULL$/, ["osdsFull", "quotaReached", "nearlyFull"]],
-  [/^OSDMAP_FLAGS$/, ["paused"]],
-  [/^(SLOW_OPS|MDS_SLOW_\w+)$/, ["inactive", "osdsFull", "paused", "osd", "mon"]],
-  [/^(MDS_(ALL_DOWN|UP_LESS_THAN_MAX|INSUFFICIENT_STANDBY)|FS_(DEGRADED|WITH_FAILED_MDS))$/, ["mds"]],
-];
-
-/** One of Ceph's health checks. */
-interface Check {
-  readonly code: string;
-  readonly severity: string | undefined;
-  readonly message: string;
-}
+/** Milliseconds after which a daemon that Ceph misses is not just starting, or on a node whose loss Kubernetes has yet to notice. */
+const lostMs = 300_000;
+/** Milliseconds for which an MDS may take over a rank. It waits up to 45 s for clients, and its replay usually takes seconds. */
+const takeoverMs = 120_000;
+/** With fewer PGs on each OSD, single ones are too large for the balancer. */
+const fewPgs = 50;
 
 /** The faults that Ceph has now; none if it has not answered. */
 export function faultsOf({ ceph }: Observed): Fault[] {
@@ -52,66 +54,135 @@ export function recordOf({ cluster }: Observed, isOperatorDown: boolean): NonNul
   return isOperatorDown || record?.details?.["error"] !== undefined ? undefined : record;
 }
 
+/** What keeps daemons from serving although their Pods run. It explains why the operator waits for them. */
+export function cephCauses(seen: Observed): Finding[] {
+  if (seen.ceph.type !== "answered") return [];
+  const around = { ...seen.ceph.checks, deployments: seen.deployments };
+  // an MDS cannot become active while its pools do not serve
+  const maps = faultsOf(seen).some(({ stopsClients }) => stopsClients) ? [] : (around.fsMap?.filesystems ?? []);
+  return [...keptDown(seen, around), ...maps.flatMap(({ mdsmap }) => rankFindings(seen, around, mdsmap))];
+}
+
 /** A lost quorum or a silent Ceph, then the faults, then the health checks that no user has muted. */
 export function cephFindings(seen: Observed, isOperatorDown: boolean): Finding[] {
-  const { ceph, cluster } = seen;
-  const faults = faultsOf(seen).map((fault) => faultFinding(seen, fault));
+  const { ceph, cluster, deployments } = seen;
   if (ceph.type === "answered") {
-    const raised = Object.entries(ceph.health.status.health.checks).filter(([, { muted }]) => !muted);
+    const { status } = ceph.health;
+    const [around, faults] = [{ ...ceph.checks, deployments }, faultsOf(seen)];
+    const stopped = faults.flatMap(({ stopsClients, code }) => (stopsClients ? code : []));
+    const copies = copiesFindings(status, around, namedBy(seen, around), seen.now);
     return [
-      ...lostInCeph(seen, ceph.health.status),
-      ...faults,
-      ...(faults.some(({ code }) => code === ofFault.inactive.code) ? [] : peeringFindings(ceph.health.status)),
-      ...raised.map(([code, { severity, summary }]) => checkFinding({ code, severity, message: summary.message })),
+      ...lostInCeph(seen, around, status),
+      ...faults.map((fault) => faultFinding(seen, around, status, fault)),
+      ...(stopped.includes("inactive") ? [] : peeringFindings(status)),
+      ...copies.filter(({ severity }) => severity !== "progress" || !faults.some(({ code }) => code === "degraded")),
+      ...checkFindings(seen, around, stopped),
+      ...laggyFindings(status),
     ];
   }
   const record = recordOf(seen, isOperatorDown);
   const recorded = record?.health === "HEALTH_OK" ? [] : Object.entries(record?.details ?? {});
-  const checks = recorded.map(([code, { severity, message }]) => checkFinding({ code, severity, message }));
+  const raised = recorded.map(([code, { severity, message }]) => ({ code, severity, message, lines: [] }));
+  const checks = checkFindings(seen, { raised, deployments }, []);
   const isSilentForOperator = !isOperatorDown && cluster?.status?.ceph?.details?.["error"] !== undefined;
   if (ceph.type === "notAsked") return isSilentForOperator ? [noQuorum(seen)] : checks;
   if (!ceph.hasMajority || isSilentForOperator) return [noQuorum(seen)];
-  const help = [`check that the mons are well: kubectl logs -n ${seen.namespace} -l app=${apps.mon}`];
+  const help = [advise("check that the mons are well", command`kubectl logs -l app=${apps.mon}`)];
   const silent = { code: "CephUnreachable", summary: "Ceph does not answer this command", detail: ceph.words, help };
   return [{ ...silent, severity: hasRun(seen) ? "fault" : "progress", follows: ["mon"] }, ...checks];
 }
 
-/** How many PGs there are, and in which states. Undefined without any, or without an active mgr, which alone knows them. */
-export function countPgs({ mgrmap, pgmap }: CephStatus): Readonly<Record<"total" | "clean" | "inactive", number>> | undefined {
-  if (!mgrmap.available || pgmap.num_pgs === 0) return undefined;
-  const count = (has: (states: readonly string[]) => boolean) =>
-    pgmap.pgs_by_state.reduce((sum, each) => sum + (has(each.state_name.split("+")) ? each.count : 0), 0);
-  const serves = (states: readonly string[]) => states.includes("active") && !states.includes("stale");
-  return {
-    total: pgmap.num_pgs,
-    clean: count((states) => serves(states) && states.includes("clean")),
-    inactive: count((states) => !serves(states)),
+const osdWithId = (id: number): Mentioned => ({ type: "osd", id: String(id) });
+const formatAre = (daemons: readonly Mentioned[]) => `${sayObjects(daemons.map(nameOf))} ${daemons.length === 1 ? "is" : "are"}`;
+
+function runs(around: Surroundings, daemon: Mentioned): boolean {
+  const deployment = deploymentOf(around, daemon);
+  return deployment !== undefined && !isUnready(deployment);
+}
+
+/** The OSDs that are down in Ceph although their Pods are ready. */
+function downButRunning(around: Surroundings): Mentioned[] {
+  return (around.osdMap?.osds ?? []).flatMap(({ osd, up }) => (up === 0 ? osdWithId(osd) : [])).filter((osd) => runs(around, osd));
+}
+
+/** OSDs that the flag `noup` keeps down: that of the cluster, their own, or that of a bucket above them. */
+function keptDown(seen: Observed, around: Surroundings): Finding[] {
+  const named = namedBy(seen, around);
+  const barsOf = (osd: Mentioned) => {
+    const deployment = deploymentOf(around, osd);
+    const buckets = (deployment && osdOfDeployment(deployment))?.crushLocation.split(" ").map((level) => level.replace(/^.*=/, ""));
+    return named.flagged.filter(({ who, flags }) => flags.includes("noup") && (who === nameOf(osd) || buckets?.includes(who)));
   };
+  const osds = downButRunning(around).filter((osd) => named.flags(["noup"]).length > 0 || barsOf(osd).length > 0);
+  if (osds.length === 0) return [];
+  const text = "when the maintenance is over, remove it";
+  const own = osds.flatMap(barsOf).map(({ who }) => command`ceph osd unset-group noup ${who}`);
+  return [
+    {
+      severity: "fault",
+      code: "OSDsKeptDown",
+      summary: `${formatAre(osds)} kept down by the flag noup`,
+      evidence: formatPlaces(around, osds),
+      help: helpOf([unsetFlags(named, text, ["noup"]), offer(text, ...own)]),
+      explains: ["osd", "flags"],
+    },
+  ];
 }
 
-/** The operator overlooks PGs that have only begun to peer, so that Ready does not flap. A script that waits for Ceph must not. */
-function peeringFindings(status: CephStatus): Finding[] {
-  const { total = 0, inactive = 0 } = countPgs(status) ?? {};
-  if (inactive === 0) return [];
-  const summary = `${inactive} of ${total} placement groups are not active yet, so their clients wait`;
-  const { follows } = ofFault.inactive;
-  return [{ severity: "progress", code: "PlacementGroupsPeering", summary, help: [helpToWait], explains: ["inactive"], follows }];
+/** A rank whose MDS is not active. The checks report one without an MDS. */
+function rankFindings(seen: Observed, around: Surroundings, map: MdsMap): Finding[] {
+  const [mds] = takingOver(map);
+  if (mds === undefined) return [];
+  const daemon = { type: "mds", id: mds.name };
+  const since = parseStamp(map.modified);
+  const isStuck = seen.now - (since ?? 0) >= takeoverMs;
+  const named = { ...namedBy(seen, around), daemon: nameOf(daemon), pod: podOf(around, daemon)?.metadata.name };
+  return [
+    {
+      severity: isStuck ? "outage" : "progress",
+      code: "RankNotActive",
+      summary: `Clients of file system ${visible(map.fs_name)} wait: the MDS of rank ${mds.rank} is in ${mds.state.replace("up:", "")}`,
+      evidence: formatPlaces(around, [daemon]),
+      since,
+      help: isStuck ? helpOf(helpRank(named)) : [helpToWait],
+      claims: isStuck ? claimsOfFilesystems(seen, [map.fs_name]) : [],
+      explains: ["mds"],
+      follows: ["mds"],
+    },
+  ];
 }
 
-/** Ceph notices a lost node before Kubernetes does. If it lasts, the operator names the daemons. */
-function lostInCeph({ deployments }: Observed, { quorum, osdmap }: CephStatus): Finding[] {
+/** Ceph notices a lost node before Kubernetes does. If it lasts, the daemons run, and cannot reach the others. */
+function lostInCeph(seen: Observed, around: Surroundings, { quorum, quorum_names, quorum_age, osdmap }: CephStatus): Finding[] {
+  const ready = (app: string) => labelled(seen.deployments, "app", app).filter((one) => !isUnready(one));
   const lost = [
-    { type: "mon", noun: "mon", app: apps.mon, serving: quorum.length },
-    { type: "osd", noun: "OSD", app: apps.osd, serving: osdmap.num_up_osds },
-  ]
-    .map((each) => ({ ...each, count: labelled(deployments, "app", each.app).filter((one) => !isUnready(one)).length - each.serving }))
-    .filter(({ count }) => count > 0);
+    { type: "mon", noun: "mon", count: ready(apps.mon).length - quorum.length, since: seen.now - quorum_age * 1000 },
+    { type: "osd", noun: "OSD", count: ready(apps.osd).length - osdmap.num_up_osds, since: around.osdsChangedAt ?? seen.now },
+  ].filter(({ count }) => count > 0);
   if (lost.length === 0) return [];
   const types = lost.map(({ type }) => type);
   const which = lost.map(({ count, noun }) => `${count} ${noun}${count === 1 ? "" : "s"}`).join(" and ");
-  const summary = `Ceph misses ${which} that Kubernetes reports as ready`;
-  const help = ["Kubernetes needs about a minute to notice a lost node; to see which daemons: ceph health detail"];
-  return [{ severity: "progress", code: "DaemonNotInCeph", summary, help, explains: types, follows: types }];
+  const mons = ready(apps.mon).map(({ metadata }) => ({ type: "mon", id: metadata.labels?.["ceph_daemon_id"] ?? "" }));
+  const daemons = [...mons.filter(({ id }) => !quorum_names.includes(id)), ...downButRunning(around)];
+  // a mon that is still joining is in no map, so the age of the quorum says nothing about it
+  const lasts = lost.some(
+    ({ type, since }) => seen.now - since >= lostMs && around.raised.some(({ code }) => code === `${type.toUpperCase()}_DOWN`),
+  );
+  const pod = daemons.flatMap((daemon) => podOf(around, daemon)?.metadata.name ?? [])[0];
+  const help = lasts
+    ? advise("check the network, firewalls and clocks between their nodes and the others, and read a log", command`kubectl logs ${pod}`)
+    : advise("Kubernetes needs about a minute to notice a lost node; to follow it", command`jackdaw status --watch`);
+  return [
+    {
+      severity: lasts ? "fault" : "progress",
+      code: "DaemonNotInCeph",
+      summary: `Ceph misses ${which} that Kubernetes reports as ready`,
+      evidence: formatPlaces(around, daemons),
+      help: [help],
+      explains: types,
+      follows: types,
+    },
+  ];
 }
 
 /** A new cluster has no clients yet. */
@@ -122,7 +193,7 @@ function noQuorum(seen: Observed): Finding {
   const ready = `${mons.filter((mon) => !isUnready(mon)).length} of ${mons.length} mons run`;
   const common = {
     code: "NoQuorum",
-    help: [`see kubectl logs -n ${seen.namespace} -l app=${apps.mon}`],
+    help: [advise("read their logs", command`kubectl logs -l app=${apps.mon}`)],
     explains: ["mon"],
     follows: ["mon"],
   };
@@ -131,32 +202,69 @@ function noQuorum(seen: Observed): Finding {
     ...common,
     severity: "outage",
     summary: `The mons have no quorum (${ready}), so clients cannot connect, and connected ones stop`,
-    lastResort: "if most mons are lost for good, see how to restore the quorum: jackdaw recover --dry-run",
+    lastResort: advise("if most mons are lost for good, see how to restore the quorum", command`jackdaw recover --dry-run`),
     claims: allClaims(seen),
   };
 }
 
-function faultFinding(seen: Observed, fault: Fault): Finding {
-  const { what, help, command } = explainFault(fault, seen.cluster ?? { spec: {} });
+function faultFinding(seen: Observed, around: Surroundings, status: CephStatus, fault: Fault): Finding {
+  const { what, help } = explainFault(fault, seen.cluster ?? { spec: {} });
+  const { code, follows, check } = ofFault[fault.code];
   const affected = () => (fault.isClusterWide ? allClaims(seen) : claimsInPools(seen, fault.pools));
+  const lines = around.raised.find((each) => each.code === check)?.lines ?? [];
+  const uneven = "hasRoom" in fault && fault.hasRoom ? explainImbalance(around, fault.osds) : undefined;
+  const hasDownOsds = follows.includes("osd") && fault.osds.length > 0;
+  // no OSD can say why it has no such PG
+  const lacksOsds = fault.code === "inactive" && fault.osds.length === 0 && /undersized|unknown/.test(fault.first.state);
+  const helpWithoutOsds = () =>
+    status.osdmap.num_osds === 0 ? (rowOf("TOO_FEW_OSDS")?.remedy(namedBy(seen, around)) ?? []) : [addDomains];
   return {
-    ...ofFault[fault.code],
-    severity: fault.stopsClients ? "outage" : fault.code === "unfound" ? "fault" : "warning",
+    code,
+    follows,
+    severity: severityOfFault(around, status, fault),
     summary: what,
-    help: [command === undefined ? help : `${help}: ${command}`],
-    fallback: `to edit the spec: kubectl edit cephcluster ${seen.cluster?.metadata.name}`,
+    detail: uneven?.detail,
+    evidence: [...formatLines(around, lines), ...formatPlaces(around, fault.osds.map(osdWithId))],
+    help: lacksOsds ? helpOf(helpWithoutOsds()) : [...help, ...(uneven?.help ?? [])],
+    fallback: seen.cluster && adviseEdit(seen.cluster),
     claims: fault.stopsClients ? affected() : [],
-    explains: [fault.code],
+    explains: [
+      fault.code,
+      ...(lacksOsds ? ["placement"] : []),
+      ...(fault.code === "degraded" ? ["copies"] : []),
+      ...(hasDownOsds ? ["osd"] : []),
+    ],
   };
 }
 
-function checkFinding({ code, severity, message }: Check): Finding {
+function severityOfFault(around: Surroundings, status: CephStatus, { code, stopsClients, osds }: Fault): Severity {
+  if (stopsClients) return "outage";
+  if (code !== "degraded") return code === "unfound" ? "fault" : "warning";
+  // an OSD with a Deployment has a finding of its own, which says whether it will return by itself
+  const isDeserted = osds.some((id) => deploymentOf(around, osdWithId(id)) === undefined);
+  return isDeserted && !restoresAll(status) ? "fault" : "progress";
+}
+
+/** Compares the fullest of these OSDs with those that could take its data. */
+function explainImbalance(
+  { use = [], isBalancerOn }: Surroundings,
+  ids: readonly number[],
+): { detail: string; help: Advice[] } | undefined {
+  const percentOf = (osds: readonly OsdUse[]) => Math.round((100 * sum(osds, "kb_used")) / sum(osds, "kb"));
+  const serving = use.filter(({ kb }) => kb > 0);
+  const [fullest] = serving.filter(({ id }) => ids.includes(id)).sort((a, b) => percentOf([b]) - percentOf([a]));
+  if (fullest === undefined) return undefined;
+  const peers = serving.filter(({ device_class }) => device_class === fullest.device_class);
+  const pgs = Math.round(sum(peers, "pgs") / peers.length);
+  const others = `the OSDs of ${fullest.device_class ? `class ${visible(fullest.device_class)}` : "the cluster"}`;
+  const balancer = isBalancerOn === undefined ? "" : `; the balancer is ${isBalancerOn ? "on" : "off"}`;
   return {
-    severity: code === "MDS_ALL_DOWN" ? "outage" : severity === "HEALTH_ERR" ? "fault" : "warning",
-    code,
-    summary: `Ceph reports ${code}: ${message}`,
-    help: [code === "RECENT_CRASH" ? "list the crashes: ceph crash ls-new" : "for details: ceph health detail"],
-    isCheck: true,
-    follows: ofCheck.find(([pattern]) => pattern.test(code))?.[1] ?? [],
+    detail: `osd.${fullest.id} is ${percentOf([fullest])}% full with ${fullest.pgs} PGs, and ${others} average ${percentOf(peers)}% with ${pgs}${balancer}`,
+    help: [
+      ...(isBalancerOn === false ? [advise("switch the balancer on", command`ceph balancer on`)] : []),
+      ...(pgs < fewPgs ? [advise('so few PGs cannot be spread evenly: set bulk to "true" in the parameters of the largest pool')] : []),
+    ],
   };
 }
+
+const sum = (osds: readonly OsdUse[], key: "kb" | "kb_used" | "pgs") => osds.reduce((total, osd) => total + (osd[key] ?? 0), 0);

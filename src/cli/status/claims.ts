@@ -53,10 +53,15 @@ export function claimsOfDriver(seen: Observed, name: string): string[] {
   return volumeClaims(seen, ({ driver }) => driver === name);
 }
 
+/** The claims with volumes in these file systems. */
+export function claimsOfFilesystems(seen: Observed, names: readonly string[]): string[] {
+  return volumeClaims(seen, ({ volumeAttributes }) => names.includes(volumeAttributes?.["fsName"] ?? ""));
+}
+
 /** The claims with data in a pool, a file system or a store; none for objects of other kinds. */
 export function claimsOfObject(seen: Observed, object: ManagedObject): string[] {
   const { name } = object.metadata;
   if (object.kind === "CephBlockPool") return claimsInPools(seen, [poolNameOf(object)]);
-  if (object.kind === "CephFilesystem") return volumeClaims(seen, ({ volumeAttributes }) => volumeAttributes?.["fsName"] === name);
+  if (object.kind === "CephFilesystem") return claimsOfFilesystems(seen, [name]);
   return object.kind === "CephObjectStore" ? bucketClaims(seen, (store) => store === name) : [];
 }

@@ -164,7 +164,7 @@ export function startingFindings(seen: Observed, away: readonly Away[]): Finding
 
 /** The OSDs that serve, and on which Ceph keeps no data, although the operator is not removing them. */
 export function outFindings(seen: Observed): Finding[] {
-  const osdMap = seen.ceph.type === "answered" ? seen.ceph.health.osdMap : undefined;
+  const osdMap = seen.ceph.type === "answered" ? seen.ceph.checks.osdMap : undefined;
   const isRemoving = seen.cluster?.status?.conditions?.some(({ reason }) => reason === "RemovingOSDs") === true;
   if (osdMap === undefined || isRemoving) return [];
   const isWanted = (id: number) => labelled(seen.deployments, "ceph-osd-id", String(id)).some((each) => !isGoing(seen, each));

@@ -10,7 +10,7 @@ import { daemonTypes } from "../../kinds/index.ts";
 import type { Deployment } from "../../kube/index.ts";
 import { applicationFindings } from "./applications/findings.ts";
 import { concernsSubject, type SubjectStatus, subjectStatus } from "./applications/links.ts";
-import { cephFindings, countPgs, recordOf } from "./ceph-findings.ts";
+import { cephCauses, cephFindings, recordOf } from "./ceph-findings.ts";
 import {
   daemonsAway,
   nodeFindings,
@@ -26,6 +26,7 @@ import { formatTitles, objectFindings } from "./object-findings.ts";
 import { objectStates } from "./object-states.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { type OperatorProgram, operatorProgram, operatorState } from "./operator.ts";
+import { countPgs } from "./pg-findings.ts";
 import { type Finding, helpToWait, type Problem, problemsOf, type Severity } from "./problems.ts";
 import { type Step, stepsOf, type Target } from "./remedy.ts";
 import { sourceOf } from "./source.ts";
@@ -81,6 +82,7 @@ type NotReady = Readonly<Record<"kind" | "namespace" | "name" | "reason" | "mess
 /** A problem in words. */
 export interface ToldProblem extends Pick<Finding, "severity" | "code" | "summary" | "detail"> {
   readonly since: string | undefined;
+  readonly evidence: readonly string[];
   readonly effects: readonly string[];
   readonly claims: readonly string[];
   readonly remedy: readonly Step[];
@@ -117,6 +119,7 @@ export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): 
     ...troubleFindings(seen, away),
     ...outFindings(seen),
     ...operatorFindings(seen, operator),
+    ...cephCauses(seen),
     ...ofObjects.causes,
     ...startingFindings(seen, away),
     ...cephFindings(seen, isOperatorDown),
@@ -222,6 +225,7 @@ function tell({ severity, cause, effects }: Problem, target: Target): ToldProble
     summary,
     detail: detail || undefined,
     since: since === undefined ? undefined : new Date(since).toISOString(),
+    evidence: cause.evidence ?? [],
     effects: [
       ...(cause.effects ?? []),
       ...told.map((each) => each.summary),

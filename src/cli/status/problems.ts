@@ -12,6 +12,8 @@ export interface Finding {
   readonly code: string;
   readonly summary: string;
   readonly detail?: string | undefined;
+  /** Lines that stand as they are: what Ceph says, and where its daemons run. */
+  readonly evidence?: readonly string[];
   /** Milliseconds since 1970. */
   readonly since?: number | undefined;
   /** The steps of its remedy. */
@@ -62,7 +64,9 @@ export function problemsOf(findings: readonly Finding[]): Problem[] {
       continue;
     }
     problem.effects.push(finding);
-    if (!isOfTenant && rankOf(finding) < rankOf(problem)) problem.severity = severity;
+    // a daemon that restarts raises checks that would otherwise be faults
+    const isExpected = finding.isCheck === true && severity === "fault" && problem.severity === "progress";
+    if (!isOfTenant && !isExpected && rankOf(finding) < rankOf(problem)) problem.severity = severity;
     for (const topic of explains) problem.topics.add(topic);
   }
   const tenantsLast = ({ cause }: Problem) => Number(cause.isOfTenant === true);

@@ -103,7 +103,7 @@ function renderLinks(links: readonly Link[], { paint, width }: Page): string {
 function groupByRemedy(problems: readonly ToldProblem[]): ToldProblem[][] {
   const keyOf = (problem: ToldProblem) => {
     const { severity, detail, effects, claims, remedy } = problem;
-    const isShort = detail === undefined && effects.length + claims.length === 0;
+    const isShort = detail === undefined && problem.evidence.length + effects.length + claims.length === 0;
     return isShort && remedy.length > 0 ? JSON.stringify([severity, remedy]) : problem;
   };
   return [...Map.groupBy(problems, keyOf).values()].flatMap((group) => [
@@ -136,6 +136,7 @@ function renderProblem(problem: ToldProblem, now: number, page: Page): string {
   return [
     row(severity.toUpperCase(), title.join(" ") + age, page, styles[severity]),
     ...labelled("", detail === undefined ? [] : [detail]),
+    ...problem.evidence.map((text, index) => row(index === 0 ? "Details" : "", clean(text), page, "dim", "- ")),
     ...effects.map((text, index) => row(index === 0 ? "Effects" : "", clean(text), page, "dim", "- ")),
     ...labelled("Claims", claims.length === 0 ? [] : [height === undefined ? claims.join(", ") : sayObjects(claims)]),
     ...steps,

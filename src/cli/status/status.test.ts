@@ -400,7 +400,7 @@ Operator  Jackdaw 1.2.3, running
     const recovering = { degraded_objects: 1200, misplaced_objects: 300, degraded_total: 6000, recovering_bytes_per_sec: 40 * 2 ** 20 };
     const status = { ...health.status, pgmap: { ...health.status.pgmap, ...recovering } };
 
-    expect(screen(decide({ ...seen, ceph: { type: "answered", health: { ...health, status } } }))).toContain(
+    expect(screen(decide({ ...seen, ceph: { ...seen.ceph, health: { ...health, status } } }))).toContain(
       "Recovery  75% of copies in place, 1,200 missing, 300 to move; 40 MiB/s\n",
     );
   });

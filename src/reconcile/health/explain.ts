@@ -1,5 +1,6 @@
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { visible } from "../../ceph/quote.ts";
+import { type Advice, advise, command, sayCommand } from "../../daemons/diagnosis/advice.ts";
 import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import type { Fault } from "./faults.ts";
 
@@ -7,58 +8,66 @@ import type { Fault } from "./faults.ts";
 export interface FaultWords {
   /** What clients suffer, and why. */
   readonly what: string;
-  /** What a user can do; it leads to `command`. */
-  readonly help: string;
-  /** A command of Ceph's tools; undefined if the remedy is a change of the spec. */
-  readonly command?: string;
+  /** What a user can do, in this order. */
+  readonly help: readonly Advice[];
 }
+
+const helpToEvenOut: Readonly<Advice> = advise(
+  "spread the data more evenly: check the balancer, the number of PGs, and the size of each host and device class",
+  command`ceph osd df tree`,
+);
 
 /** Explains a fault of this cluster. */
 export function explainFault(fault: Fault, cluster: Pick<CephCluster, "spec">): FaultWords {
   const pools = `${fault.pools.length === 1 ? "pool" : "pools"} ${sayObjects(fault.pools.map(visible))}`;
   const osds = sayObjects(fault.osds.map((id) => `osd.${id}`));
   const are = `${osds} ${fault.osds.length === 1 ? "is" : "are"}`;
-  const bringBack = { help: `bring back ${osds}`, command: "ceph osd tree down" };
+  const bringBack = [advise(`bring back ${osds}`, command`ceph osd tree down`)];
   switch (fault.code) {
     case "paused":
-      return { what: "Clients cannot read or write: a user has paused all OSDs", help: "resume them", command: "ceph osd unset pause" };
+      return {
+        what: "Clients cannot read or write: a user has paused all OSDs",
+        help: [advise("resume them", command`ceph osd unset pause`)],
+      };
     case "inactive": {
       const { count, total, first } = fault;
       const what = `Clients of ${pools} cannot read or write: ${count} of ${total} placement groups are inactive`;
-      return { what, ...(osds === "" ? { help: `see why one is ${first.state}`, command: `ceph pg ${first.pgid} query` } : bringBack) };
+      return { what, help: osds === "" ? [advise(`see why one is ${first.state}`, command`ceph pg ${first.pgid} query`)] : bringBack };
     }
     case "osdsFull":
       return {
-        what: `Clients cannot write${fault.isClusterWide ? "" : ` to ${pools}`}: ${are} full`,
-        ...helpWhenFull(fault.ratio, cluster),
+        what: `Clients cannot write${fault.isClusterWide ? "" : ` to ${pools}`}: ${are} full${fault.hasRoom ? ", although the cluster has room" : ""}`,
+        help: [helpWhenFull(fault.ratio, cluster), ...(fault.hasRoom ? [helpToEvenOut] : [])],
       };
     case "quotaReached":
       return {
         what: `Clients cannot write to ${pools}: ${fault.pools.length === 1 ? "it is full by its quota" : "they are full by their quotas"}`,
-        help: "raise quotas in the spec, or delete data; see the usage",
-        command: "ceph df detail",
+        help: [advise("raise quotas in the spec, or delete data; see the usage", command`ceph df detail`)],
       };
     case "unfound":
       return {
         what: `Ceph cannot find some objects of ${pools}, and requests for them hang`,
-        help: `${osds === "" ? "" : `bring back ${osds}, and `}keep the disks of removed OSDs; see the placement groups`,
-        command: "ceph health detail",
+        help: [
+          advise(
+            `${osds === "" ? "" : `bring back ${osds}, and `}keep the disks of removed OSDs; see the placement groups`,
+            command`ceph health detail`,
+          ),
+        ],
       };
     case "degraded":
-      return { what: `some data in ${pools} has fewer copies than requested`, ...bringBack };
+      return { what: `some data in ${pools} has fewer copies than requested`, help: bringBack };
     case "nearlyFull":
       return {
         what: `${are} nearly full${fault.stopsRecovery ? ", which holds up recovery" : ""}, and one full OSD stops all writes to its pools`,
-        help: "add OSDs, or delete data; see the usage",
-        command: "ceph osd df",
+        help: [fault.hasRoom ? helpToEvenOut : advise("add OSDs, or delete data; see the usage", command`ceph osd df`)],
       };
   }
 }
 
 /** The same as one sentence for a status. */
 export function formatFault(fault: Fault, cluster: Pick<CephCluster, "spec">): string {
-  const { what, help, command } = explainFault(fault, cluster);
-  return `${what}; ${help}${command === undefined ? "" : `: ${command}`}`;
+  const { what, help } = explainFault(fault, cluster);
+  return [what, ...help.map(({ text, commands = [] }) => [text, ...commands.map((each) => sayCommand(each))].join(": "))].join("; ");
 }
 
 /** For file systems without an MDS, because of which Ceph refuses changes of other daemons. Empty without any. */
@@ -78,11 +87,11 @@ const usualPercent = 95;
 const failsafePercent = 97;
 
 /** Applications must write to delete their data, so they need a higher limit first. */
-function helpWhenFull(ratio: number, { spec }: Pick<CephCluster, "spec">): Omit<FaultWords, "what"> {
+function helpWhenFull(ratio: number, { spec }: Pick<CephCluster, "spec">): Advice {
   const percent = Math.max(usualPercent, Math.round(ratio * 100) + 1);
-  if (percent >= failsafePercent) return { help: "add OSDs, because a higher limit is not safe; see the usage", command: "ceph osd df" };
+  if (percent >= failsafePercent) return advise("add OSDs, because a higher limit is not safe; see the usage", command`ceph osd df`);
   // the operator would undo the command
   if (typeof spec?.storage?.fullRatio === "number")
-    return { help: `add OSDs, or raise the CephCluster's storage.fullRatio to ${percent / 100} and delete data` };
-  return { help: "add OSDs, or raise the limit and delete data", command: `ceph osd set-full-ratio ${percent / 100}` };
+    return advise(`add OSDs, or raise the CephCluster's storage.fullRatio to ${percent / 100} and delete data`);
+  return advise("add OSDs, or raise the limit and delete data", command`ceph osd set-full-ratio ${percent / 100}`);
 }

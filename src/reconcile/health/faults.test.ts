@@ -1,6 +1,7 @@
 import { expect, test } from "@jest/globals";
 import { createPoolScene, replicated, threeNodes } from "../../../test/support/pool-scene.ts";
 import { clusterStatus } from "../../ceph/commands/cluster.ts";
+import { sayCommand } from "../../daemons/diagnosis/advice.ts";
 import { ensurePool } from "../../pools/ensure-pool.ts";
 import { explainFault, formatFault } from "./explain.ts";
 import { healthFaults } from "./faults.ts";
@@ -87,6 +88,15 @@ test.each([
   [0.96, {}, "ceph osd df"],
   [0.9, { storage: { fullRatio: 0.9 } }, undefined],
 ])("at the ratio %d with the spec %j, the command for full OSDs is %s", (ratio, spec, command) => {
-  const fault = { code: "osdsFull", ratio, harm: 2, stopsClients: true, isClusterWide: true, pools: ["a"], osds: [0] } as const;
-  expect(explainFault(fault, { spec }).command).toBe(command);
+  const fault = {
+    code: "osdsFull",
+    ratio,
+    hasRoom: false,
+    harm: 2,
+    stopsClients: true,
+    isClusterWide: true,
+    pools: ["a"],
+    osds: [0],
+  } as const;
+  expect(explainFault(fault, { spec }).help[0]?.commands?.map((each) => sayCommand(each))[0]).toBe(command);
 });

@@ -6,15 +6,18 @@ import type { HealthFacts } from "./observe.ts";
 /** The faults by their harm, the worst first. Those before `unfound` stop clients. */
 const byHarm = ["paused", "inactive", "osdsFull", "quotaReached", "unfound", "degraded", "nearlyFull"] as const;
 
+/** The share of its capacity by which a cluster must be emptier than a nearly full OSD, before the cause is an imbalance. */
+const unevenBy = 0.2;
+
 /** What only one kind of fault has. */
 type Particulars =
   | { readonly code: "paused" | "quotaReached" | "unfound" | "degraded" }
   /** `total`: the PGs of the affected pools. */
   | { readonly code: "inactive"; readonly count: number; readonly total: number; readonly first: StuckPg }
-  /** `ratio`: the share of an OSD above which it is full. */
-  | { readonly code: "osdsFull"; readonly ratio: number }
+  /** `ratio`: the share of an OSD above which it is full. `hasRoom`: the cluster as a whole is far from that. */
+  | { readonly code: "osdsFull"; readonly ratio: number; readonly hasRoom: boolean }
   /** `stopsRecovery`: some of the OSDs are `backfillfull`, and Ceph moves no data to them. */
-  | { readonly code: "nearlyFull"; readonly stopsRecovery: boolean };
+  | { readonly code: "nearlyFull"; readonly stopsRecovery: boolean; readonly hasRoom: boolean };
 
 /** Something in Ceph that stops its clients, or may soon. */
 export type Fault = Particulars & {
@@ -31,7 +34,7 @@ export type Fault = Particulars & {
 };
 
 /** The faults of the whole cluster, the worst first; with `poolNames`, those that affect these pools, and only as far as they do. */
-export function healthFaults({ osdMap, inactive, undersized, unfound }: HealthFacts, poolNames?: readonly string[]): Fault[] {
+export function healthFaults({ status, osdMap, inactive, undersized, unfound }: HealthFacts, poolNames?: readonly string[]): Fault[] {
   if (osdMap === undefined) return [];
   // the PGs of a new pool are inactive until Ceph has created them
   const all = osdMap.pools.filter((pool) => !hasFlag(pool, "creating"));
@@ -63,14 +66,16 @@ export function healthFaults({ osdMap, inactive, undersized, unfound }: HealthFa
   // Ceph also flags a pool as full that has only reached its quota
   const withoutSpace = full.length === 0 ? [] : flagged("full");
   const stopsRecovery = osdsThatAre(osdMap, "backfillfull").length > 0;
+  const hasRoom = status.pgmap.bytes_used < status.pgmap.bytes_total * (Math.min(osdMap.nearfull_ratio, osdMap.full_ratio) - unevenBy);
+  const nearlyFull = osdsThatAre(osdMap, "backfillfull", "nearfull");
   return [
     ...fault({ code: "paused" }, osdMap.flags_set.includes("pausewr") ? all : [], []),
     ...(first === undefined ? [] : fault({ code: "inactive", count: ownPgs.length, total, first }, idle, down)),
-    ...fault({ code: "osdsFull", ratio: osdMap.full_ratio }, withoutSpace, full),
+    ...fault({ code: "osdsFull", ratio: osdMap.full_ratio, hasRoom }, withoutSpace, full),
     ...fault({ code: "quotaReached" }, flagged("full_quota"), []),
     ...fault({ code: "unfound" }, poolsWith(all, unfound), down),
     ...fault({ code: "degraded" }, down.length === 0 ? [] : degraded, down),
-    ...fault({ code: "nearlyFull", stopsRecovery }, flagged("backfillfull", "nearfull"), osdsThatAre(osdMap, "backfillfull", "nearfull")),
+    ...fault({ code: "nearlyFull", stopsRecovery, hasRoom }, flagged("backfillfull", "nearfull"), nearlyFull),
   ];
 }
 

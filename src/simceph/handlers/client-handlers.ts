@@ -62,6 +62,7 @@ export const clientHandlers: Readonly<SimHandlers> = {
     if (!objects.delete(inNamespace(call, text(call, "objname")))) throw refuse(call, "ENOENT", "refused with errno 2");
     return "";
   }),
+  "rados list-inconsistent-obj": (call) => ({ inconsistents: call.state.damagedPgs?.get(text(call, "pgid")) ?? [] }),
   "rados ls": served((objects, call) => {
     const start = inNamespace(call, "");
     const all = new Set([...objects.keys(), ...bucketObjects(call.state, text(call, "pool"))]);

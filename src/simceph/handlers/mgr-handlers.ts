@@ -1,5 +1,5 @@
 import { changeMgr } from "../state/pg-reports.ts";
-import { releaseName, type SimState, stamp } from "../state/sim-state.ts";
+import { globalSetting, releaseName, type SimState, stamp } from "../state/sim-state.ts";
 import { restartModules, servedUrls } from "./served-urls.ts";
 import { monVersion, refuse, type SimHandlers, text } from "./sim-command.ts";
 
@@ -42,6 +42,7 @@ const others: readonly string[] = [
 
 /** Commands for the mgr map and the mgr's modules. */
 export const mgrHandlers: Readonly<SimHandlers> = {
+  "balancer status": ({ state }) => ({ active: globalSetting(state, "mgr/balancer/active", ["mgr"]) !== "false" }),
   "mgr stat": ({ state }) => ({
     epoch: state.mgrEpoch,
     available: state.mgrs.length > 0,

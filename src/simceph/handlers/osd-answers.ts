@@ -149,6 +149,7 @@ export function osdUsage(state: SimState): unknown {
   const nodes = byId(state).map((osd) => ({
     id: osd.id,
     name: `osd.${osd.id}`,
+    device_class: osd.deviceClass,
     crush_weight: osd.location.length > 0 ? osd.crushWeight : 0,
     kb: osd.up ? osd.sizeKib : 0,
     kb_used: osd.up ? Math.round(osd.sizeKib * (osd.used ?? 0)) : 0,

@@ -24,6 +24,10 @@ export const osdHandlers: Readonly<SimHandlers> = {
   },
   "osd tree": ({ state }) => osdTree(state),
   "osd df": ({ state }) => osdUsage(state),
+  "pg repair": (call) => {
+    call.state.damagedPgs = new Map([...(call.state.damagedPgs ?? [])].filter(([pg]) => pg !== text(call, "pgid")));
+    return "";
+  },
   "osd ls": ({ state }) => [...state.osds.keys()],
   "osd crush class ls": ({ state }) => [...new Set([...state.osds.values()].filter((osd) => osd.upFrom > 0).map((osd) => osd.deviceClass))],
   "osd metadata": (call) => {

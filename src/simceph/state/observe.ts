@@ -34,7 +34,8 @@ export function observe(state: SimState, from: Observation): void {
   advanceReports(state, now);
   markOut(state, now);
   // other state that determines which daemons are up: keys, flags and the OSD map
-  const seen = `${view.version?.() ?? Number.NaN} ${state.entities.size} ${state.osds.size} ${state.monEpoch} ${state.osdFlags.has("noup")}`;
+  const noup = [state.osdFlags, ...state.crushNodeFlags.values()].filter((flags) => flags.has("noup")).length;
+  const seen = `${view.version?.() ?? Number.NaN} ${state.entities.size} ${state.osds.size} ${state.monEpoch} ${noup}`;
   if (state.seen === seen) {
     if (hasQuorum(state)) assignRanks(state, now);
     return;
@@ -174,7 +175,8 @@ function observeOsds(state: SimState, pods: readonly DaemonPod[], now: number): 
   const running = new Map(pods.filter(({ ready, hangs }) => ready && !hangs).map((pod) => [Number(pod.id), pod]));
   for (const osd of state.osds.values()) {
     const pod = running.get(osd.id);
-    const isKeptDown = state.osdFlags.has("noup") && !(osd.up && osd.pod === pod?.uid);
+    const flags = [`osd.${osd.id}`, ...osd.location.map(([, name]) => name)].map((name) => state.crushNodeFlags.get(name));
+    const isKeptDown = [state.osdFlags, ...flags].some((each) => each?.has("noup")) && !(osd.up && osd.pod === pod?.uid);
     const mayJoin = pod !== undefined && suitsRelease(pod.version, state.requireOsdRelease) && !isKeptDown;
     const up = mayJoin && state.entities.has(`osd.${osd.id}`) && hasMonInZone(state, osd) && hasBooted(state, osd, pod, now);
     // a new Pod: the OSD was down in between, even if unobserved

@@ -33,12 +33,20 @@ export function holdsWrites(state: SimState, name: string): boolean {
 export function spaceChecks(state: SimState): [string, SimHealthCheck][] {
   const pools = flaggedPools(state);
   return levels.flatMap((level) => {
-    const osds = osdsAt(state, level).length;
-    const flagged = pools.filter(({ flags_names }) => flags_names.split(",").includes(level)).length;
+    const osds = osdsAt(state, level).map(({ id }) => `osd.${id} is ${level.replace(/.(?=full)/, "$& ")}`);
+    const flagged = pools
+      .filter(({ flags_names }) => flags_names.split(",").includes(level))
+      .map(({ pool_name, flags_names }) => {
+        const why = flags_names.includes("full_quota") ? " (running out of quota)" : " (no space)";
+        return `pool '${pool_name}' is ${level}${level === "full" ? why : ""}`;
+      });
     const severity = level === "full" ? "HEALTH_ERR" : "HEALTH_WARN";
     const checks: [string, SimHealthCheck][] = [
-      [`OSD_${level.toUpperCase()}`, { severity, message: `${osds} ${level} osd(s)`, count: osds }],
-      [`POOL_${level.toUpperCase()}`, { severity: "HEALTH_WARN", message: `${flagged} pool(s) ${level}`, count: flagged }],
+      [`OSD_${level.toUpperCase()}`, { severity, message: `${osds.length} ${level} osd(s)`, count: osds.length, detail: osds }],
+      [
+        `POOL_${level.toUpperCase()}`,
+        { severity: "HEALTH_WARN", message: `${flagged.length} pool(s) ${level}`, count: flagged.length, detail: flagged },
+      ],
     ];
     return checks.filter(([, { count }]) => count !== 0);
   });

@@ -1,7 +1,7 @@
 import type { ConfigSetting } from "../../ceph/commands/config.ts";
 import type { CrushRule } from "../../ceph/commands/crush.ts";
 import type { HealthStatus } from "../../ceph/commands/health.ts";
-import type { PgCount } from "../../ceph/commands/pg.ts";
+import type { InconsistentObject, PgCount } from "../../ceph/commands/pg.ts";
 import type { PoolDetail } from "../../ceph/commands/pool.ts";
 import type { MonPort } from "../../ceph/mon-host.ts";
 import type { SimFsMap } from "./sim-filesystem.ts";
@@ -88,6 +88,10 @@ export interface SimState {
   readonly mutes: Map<string, { sticky: boolean; ttl?: string }>;
   /** Kernel clients of the older protocol: `client.csi-rbd-node at 10.0.0.7`. */
   readonly oldClients: Set<string>;
+  /** What scrubs have found, by PG; absent until a test damages one. */
+  damagedPgs?: ReadonlyMap<string, readonly InconsistentObject[]>;
+  /** The share of their disks that the mons have left, in percent; absent until a test fills them. */
+  monFreePercent?: number;
   /** Health checks that a test has set. */
   readonly extraChecks: Map<string, SimHealthCheck>;
 }

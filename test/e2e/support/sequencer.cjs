@@ -15,6 +15,7 @@ const alone = [
     "ceph-alone",
     "chart-surroundings",
     "claims-alone",
+    "health-alone",
     "gateways",
     "late-answer",
     "manifests",

@@ -1,0 +1,107 @@
+import type { Ceph } from "../../../ceph/ceph.ts";
+import { type FsMap, fsDump, takingOver } from "../../../ceph/commands/fs.ts";
+import { type HealthStatus, healthDetail } from "../../../ceph/commands/health.ts";
+import { isBalancerOn } from "../../../ceph/commands/mgr.ts";
+import { metadataOfOsd, type OsdMap, type OsdMetadata, type OsdUse, osdDump, osdMapTime, osdUse } from "../../../ceph/commands/osd.ts";
+import { type InconsistentObject, inconsistentObjects } from "../../../ceph/commands/pg.ts";
+import { orUndefined } from "../../../ceph/or-undefined.ts";
+import { Pod, type Stored } from "../../../kube/index.ts";
+import type { HealthFacts } from "../../../reconcile/health/observe.ts";
+import { type Look, read } from "../look.ts";
+import { daemonsIn, type Mentioned, pgIn, statesIn } from "./mentions.ts";
+
+/** One of Ceph's health checks. */
+export interface Check {
+  readonly code: string;
+  readonly severity: HealthStatus | (string & {}) | undefined;
+  readonly message: string;
+  /** Its detail. */
+  readonly lines: readonly string[];
+}
+
+/** The checks that no user has muted, and what explains them. Each fact is absent if no check needs it, or if its question has failed. */
+export interface CheckFacts {
+  readonly raised: readonly Check[];
+  readonly osdMap?: OsdMap | undefined;
+  /** When an OSD last went up or down, in milliseconds since 1970; also absent if that was too long ago. */
+  readonly osdsChangedAt?: number | undefined;
+  readonly fsMap?: FsMap | undefined;
+  /** What the scrubs of the first inconsistent PGs have found, by PG. */
+  readonly scrubs?: ReadonlyMap<string, readonly InconsistentObject[]>;
+  readonly use?: readonly OsdUse[] | undefined;
+  readonly isBalancerOn?: boolean | undefined;
+  /** These two are about the first daemons of each check. */
+  readonly pods?: readonly Stored<Pod>[] | undefined;
+  readonly disks?: readonly OsdMetadata[];
+}
+
+/** How many lines, PGs and daemons of a check the status shows. */
+export const mostShown = 3;
+
+/** Asks a healthy cluster nothing. It never rejects with an error of Ceph: the checks are worth showing without their detail. */
+export async function observeChecks(look: Look, ceph: Ceph, health: HealthFacts): Promise<CheckFacts> {
+  const { health: brief, mgrmap, osdmap } = health.status;
+  const heard = Object.entries(brief.checks).filter(([, { muted }]) => !muted);
+  const askOsdMap = async () => health.osdMap ?? orUndefined(osdDump(ceph));
+  // Ceph has no check for an OSD that is up and out
+  if (heard.length === 0) return { raised: [], osdMap: osdmap.num_in_osds < osdmap.num_osds ? await askOsdMap() : undefined };
+  const has = (pattern: RegExp) => heard.some(([code]) => pattern.test(code));
+  const lacksSpace = mgrmap.available && has(/^OSD_(NEAR|BACKFILL)?FULL$/);
+  const [detailed, osdMap, fsMap, use, isOn] = await Promise.all([
+    orUndefined(healthDetail(ceph)),
+    askOsdMap(),
+    has(/^(MDS|FS)_/) ? orUndefined(fsDump(ceph)) : undefined,
+    lacksSpace ? orUndefined(osdUse(ceph)) : undefined,
+    lacksSpace ? orUndefined(isBalancerOn(ceph)) : undefined,
+  ]);
+  const raised = heard.map(([code, { severity, summary }]) => {
+    const lines = detailed?.checks[code]?.detail?.map(({ message }) => message.trim()) ?? [];
+    return { code, severity, message: summary.message, lines };
+  });
+  const [scrubs, osdsChangedAt] = await Promise.all([
+    observeScrubs(ceph, raised),
+    osdMap !== undefined && has(/^(OSD_DOWN|PG_DEGRADED)$/) ? lastChangeOf(ceph, osdMap) : undefined,
+  ]);
+  const facts = { raised, osdMap, osdsChangedAt, fsMap, scrubs, use, isBalancerOn: isOn };
+  const daemons = raised.flatMap((check) => daemonsOf(check, facts).slice(0, mostShown));
+  return { ...facts, ...(await observePlaces(look, ceph, daemons)) };
+}
+
+/** The daemons that a check is about. Of an inconsistent PG, those are the OSDs with bad copies; of a file system, the MDSs that take over. */
+export function daemonsOf({ code, message, lines }: Check, { scrubs, fsMap }: CheckFacts): Mentioned[] {
+  if (code === "FS_DEGRADED")
+    return (fsMap?.filesystems ?? []).flatMap(({ mdsmap }) => takingOver(mdsmap)).map(({ name }) => ({ type: "mds", id: name }));
+  const shards = code === "PG_DAMAGED" ? [...(scrubs?.values() ?? [])].flat().flatMap((object) => object.shards) : [];
+  return daemonsIn([...shards.flatMap(({ osd, errors }) => (errors.length === 0 ? [] : `osd.${osd}`)), ...lines, message]);
+}
+
+/** The inconsistent PGs for which no repair runs. */
+export function unrepairedIn({ lines }: Pick<Check, "lines">): string[] {
+  const awaitsRepair = (states: readonly string[]) => states.includes("inconsistent") && !states.includes("repair");
+  return lines.flatMap((line) => (awaitsRepair(statesIn(line)) ? (pgIn(line) ?? []) : []));
+}
+
+async function observeScrubs(ceph: Ceph, raised: readonly Check[]): Promise<Map<string, readonly InconsistentObject[]>> {
+  const pgs = raised.flatMap((check) => (check.code === "PG_DAMAGED" ? unrepairedIn(check).slice(0, mostShown) : []));
+  const found = await Promise.all(pgs.map(async (pg) => [pg, await orUndefined(inconsistentObjects(ceph, pg))] as const));
+  return new Map(found.flatMap(([pg, objects]) => (objects === undefined ? [] : [[pg, objects]])));
+}
+
+async function lastChangeOf(ceph: Ceph, { osds }: OsdMap): Promise<number | undefined> {
+  const epoch = Math.max(0, ...osds.map(({ up_from, down_at }) => Math.max(up_from, down_at)));
+  return epoch === 0 ? undefined : orUndefined(osdMapTime(ceph, epoch));
+}
+
+async function observePlaces(look: Look, ceph: Ceph, daemons: readonly Mentioned[]): Promise<Pick<CheckFacts, "pods" | "disks">> {
+  const { kube, namespace } = look;
+  // a longer id is no value of a label
+  const values = [...new Set(daemons.map(({ id }) => id))].filter((id) => id.length <= 63);
+  if (values.length === 0) return {};
+  const osds = [...new Set(daemons.flatMap(({ type, id }) => (type === "osd" ? Number(id) : [])))];
+  const expressions = [{ key: "ceph_daemon_id", operator: "In", values } as const];
+  const [pods, disks] = await Promise.all([
+    read(look, kube.list(Pod, { namespace, labels: { rook_cluster: namespace }, expressions })),
+    Promise.all(osds.map((id) => orUndefined(metadataOfOsd(ceph, id)))),
+  ]);
+  return { pods, disks: disks.filter((each) => each !== undefined) };
+}

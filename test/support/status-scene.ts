@@ -18,8 +18,8 @@ import { createTestWorld, type TestWorld, type TestWorldState } from "./test-wor
 export const namespace = "rook-ceph";
 export const rbd = "rook-ceph.rbd.csi.ceph.com";
 export const cephfs = "rook-ceph.cephfs.csi.ceph.com";
-const image = "quay.io/ceph/ceph:v20.2.4";
-const options = { devices: { node1: ["sdb", "sdc"], node2: ["sdb", "sdc"], node3: ["sdb", "sdc"] } };
+const image = "quay.io/ceph/ceph:v20.2.5";
+const options = { devices: { node1: ["sdb", "sdc"], node2: ["sdb", "sdc"], node3: ["sdb", "sdc"] }, spec: { cephVersion: { image } } };
 let saved: Promise<TestWorldState> | undefined;
 
 export const claimOf = (name: string, storageClassName: string, more: object = {}): PersistentVolumeClaim => ({

@@ -31,9 +31,9 @@ import { observe } from "./observe.ts";
 import { renderStatus } from "./screen.ts";
 
 const namespace = "rook-ceph";
-const options = { devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } };
 const driver = "rook-ceph.rbd.csi.ceph.com";
-const image = "quay.io/ceph/ceph:v20.2.4";
+const image = "quay.io/ceph/ceph:v20.2.5";
+const options = { devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] }, spec: { cephVersion: { image } } };
 let saved: Promise<TestWorldState> | undefined;
 
 function deploymentOf(app: string): Deployment {
@@ -228,7 +228,7 @@ describe("jackdaw status", () => {
     expect(screen(status)).toMatchInlineSnapshot(`
 "CephCluster rook-ceph/rook-ceph is healthy
 
-Ceph      HEALTH_OK, version 20.2.4
+Ceph      HEALTH_OK, version 20.2.5
 Capacity  ░░░░░░░░░░░░░░░░░░░░ 0% used: 0 B of 24 GiB raw
 Data      59 placement groups, all active and clean
 Daemons   mon 3/3, mgr 2/2, osd 3/3, rgw 1/1
@@ -367,7 +367,7 @@ Operator  Jackdaw 1.2.3, running
 
   test("shows an update with its progress as work, and a spec that the operator has not seen as not Ready", async () => {
     const { world, look } = await scene();
-    await setImage(world, "quay.io/ceph/ceph:v20.2.5");
+    await setImage(world, "quay.io/ceph/ceph:v20.2.6");
     expect((await look()).objects.notReady).toMatchObject([{ kind: "CephCluster", reason: "NotObserved" }]);
 
     const states = new Set<string>();
@@ -379,7 +379,7 @@ Operator  Jackdaw 1.2.3, running
       states.add(status.state);
     }
     expect([...states]).toEqual(["progress"]);
-    expect(screen(status)).toContain("Update    to 20.2.5: mon 3/3, mgr 2/2, osd 1/3, rgw 0/1");
+    expect(screen(status)).toContain("Update    to 20.2.6: mon 3/3, mgr 2/2, osd 1/3, rgw 0/1");
   });
 
   test("puts a recovery above the daemons that it has stopped", async () => {

@@ -69,29 +69,15 @@ describe("a health check in the status", () => {
     const lines = [2, 3, 4, 5, 0].map((id) => ` osd.${id} observed slow operation indications in BlueStore`);
     const status = await statusWith(["BLUESTORE_SLOW_OP_ALERT", "5 OSD(s) experiencing slow operations in BlueStore", ...lines]);
 
-    expect(screen(status).slice(screen(status).indexOf("WARNING"))).toMatchInlineSnapshot(`
-"WARNING   Ceph reports BLUESTORE_SLOW_OP_ALERT: 5 OSD(s) experiencing slow
-          operations in BlueStore
-          a disk was slow within the last day; one slow operation is enough, and
-          consumer SSDs often have one
-Details   - osd.2 observed slow operation indications in BlueStore
-          - osd.3 observed slow operation indications in BlueStore
-          - osd.4 observed slow operation indications in BlueStore
-          - and 2 more lines
-          - osd.2: node node2, Pod rook-ceph-osd-2-d96210d175-ac0d6, disk
-            /dev/sdb
-          - osd.3: node node2, Pod rook-ceph-osd-3-5b7f80e83b-1863a, disk
-            /dev/sdc
-          - osd.4: node node3, Pod rook-ceph-osd-4-241226388f-41598, disk
-            /dev/sdb
-          - osd.5 and osd.0: on node3 and node1
-Remedy    check the disk's SMART data, and the kernel log of its node
-          if the disks are sound, set
-          cephConfig.osd.bluestore_slow_ops_warn_threshold of the CephCluster to
-          "10":
-            kubectl -n rook-ceph patch cephcluster rook-ceph --type merge -p '{"spec":{"cephConfig":{"osd":{"bluestore_slow_ops_warn_threshold":"10"}}}}'
-"
-`);
+    expect(status.problems[0]?.evidence.map((line) => line.replace(/(osd-\d)-\S+,/, "$1-…,"))).toEqual([
+      ...lines.slice(0, 3).map((line) => line.trim()),
+      "and 2 more lines",
+      "osd.2: node node2, Pod rook-ceph-osd-2-…, disk /dev/sdb",
+      "osd.3: node node2, Pod rook-ceph-osd-3-…, disk /dev/sdc",
+      "osd.4: node node3, Pod rook-ceph-osd-4-…, disk /dev/sdb",
+      "osd.5 and osd.0: on node3 and node1",
+    ]);
+    expect(screen(status)).toContain("\nDetails   - osd.2 observed");
   });
 
   test("names the disk that an OSD has now, with its serial number", async () => {

@@ -3,7 +3,10 @@ import { addSpace, checkDisk, offer, type Row, replaceOsd, seeWhyDown, setOption
 
 /** The types of buckets in Ceph's default CRUSH map. Each has a check for a bucket whose OSDs are all down. */
 const bucketTypes: readonly string[] = ["HOST", "CHASSIS", "RACK", "ROW", "PDU", "POD", "ROOM", "DATACENTER", "ZONE", "REGION", "ROOT"];
-const raiseQuota: Readonly<Advice> = advise("raise `quotas` in the pool's spec, add disks, or delete data; see the usage", command`ceph df detail`);
+const raiseQuota: Readonly<Advice> = advise(
+  "raise `quotas` in the pool's spec, add disks, or delete data; see the usage",
+  command`ceph df detail`,
+);
 
 /** The checks of OSDs: their state, flags, space, network and disks. */
 export const osdRows: readonly Row[] = [

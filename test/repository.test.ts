@@ -144,8 +144,8 @@ describe("the pages", () => {
 
   test("replace the image that manifests/operator.yaml names", () => {
     for (const page of ["docs/moving-from-rook.md", "docs/operating.md"]) {
-      const [, replaced = "no image"] = /sed 's\|([^|]+)\|REGISTRY/.exec(textOf(page)) ?? [];
-      expect(textOf("manifests/operator.yaml")).toContain(`image: ${replaced}\n`);
+      const [, replaced = "no image"] = /sed 's\|([^|]+)\|image: REGISTRY/.exec(textOf(page)) ?? [];
+      expect(textOf("manifests/operator.yaml").match(new RegExp(replaced, "g"))).toEqual(["image: jackdaw/operator:dev"]);
     }
     const [, renamed = "no image"] = /\{ name: (\S+), newName:/.exec(textOf("docs/install.md")) ?? [];
     expect(textOf("manifests/operator.yaml")).toContain(`image: ${renamed}:`);

@@ -10,7 +10,6 @@ import { expectHealthyCeph, expectObjectRoundTrip } from "./support/expectations
 import { getObject, kubectl } from "./support/kubectl.ts";
 import { namespace, operator } from "./support/operator.ts";
 import { stableStatus } from "./support/stable-status.ts";
-import { testCluster } from "./support/test-cluster.ts";
 import { shareThreeNodes } from "./support/three-nodes.ts";
 
 const daemons = { mons: 3, mgrs: 2, osds: 3 };
@@ -67,8 +66,9 @@ describe("a CephCluster on three nodes", () => {
   );
 
   // last, since Ceph's health changes for a while with what the table makes and removes
-  test("has a Ceph that refuses what the simulated one refuses", async () => {
-    const { asked, differences } = await askAll((await testCluster.cephImage()).replace(/.*:v/, ""), askCeph);
+  // the table is that of Debian's Ceph
+  (process.env["CEPH_IMAGE"] ? test.skip : test)("has a Ceph that refuses what the simulated one refuses", async () => {
+    const { asked, differences } = await askAll("20.2.4", askCeph);
 
     console.log(`asked ${asked} commands of a table`);
     expect(differences).toEqual([]);

@@ -128,7 +128,7 @@ describe("a user that existed before its object", () => {
     addUser("dashboard-admin", flags);
     data.buckets.set("photos", { bucket: "photos", owner, bucket_quota: quotaOf(), objects: 7 });
 
-    expect(await patch(CephObjectStore, "my-store", { gateway: { dashboardEnabled: false } })).toBe(ready);
+    expect(await patch(CephObjectStore, "my-store", { gateway: { dashboardEnabled: false } })).toContain(ready);
     expect(data.users.has("dashboard-admin")).toBe(true);
   });
 

@@ -72,16 +72,20 @@ describe.each(helmVersions)(`an upgrade with Helm %i from the charts of ${releas
       const data = { ...settings?.data, ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS: "maxObjects,maxSize" };
       const images: { readonly data?: object } | undefined = before["rook-csi-operator-image-set-configmap"];
       const config: { readonly spec?: { readonly driverSpecDefaults: Plugins } } | undefined = before["ceph-csi-operator-config"];
+      const retries = { containerExtraArgs: { "csi-provisioner": ["--retry-interval-max=10s"] } };
+      const old = config?.spec?.driverSpecDefaults;
+      const defaults = { ...old, controllerPlugin: { ...old?.controllerPlugin, ...retries } };
       const withDefaults = (name: string) => {
         const driver: { readonly spec?: Plugins } | undefined = before[name];
-        const [defaults, own] = [config?.spec?.driverSpecDefaults, driver?.spec];
-        const plugin = (field: keyof Plugins) => ({ [field]: { ...defaults?.[field], ...own?.[field] } });
+        const own = driver?.spec;
+        const plugin = (field: keyof Plugins) => ({ [field]: { ...defaults[field], ...own?.[field] } });
         return { [name]: { ...driver, spec: { ...defaults, ...own, ...plugin("controllerPlugin"), ...plugin("nodePlugin") } } };
       };
       expect(await volumeObjects(bench)).toEqual({
         ...before,
         ...withDefaults("rook-ceph.rbd.csi.ceph.com"),
         ...withDefaults("rook-ceph.cephfs.csi.ceph.com"),
+        "ceph-csi-operator-config": { ...config, spec: { ...config?.spec, driverSpecDefaults: defaults } },
         "rook-ceph-operator-config": { ...settings, data },
         "rook-csi-operator-image-set-configmap": { ...images, data: { ...images?.data, plugin: "quay.io/cephcsi/cephcsi:v3.17.1" } },
       });

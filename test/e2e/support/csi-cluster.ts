@@ -2,7 +2,6 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { csiImages } from "./csi-images.ts";
-import { eventually } from "./eventually.ts";
 import { chart, helm } from "./helm.ts";
 import { kernelNode } from "./kernel-node.ts";
 import { kubectl } from "./kubectl.ts";

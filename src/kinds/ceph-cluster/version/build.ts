@@ -13,7 +13,9 @@ import versionScript from "./version.sh";
 /** The Job that detects the Ceph version in the wanted image, on this node or where a mon may run. Its Pod's termination message has the result. */
 export function versionJob(context: BuildContext, hostname?: string): Named<Job> {
   const labels = appLabels(apps.version, context.namespace);
-  const settings = settingsOf(context, "cmdreporter");
+  const given = settingsOf(context, "cmdreporter").resources;
+  // the daemons may have left little room on their node
+  const resources = hostname === undefined ? given : given && { ...given, requests: { ...given.requests, cpu: "10m", memory: "16Mi" } };
   const { tolerations, affinity } = placementOf(context, "mon");
   const nearMons = {
     tolerations: leaveLostNode(tolerations),
@@ -43,7 +45,7 @@ export function versionJob(context: BuildContext, hostname?: string): Named<Job>
               command: ["/bin/bash", "-c", versionScript],
               env: [imageEnv(context.spec.image)],
               ...lastMessage,
-              ...(settings.resources ? { resources: settings.resources } : {}),
+              ...(resources && { resources }),
             },
           ],
         },

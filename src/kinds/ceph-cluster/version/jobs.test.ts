@@ -11,10 +11,10 @@ const nodeSelectorTerms = [{ matchExpressions: [{ key: "kubernetes.io/hostname",
 const placement = { all: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } } };
 const start = () => createSettledWorld({ nodes: 4, devices, spec: { cephVersion: { image: old, allowUnsupported: true }, placement } });
 
-/** Changes the spec, and runs the passes of five minutes. */
-async function change(world: TestWorld, spec: CephClusterSpec): Promise<void> {
+/** Changes the spec, and runs a pass every 15 s. */
+async function change(world: TestWorld, spec: CephClusterSpec, passes = 20): Promise<void> {
   await world.kube.mergePatch(CephCluster, key, { spec });
-  for (let pass = 0; pass < 20; pass += 1) {
+  for (let pass = 0; pass < passes; pass += 1) {
     await world.reconcile(key);
     await world.clock.advance(15_000);
   }
@@ -47,6 +47,8 @@ const messages = (world: TestWorld) =>
     .map(({ message }) => message)
     .join("\n");
 
+const said = async (world: TestWorld) => JSON.stringify(await world.condition("Progressing"));
+
 describe("the image of a new release", () => {
   test("runs once on each node with daemons, also on a cordoned one, and its Jobs go when the update begins", async () => {
     const world = await start();
@@ -75,6 +77,25 @@ describe("the image of a new release", () => {
     expect(await trialJobs(world)).toEqual([]);
   });
 
+  test("reaches no mon when the node that cannot run it is switched off", async () => {
+    const world = await start();
+    watchTrials(world, "node3");
+    await world.kube.mergePatch(CephCluster, key, {
+      spec: { cephVersion: { image: next }, continueUpgradeAfterChecksEvenIfNotHealthy: true },
+    });
+    for (let pass = 0; pass < 3; pass += 1) {
+      await world.reconcile(key);
+      await world.clock.advance(5000);
+    }
+    await world.kube.mergePatch(Node, { name: "node3" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
+    await world.clock.advance(60_000);
+
+    // the Pod that told the version was on that node too, and goes meanwhile
+    await change(world, {}, 28);
+
+    expect(await said(world)).toContain("2 of 3 have run it; Job rook-ceph-detect-version-node3");
+  });
+
   test("is tried again where another image has run", async () => {
     const world = await start();
     await world.kube.mergePatch(Node, { name: "node3" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
@@ -91,16 +112,15 @@ describe("the image of a new release", () => {
     const world = await start();
     await world.kube.mergePatch(Node, { name: "node3" }, { metadata: { annotations: { [powerAnnotation]: "off" } } });
     await world.clock.advance(60_000);
-    const said = async () => (await world.condition("Progressing"))?.message;
 
     await change(world, { cephVersion: { image: next } });
     expect(await monImages(world)).toEqual([old]);
-    expect(await said()).toContain(
+    expect(await said(world)).toContain(
       "2 of 3 have run it; node3 is not ready; bring it back, or set continueUpgradeAfterChecksEvenIfNotHealthy",
     );
 
     await change(world, { continueUpgradeAfterChecksEvenIfNotHealthy: true });
-    expect(await said()).not.toContain("Trying the image");
+    expect(await said(world)).not.toContain("Trying the image");
   });
 
   test("is not tried with skipUpgradeChecks", async () => {

@@ -12,6 +12,7 @@ import {
   deleteStored,
   isOutdated,
   Job,
+  jobEnd,
   jobRetryMs,
   type Named,
   type Node,
@@ -55,9 +56,12 @@ export async function tryOnNodes(world: World, act: Act, image: CephImage): Prom
     const hostname = hostnameOf(node);
     const wanted = versionJob(context, hostname);
     const { name } = wanted.metadata;
-    const hasRun = named(world.jobs, name).some((job) => job.status?.succeeded && requestedImageOf(job) === image.image);
-    if (hasRun) continue;
+    const job = named(world.jobs, name).find((each) => requestedImageOf(each) === image.image);
+    if (job?.status?.succeeded) continue;
     if (isNodeReady(node)) open.push({ name, hostname, ...(await keepAsking(world, act, wanted, false)) });
+    // a node that has failed to run the image is not just any node that is down
+    else if (job && jobEnd(job, "Failed"))
+      open.push({ name, hostname, trouble: jobTrouble(world, job, versionFields), againMs: jobRetryMs });
     else if (!context.spec.upgrade.continueUnhealthy) down.push(hostname);
   }
   if (open.length + down.length === 0) return undefined;
@@ -70,8 +74,11 @@ export async function tryOnNodes(world: World, act: Act, image: CephImage): Prom
 
 /** Deletes the Jobs of `tryOnNodes`. */
 export async function endTrial(world: World, act: Act): Promise<void> {
-  for (const job of world.jobs) if (job.metadata.name.startsWith(`${names.versionJob}-`)) await remove(act, job);
+  for (const job of world.jobs) if (isTrial(job.metadata.name)) await remove(act, job);
 }
+
+/** Whether a Job of this name is one of `tryOnNodes`. */
+export const isTrial = (name = ""): boolean => name.startsWith(`${names.versionJob}-`);
 
 const remove = (act: Act, job: Stored<Job>) => deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
 

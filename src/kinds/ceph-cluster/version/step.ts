@@ -24,7 +24,7 @@ import { updatedTypes } from "../pods/daemon-types.ts";
 import { versionJob } from "./build.ts";
 import { isNewRelease, otherVersions, refusalOf } from "./decide.ts";
 import { explainVersionRefusal, sayDetecting, sayFaults, sayGoingOn, sayOtherVersions, sayUnchecked, sayUnsupported } from "./explain.ts";
-import { endTrial, keepAsking, tryOnNodes } from "./jobs.ts";
+import { endTrial, isTrial, keepAsking, tryOnNodes } from "./jobs.ts";
 
 /**
  * Detects the Ceph version in the wanted image and decides whether the daemons may update to it. The version comes from the Pod of the
@@ -35,7 +35,8 @@ export async function detectVersion(world: World, act: Act): Promise<StepResult<
   const { found, outcome } = await detect(world, act);
   const daemons = daemonImages(world.deployments, updatedTypes);
   const needsTrial = found !== undefined && isNewRelease(found, daemons) && !world.context.spec.upgrade.skipChecks;
-  if (!needsTrial) await endTrial(world, act);
+  // the version may be unknown only for a moment, because the Pod that told it has gone with its node
+  if (found !== undefined && !needsTrial) await endTrial(world, act);
   const refusal = found && ((await refusalFor(world, act, found)) ?? (needsTrial ? await tryOnNodes(world, act, found) : undefined));
   const target = refusal === undefined ? found : undefined;
   const plan: VersionPlan = { target, types: updatedTypes, daemons, lasting: lastingTypes(updatedTypes, world) };
@@ -174,7 +175,9 @@ function versionOfDaemons(world: World): CephVersion | undefined {
   return undefined;
 }
 
-const podsOf = (world: World): Pod[] => world.pods.filter((pod) => appOf(pod) === apps.version);
+/** A node may have another version under the same tag, so the Pods of a trial do not count. */
+const podsOf = (world: World): Pod[] =>
+  world.pods.filter((pod) => appOf(pod) === apps.version && !isTrial(pod.metadata.labels?.["job-name"]));
 const agents = (world: World, app: string) => world.deployments.filter((d) => appOf(d) === app);
 
 /** Whether an agent runs with the wanted image, which therefore contains its program. */

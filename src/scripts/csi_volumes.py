@@ -1,5 +1,6 @@
 # Reads what Ceph and its CSI drivers have recorded about images and subvolumes. It changes nothing. See ceph/commands/csi-volumes.ts.
-import json, struct
+import json
+import struct
 from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING, Any, Optional
 

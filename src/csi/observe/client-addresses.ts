@@ -1,19 +1,22 @@
 import { BlockList, isIP } from "node:net";
+import { onceFor } from "../../daemons/lookups.ts";
 import type { Node } from "../../kube/index.ts";
 
 const familyOf = (ip: string) => (isIP(ip) === 6 ? "ipv6" : "ipv4");
 
-/** Whether an address is in one of these networks, such as `10.0.0.0/24`. */
-export function isInNetworks(address: string, networks: readonly string[]): boolean {
+/** Returns a test whether an address is in one of these networks, such as `10.0.0.0/24`. */
+export function inNetworks(networks: readonly string[]): (address: string) => boolean {
   const ranges = new BlockList();
   for (const [network = "", length] of networks.map((range) => range.split("/")))
     ranges.addSubnet(network, Number(length), familyOf(network));
-  return isIP(address) !== 0 && ranges.check(address, familyOf(address));
+  return (address) => isIP(address) !== 0 && ranges.check(address, familyOf(address));
 }
 
+const inPodRangesOf = onceFor(({ spec }: Node) => inNetworks(spec?.podCIDRs ?? []));
+
 /** Whether a client with this address is on the node. On its way to Ceph's Pods, a node often has one from the range of its own Pods. */
-export function hasAddress({ spec, status }: Node, address: string): boolean {
-  return status?.addresses?.some((each) => each.address === address) === true || isInNetworks(address, spec?.podCIDRs ?? []);
+export function hasAddress(node: Node, address: string): boolean {
+  return node.status?.addresses?.some((each) => each.address === address) === true || inPodRangesOf(node)(address);
 }
 
 /** The parts of a client's address as Ceph prints it: `10.0.0.1:0/1234`, `cidr:[fd00::]:0/64`. Undefined for that of a daemon, which has a port. */

@@ -2,8 +2,8 @@
 
 import type { FsMount } from "../../../ceph/commands/csi-volumes.ts";
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
-import { hasAddress, isInNetworks, parseClient } from "../../../csi/observe/client-addresses.ts";
-import { onceFor } from "../../../daemons/lookups.ts";
+import { hasAddress, inNetworks, parseClient } from "../../../csi/observe/client-addresses.ts";
+import { lookupBy, onceFor } from "../../../daemons/lookups.ts";
 import type { Node, PersistentVolume, Stored } from "../../../kube/index.ts";
 import { attachedTo } from "./waits.ts";
 
@@ -31,7 +31,7 @@ export function blockedClients(osdMap: OsdMap | undefined, node: Node): Blocked[
 
 /** The entries that refuse all clients with an address of the node, as the drivers add them to fence it. */
 export function fencesOf(osdMap: OsdMap | undefined, node: Node): Blocked[] {
-  const coversNode = ({ ip, nonce }: Blocked) => node.status?.addresses?.some(({ address }) => isInNetworks(address, [`${ip}/${nonce}`]));
+  const coversNode = ({ ip, nonce }: Blocked) => node.status?.addresses?.some(({ address }) => inNetworks([`${ip}/${nonce}`])(address));
   return (osdMap === undefined ? [] : blockedIn(osdMap)).filter(
     (each) => each.scope !== "client" && (hasAddress(node, each.ip) || (each.scope === "range" && coversNode(each))),
   );
@@ -48,6 +48,8 @@ export function rootOf({ spec }: PersistentVolume): string | undefined {
   return isPlain && !isForReaders ? (subvolumePath ?? rootPath)?.replace(/(.)\/+$/, "$1") : undefined;
 }
 
+const withRoot = lookupBy(({ root }: FsMount) => root);
+
 /**
  * The nodes to which a volume is attached, and which have no session for it. A session may have a name and an address that Kubernetes does
  * not know, so nodes count only if there are too few sessions, and no more of them than are missing.
@@ -55,7 +57,7 @@ export function rootOf({ spec }: PersistentVolume): string | undefined {
 export function nodesWithoutSession(nodes: readonly Stored<Node>[], volume: PersistentVolume, mounts: readonly FsMount[]): Stored<Node>[] {
   const root = rootOf(volume);
   if (root === undefined) return [];
-  const own = mounts.filter((mount) => mount.root === root);
+  const own = withRoot(mounts, root);
   const attached = attachedTo(nodes, volume);
   const isOf = (node: Node, { hostname, address }: FsMount) =>
     [node.metadata.name, node.metadata.labels?.["kubernetes.io/hostname"]].includes(hostname) || isOn(node, address);

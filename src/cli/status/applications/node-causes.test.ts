@@ -41,6 +41,19 @@ describe("a Pod that cannot mount", () => {
     ]);
   });
 
+  test("after a reboot is found by its event, although it is still Running", async () => {
+    const { addPod, setStatus, tell, timeAt, look } = await applicationScene();
+    const pod = await addPod("app-0", "db", { phase: "Running" });
+    const setSandbox = (status: string) =>
+      setStatus(Pod, pod, { conditions: [{ type: "PodReadyToStartContainers", status, lastTransitionTime: timeAt(300) }] });
+    await tell(pod, "FailedMount", unmounted(hanging));
+    await setSandbox("False");
+    expect(problemsOf(await look())).toMatchObject([{ code: "DriverHangs", since: new Date(timeAt(300)).toISOString() }]);
+
+    await setSandbox("True");
+    expect(summariesOf(await look())).toEqual([]);
+  });
+
   test("is on its way while the kubelet changes the owner of its files", async () => {
     const { addPod, tell, look } = await applicationScene();
     const folder = "/var/lib/kubelet/pods/1/volumes/kubernetes.io~csi/pvc-block/mount";

@@ -26,6 +26,7 @@ import {
   nameOnNodes,
   pathOf,
   patience,
+  podsInEvents,
   podWaits,
   usesClaim,
   volumeOf,
@@ -62,10 +63,11 @@ export interface Around {
   readonly operatorNamespace: string;
 }
 
-/** The most claims, images or Secrets that get a request of their own. */
+/** The most claims, Pods, images or Secrets that get a request of their own. */
 const mostAsked = 20;
 /** Milliseconds for each answer of Ceph, whose clients hang in just those cases in which applications do. */
 const timeoutMs = 3000;
+const ofEvents = "the errors of claims and Pods";
 /** What the driver says of an image with another watcher. */
 export const inUsePattern = /is still being used/;
 
@@ -114,9 +116,7 @@ async function reach(look: Look, { mons }: Around): Promise<Ceph | undefined> {
 }
 
 async function observeWaits(look: Look, csi: CsiObjects): Promise<Pick<Applications, "subject" | "waits">> {
-  const selection = look.subject === undefined ? { fields: { "status.phase": "Pending" } } : { namespace: look.subject.namespace };
-  const isNeeded = look.subject !== undefined || csi.volumes.length > 0;
-  const listed = (isNeeded ? await read(look, look.kube.list(Pod, selection), "whether Pods can mount their volumes") : undefined) ?? [];
+  const listed = await observePods(look, csi);
   const subject = look.subject && withParts(look.subject, listed);
   const claims = subject === undefined ? csi.claims : csi.claims.filter((claim) => subject.claims.includes(pathOf(claim)));
   const now = look.clock.now();
@@ -128,6 +128,23 @@ async function observeWaits(look: Look, csi: CsiObjects): Promise<Pick<Applicati
   const events = await eventsAbout(look, begun);
   const waits = begun.flatMap((wait) => withEvents(wait, wait.stage === "release" ? [] : events) ?? []);
   return { subject, waits: subject === undefined ? waits.filter((wait) => isOverdue(wait, now)) : waits };
+}
+
+/** The Pods in the subject's namespace, or else those that may wait for a volume. No selector finds a Running one that does, but its events do. */
+async function observePods(look: Look, csi: CsiObjects): Promise<Stored<Pod>[]> {
+  const { kube, subject } = look;
+  const unchecked = "whether Pods can mount their volumes";
+  if (subject !== undefined) return (await read(look, kube.list(Pod, { namespace: subject.namespace }), unchecked)) ?? [];
+  if (csi.volumes.length === 0) return [];
+  const [pending, events = []] = await Promise.all([
+    read(look, kube.list(Pod, { fields: { "status.phase": "Pending" } }), unchecked),
+    read(look, kube.list(Event, { fields: { reason: "FailedMount" } }), ofEvents),
+  ]);
+  if (pending === undefined) return [];
+  const known = new Set(pending.map(pathOf));
+  const others = podsInEvents(csi, events, look.clock.now()).filter(({ namespace, name }) => !known.has(`${namespace}/${name}`));
+  const found = await Promise.all(others.slice(0, mostAsked).map((key) => read(look, kube.get(Pod, key), unchecked)));
+  return [...pending, ...found.flatMap((pod) => pod ?? [])];
 }
 
 function withParts(subject: Subject, all: readonly Stored<Pod>[]): Applications["subject"] {
@@ -146,9 +163,7 @@ async function eventsAbout(look: Look, waits: readonly Wait[]): Promise<Event[]>
     const selectors = [{ type: "Warning", "involvedObject.fieldPath": "" }, ...(kind === "Pod" ? [{ reason: "Pulling" }] : [])];
     return selectors.map((fields) => look.kube.list(Event, { ...where, fields: { "involvedObject.kind": kind, ...fields } }));
   });
-  return (await Promise.all(requests.map((request) => read(look, request, "the errors of claims and Pods")))).flatMap(
-    (found = []) => found,
-  );
+  return (await Promise.all(requests.map((request) => read(look, request, ofEvents)))).flatMap((found = []) => found);
 }
 
 /** The Secret that a class names for one use, as `namespace/name`; undefined if it has none, or another one for each claim. */

@@ -1,7 +1,7 @@
 // Which claims, Pods and volumes of the cluster wait for something, and which errors Kubernetes has about them.
 
 import type { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
-import { lookupBy, named } from "../../../daemons/lookups.ts";
+import { lookupBy, named, onceFor } from "../../../daemons/lookups.ts";
 import { timeOf } from "../../../daemons/pod/pods.ts";
 import type { Event, KubeObject, Node, PersistentVolume, PersistentVolumeClaim, Pod, Stored } from "../../../kube/index.ts";
 import type { CsiObjects } from "../observe-csi.ts";
@@ -41,6 +41,8 @@ export interface Wait {
 export const patience = { failingMs: 60_000, silentMs: 180_000 } as const;
 /** Milliseconds before an object's newest warning in which the others still count. Kubernetes repeats an event at least every 5 minutes. */
 const togetherMs = 600_000;
+/** Characters of an event that are read. Whoever may write one chooses its length, and so the time that patterns take. */
+const longestMessage = 2000;
 const volumeReasons = /^(FailedMount|FailedAttachVolume|FailedMapVolume|VolumePermissionChangeInProgress|FileSystemResizeFailed)$/;
 
 /** `namespace/name` */
@@ -72,10 +74,16 @@ export const usesClaim = (pod: Pod, claimPath: string): boolean => claimsOf(pod)
 /** The name of a volume in the status of a Node. */
 export const nameOnNodes = ({ spec }: PersistentVolume): string => `kubernetes.io/csi/${spec?.csi?.driver}^${spec?.csi?.volumeHandle}`;
 
+const attachmentsOf = onceFor((nodes: readonly Stored<Node>[]) =>
+  Map.groupBy(
+    nodes.flatMap((node) => (node.status?.volumesAttached ?? []).map(({ name }) => ({ name, node }))),
+    ({ name }) => name,
+  ),
+);
+
 /** The nodes to which a volume is attached. */
 export function attachedTo(nodes: readonly Stored<Node>[], volume: PersistentVolume): Stored<Node>[] {
-  const name = nameOnNodes(volume);
-  return nodes.filter(({ status }) => status?.volumesAttached?.some((each) => each.name === name));
+  return (attachmentsOf(nodes).get(nameOnNodes(volume)) ?? []).map(({ node }) => node);
 }
 
 /** The claims that are Pending, Lost, being enlarged or being deleted. With `isAsked`, also one whose StorageClass is nobody's. */
@@ -130,7 +138,7 @@ export function volumeWaits({ volumes }: CsiObjects): Wait[] {
 /** One wait for each of the cluster's volumes of a Pod. */
 export function podWaits(csi: CsiObjects, pod: Stored<Pod>, stage: "mount" | "use"): Wait[] {
   const scheduled = pod.status?.conditions?.find(({ type }) => type === "PodScheduled")?.lastTransitionTime;
-  const since = stage === "use" ? undefined : timeOf(scheduled ?? pod.metadata.creationTimestamp);
+  const since = stage === "use" ? undefined : timeOf(sandboxOf(pod)?.lastTransitionTime ?? scheduled ?? pod.metadata.creationTimestamp);
   return claimsOf(pod).flatMap(({ path }) => {
     const volume = volumeOf(csi, path);
     const driver = volume?.spec?.csi?.driver;
@@ -138,12 +146,30 @@ export function podWaits(csi: CsiObjects, pod: Stored<Pod>, stage: "mount" | "us
   });
 }
 
+const sandboxOf = ({ status }: Pod) => status?.conditions?.find(({ type }) => type === "PodReadyToStartContainers");
+
 /** Whether a Pod has a node, and may lack a volume there. The kubelet mounts all of them before it creates the sandbox or pulls an image. */
-export function isMounting({ metadata, spec, status }: Pod): boolean {
-  const hasSandbox = status?.conditions?.some((each) => each.type === "PodReadyToStartContainers" && each.status === "True") === true;
+export function isMounting(pod: Pod): boolean {
+  const { metadata, spec, status } = pod;
+  if (!spec?.nodeName || metadata.deletionTimestamp !== undefined) return false;
+  // a Pod keeps this phase through a reboot of its node
+  if (status?.phase === "Running") return sandboxOf(pod)?.status === "False";
   const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   const haveNotBegun = containers.every(({ state }) => ["ContainerCreating", "PodInitializing"].includes(state?.waiting?.reason ?? ""));
-  return status?.phase === "Pending" && Boolean(spec?.nodeName) && metadata.deletionTimestamp === undefined && !hasSandbox && haveNotBegun;
+  return status?.phase === "Pending" && sandboxOf(pod)?.status !== "True" && haveNotBegun;
+}
+
+/** When an event last happened, in milliseconds since 1970. */
+export const lastTimeOf = ({ series, lastTimestamp, eventTime, metadata }: Event): number =>
+  timeOf(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp) ?? 0;
+
+/** The Pods of which a kubelet has lately said that it cannot mount one of the cluster's volumes. */
+export function podsInEvents({ volumes }: CsiObjects, events: readonly Event[], now: number): { namespace: string; name: string }[] {
+  const isOwn = ({ message = "" }: Event) => named(volumes, volumeIn(message)).length > 0;
+  const pods = events
+    .filter((event) => now - lastTimeOf(event) < togetherMs && isOwn(event))
+    .flatMap(({ involvedObject: { namespace, name } }) => (namespace && name ? { namespace, name } : []));
+  return [...new Map(pods.map((pod) => [`${pod.namespace}/${pod.name}`, pod])).values()];
 }
 
 const about = lookupBy(({ involvedObject }: Event) => involvedObject.uid);
@@ -152,10 +178,7 @@ const about = lookupBy(({ involvedObject }: Event) => involvedObject.uid);
 export function withEvents(wait: Wait, events: readonly Event[]): Wait | undefined {
   const all = about(events, wait.object.metadata.uid)
     .filter(({ reason }) => reason !== "FailedScheduling")
-    .map(({ reason = "", message = "", series, lastTimestamp, eventTime, metadata }) => {
-      const at = timeOf(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp) ?? 0;
-      return { reason, message, at };
-    })
+    .map((event) => ({ reason: event.reason ?? "", message: event.message?.slice(0, longestMessage) ?? "", at: lastTimeOf(event) }))
     .sort((a, b) => b.at - a.at);
   const recent = all.filter(({ at }) => (all[0]?.at ?? 0) - at < togetherMs);
   if (wait.pod === undefined) return { ...wait, failures: [...recent, ...wait.failures] };
@@ -165,10 +188,16 @@ export function withEvents(wait: Wait, events: readonly Event[]): Wait | undefin
   return waitsForOther || (hasMountedAll && !volumeReasons.test(all[0]?.reason ?? "")) ? undefined : { ...wait, failures };
 }
 
-/** A kubelet names a volume by its PersistentVolume, by its folder, or by the names that the Pod has for those that it lacks. */
+/** The PersistentVolume that a kubelet's message names, by itself or in a folder. */
+function volumeIn(message: string): string | undefined {
+  const [, quoted, folder] = /for volume "([^"]{1,253})"|^Setting volume ownership for \S+~csi\/([^/]+)/.exec(message) ?? [];
+  return quoted ?? folder;
+}
+
+/** Without a PersistentVolume, a message may have the Pod's own names for the volumes that it lacks. */
 function isAboutVolume(message: string, { pod, volume, claimPath }: Wait): boolean {
-  const [, quoted, folder] = /for volume "([^"]+)"|^Setting volume ownership for \S+~csi\/([^/]+)/.exec(message) ?? [];
-  if ((quoted ?? folder) !== undefined) return (quoted ?? folder) === volume?.metadata.name;
+  const name = volumeIn(message);
+  if (name !== undefined) return name === volume?.metadata.name;
   const unmounted = /unmounted volumes=\[([^\]]*)\]/.exec(message)?.[1]?.split(" ");
   return (
     unmounted === undefined ||

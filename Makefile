@@ -84,6 +84,11 @@ e2e-csi: image ## runs the tests of test/e2e/csi, the quick start and mounted vo
 	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
 	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns=test/e2e/csi/$(T)
 
+.PHONY: e2e-rook
+e2e-rook: dist/main.mjs cluster ## recovers a cluster under the real operator of Rook, whose manifests and image are in the folder ROOK=…
+	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
+	  --testPathIgnorePatterns=/node_modules/ --testPathPatterns=test/e2e/long/recover-under-rook
+
 .PHONY: chaos
 chaos: ## runs real faults on the real test cluster, during a roll-out and under a client that writes; MINUTES=30, SEED=7 repeats a sequence
 	@CHAOS_MINUTES=$(or $(MINUTES),30) CHAOS_SEED=$(or $(SEED),$$RANDOM) $(MAKE) --no-print-directory e2e-all T=long/chaos.test

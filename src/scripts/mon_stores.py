@@ -99,6 +99,10 @@ def osds_in(osdmap: Json) -> list[Json]:
     return [{"id": osd["osd"], "uuid": osd["uuid"], "isIn": bool(osd["in"]), "isUp": bool(osd["up"])} for osd in osdmap["osds"]]
 
 
+def pools_in(osdmap: Json) -> list[Json]:
+    return [{"name": pool["pool_name"], **pool.get("application_metadata", {}).get("cephfs", {})} for pool in osdmap["pools"]]
+
+
 def facts_of(copy: str) -> Json:
     """What a store knows; see `MonStore` in src/cli/recover/node-program.ts."""
 
@@ -118,6 +122,7 @@ def facts_of(copy: str) -> Json:
         "createdAt": osdmap["created"],
         "changedAt": osdmap["modified"],
         "osds": osds_in(osdmap),
+        "pools": pools_in(osdmap),
         "isStretched": bool(osdmap.get("stretch_mode", {}).get("stretch_mode_enabled")),
     }
 

@@ -35,6 +35,7 @@ from .mon_stores import (
     osdmap_of,
     osds_in,
     passphrases_in,
+    pools_in,
     require_room,
     require_whole,
     running_alone,
@@ -341,7 +342,7 @@ def collect(request: Json) -> Json:
         with tarfile.open(fileobj=packed, mode="w:gz") as archive:
             archive.add(store, arcname=".")
         osdmap = osdmap_of(store)
-    pools = [{"name": pool["pool_name"], **pool.get("application_metadata", {}).get("cephfs", {})} for pool in osdmap["pools"]]
+    pools = pools_in(osdmap)
     return {"maps": base64.b64encode(packed.getvalue()).decode(), "osds": osds_in(osdmap), "createdAt": osdmap["created"], "pools": pools}
 
 

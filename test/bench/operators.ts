@@ -1,11 +1,10 @@
 // `make bench`: runs Jackdaw and other operators of Rook's API in turns, each time on a new cluster, and prints the medians and their
 // ratios. It judges nothing. docs/performance.md explains OTHERS, ONLY and RUNS.
 
-import { existsSync, readdirSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
-import { eventually } from "../e2e/support/eventually.ts";
+import { join } from "node:path";
 import { kubectl } from "../e2e/support/kubectl.ts";
 import { namespace, operator } from "../e2e/support/operator.ts";
+import { installOperator, type OtherOperator, operatorFolder, operatorIn } from "../e2e/support/other-operator.ts";
 import { testCluster, top } from "../e2e/support/test-cluster.ts";
 import { addServices, pauses, throughput } from "./applications.ts";
 import { atRest, bringUp, restart } from "./bring-up.ts";
@@ -13,14 +12,7 @@ import { disturbances, drain, update } from "./disturbances.ts";
 import { type Figures, figuresTable } from "./figures.ts";
 import { runsAsked } from "./runs.ts";
 
-/** An operator whose Deployment, account and namespace have Rook's names. Its manifests are applied in this order. */
-interface Contender {
-  readonly name: string;
-  readonly images: readonly string[];
-  readonly manifests: readonly string[];
-}
-
-const jackdaw: Contender = {
+const jackdaw: OtherOperator = {
   name: "Jackdaw",
   images: [testCluster.operatorImage],
   manifests: ["crds.yaml", "csi-crds.yaml", "common.yaml", "operator.yaml"].map((file) => join(top, "manifests", file)),
@@ -42,22 +34,11 @@ function refuse(problem: string): never {
   return process.exit(2);
 }
 
-function contenderIn(folder: string): Contender {
-  const files = existsSync(folder) ? readdirSync(folder).toSorted() : [];
-  const ending = (end: string) => files.filter((file) => file.endsWith(end)).map((file) => resolve(folder, file));
-  const [images, manifests] = [ending(".tar"), ending(".yaml")];
-  if (images.length === 0 || manifests.length === 0)
-    refuse(`OTHERS names "${folder}"; give a folder with an operator's manifests (*.yaml) and the archive of its image (*.tar)`);
-  return { name: basename(resolve(folder)), images, manifests };
-}
+const contenderIn = (folder: string) => operatorIn(folder) ?? refuse(`OTHERS names "${folder}"; give ${operatorFolder}`);
 
-async function install({ images, manifests }: Contender): Promise<void> {
-  for (const image of images) await testCluster.loadImage(image);
-  // the API server needs a moment before it serves the kinds of an earlier file
-  for (const file of manifests)
-    await eventually(`${file} is applied`, () => kubectl(["apply", "--server-side", "-f", file]), { seconds: 10 });
+async function install(contender: OtherOperator): Promise<void> {
   // process 1 of a container misses a SIGTERM that comes before its handler. It would be killed later, and its Lease would delay the bring-up
-  await operator.available();
+  await installOperator(contender);
   // no disturbance hits node1, so none hits one operator by chance and spares another
   const onNode1 = { spec: { template: { spec: { nodeSelector: { "kubernetes.io/hostname": "node1" } } } } };
   await kubectl(["patch", "-n", namespace, "deployment/rook-ceph-operator", "-p", JSON.stringify(onNode1)]);

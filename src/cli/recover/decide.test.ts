@@ -10,6 +10,7 @@ const store = (name: string, more: Partial<Located<MonStore>> = {}): Located<Mon
   ...{ name, place: "node1", state: "stopped", fsid: "old", mons: { a: "10.0.0.1", b: "10.0.0.2", c: "10.0.0.3" } },
   ...{ version: 900, osdEpoch: 50, osds: mapped, isStretched: false, preparedBy: "", ...more },
 });
+const alone = { preparedBy: "this", mons: { d: "10.0.0.1" } };
 const closed = (id: number, more = {}) => ({ id, uuid: `u${id}`, fsid: "old", place: "node1", ...more });
 const damaged = [{ name: "b", place: "node2", state: "stopped", unreadable: "bad checksum" }] as const;
 const usual: Survey = {
@@ -64,9 +65,7 @@ describe("a store counts only", () => {
 
   test("if it is whole, also one that this recovery has prepared", () => {
     expect(outcome({ stores: [broken("a"), store("b")] })).toBe("restore old from b as d");
-    expect(outcome({ stores: [broken("d", { preparedBy: "this" }), store("b")], folders: ["d"], recovery: "this" })).toMatch(
-      /from b as e$/,
-    );
+    expect(outcome({ stores: [broken("d", alone), store("b")], folders: ["d"], recovery: "this" })).toMatch(/from b as e$/);
     expect(outcome({ stores: [broken("a")] })).toMatch(/cannot read that of mon a on node1; .* --rebuild$/);
     expect(outcome({ stores: [broken("a")] }, { mayRebuild: true })).toBe("rebuild old from 0,1 as d");
     expect(outcome({ stores: [broken("a", { state: "inQuorum" })] }, { mayRebuild: true })).toMatch(/stops no mon that is in quorum/);
@@ -164,9 +163,19 @@ describe("the store", () => {
   });
 
   test("is the one that this recovery has prepared, but not that of an earlier one", () => {
-    const found = { stores: [store("a"), store("d", { preparedBy: "this" })], folders: ["a", "d"] };
+    const found = { stores: [store("a"), store("d", alone)], folders: ["a", "d"] };
     expect(outcome({ ...found, recovery: "this" })).toBe("restore old from d as d");
     expect(outcome({ ...found, recovery: "later" })).toBe("restore old from a as e");
+  });
+
+  test("is not the prepared one if an operator has run since", () => {
+    const after = (prepared: object, former: object, osds = usual.osds) =>
+      outcome({ stores: [store("a", former), store("d", { ...alone, ...prepared })], folders: ["a", "d"], recovery: "this", osds });
+    const ahead = [osd(0), osd(1, { epoch: 51 })];
+    expect(after({ mons: { d: "10.0.0.1", e: "10.0.0.5" }, version: 901 }, {})).toBe("restore old from d as f");
+    expect(after({}, { state: "inQuorum" })).toBe("identity old from a");
+    expect(after({}, { osdEpoch: 51 }, ahead)).toBe("restore old from a as e");
+    expect(after({ state: "inQuorum" }, {}, ahead)).toBe("restore old from d as d");
   });
 
   test("stays as it is while its mon is in quorum", () => {

@@ -113,8 +113,10 @@ export function decide(found: Survey, choices: Choices): Decision {
   const stores = storesOf(survey, fsid);
   const whole = stores.filter(({ damage }) => damage === undefined);
   const usable = whole.filter((store) => !isDiscarded(store, choices));
+  const kept = survey.osds.filter((osd) => !isLeftOut(osd, choices));
   const prepared = usable.find(({ preparedBy }) => preparedBy === survey.recovery);
-  if (prepared !== undefined) return { type: "restore", ...cluster, store: prepared, name: prepared.name };
+  if (prepared !== undefined && !isOvertaken(prepared, whole, kept))
+    return { type: "restore", ...cluster, store: prepared, name: prepared.name };
 
   const judge = (store: Located<MonStore>) => compare(store, { ...survey, hidden: hiddenOsds(survey, fsid) }, choices);
   const asItIs = (store: Located<MonStore>): Decision => {
@@ -132,7 +134,6 @@ export function decide(found: Survey, choices: Choices): Decision {
   if (untried.length > 0) return refuse({ type: "noRoom", stores: untried });
   if (stores[0]?.isStretched === true) return refuse({ type: "stretched" });
   const [successor] = successors;
-  const kept = survey.osds.filter((osd) => !isLeftOut(osd, choices));
   if (successor !== undefined && !choices.mayRebuild)
     return refuse({ type: "storeOfSuccessor", store: successor, osds: eldersOf(successor, kept) });
 
@@ -154,6 +155,14 @@ export function decide(found: Survey, choices: Choices): Decision {
   if (refusals.length > 0) return { refusals };
   const source = stores.find((each) => !isDiscarded(each, choices) && (each.saved?.users.length ?? 0) > 0);
   return { type: "rebuild", ...cluster, osds: kept, hidden: hiddenOsds(survey, fsid), source, node: survey.monNode, name };
+}
+
+/** Whether an operator has run since an interrupted run prepared this store: it has added mons to it, or has started the former ones. */
+function isOvertaken(prepared: MonStore, stores: readonly MonStore[], osds: readonly FoundOsd[]): boolean {
+  const hasRival = stores.some((store) => store !== prepared && store.state === "inQuorum");
+  // the OSDs may be a moment ahead of a mon that serves them
+  const isStale = prepared.state !== "inQuorum" && isBehind(prepared, osds);
+  return Object.keys(prepared.mons).length > 1 || hasRival || isStale;
 }
 
 /** What is known before the OSDs stop. The survey has only this cluster's OSDs. */

@@ -2,6 +2,7 @@ import { names, passphraseName } from "../../kinds/ceph-cluster/for-recovery.ts"
 import { type Located, newerThan } from "./compare.ts";
 import { isAtItsAddress, lastMapOf, type Plan, type Refusal, type Survey } from "./decide.ts";
 import type { DamagedStore, FoundOsd, MonStore } from "./node-program.ts";
+import type { Rook } from "./recovery.ts";
 import { newestOf, type Sources } from "./saved.ts";
 
 const sayStore = ({ name, place }: Located<{ readonly name: string }>) => `mon ${name} on ${place}`;
@@ -59,7 +60,7 @@ export function explainLost(sources: Sources & { readonly store: Located<MonStor
           "settings that were made with `ceph fs set` or `ceph mgr module enable` and are not in your objects",
         ]
       : [
-          "Ceph's users, except those of OSDs, and of daemons and CSI whose Secrets exist",
+          "Ceph's users, except those of OSDs; the operator creates those of daemons and CSI again",
           "settings that were made with `ceph config set` or `ceph fs set` and are not in your objects",
           "config-key: the dashboard's users, access to mirror peers, and the passphrases of encrypted disks of nodes",
         ];
@@ -144,6 +145,15 @@ export function explainPlan(plan: Plan, { stores }: Pick<Survey, "stores">, back
         "Mounted volumes stop working until their Pods restart.",
       ];
   }
+}
+
+/** What the user agrees to in addition, if the operator is Rook's. */
+export function explainRook(rook: Rook | undefined): string[] {
+  if (rook === undefined) return [];
+  return [
+    `It first stops Rook's operator in namespace ${rook.namespace}, for all its clusters, and starts it again when the recovery is finished.`,
+    "By going on, also with --yes, you confirm that you have SUSPENDED Flux, Argo CD and whatever else would start that operator.",
+  ];
 }
 
 /** The OSDs' maps do not show whether another mon had later keys or settings. */

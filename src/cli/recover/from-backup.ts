@@ -4,6 +4,7 @@ import { countKinds } from "../backup/contents.ts";
 import type { Backup } from "../backup/format.ts";
 import { claimsWithOtherVolumes, createMissing, type Missing, missingObjects, savedOf } from "../backup/restore-objects.ts";
 import type { Survey } from "./decide.ts";
+import { explainRook } from "./explain.ts";
 import type { OnNode } from "./node-program.ts";
 import { passphraseIn, passphraseKey, type Site } from "./observe.ts";
 import { awaitNo, RecoveryError, type RecoveryOptions, type RecoveryTools } from "./recovery.ts";
@@ -39,8 +40,9 @@ export async function restoreClaims(tools: RecoveryTools, backup: Backup, isDryR
   if (claims.length === 0) return true;
   const wanted = [...claims, ...missing.flatMap(({ kind, object }) => (kind === PersistentVolume && isOf(claims, object) ? [object] : []))];
   say(`To read the mons and OSDs on claims, the command will first pause the operator, and create from the backup: ${countKinds(wanted)}`);
+  for (const line of explainRook(tools.rook)) say(line);
   if (isDryRun || !(await confirm())) return false;
-  await pause(kube, { namespace: backup.namespace, backup });
+  await pause(tools, { namespace: backup.namespace, backup });
   await createMissing(
     kube,
     missing.filter(({ object }) => wanted.includes(object)),

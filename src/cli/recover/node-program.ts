@@ -42,6 +42,7 @@ export interface MonStore extends MonFolder {
   /** Why a copy could not be read to its end, or no mon starts on one. */
   readonly damage?: string;
   readonly osds: readonly MappedOsd[];
+  readonly pools?: readonly TaggedPool[];
   readonly isStretched: boolean;
   /** The uid of the recovery that made it; empty for other stores. */
   readonly preparedBy: string;

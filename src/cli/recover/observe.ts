@@ -23,7 +23,7 @@ import {
   Deployment,
   Node,
   PersistentVolume,
-  Pod,
+  type Pod,
   Secret,
   Service,
   type Stored,
@@ -125,10 +125,10 @@ export async function siteOf(kube: StoredReader, cluster: Stored<CephCluster>, o
   };
 }
 
-/** The mons that Kubernetes cannot stop, each with the way on. Two mons on nodes that are only cut off would go on as a second cluster. */
-export async function unstoppableMons(kube: StoredReader, namespace: string): Promise<string[]> {
+/** Those of the Pods that Kubernetes cannot stop, each with the way on. Two mons on nodes that are only cut off would go on as a second cluster. */
+export async function unstoppable(kube: StoredReader, pods: readonly Stored<Pod>[]): Promise<string[]> {
   const ready = (await kube.list(Node)).filter(isNodeReady).map(({ metadata }) => metadata.name);
-  return (await kube.list(Pod, { namespace, labels: appLabels(apps.mon, namespace) }))
+  return pods
     .filter(({ spec }) => spec?.nodeName !== undefined && !ready.includes(spec.nodeName))
     .map(
       ({ metadata, spec }) =>

@@ -175,33 +175,45 @@ describe("a second run", () => {
   });
 });
 
-describe("with Rook's operator", () => {
-  const operator = (home: string, image: string, replicas = 1): Deployment => {
-    const labels = { app: "rook-ceph-operator" };
-    const containers = [{ name: "operator", image, readinessProbe: { httpGet: { path: "/readyz", port: 8081 } } }];
-    const spec = { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
-    return { apiVersion: "apps/v1", kind: "Deployment", metadata: { namespace: home, name: "rook-ceph-operator" }, spec };
-  };
-  const rook = "docker.io/rook/ceph:v1.20.6";
+describe("what only stopped OSDs would show", () => {
+  const later = /^Unless the cluster has changed since its last readable map, .* then refuse: /;
+  const pools = [{ name: "meta", metadata: "shared" }];
 
-  test.each([
-    ["that runs", operator(namespace, rook)],
-    ["that is stopped", operator(namespace, rook, 0)],
-    ["in another namespace", operator("default", rook)],
-  ])("%s, the command refuses before it looks at a node", async (_how, deployment) => {
-    const scene = await withoutStores();
-    await scene.world.kube.create(Deployment, deployment);
+  test("is refused at once if a damaged store has their map, and is a warning if its map is older", async () => {
+    const scene = await createRecoveryScene();
+    const osds = [0, 1, 2, 7].map((id) => ({ id, uuid: `u${id}`, isIn: true, isUp: true }));
+    changeStores(scene, { damage: "Corruption", osds, pools });
+    for (const node of hostnames.map(scene.node)) node.areRunning = true;
+    await expect(scene.run({ mayRebuild: true })).rejects.toThrow(/--without osd.7\n.*--without fs.shared$/);
+    expect(scene.writes).toEqual([]);
 
-    for (const isDryRun of [true, false]) await expect(scene.run({ isDryRun })).rejects.toThrow(/is Rook's, .* docs\/disasters.md/);
-    expect([scene.said, scene.writes]).toEqual([[], []]);
+    changeStores(scene, { osdEpoch: 49 });
+    expect(await scene.run({ mayRebuild: true })).toBe(true);
+    expect(scene.said.filter((line) => later.test(line))).toHaveLength(2);
   });
 
-  test("for another namespace, the command works", async () => {
+  test("is a warning by the map of a backup", async () => {
     const scene = await withoutStores();
-    for (const each of [operator("default", rook), operator(namespace, "jackdaw/operator:dev")])
-      await scene.world.kube.create(Deployment, each);
-    expect(await scene.run({ isDryRun: true })).toBe(true);
+    const backup = await backupOf(scene.world);
+    const tagged = [{ pool_name: "meta", application_metadata: { cephfs: { metadata: "shared" } } }];
+    const osds = [0, 7].map((osd) => ({ osd, uuid: `u${osd}`, in: 1, up: 1 }));
+    const osd = { epoch: 9, created: "2025-02-01T00:00:00Z", osds, pools: tagged };
+
+    await scene.run({ isDryRun: true, backup: { ...backup, maps: { ...backup.maps, osd } } });
+
+    expect(scene.said.filter((line) => later.test(line)).map((line) => line.split(" ").at(-1))).toEqual([
+      "osd.u1,osd.u2",
+      "osd.7",
+      "fs.shared",
+    ]);
   });
+});
+
+test("a rebuild names an OSD on a dead node before the others stop", async () => {
+  const scene = await withoutStores();
+  const conditions = [{ type: "Ready", status: "Unknown" }];
+  await scene.world.kube.mergePatch(Node, { name: "node1" }, { status: { conditions } }, { subresource: "status" });
+  await expect(scene.run({ without: ["node1", "osd.0"] })).rejects.toThrow(/Pod rook-ceph-osd-0-\S+ may still run/);
 });
 
 describe("the command says that mounted volumes do not return", () => {

@@ -1,40 +1,33 @@
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
+import { unsupportedDaemons } from "../../daemons/unsupported-daemons.ts";
 import { sayRefusal } from "../../kinds/ceph-cluster/for-recovery.ts";
-import { Deployment, keyOf, Lease, namespaceOf, type Stored, type StoredKube } from "../../kube/index.ts";
+import { Deployment, type Stored, type StoredKube } from "../../kube/index.ts";
 import { takeOverRefusal } from "../../reconcile/cluster/take-over-refusal.ts";
-import { isJackdaw, operatorName } from "../connect.ts";
-import { RecoveryError } from "./recovery.ts";
+import type { RecoveryTools } from "./recovery.ts";
 
-const daemonsIn = (kube: StoredKube, namespace: string) => kube.list(Deployment, { namespace, labels: { rook_cluster: namespace } });
+/** The Deployments of a namespace's cluster. */
+export const daemonsIn = (kube: StoredKube, namespace: string): Promise<Stored<Deployment>[]> =>
+  kube.list(Deployment, { namespace, labels: { rook_cluster: namespace } });
 
-const operatorNamespaceOf = (daemons: readonly Stored<Deployment>[], namespace: string) =>
-  daemons.find(isMonDeployment)?.metadata.labels?.["rook.io/operator-namespace"] ?? namespace;
-
-/**
- * Checks that the namespace is not Rook's, which ignores the pause and would undo the command's work.
- *
- * @throws RecoveryError
- */
-export async function requireNoRook(kube: StoredKube, namespace: string): Promise<void> {
-  const operators = await kube.list(Deployment, { fields: { "metadata.name": operatorName } });
-  const home = operatorNamespaceOf(await daemonsIn(kube, namespace), namespace);
-  // next to an operator of Jackdaw, one of Rook in a third namespace may serve only its own
-  const isResponsible = (operator: Stored<Deployment>) => [home, namespace].includes(namespaceOf(operator)) || !operators.some(isJackdaw);
-  for (const rook of operators.filter((each) => !isJackdaw(each) && isResponsible(each))) {
-    // a Lease shows an operator of Jackdaw that runs outside Kubernetes
-    const hasJackdaw = operators.some(isJackdaw) || (await kube.get(Lease, keyOf(rook))) !== undefined;
-    if (rook.spec?.replicas === 0 && hasJackdaw) continue;
-    throw new RecoveryError(
-      `the operator in namespace ${namespaceOf(rook)} is Rook's, and this command works only with Jackdaw's; it has changed nothing; suspend GitOps, replace the operator as "With Rook as the operator" in docs/disasters.md describes, and run the command again; Rook can have the cluster back afterwards`,
-    );
-  }
+/** Where the operator of these daemons runs. An interrupted run may have left none of the mons. */
+export function operatorNamespaceOf(daemons: readonly Stored<Deployment>[], namespace: string): string {
+  const labels = [...daemons.filter(isMonDeployment), ...daemons].map(({ metadata }) => metadata.labels?.["rook.io/operator-namespace"]);
+  return labels.find((label) => label !== undefined) ?? namespace;
 }
 
-/** Why the operator would start none of the daemons that the command stops; undefined if it would. */
-export async function operatorRefusal(kube: StoredKube, cluster: Stored<CephCluster>): Promise<string | undefined> {
+/** Why a recovered mon would not start; undefined if it would. Under Rook, the command starts it as Jackdaw's operator does. */
+export async function operatorRefusal({ kube, rook }: RecoveryTools, cluster: Stored<CephCluster>): Promise<string | undefined> {
   const { namespace } = cluster.metadata;
-  const daemons = await daemonsIn(kube, namespace);
-  const refusal = await takeOverRefusal({ live: kube, operatorNamespace: operatorNamespaceOf(daemons, namespace) }, cluster, daemons);
-  return refusal && `the operator would start no recovered mon: ${sayRefusal(refusal)}`;
+  const all = await daemonsIn(kube, namespace);
+  // Rook goes on to run its OSDs, whatever their storage
+  const concernsMons = (daemon: Deployment) => unsupportedDaemons([daemon]).every(({ storage }) => storage === "nodeLabel");
+  const daemons = rook === undefined ? all : all.filter(concernsMons);
+  const refusal = await takeOverRefusal({ live: kube, operatorNamespace: operatorNamespaceOf(all, namespace) }, cluster, daemons);
+  if (rook === undefined) return refusal && `the operator would start no recovered mon: ${sayRefusal(refusal)}`;
+  if (refusal === undefined || refusal.type === "oldCsi") return undefined;
+  if (refusal.type === "hostNetwork")
+    return "Rook runs the daemons on the host network, but the spec does not ask for it; set spec.network.provider to host";
+  const setting = refusal.type === "monField" ? `spec.${refusal.field}` : "ROOK_CUSTOM_HOSTNAME_LABEL";
+  return `neither this command nor Jackdaw's operator can start a mon with ${setting}; for a lost quorum, run kubectl rook-ceph -n ${namespace} mons restore-quorum MON`;
 }

@@ -1,12 +1,13 @@
+import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { formatMonHost, monAddressAt } from "../../ceph/mon-host.ts";
 import { names } from "../../daemons/names.ts";
 import type { BuildContext } from "../../daemons/pod/context.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { type PlacedMon } from "../../kinds/ceph-cluster/for-recovery.ts";
-import { ConfigMap, Secret, type Stored } from "../../kube/index.ts";
+import { ConfigMap, Pod, Secret, type Stored } from "../../kube/index.ts";
 import { backupKey } from "../../reconcile/cluster/recovery.ts";
 import { tenantOf } from "../../reconcile/cluster/tenant.ts";
-import { createMissing, missingObjects } from "../backup/restore-objects.ts";
+import { createMissing, type Missing, missingObjects } from "../backup/restore-objects.ts";
 import { eldersOf, type Located } from "./compare.ts";
 import {
   decide,
@@ -20,7 +21,17 @@ import {
   storesToSetAside,
   withSeveralRanks,
 } from "./decide.ts";
-import { explainClaims, explainLost, explainMounts, explainPlan, explainRefusal, explainRisks, explainSurvey } from "./explain.ts";
+import {
+  explainClaims,
+  explainLost,
+  explainMounts,
+  explainPlan,
+  explainRefusal,
+  explainRisks,
+  explainRook,
+  explainSurvey,
+} from "./explain.ts";
+import { foresee } from "./foresee.ts";
 import {
   clusterOf,
   explainBackup,
@@ -34,12 +45,26 @@ import {
 } from "./from-backup.ts";
 import { appFor, podName, removePods, startPods } from "./node-pods.ts";
 import { type FoundOsd, type NewMon, type NodeActions, type OnNode, onNodeBy } from "./node-program.ts";
-import { declaredFilesystems, nodesWithVolumes, type Site, siteOf, survey, unstoppableMons } from "./observe.ts";
+import { declaredFilesystems, nodesWithVolumes, type Site, siteOf, survey, unstoppable } from "./observe.ts";
 import { becomeOnlyRun } from "./only-run.ts";
-import { operatorRefusal, requireNoRook } from "./operator.ts";
-import { RecoveryError, type RecoveryOptions, type RecoveryTools, refusalFor } from "./recovery.ts";
+import { operatorRefusal } from "./operator.ts";
+import { checking, RecoveryError, type RecoveryOptions, type RecoveryTools, refusalFor } from "./recovery.ts";
+import { rookFor, startMon, tooFewNodes } from "./rook.ts";
 import { savedFor } from "./saved.ts";
-import { awaitOperator, hasIdentity, pause, placeMon, removeOsds, startOsds, stopDaemons, writeEndpoints, writeKeys } from "./write.ts";
+import {
+  awaitOperator,
+  hasIdentity,
+  mustStopFor,
+  pause,
+  placeMon,
+  removeOsds,
+  restartDaemons,
+  runs,
+  startOsds,
+  stopDaemons,
+  writeEndpoints,
+  writeKeys,
+} from "./write.ts";
 
 /** What all steps of one run use. */
 interface Run extends RecoveryTools {
@@ -57,26 +82,29 @@ interface Run extends RecoveryTools {
  * @throws RecoveryError, KubeError
  */
 export async function recover(tools: RecoveryTools, options: RecoveryOptions): Promise<boolean> {
-  const { kube } = tools;
+  const { say } = tools;
   const { namespace, backup, isDryRun } = options;
   if (backup !== undefined) requireFittingFlags(backup, options);
-  await requireNoRook(kube, namespace);
-  if (isDryRun) return recoverAlone(tools, options, async () => true);
+  const rook = await rookFor(tools, namespace);
+  if (rook !== undefined) say(`The operator of this cluster is Rook's, in namespace ${rook.namespace}.`);
+  const cleanUp = () => removePods(tools, namespace, appFor(options));
+  if (isDryRun) return recoverAlone({ ...tools, rook }, options, cleanUp);
   const { isHeld, release } = await becomeOnlyRun(tools, namespace);
-  const ifHeld = async <T>(result: T): Promise<T> => {
-    if (await isHeld()) return result;
-    throw new RecoveryError("another jackdaw recover has taken over while this one was silent; let that one finish");
+  const requireAlone = async () => {
+    if (!(await isHeld())) throw new RecoveryError("another jackdaw recover has taken over while this one was silent; let that one finish");
+    await rook?.requireStopped();
   };
-  // each step that changes something follows a question or a step on a node
-  const exec: RecoveryTools["exec"] = async (...call) => ifHeld(await (await ifHeld(tools.exec))(...call));
   try {
-    return await recoverAlone({ ...tools, exec, confirm: async () => ifHeld(await tools.confirm()) }, options, isHeld);
+    return await recoverAlone(checking({ ...tools, rook }, requireAlone), options, async () => ((await isHeld()) ? cleanUp() : undefined));
   } finally {
+    // a failure here must not hide the result of the run
+    const ofRook = await rook?.explainStop().catch(() => undefined);
+    if (ofRook !== undefined) say(ofRook);
     await release();
   }
 }
 
-async function recoverAlone(tools: RecoveryTools, options: RecoveryOptions, ownsPods: () => Promise<boolean>): Promise<boolean> {
+async function recoverAlone(tools: RecoveryTools, options: RecoveryOptions, cleanUp: () => Promise<void>): Promise<boolean> {
   const { kube, say } = tools;
   const { namespace, backup, isDryRun } = options;
   if (backup !== undefined && !(await restoreClaims(tools, backup, isDryRun))) return isDryRun;
@@ -96,16 +124,18 @@ async function recoverAlone(tools: RecoveryTools, options: RecoveryOptions, owns
       hostOf,
     });
   } finally {
-    if (await ownsPods()) await removePods(tools, namespace, app);
+    await cleanUp();
   }
 }
 
 /** Without the pause, a new CephCluster would begin to form an empty cluster on the old disks. */
-async function pauseInAdvance({ kube, say, confirm }: RecoveryTools, options: RecoveryOptions): Promise<boolean> {
+async function pauseInAdvance(tools: RecoveryTools, options: RecoveryOptions): Promise<boolean> {
+  const { say, confirm, rook } = tools;
   say(`Namespace ${options.namespace} has no CephCluster. The command will make the operator leave the next one alone.`);
+  for (const line of explainRook(rook)) say(line);
   if (options.isDryRun) return true;
   if (!(await confirm())) return false;
-  await pause(kube, options);
+  await pause(tools, options);
   throw new RecoveryError("now create the CephCluster and its other objects as they were, and run the command again");
 }
 
@@ -129,20 +159,24 @@ async function recoverAt(run: Run): Promise<boolean> {
     plan = await planFor(run, found);
   }
   if (missing.length + wrong.length === 0 && (await lacksNothing(run, plan, found))) return true;
+  const foreseen = await againstFormerMap(run, plan, found, missing);
   propose(run, plan, found);
-  for (const line of await explainMissing(run, missing)) say(line);
+  for (const line of [...foreseen, ...(await explainMissing(run, missing))]) say(line);
   for (const { live } of wrong)
     say(`Secret ${live.metadata.name} does not open its claim, and will get the backup's passphrase, which does.`);
+  for (const line of explainRook(run.rook)) say(line);
   if (options.isDryRun) return true;
   if (!(await run.confirm())) return false;
 
-  const sign = await pause(kube, options);
+  const sign = await pause(run, options);
   try {
     await createMissing(kube, missing);
     for (const secret of wrong) await mendSecret(kube, secret);
     await recoverPaused({ ...run, site: { ...site, context: await ownedByLiveCluster(run) } }, plan, found, sign);
   } catch (error) {
-    say('The recovery is not finished, and the operator stays paused. Run the command again, or see "To give up" in docs/disasters.md.');
+    say(
+      `The recovery is not finished${run.rook ? "" : ", and the operator stays paused"}. Run the command again, or see "To give up" in docs/disasters.md.`,
+    );
     throw error;
   }
   return true;
@@ -157,6 +191,8 @@ async function lacksNothing(run: Run, plan: Plan, { recovery }: Survey): Promise
   if (plan.type !== "identity" || plan.mustOpen || recovery !== undefined) return false;
   const { fsid, store } = plan;
   if (!(await hasIdentity(run.kube, run.options.namespace, fsid, await keysOf(run, store)))) return false;
+  // a run may have been killed just before its last step
+  if (!run.options.isDryRun) await run.rook?.start();
   if (store.state !== "inQuorum")
     throw new RecoveryError(
       `mon ${store.name} has no quorum, although its store and the Secret are sound; jackdaw status --wait shows whether it starts`,
@@ -166,15 +202,20 @@ async function lacksNothing(run: Run, plan: Plan, { recovery }: Survey): Promise
 }
 
 async function recoverPaused(run: Run, plan: Plan, found: Survey, sign: Stored<ConfigMap>): Promise<void> {
-  const { kube, say, options, site } = run;
+  const { kube, say, options, site, rook } = run;
   const { namespace, backup } = options;
-  say("Waiting until the operator leaves the cluster alone …");
-  await awaitOperator(run, site.context, sign);
-  const { done, mon } = await carryOut(run, plan, found.hasOpened, sign);
+  if (rook === undefined) {
+    say("Waiting until the operator leaves the cluster alone …");
+    await awaitOperator(run, site.context, sign);
+  }
+  const { done, mon } = await carryOut(run, plan, found, sign);
   const cause = mon && whyMountsStop(done, mon);
   const ofMounts = cause && explainMounts(cause, await nodesWithVolumes(kube, namespace));
+  if (rook !== undefined && mon !== undefined) await startMon(run, site, plan.fsid, mon);
+  if (rook !== undefined && cause !== undefined) await restartDaemons(kube, namespace);
   await startOsds(kube, namespace);
   await kube.delete(ConfigMap, { namespace, name: names.recovery });
+  await rook?.start();
   say(`Cluster ${plan.fsid} is recovered, and the operator starts its daemons; watch it with: kubectl -n ${namespace} get cephcluster -w`);
   say("If Kubernetes has lost PersistentVolumes or bucket claims, go on with: jackdaw recover volumes, and jackdaw recover buckets");
   if (ofMounts !== undefined) say(ofMounts);
@@ -216,6 +257,7 @@ async function planFor(run: Run, found: Survey): Promise<Plan> {
   const plan = decide(found, options.backup ? { ...options, fsid: clusterOf(options.backup, found) } : options);
   const obstacles = [
     ...site.obstacles,
+    ...(await unstoppable(run.kube, (await run.rook?.pods()) ?? [])),
     ...(await againstFlags(run, found)),
     ...("refusals" in plan ? plan.refusals.map(explainRefusal) : []),
     ...(await againstNewMon(run, plan, found)),
@@ -240,7 +282,8 @@ async function againstFlags({ kube, options }: Run, found: Survey): Promise<stri
 }
 
 /** What keeps the command from stopping the mons, or the operator from starting a new one. A refused plan probably needs both. */
-async function againstNewMon({ kube, options, site }: Run, plan: ReturnType<typeof decide>, { stores }: Survey): Promise<string[]> {
+async function againstNewMon(run: Run, plan: ReturnType<typeof decide>, { stores, fsid }: Survey): Promise<string[]> {
+  const { kube, options, site, rook } = run;
   const type = "type" in plan ? plan.type : undefined;
   const hasQuorum = stores.some(({ state }) => state === "inQuorum");
   if (type === "identity" || (type === undefined && hasQuorum)) return [];
@@ -249,14 +292,33 @@ async function againstNewMon({ kube, options, site }: Run, plan: ReturnType<type
   const needsClaimsOnHosts = asksForClaims && network.hostNetwork;
   const rebuilds = type === "rebuild" || (type === undefined && (options.mayRebuild || stores.length === 0));
   const declared = rebuilds ? await declaredFilesystems(kube, site.context, options.backup) : [];
+  const pods = await kube.list(Pod, { namespace: options.namespace, labels: { rook_cluster: options.namespace } });
   return [
-    ...(await unstoppableMons(kube, options.namespace)),
+    ...(await unstoppable(kube, pods.filter(mustStopFor("fsid" in plan ? plan.fsid : fsid, rebuilds)).filter(runs))),
     ...withSeveralRanks(declared, options).map(explainRefusal),
-    await operatorRefusal(kube, site.cluster),
+    await operatorRefusal(run, site.cluster),
+    rook && tooFewNodes(site),
     // there, the operator would start the new mon on an empty claim
     needsClaimsOnHosts &&
       "on the host network, the operator cannot start a recovered mon while the spec asks for claims; remove each volumeClaimTemplate below spec.mon, run the command again, and then add them again",
   ].filter((each) => typeof each === "string");
+}
+
+/**
+ * Warns of what a rebuild will probably refuse once the daemons have stopped.
+ *
+ * @throws RecoveryError if that is certain
+ */
+async function againstFormerMap({ kube, site, options }: Run, plan: Plan, found: Survey, missing: readonly Missing[]): Promise<string[]> {
+  if (plan.type !== "rebuild") return [];
+  const returning = missing.filter(({ kind }) => kind === CephFilesystem).map(({ object }) => `fs.${object.metadata.name}`);
+  const declared = await declaredFilesystems(kube, site.context, options.backup);
+  const { refusals, isCertain } = foresee(plan, found, declared, { ...options, without: [...options.without, ...returning] });
+  const obstacles = refusals.map(explainRefusal);
+  if (isCertain && obstacles.length > 0) throw refusalFor(obstacles);
+  return obstacles.map(
+    (each) => `Unless the cluster has changed since its last readable map, the command will stop the daemons and then refuse: ${each}`,
+  );
 }
 
 const refused = (refusal: Refusal) => new RecoveryError(explainRefusal(refusal));
@@ -272,15 +334,15 @@ function propose({ say, options }: Run, plan: Plan, found: Survey): void {
 
 /**
  * Decides again before each step that stops daemons, and after it: only stopped daemons show all. Returns the plan that it has followed,
- * and the new mon if there is one. `hasOpened`: whether the plan rests on stopped OSDs.
+ * and the new mon if there is one. The confirmed plan rests on `seen`.
  */
-async function carryOut(run: Run, confirmed: Plan, hasOpened: boolean, sign: Stored<ConfigMap>): Promise<{ done: Plan; mon?: PlacedMon }> {
+async function carryOut(run: Run, confirmed: Plan, seen: Survey, sign: Stored<ConfigMap>): Promise<{ done: Plan; mon?: PlacedMon }> {
   const { kube, say, site, onNode } = run;
   const { fsid } = confirmed;
   let plan = confirmed;
-  if (plan.type === "identity") return writeKeys(kube, site.context, fsid, await keysOf(run, plan.store)).then(() => ({ done: confirmed }));
+  if (plan.type === "identity") return keepMons(run, plan, seen, sign);
   // the quorum may have returned while the user was asked
-  let found = await surveyRunning(run, hasOpened ? fsid : undefined);
+  let found = await surveyRunning(run, seen.hasOpened ? fsid : undefined);
   plan = await planAgain(run, confirmed, found);
   if (mustOpen(plan)) {
     found = await surveyRunning(run, fsid);
@@ -301,8 +363,23 @@ async function carryOut(run: Run, confirmed: Plan, hasOpened: boolean, sign: Sto
     plan = await planAgain(run, plan, found);
     if (plan.type === type) return { done: plan, mon: await replaceMons(run, plan, found, sign) };
   }
-  await writeKeys(kube, site.context, fsid, await keysOf(run, plan.store));
+  return keepMons(run, plan, found, sign);
+}
+
+async function keepMons(run: Run, plan: Exclude<Plan, NewMons>, { stores }: Survey, sign: Stored<ConfigMap>): Promise<{ done: Plan }> {
+  // a later mon of that name would start on the store that an interrupted run has prepared, as a second cluster
+  const unused = stores.filter(({ name, preparedBy }) => preparedBy === sign.metadata.uid && !(name in plan.store.mons));
+  await setAside(run, unused, sign);
+  await writeKeys(run.kube, run.site.context, plan.fsid, await keysOf(run, plan.store));
   return { done: plan };
+}
+
+async function setAside({ say, onNode }: Run, stores: Survey["stores"], sign: Stored<ConfigMap>): Promise<void> {
+  const folder = `set-aside/${sign.metadata.creationTimestamp.replaceAll(":", "")}`;
+  for (const { place, name } of stores) {
+    say(`Moving the store of mon ${name} on ${place} to ${folder} …`);
+    await onNode(place, "setAside", { stores: [name], folder });
+  }
 }
 
 /** Asks the user again if another way is needed that stops daemons, or that gives up further OSDs. */
@@ -317,17 +394,13 @@ async function planAgain(run: Run, confirmed: Plan, found: Survey): Promise<Plan
 }
 
 async function replaceMons(run: Run, plan: NewMons, found: Survey, sign: Stored<ConfigMap>): Promise<PlacedMon> {
-  const { kube, say, site, onNode } = run;
+  const { kube, say, site } = run;
   const { fsid } = plan;
   await removeOsds(kube, site.context.namespace, plan.givenUp);
   const mon = await (plan.type === "rebuild" ? rebuild(run, plan, found, sign) : restore(run, plan, sign));
   // this also proves that the new store is whole, and that a mon starts on it, before the old ones move
   const keys = await keysOf(run, { place: plan.type === "rebuild" ? plan.node : run.hostOf(plan.store.place), name: mon.id });
-  const folder = `set-aside/${sign.metadata.creationTimestamp.replaceAll(":", "")}`;
-  for (const { place, name } of storesToSetAside(found, fsid, mon.id)) {
-    say(`Moving the store of mon ${name} on ${place} to ${folder} …`);
-    await onNode(place, "setAside", { stores: [name], folder });
-  }
+  await setAside(run, storesToSetAside(found, fsid, mon.id), sign);
   say("Writing the endpoints and the identity …");
   await writeEndpoints(kube, site, mon);
   await writeKeys(kube, site.context, fsid, keys);

@@ -1,4 +1,4 @@
-import { type Clock, type createPodExec, type StoredKube } from "../../kube/index.ts";
+import { type Clock, type createPodExec, type Pod, type Stored, type StoredKube } from "../../kube/index.ts";
 import type { Backup } from "../backup/format.ts";
 import { SettingsError } from "../read-flags.ts";
 
@@ -41,6 +41,41 @@ export interface RecoveryTools {
   readonly say: (line: string) => void;
   /** Asks whether to go on. */
   readonly confirm: () => Promise<boolean>;
+  /** Undefined if the cluster's operator is Jackdaw's. */
+  readonly rook?: Rook | undefined;
+}
+
+/** Rook's operator, during one run. */
+export interface Rook {
+  readonly namespace: string;
+  pods(): Promise<Stored<Pod>[]>;
+  /** Resolves when its Pod has ended. */
+  stop(): Promise<void>;
+  /** @throws RecoveryError if it may have run since `stop` */
+  requireStopped(): Promise<void>;
+  /** Starts it, if the command has stopped it, in this run or an earlier one, and no recovery is unfinished. */
+  start(): Promise<void>;
+  /** What the user must know if it is stopped. */
+  explainStop(): Promise<string | undefined>;
+}
+
+/** Tools that call `check` before each write to Kubernetes, before and after each step on a node, and after each question. */
+export function checking(tools: RecoveryTools, check: () => Promise<void>): RecoveryTools {
+  const { kube, exec, confirm } = tools;
+  const checked = <T>(result: T) => check().then(() => result);
+  return {
+    ...tools,
+    kube: {
+      ...kube,
+      create: (...call) => check().then(() => kube.create(...call)),
+      update: (...call) => check().then(() => kube.update(...call)),
+      apply: (...call) => check().then(() => kube.apply(...call)),
+      mergePatch: (...call) => check().then(() => kube.mergePatch(...call)),
+      delete: (...call) => check().then(() => kube.delete(...call)),
+    },
+    exec: (...call) => check().then(() => exec(...call).then(checked)),
+    confirm: () => confirm().then(checked),
+  };
 }
 
 /**

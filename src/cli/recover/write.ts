@@ -21,6 +21,8 @@ import {
   nodeAddress,
   osdOfDeployment,
   type PlacedMon,
+  zoneOf,
+  zonesIn,
 } from "../../kinds/ceph-cluster/for-recovery.ts";
 import { ConfigMap, Deployment, isKubeError, Job, keyOf, Pod, Secret, Service, type Stored, type StoredKube } from "../../kube/index.ts";
 import { backupKey, explainRecovery } from "../../reconcile/cluster/recovery.ts";
@@ -30,9 +32,10 @@ import { awaitNo, RecoveryError, type RecoveryOptions, type RecoveryTools } from
 
 /** Makes the operator leave the namespace's cluster alone. Returns the ConfigMap that does so, also that of an interrupted run. */
 export async function pause(
-  kube: StoredKube,
+  { kube, rook }: RecoveryTools,
   { namespace, backup }: Pick<RecoveryOptions, "namespace" | "backup">,
 ): Promise<Stored<ConfigMap>> {
+  await rook?.stop();
   const metadata = { namespace, name: names.recovery };
   const record = backup && { data: { [backupKey]: backup.created } };
   const sign = await kube.get(ConfigMap, metadata);
@@ -53,6 +56,19 @@ export function awaitOperator(
   });
 }
 
+/** Whether a Pod has not ended. */
+export const runs = ({ status }: Pod): boolean => status?.phase !== "Succeeded" && status?.phase !== "Failed";
+
+/** Tells the daemons whose end `stopDaemons` awaits. */
+export const mustStopFor =
+  (fsid: string | undefined, isAll: boolean) =>
+  (object: Deployment | Job | Pod): boolean => {
+    const given = daemonContainer(object)?.args?.find((arg) => arg.startsWith("--fsid="));
+    const app = appOf(object);
+    if (app === apps.osd) return isAll;
+    return app === apps.mon || app === apps.prepare || (given !== undefined && (isAll || given !== `--fsid=${fsid}`));
+  };
+
 /**
  * Stops the mons, the mgrs, the Jobs that prepare OSDs, and the daemons of any other cluster than `fsid`; with `isAll` every daemon. It deletes
  * their Deployments, which the operator creates again. Those of OSDs are only scaled to 0: they keep mons without a store from forming an
@@ -60,12 +76,7 @@ export function awaitOperator(
  */
 export async function stopDaemons({ kube, clock }: RecoveryTools, namespace: string, fsid: string, isAll: boolean): Promise<void> {
   const selection = { namespace, labels: { rook_cluster: namespace } };
-  const mustStop = (object: Deployment | Job | Pod) => {
-    const given = daemonContainer(object)?.args?.find((arg) => arg.startsWith("--fsid="));
-    const app = appOf(object);
-    if (app === apps.osd) return isAll;
-    return app === apps.mon || app === apps.prepare || (given !== undefined && (isAll || given !== `--fsid=${fsid}`));
-  };
+  const mustStop = mustStopFor(fsid, isAll);
   const how = { propagationPolicy: "Background" } as const;
   for (const { metadata } of (await kube.list(Job, selection)).filter(mustStop))
     await kube.delete(Job, { namespace, name: metadata.name }, how);
@@ -75,7 +86,6 @@ export async function stopDaemons({ kube, clock }: RecoveryTools, namespace: str
     if (appOf(deployment) !== apps.osd) await kube.delete(Deployment, { namespace, name: deployment.metadata.name }, how);
     else if (scaledDown(deployment) === undefined) await scale(kube, deployment, 0);
   }
-  const runs = ({ status }: Pod) => status?.phase !== "Succeeded" && status?.phase !== "Failed";
   // a backup tool restores Pods without their owners
   for (const { metadata } of (await kube.list(Pod, selection)).filter((pod) => mustStop(pod) && runs(pod)))
     if ((metadata.ownerReferences ?? []).length === 0) await kube.delete(Pod, { namespace, name: metadata.name });
@@ -85,26 +95,42 @@ export async function stopDaemons({ kube, clock }: RecoveryTools, namespace: str
   });
 }
 
+/** Restarts the daemons that still run, but for the mons: they look for mons only at the addresses that they know. */
+export async function restartDaemons(kube: StoredKube, namespace: string): Promise<void> {
+  const isDaemon = mustStopFor(undefined, true);
+  for (const pod of await kube.list(Pod, { namespace, labels: { rook_cluster: namespace } }))
+    if (isDaemon(pod) && appOf(pod) !== apps.mon) await kube.delete(Pod, keyOf(pod));
+}
+
 /** Deletes the Deployments of the OSDs with these uuids, which have the ids of the cluster's own OSDs. Their disks stay as they are. */
 export async function removeOsds(kube: StoredKube, namespace: string, uuids: readonly string[]): Promise<void> {
   for (const deployment of await kube.list(Deployment, { namespace, labels: appLabels(apps.osd, namespace) }))
     if (uuids.includes(osdOfDeployment(deployment)?.uuid ?? "")) await kube.delete(Deployment, keyOf(deployment));
 }
 
-/** The field manager that tells the OSDs which the command has stopped from those that a user has. */
+/** The field manager that tells the Deployments which the command has stopped from those that a user has. */
 const scaler = "jackdaw-recover";
 
-function scale(kube: StoredKube, { metadata: { namespace, name } }: Stored<Deployment>, replicas: 0 | 1): Promise<unknown> {
+/** Scales a Deployment in the command's name. */
+export function scale(
+  kube: StoredKube,
+  { metadata: { namespace, name } }: Stored<Deployment>,
+  replicas: 0 | 1,
+): Promise<Stored<Deployment>> {
   const part = { apiVersion: "apps/v1", kind: "Deployment", metadata: { namespace, name }, spec: { replicas } };
   return kube.apply(Deployment, part as Deployment, { fieldManager: scaler });
 }
 
-/** Starts the OSDs that this run or an interrupted one has stopped. */
+/** Whether this run or an interrupted one has scaled it to 0. */
+export function isStoppedByCommand(deployment: Deployment): boolean {
+  const stopped = scaledDown(deployment);
+  return stopped?.by === "another" && stopped.manager === scaler;
+}
+
+/** Starts the OSDs that the command has stopped. */
 export async function startOsds(kube: StoredKube, namespace: string): Promise<void> {
-  for (const deployment of await kube.list(Deployment, { namespace, labels: appLabels(apps.osd, namespace) })) {
-    const stopped = scaledDown(deployment);
-    if (stopped?.by === "another" && stopped.manager === scaler) await scale(kube, deployment, 1);
-  }
+  for (const deployment of await kube.list(Deployment, { namespace, labels: appLabels(apps.osd, namespace) }))
+    if (isStoppedByCommand(deployment)) await scale(kube, deployment, 1);
 }
 
 /** Gives the new mon its address: the `former` one if Kubernetes allows it, because mounted volumes know no other. */
@@ -126,7 +152,8 @@ export async function placeMon(
   const node = nodes.find((each) => hostnameOf(each) === hostname);
   const address = spec.network.hostNetwork ? nodeAddress(node, spec.network.ipFamily) : (await service()).spec?.clusterIP;
   if (!address) throw new RecoveryError(`mon ${id} on node ${hostname} has no ${spec.network.ipFamily} address; check network.ipFamily`);
-  return { ...mon, address };
+  // Rook adds no mon while one lacks its zone
+  return { ...mon, address, zone: spec.mon.zones && zoneOf(zonesIn(context), node) };
 }
 
 /** Makes the endpoints name only this mon, also for the OSDs, which start before the operator goes on. */

@@ -1,16 +1,16 @@
 // What `jackdaw recover` uses, so that it writes its objects exactly as the operator does.
 
 export { sayRefusal } from "./explain.ts";
-export { identitySecret } from "./identity/build.ts";
+export { identitySecret, overrideConfigMap } from "./identity/build.ts";
 export { keyringSecret } from "./keys/build.ts";
 export { configSecret, endpointsConfigMap } from "./mon/network/build-endpoints.ts";
 export { nodeAddress, nodeAddresses } from "./mon/network/node-address.ts";
-export { takesMon, zonesIn } from "./mon/placement/zones.ts";
-export { monService } from "./mon/pod/build.ts";
+export { takesMon, zoneOf, zonesIn } from "./mon/placement/zones.ts";
+export { monDeployment, monService } from "./mon/pod/build.ts";
 export { asRoot, claimMapper, claimNodes, lvmLocks } from "./osd/device-pod.ts";
 export { apps, names } from "./pass/names.ts";
 export type { PlacedMon } from "./pass/placed-mon.ts";
-export { mgrType } from "./pods/daemon-types.ts";
+export { mgrType, monType } from "./pods/daemon-types.ts";
 export { placementOf } from "./pods/placement.ts";
 export { claimLabels, passphraseName } from "./storage/osd-claims.ts";
 export { osdOfDeployment } from "./storage/placed-osd.ts";

@@ -3,12 +3,12 @@ import type { Pod, Secret, Service } from "../../../src/kube/kinds.ts";
 import { type CephStatus, ceph, readCephCluster, toolbox, waitForReady } from "../support/ceph-cluster.ts";
 import {
   applyAll,
+  breakMons,
   checksums,
   loseEtcd,
   nodes,
   recover,
   recoverToTheEnd,
-  restartMons,
   whenAllIsReady,
   writeData,
 } from "../support/disasters.ts";
@@ -131,14 +131,6 @@ describe("jackdaw recover", () => {
     timeoutMs,
   );
 });
-
-/** Runs a script on these nodes, and restarts their mons. */
-async function breakMons(lost: readonly number[], script: string): Promise<void> {
-  for (const node of lost) await testCluster.exec(node, "sh", "-c", script);
-  const pods = await listObjects<Pod>(namespace, "pods", "app=rook-ceph-mon");
-  const onLost = pods.filter(({ spec }) => lost.some((node) => spec?.nodeName === `node${node}`));
-  await restartMons(`mon in (${onLost.map(({ metadata }) => metadata.labels?.["mon"]).join(",")})`);
-}
 
 async function monPods(): Promise<unknown[]> {
   return (await listObjects<Pod>(namespace, "pods", "app=rook-ceph-mon")).map(({ metadata }) => metadata.uid);

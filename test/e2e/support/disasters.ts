@@ -1,10 +1,11 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { expect } from "@jest/globals";
+import type { Pod } from "../../../src/kube/kinds.ts";
 import type { KubeObject } from "../../../src/kube/object.ts";
 import { createCephCluster, deployToolbox, toolbox, waitForReady } from "./ceph-cluster.ts";
 import { fuseClient } from "./fuse-client.ts";
-import { applyObjects, kubectl } from "./kubectl.ts";
+import { applyObjects, kubectl, listObjects } from "./kubectl.ts";
 import { namespace } from "./operator.ts";
 import { run } from "./run.ts";
 import { createS3User, withS3 } from "./s3-client.ts";
@@ -102,6 +103,14 @@ export async function keepDisk(node: string): Promise<() => Promise<void>> {
     await run("dd", [`if=${kept}`, `of=${disk}`, "bs=1M", "conv=sparse,notrunc", "status=none"], { seconds: 300 });
     await run("rm", [kept]);
   };
+}
+
+/** Runs a script on these nodes, and restarts their mons. */
+export async function breakMons(lost: readonly number[], script: string): Promise<void> {
+  for (const node of lost) await testCluster.exec(node, "sh", "-c", script);
+  const pods = await listObjects<Pod>(namespace, "pods", "app=rook-ceph-mon");
+  const onLost = pods.filter(({ spec }) => lost.some((node) => spec?.nodeName === `node${node}`));
+  await restartMons(`mon in (${onLost.map(({ metadata }) => metadata.labels?.["mon"]).join(",")})`);
 }
 
 /** Restarts the mons with these labels. */

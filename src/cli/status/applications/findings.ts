@@ -107,14 +107,17 @@ const symptoms: Readonly<Record<Stage, readonly [noun: string, one: string, seve
   delete: ["Volume", "is not deleted", "are not deleted"],
 };
 
-const withoutNames = (text: string | undefined) => text?.replaceAll(/\S*[\d/]\S*/g, "");
+/** Waits share a finding if their causes differ only in the node, and in the names and numbers of an error. */
+function keyOf(wait: Wait, { because, detail, follows }: Cause): string {
+  const isOnlyEvidence = because !== undefined && wait.failures.some(({ message }) => message === detail);
+  const words = [because?.replace(`node ${nodeNameOf(wait)}`, "node"), isOnlyEvidence ? "" : detail?.replaceAll(/\S*[\d/]\S*/g, "")];
+  return JSON.stringify([wait.pod ? "Pod" : wait.stage, wait.driver, follows, words]);
+}
 
 /** One finding for each cause, and warnings about classes and nodes at which the next application will fail. */
 export function applicationFindings(seen: Observed): Finding[] {
   const all = seen.applications.waits.map((wait) => ({ wait, cause: causeOf(seen, wait) }));
-  const keyOf = ({ wait, cause }: (typeof all)[number]) =>
-    JSON.stringify([symptoms[wait.stage][0], wait.pod ? "" : wait.stage, wait.driver, cause.because ?? withoutNames(cause.detail)]);
-  const findings = [...Map.groupBy(all, keyOf).values()].flatMap((group) => {
+  const findings = [...Map.groupBy(all, ({ wait, cause }) => keyOf(wait, cause)).values()].flatMap((group) => {
     const waits = group.map(({ wait }) => wait);
     return group.slice(0, 1).map(({ wait, cause }) => findingOf(wait.stage, waits, cause));
   });
@@ -145,12 +148,14 @@ function findingOf(stage: Stage, waits: readonly Wait[], { because, isPassing, l
   const [noun, one, several] = symptoms[stage];
   const names = [...new Set(waits.map(({ object }) => (object.metadata.namespace ? pathOf(object) : object.metadata.name)))].sort();
   const symptom = names.length === 1 ? `${noun} ${names[0]} ${one}` : `${noun}s ${sayObjects(names)} ${several}`;
+  const [node, ...others] = new Set(waits.flatMap((wait) => nodeNameOf(wait) ?? []));
+  const nodes = others.length === 0 ? `node ${node}` : `node ${node} (also ${sayObjects(others)})`;
   const stopsApplication = ["create", "mount", "use"].includes(stage);
   const times = waits.flatMap(({ since }) => since ?? []).sort((a, b) => a - b);
   return {
     ...rest,
     severity: stopsApplication ? (isPassing ? "progress" : "fault") : "warning",
-    summary: because === undefined ? symptom : `${symptom}, because ${because}`,
+    summary: because === undefined ? symptom : `${symptom}, because ${because.replace(`node ${node}`, nodes)}`,
     detail: detail && shortened(detail),
     since: times[0],
     help: isPassing ? [...help, helpToWait] : help,

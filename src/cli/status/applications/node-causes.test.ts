@@ -54,6 +54,16 @@ describe("a Pod that cannot mount", () => {
     expect(summariesOf(await look())).toEqual([]);
   });
 
+  test("shares one problem with those that have its cause on other nodes", async () => {
+    const { addPod, tell, look } = await applicationScene();
+    for (const nodeName of ["node1", "node2", "node3"])
+      await tell(await addPod(nodeName, "files", { nodeName }), "FailedMount", unmounted(`${nodeName}: ${hanging}`, "pvc-shared"));
+
+    expect(summariesOf(await look())).toEqual([
+      expect.stringContaining("because node node1 (also node2 and node3) gets no answer from Ceph"),
+    ]);
+  });
+
   test("is on its way while the kubelet changes the owner of its files", async () => {
     const { addPod, tell, look } = await applicationScene();
     const folder = "/var/lib/kubelet/pods/1/volumes/kubernetes.io~csi/pvc-block/mount";

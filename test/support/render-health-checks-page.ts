@@ -6,7 +6,7 @@ import { code, markdownTable } from "./markdown-table.ts";
 /** With these, every step of a row applies. */
 export const placeholders: Readonly<Named> = {
   ...{ isRook: false, daemon: "NAME", pod: "POD", spareMonPod: "POD", pg: "PG", filesystem: "FILESYSTEM", clientNode: "NODE" },
-  haveMonsRoom: true,
+  monFreePercent: 50,
   flags: () => ["FLAG"],
   flagged: [{ who: "NODE", flags: "FLAG" }],
   damaged: { safe: ["PG"], doubtful: ["PG"], unlisted: ["PG"] },

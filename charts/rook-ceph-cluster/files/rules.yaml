@@ -64,7 +64,7 @@ groups:
           type: ceph_default
         annotations:
           summary: A mon of Ceph cluster {{ $labels.cluster }} has little disk space left
-          description: The disk with a mon's store fills up; the mon stops when 5% are left. Free space on the file system of `dataDirHostPath` on the mon's node, such as unused images and old logs, or enlarge it or the mon's claim; delete nothing in that folder. If the disk is large and its use is steady, set `cephConfig.mon.mon_data_avail_warn` of the CephCluster to "10". `jackdaw status` shows the details.
+          description: The disk with a mon's store fills up; the mon stops when 5% are left. Free space on the file system of `dataDirHostPath` on the mon's node, such as unused images and old logs, or enlarge it or the mon's claim; delete nothing in that folder. If the disk is large and its use is steady, set `cephConfig.mon.mon_data_avail_warn` of the CephCluster to "10". If more than 30% are left, a user has raised that percentage; a value in the ConfigMap `rook-config-override` wins over the spec. `jackdaw status` shows the details.
       - alert: CephMonClockSkew
         expr: max by (cluster) (ceph_health_detail{name="MON_CLOCK_SKEW"}) == 1
         for: 5m

@@ -85,6 +85,19 @@ test("OSDs that the flag noup keeps down are one fault, with the command that re
   expect(commandsOf(status)[0]).toBe("jackdaw tools ceph osd unset noup");
 });
 
+test("an OSD whose Pod is ready becomes a fault if Ceph misses it for minutes, also once it is out and has no check", async () => {
+  const { world, look } = await statusScene();
+  await world.clock.advance(600_000);
+  await world.ceph.admin().command({ prefix: "auth rm", entity: "osd.2" });
+  await world.clock.advance(30_000);
+  expect((await look()).problems).toMatchObject([{ severity: "progress", code: "DaemonNotInCeph" }]);
+
+  await world.clock.advance(900_000);
+  const status = await look();
+  expect(status.problems).toMatchObject([{ severity: "fault", evidence: [expect.stringMatching(/^osd\.2: node node2, Pod /)] }]);
+  expect(commandsOf(status)).toEqual([expect.stringContaining("logs rook-ceph-osd-2-")]);
+});
+
 test("a rank in replay is progress at first, and then an outage of its claims", async () => {
   const { world, look, after } = await statusScene();
   const { mdss = [], filesystems } = world.ceph.state()?.fsMap ?? {};

@@ -9,6 +9,7 @@ import { parseStamp } from "../../ceph/stamp.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
 import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { labelled } from "../../daemons/lookups.ts";
+import { timeOf } from "../../daemons/pod/pods.ts";
 import { apps, osdOfDeployment } from "../../kinds/ceph-cluster/for-commands.ts";
 import { explainFault } from "../../reconcile/health/explain.ts";
 import { type Fault, healthFaults } from "../../reconcile/health/faults.ts";
@@ -157,17 +158,16 @@ function lostInCeph(seen: Observed, around: Surroundings, { quorum, quorum_names
   const ready = (app: string) => labelled(seen.deployments, "app", app).filter((one) => !isUnready(one));
   const lost = [
     { type: "mon", noun: "mon", count: ready(apps.mon).length - quorum.length, since: seen.now - quorum_age * 1000 },
-    { type: "osd", noun: "OSD", count: ready(apps.osd).length - osdmap.num_up_osds, since: around.osdsChangedAt ?? seen.now },
+    { type: "osd", noun: "OSD", count: ready(apps.osd).length - osdmap.num_up_osds, since: around.osdsChangedAt ?? 0 },
   ].filter(({ count }) => count > 0);
   if (lost.length === 0) return [];
   const types = lost.map(({ type }) => type);
   const which = lost.map(({ count, noun }) => `${count} ${noun}${count === 1 ? "" : "s"}`).join(" and ");
   const mons = ready(apps.mon).map(({ metadata }) => ({ type: "mon", id: metadata.labels?.["ceph_daemon_id"] ?? "" }));
   const daemons = [...mons.filter(({ id }) => !quorum_names.includes(id)), ...downButRunning(around)];
-  // a mon that is still joining is in no map, so the age of the quorum says nothing about it
-  const lasts = lost.some(
-    ({ type, since }) => seen.now - since >= lostMs && around.raised.some(({ code }) => code === `${type.toUpperCase()}_DOWN`),
-  );
+  const readyAt = daemons.map((daemon) => deploymentOf(around, daemon)?.status?.conditions?.find(({ type }) => type === "Available"));
+  const times = [...lost.map(({ since }) => since), ...readyAt.map((condition) => timeOf(condition?.lastTransitionTime) ?? 0)];
+  const lasts = seen.now - Math.max(...times) >= lostMs;
   const pod = daemons.flatMap((daemon) => podOf(around, daemon)?.metadata.name ?? [])[0];
   const help = lasts
     ? advise("check the network, firewalls and clocks between their nodes and the others, and read a log", command`kubectl logs ${pod}`)

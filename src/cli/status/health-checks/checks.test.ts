@@ -174,6 +174,17 @@ describe("a health check in the status", () => {
     expect(commandsOf(status)).toEqual(["jackdaw tools ceph health detail"]);
   });
 
+  test("of an external cluster has its meaning, and no remedy in the spec", async () => {
+    const { kube, look } = await statusScene();
+    const ceph = { health: "HEALTH_WARN", details: { TOO_FEW_OSDS: { severity: "HEALTH_WARN", message: "OSD count 2" } } };
+    await kube.mergePatch(CephCluster, keyOf("rook-ceph"), { spec: { external: { enable: true } } });
+    await kube.mergePatch(CephCluster, keyOf("rook-ceph"), { status: { ceph } }, { subresource: "status" });
+    const problem = (await look()).problems.find(({ code }) => code === "TOO_FEW_OSDS");
+
+    expect(problem?.detail).toContain("fewer OSDs");
+    expect(problem?.remedy[0]).toEqual({ text: "tell the administrator of the external Ceph cluster", commands: [] });
+  });
+
   test.each([
     ["active+clean+inconsistent", "fault", "ceph pg deep-scrub 2.1f"],
     ["active+clean+scrubbing+deep+inconsistent+repair", "progress", "jackdaw status --watch"],

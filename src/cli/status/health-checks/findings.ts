@@ -1,5 +1,6 @@
 // A finding for each health check, from its row in the table and from what Ceph says about it.
 
+import { isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { named as withName } from "../../../daemons/lookups.ts";
 import { allClaims, claimsInPools, claimsOfFilesystems } from "../claims.ts";
@@ -11,11 +12,14 @@ import { blockedSecondsIn, clientHostIn, freePercentIn, type Mentioned, nameOf, 
 import { type Check, daemonsOf, mostShown, unrepairedIn } from "./observe.ts";
 import { deploymentOf, formatLines, formatPlaces, podOf, poolOf, type Surroundings } from "./places.ts";
 import { isRepairSafe } from "./repair.ts";
-import { leastMonPercent, type Named, type Row } from "./row.ts";
+import { type Named, type Row } from "./row.ts";
 import { rankOfCheck, rowOf } from "./table.ts";
 
 /** Seconds after which blocked requests are no longer slow, but an outage. */
 const outageSeconds = 300;
+
+/** The remedies of the table change a spec or a Pod, and neither has any effect there. */
+const helpIfExternal: Readonly<Advice> = advise("tell the administrator of the external Ceph cluster");
 
 /** The flags that OSDs and buckets can have, and those that only the cluster can. `pause` is a fault of its own. */
 const ownFlags: readonly string[] = ["noup", "nodown", "noin", "noout"];
@@ -52,12 +56,13 @@ function checkFinding(seen: Observed, around: Surroundings, check: Check): Findi
   const severity = isRepairing ? "progress" : severityOf(row, check, daemons);
   // the restart of a daemon does not explain requests that wait for minutes
   const isWorse = severity === "outage" && row.severity !== "outage";
+  const isOwn = seen.cluster === undefined || !isExternal(seen.cluster);
   const kin = `check ${row.codes[0]}`;
   return {
     ...common,
     severity,
     detail: isRepairing ? "Ceph repairs it, which takes as long as a deep scrub: up to hours" : withoutTicks(row.meaning),
-    help: isRepairing ? [helpToWait] : helpOf(row.remedy(named)),
+    help: isRepairing ? [helpToWait] : helpOf(isOwn ? row.remedy(named) : [helpIfExternal]),
     claims: severity === "outage" ? claimsOf(seen, around, check) : [],
     explains: [kin, ...(row.explains ?? []), ...(code === "OSDMAP_FLAGS" ? named.flags() : [])],
     follows: [kin, ...(row.follows ?? []).filter((topic) => !isWorse || !["osd", "mon"].includes(topic))],
@@ -123,7 +128,7 @@ export function namedBy(
     pg: lines.flatMap((line) => pgIn(line) ?? [])[0],
     filesystem: filesystemsOf(around, check)[0],
     clientNode: lines.flatMap((line) => withName(seen.nodes, clientHostIn(line) ?? ""))[0]?.metadata.name,
-    haveMonsRoom: lines.length > 0 && lines.every((line) => (freePercentIn(line) ?? 0) > leastMonPercent),
+    monFreePercent: lines.length === 0 ? 0 : Math.min(...lines.map((line) => freePercentIn(line) ?? 0)),
     flags: (among = clusterFlags) => among.filter((flag) => flags.includes(flag)),
     flagged: flaggedIn(around),
     damaged: damagedIn(around, check),

@@ -1,5 +1,10 @@
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
-import { leastMonPercent, type Named, type Row, seeWhyDown, setOption, toMute } from "./row.ts";
+import { type Named, type Row, seeWhyDown, setOption, toMute } from "./row.ts";
+
+/** A kubelet evicts Pods when its disk has less space left than this, in percent, so a lower limit for the mons would warn too late. */
+const leastMonPercent = 10;
+/** Ceph's default for that limit. */
+const usualMonPercent = 30;
 
 const freeMonSpace: Readonly<Advice> = advise(
   "free space on the file system of `dataDirHostPath` on the mon's node, such as unused images and old logs, or enlarge it or the mon's claim; delete nothing in that folder",
@@ -35,8 +40,13 @@ export const monRows: readonly Row[] = [
     meaning: "the disk with a mon's store fills up; the mon stops when 5% are left",
     remedy: (named) => [
       freeMonSpace,
-      named.haveMonsRoom
+      named.monFreePercent > leastMonPercent
         ? setOption(named, "if the disk is large and its use is steady", ["mon", "mon_data_avail_warn", String(leastMonPercent)])
+        : undefined,
+      named.monFreePercent > usualMonPercent
+        ? advise(
+            "if more than 30% are left, a user has raised that percentage; a value in the ConfigMap `rook-config-override` wins over the spec",
+          )
         : undefined,
     ],
     follows: ["monDisk"],

@@ -30,7 +30,7 @@ export interface CheckFacts {
   readonly scrubs?: ReadonlyMap<string, readonly InconsistentObject[]>;
   readonly use?: readonly OsdUse[] | undefined;
   readonly isBalancerOn?: boolean | undefined;
-  /** These two are about the first daemons of each check. */
+  /** These two are about the first daemons of each check, and the first OSDs that are down. */
   readonly pods?: readonly Stored<Pod>[] | undefined;
   readonly disks?: readonly OsdMetadata[];
 }
@@ -42,14 +42,14 @@ export const mostShown = 3;
 export async function observeChecks(look: Look, ceph: Ceph, health: HealthFacts): Promise<CheckFacts> {
   const { health: brief, mgrmap, osdmap } = health.status;
   const heard = Object.entries(brief.checks).filter(([, { muted }]) => !muted);
-  const askOsdMap = async () => health.osdMap ?? orUndefined(osdDump(ceph));
-  // Ceph has no check for an OSD that is up and out
-  if (heard.length === 0) return { raised: [], osdMap: osdmap.num_in_osds < osdmap.num_osds ? await askOsdMap() : undefined };
+  // Ceph has no check for an OSD that is out, be it up or down
+  const lacksOsds = Math.min(osdmap.num_up_osds, osdmap.num_in_osds) < osdmap.num_osds;
+  if (heard.length === 0 && !lacksOsds) return { raised: [] };
   const has = (pattern: RegExp) => heard.some(([code]) => pattern.test(code));
   const lacksSpace = mgrmap.available && has(/^OSD_(NEAR|BACKFILL)?FULL$/);
   const [detailed, osdMap, fsMap, use, isOn] = await Promise.all([
-    orUndefined(healthDetail(ceph)),
-    askOsdMap(),
+    heard.length === 0 ? undefined : orUndefined(healthDetail(ceph)),
+    health.osdMap ?? orUndefined(osdDump(ceph)),
     has(/^(MDS|FS)_/) ? orUndefined(fsDump(ceph)) : undefined,
     lacksSpace ? orUndefined(osdUse(ceph)) : undefined,
     lacksSpace ? orUndefined(isBalancerOn(ceph)) : undefined,
@@ -60,10 +60,11 @@ export async function observeChecks(look: Look, ceph: Ceph, health: HealthFacts)
   });
   const [scrubs, osdsChangedAt] = await Promise.all([
     observeScrubs(ceph, raised),
-    osdMap !== undefined && has(/^(OSD_DOWN|PG_DEGRADED)$/) ? lastChangeOf(ceph, osdMap) : undefined,
+    osdMap !== undefined && (lacksOsds || has(/^PG_DEGRADED$/)) ? lastChangeOf(ceph, osdMap) : undefined,
   ]);
   const facts = { raised, osdMap, osdsChangedAt, fsMap, scrubs, use, isBalancerOn: isOn };
-  const daemons = raised.flatMap((check) => daemonsOf(check, facts).slice(0, mostShown));
+  const down = (osdMap?.osds ?? []).flatMap(({ osd, up }) => (up === 0 ? { type: "osd", id: String(osd) } : []));
+  const daemons = [down, ...raised.map((check) => daemonsOf(check, facts))].flatMap((some) => some.slice(0, mostShown));
   return { ...facts, ...(await observePlaces(look, ceph, daemons)) };
 }
 

@@ -5,7 +5,7 @@ const seeAutoscaler = command`ceph osd pool autoscale-status`;
 
 /** For PGs whose pool asks for more failure domains than have OSDs. */
 export const addDomains: Readonly<Advice> = advise(
-  "if all OSDs are up, a pool needs more hosts or zones with OSDs than there are: add some, or change `failureDomain`, `deviceClass` or the size in its spec; compare",
+  "if all OSDs are up, a pool needs more hosts or zones with OSDs than there are, or their sizes differ too much: add some, or change `failureDomain`, `deviceClass` or the size in its spec; compare",
   command`ceph osd pool ls detail`,
   command`ceph osd tree`,
 );

@@ -21,8 +21,8 @@ export interface Named {
   readonly filesystem?: string | undefined;
   /** The node of the first client of CephFS. */
   readonly clientNode?: string | undefined;
-  /** Whether each mon has more space left than `leastMonPercent`. */
-  readonly haveMonsRoom: boolean;
+  /** The share of its disk that the fullest mon has left; 0 if the check does not say it. */
+  readonly monFreePercent: number;
   /** The flags of the whole cluster that are set; with `among`, only these. */
   readonly flags: (among?: readonly string[]) => readonly string[];
   /** The OSDs and CRUSH buckets with flags of their own, which are joined by commas. */
@@ -45,9 +45,6 @@ export interface Row {
   readonly explains?: readonly string[];
   readonly follows?: readonly string[];
 }
-
-/** A kubelet evicts Pods when its disk has less space left than this, in percent, so a lower limit for the mons would warn too late. */
-export const leastMonPercent = 10;
 
 /** A step whose words make no sense without a command; undefined if none of its commands has all its values. */
 export function offer(text: string, ...commands: readonly Command[]): Advice | undefined {

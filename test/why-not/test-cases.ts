@@ -4,6 +4,7 @@ import type { KubeObject } from "../../src/kube/object.ts";
 import type { Condition } from "../../src/runtime/pass/conditions.ts";
 import { type CrashWorld, type CrashWorldState, clusterKey, clusterOf, createCrashWorld } from "../crash/crash-world.ts";
 import { whyNotCases } from "./cases/index.ts";
+import { expectStatus } from "./statuses.ts";
 import { find } from "./table.ts";
 import type { WhyNotCase } from "./why-not-case.ts";
 
@@ -33,6 +34,7 @@ export function testCases(group: keyof typeof whyNotCases): void {
         reason: given.reason,
         observedGeneration: told.metadata.generation,
       });
+      await expectStatus(world, given, told.metadata.namespace ?? clusterKey.namespace);
 
       if (given.incurable === undefined) {
         if (given.cure) given.cure(world);

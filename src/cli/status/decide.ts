@@ -198,9 +198,8 @@ function gapFindings({ gaps, clusters }: Observed): Finding[] {
 }
 
 /** Whether the steps of `help` already have the command of a last resort, apart from its flags. */
-function repeats(lastResort: Advice | string, help: Finding["help"]): boolean {
-  const namesOf = (advice: Advice | string) =>
-    typeof advice === "string" ? [] : (advice.commands ?? []).map(({ program, args }) => `${program} ${args[0]}`);
+function repeats(lastResort: Advice, help: readonly Advice[]): boolean {
+  const namesOf = ({ commands = [] }: Advice) => commands.map(({ program, args }) => `${program} ${args[0]}`);
   return namesOf(lastResort).some((name) => help.flatMap(namesOf).includes(name));
 }
 

@@ -45,6 +45,9 @@ const ofCause: Readonly<Record<string, readonly string[]>> = {
 /** Reasons that say that the object's own daemons are away. Rook has the last two for whatever it waits for. */
 const aboutDaemons = /^(Starting|Updating|Scaling|Replacing|NodeDrained|MonFailoverBlocked|Progressing|ReconcileFailed)/;
 
+/** Reasons that say why an OSD is not created. */
+const aboutDevices: readonly string[] = ["DevicesRefused", "NoUsableDevices", "StorageNotSupported", "PreparingOSDs"];
+
 /** The findings about objects: those that may explain what Ceph reports, and those that may follow from it. */
 export function objectFindings(
   seen: Observed,
@@ -86,7 +89,8 @@ function unreadyFinding(seen: Observed, group: readonly ObjectState[]): Finding[
   const objects = group.map(({ title }) => title);
   const predicate = isDeleting ? (first.isProgressing ? "being deleted" : "not deleted yet") : "not Ready";
   // in a larger cluster, a device that is not used takes nothing away
-  const lacksOsds = reason === "DevicesRefused" && seen.ceph.type === "answered" && seen.ceph.health.status.osdmap.num_osds < 3;
+  const hasFewOsds = seen.ceph.type === "answered" && seen.ceph.health.status.osdmap.num_osds < 3;
+  const lacksOsds = hasFewOsds && remedy.severity === "fault" && aboutDevices.includes(reason);
   const affectsData = remedy.severity === "outage" || isDeleting || reason === "NotEnoughDomains";
   return [
     {

@@ -81,12 +81,14 @@ function jobRemedy(seen: Observed, { object, reason }: ObjectState): Remedy | un
 /** Milliseconds for which the operator may wait to start or update a daemon, while no Pod starts and no data moves. */
 const idleMs = 120_000;
 
-/** Why work counts as stuck; undefined if it does not. An update of many daemons and a move of data may take hours. */
+/** Why work counts as stuck; undefined if it does not. An update of many daemons, a move of data and the wiping of a disk may take hours. */
 function stallOf(
   { ceph, cluster, causes, deployments, now }: Observed,
   { definition, object, reason, since }: ObjectState,
 ): string | undefined {
   const states = ceph.type === "answered" ? ceph.health.status.pgmap.pgs_by_state.map(({ state_name }) => state_name) : [];
+  const isWiping = causes.jobs.some((job) => appOf(job) !== apps.version && appOf(job) !== apps.prepare && (job.status?.active ?? 0) > 0);
+  if (object === cluster && isWiping) return undefined;
   // the daemons of all kinds are updated in one order
   const hasDaemons = (definition.daemonTypes ?? []).length > 0;
   if (hasDaemons && states.some((each) => /backfilling|recovering|peering|activating/.test(each))) return undefined;
@@ -99,7 +101,7 @@ function stallOf(
   const changed = Math.max(began ?? now, ...conditions.flatMap(({ lastUpdateTime }) => timeOf(lastUpdateTime) ?? []));
   const isIdle = object === cluster && /^(Starting|Updating)/.test(reason) && causes.jobs.length === 0 && !deployments.some(isUnready);
   const limitMs = isIdle ? idleMs : patienceMs;
-  return now - changed > limitMs ? `nothing has changed for ${limitMs / 60_000} minutes, so waiting is unlikely to help` : undefined;
+  return now - changed > limitMs ? `it has shown no progress for ${limitMs / 60_000} minutes, so waiting is unlikely to help` : undefined;
 }
 
 /** The remedies that have a command. */
@@ -143,7 +145,7 @@ function ownRemedy(seen: Observed, { object, reason }: ObjectState): Advice[] | 
 function referenceRemedy({ definition, reason }: ObjectState): Advice[] {
   const meanings: Meanings = { ...commonReasons, ...healthReasons, ...definition.reasons };
   const helps = meanings[reason]?.helps ?? "–";
-  if (/^(–$|wait|nothing|as for|(follow|see|fix) the (\w+ in the )?message|the message)/.test(helps)) return [];
+  if (/^(–$|wait|nothing|as for|(follow|see|fix) the (\w+ in the )?message|the message)|the message says why/.test(helps)) return [];
   const plain = helps.replaceAll(/ \(\[[^\]]*\]\([^)]*\)\)/g, "").replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1");
   return [advise(plain.replaceAll("`", ""))];
 }

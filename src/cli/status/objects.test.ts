@@ -43,6 +43,20 @@ describe("with Jackdaw's operator, jackdaw status", () => {
     expect(codesOf(await look())).toEqual(["fault NotObserved"]);
   });
 
+  test("calls a daemon a fault whose Pod starts for ever, without saying why", async () => {
+    const { world, kube } = await statusScene();
+    const [pod] = await kube.list(Pod, { namespace, labels: { app: "rook-ceph-mgr", mgr_role: "standby" } });
+    world.sim.faults.onStart(() => ({ type: "stuck", warning: { reason: "Slow", message: "" } }));
+    await kube.delete(Pod, keyOf(pod?.metadata.name ?? ""));
+    const codesAfter = async (minutes: number) => {
+      await world.clock.advance(minutes * 60_000);
+      // as if its events had expired
+      return codesOf(decide({ ...(await observe({ kube, connector: world.ceph, clock: world.clock, namespace })), warnings: new Map() }));
+    };
+
+    expect([await codesAfter(1), await codesAfter(15)]).toEqual([["progress DaemonStarting"], ["fault DaemonStarting"]]);
+  });
+
   test("does not count a status of Rook, or one from before a lost quorum, as Ready", async () => {
     const { world, kube, look } = await statusScene();
     await setStatus(world, CephBlockPool, "images", { conditions: null });
@@ -187,6 +201,8 @@ describe("with Rook's operator, jackdaw status", () => {
     ]);
 
     await pass("True", "Configuring Ceph Mons");
+    // older releases write this phase with each look at Ceph's health
+    await setStatus(world, CephCluster, namespace, { phase: "Ready" });
     expect((await look()).problems).toMatchObject([{ severity: "progress", detail: "Configuring Ceph Mons" }]);
     await world.clock.advance(16 * 60_000);
     expect(codesOf(await look())).toEqual(["fault Progressing"]);

@@ -63,7 +63,7 @@ async function askEach<T>(
 async function observeJobs(look: Look): Promise<Pick<Causes, "jobs" | "jobPods">> {
   const { kube, namespace } = look;
   const among = (key: string, values: readonly string[]) => ({ namespace, expressions: [{ key, operator: "In", values } as const] });
-  const all = (await read(look, kube.list(Job, among("app", [apps.version, apps.prepare, apps.osdWipe])))) ?? [];
+  const all = (await read(look, kube.list(Job, among("app", [apps.version, apps.prepare, apps.osdWipe, apps.cleanup])))) ?? [];
   const jobs = all.filter((job) => jobEnd(job, "Complete") === undefined).slice(0, mostAsked);
   const names = jobs.map(({ metadata }) => metadata.name);
   return { jobs, jobPods: jobs.length === 0 ? [] : ((await read(look, kube.list(Pod, among("job-name", names)))) ?? []) };

@@ -17,11 +17,11 @@ export interface Finding {
   /** Milliseconds since 1970. */
   readonly since?: number | undefined;
   /** The steps of its remedy. */
-  readonly help: readonly (Advice | string)[];
+  readonly help: readonly Advice[];
   /** A remedy with a command, in case `help` has none. */
-  readonly fallback?: Advice | string | undefined;
+  readonly fallback?: Advice | undefined;
   /** A remedy that also applies if this finding is the effect of another one. */
-  readonly lastResort?: Advice | string | undefined;
+  readonly lastResort?: Advice | undefined;
   /** What it causes by itself. */
   readonly effects?: readonly string[];
   /** The applications' claims that it affects, as `namespace/name`. */

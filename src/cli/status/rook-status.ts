@@ -43,7 +43,7 @@ export function readRookStatus({ kind, metadata, status }: ManagedObject, error?
   if (error !== undefined || failedPhases.includes(phase))
     return { ...stopped, reason: "ReconcileFailed", message: error ?? "", since: undefined };
   if (pass === undefined && (phase === "" || readyPhases.includes(phase))) return unseen;
-  return { isReady: false, isProgressing: true, reason: phase, message: pass?.message ?? "", since };
+  return { isReady: false, isProgressing: true, reason: pass?.type ?? phase, message: pass?.message ?? "", since };
 }
 
 /** Whether an object is Ready by Rook's signs, which Jackdaw's statuses have too. */

@@ -52,13 +52,20 @@ export function renderStatus(raw: Status, given: Page): string {
   const links = subject?.claims.map((claim) => renderLinks(claim.links, page)) ?? [];
   const figures = subject !== undefined || (status.name === undefined && status.daemons.length === 0) ? [] : figuresOf(status, page);
   const fits = (blocks: readonly string[], spare = 0) => heightOf(blocks, given.width) + spare <= (page.height ?? Infinity);
-  // figures make room for the first problem, and if that is not enough, the verdict stands at the end too
-  const layouts = [figures, figures.filter(([label]) => mainFigures.includes(label)), []].map((some) => {
-    const rows = some.flatMap(([label, text]) => (text === undefined ? [] : row(label, text, page)));
-    return withProblems([headline, ...links, ...(rows.length === 0 ? [] : [rows.join("\n")])], status, page, fits);
-  });
+  const layOut = (shown: typeof figures, problems = status.problems) => {
+    const rows = shown.flatMap(([label, text]) => (text === undefined ? [] : row(label, text, page)));
+    return withProblems([headline, ...links, ...(rows.length === 0 ? [] : [rows.join("\n")])], { ...status, problems }, page, fits);
+  };
+  // figures and details make room for the first problem, and if that is not enough, the verdict stands at the end too
+  const main = figures.filter(([label]) => mainFigures.includes(label));
+  const layouts = [layOut(figures), layOut(main), layOut([]), layOut([], status.problems.map(withFewDetails))];
   const blocks = layouts.find((each) => fits(each)) ?? [...(layouts.at(-1) ?? []), headline];
   return `${blocks.join("\n\n").replaceAll(glue, " ")}\n`;
+}
+
+function withFewDetails(problem: ToldProblem): ToldProblem {
+  const { evidence } = problem;
+  return evidence.length <= 2 ? problem : { ...problem, evidence: [...evidence.slice(0, 1), `--all shows ${evidence.length - 1} more`] };
 }
 
 /** The lines that blocks fill in a terminal, which breaks a long command by itself. */

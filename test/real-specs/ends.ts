@@ -6,9 +6,9 @@ export const ends: Readonly<Record<string, readonly string[]>> = {
   "007": [],
   "009": [],
   "011": [],
-  // an image that does not exist
+  // Ceph 21 without allowUnsupported
   "013": [
-    "CephCluster DetectingVersion",
+    "CephCluster UnsupportedVersion",
     "CephBlockPool CephUnreachable",
     "CephFilesystemSubVolumeGroup CephUnreachable",
     "CephFilesystem CephUnreachable",

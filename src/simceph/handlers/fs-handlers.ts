@@ -40,22 +40,14 @@ export const fsHandlers: Readonly<SimHandlers> = {
       throw refuse(call, "EINVAL", `filesystem already exists with name '${name}'`);
     }
     if (fsMap.filesystems.size > 0 && !fsMap.severalAllowed) throw refuse(call, "EINVAL", "Creation of multiple filesystems is disabled.");
-    for (const pool of [metadata, data]) checkNewPool(call, pool);
-    if (metadata.type === 3) throw refuse(call, "EINVAL", `pool '${metadata.pool_name}' (id '${metadata.pool}') is an erasure-coded pool`);
-    for (const pool of [metadata, data])
-      if (fsMap.usedPools.has(pool.pool))
-        throw refuse(call, "EINVAL", `pool '${pool.pool_name}' already contains some objects. Use an empty pool instead.`);
-    for (const pool of [data, metadata]) checkUntagged(call, pool);
-    if (data.type === 3)
-      throw refuse(
-        call,
-        "EINVAL",
-        `pool '${data.pool_name}' (id '${data.pool}') is an erasure-coded pool. Use of an EC pool for the default data pool is discouraged`,
-      );
-    fsMap.lastId += 1;
+    checkNewPools(call, metadata, data);
+    const id = newId(call);
+    // the first MDS then reads the rank's metadata, and does not create it
+    const recovers = call.command["recover"] === true;
+    fsMap.lastId = Math.max(fsMap.lastId, id);
     fsMap.epoch += 1;
     fsMap.filesystems.set(name, {
-      id: fsMap.lastId,
+      id,
       name,
       createdAt: now,
       changedAt: now,
@@ -65,8 +57,8 @@ export const fsHandlers: Readonly<SimHandlers> = {
       oldMaxMds: 0,
       standbyCountWanted: undefined,
       allowStandbyReplay: false,
-      joinable: true,
-      ranks: new Map(),
+      joinable: !recovers,
+      ranks: new Map(recovers ? [[0, undefined]] : []),
       stopped: new Set(),
       groups: new Map(),
       subvolumes: new Set(),
@@ -143,11 +135,34 @@ function isOfOthers({ application_metadata }: SimPool): boolean {
   return Object.keys(application_metadata).some((app) => app !== "cephfs");
 }
 
-/** Rejects a pool that belongs to another file system or application. */
-function checkNewPool(call: SimCall, pool: SimPool): void {
-  if (ownerOf(call.state, pool.pool) !== undefined)
-    throw refuse(call, "EINVAL", `Filesystem '${text(call, "fs_name")}' is already using one of the specified RADOS pools.`);
-  if (isOfOthers(pool)) throw refuse(call, "EINVAL", `RADOS pool '${pool.pool_name}' has another non-CephFS application enabled.`);
+/** Rejects the pools for a new file system. `force` accepts those that are not empty, or have the tags of a former one. */
+function checkNewPools(call: SimCall, metadata: SimPool, data: SimPool): void {
+  const isForced = call.command["force"] === true;
+  for (const pool of [metadata, data]) {
+    if (ownerOf(call.state, pool.pool) !== undefined)
+      throw refuse(call, "EINVAL", `Filesystem '${text(call, "fs_name")}' is already using one of the specified RADOS pools.`);
+    if (isOfOthers(pool) && !isForced)
+      throw refuse(call, "EINVAL", `RADOS pool '${pool.pool_name}' has another non-CephFS application enabled.`);
+  }
+  const isCoded = ({ pool_name, pool }: SimPool) => `pool '${pool_name}' (id '${pool}') is an erasure-coded pool`;
+  if (metadata.type === 3) throw refuse(call, "EINVAL", isCoded(metadata));
+  if (isForced) return;
+  for (const pool of [metadata, data])
+    if (call.state.fsMap.usedPools.has(pool.pool))
+      throw refuse(call, "EINVAL", `pool '${pool.pool_name}' already contains some objects. Use an empty pool instead.`);
+  for (const pool of [data, metadata]) checkUntagged(call, pool);
+  if (data.type === 3) throw refuse(call, "EINVAL", `${isCoded(data)}. Use of an EC pool for the default data pool is discouraged`);
+}
+
+/** The id of a new file system: the one that the command asks for, or the next one. */
+function newId(call: SimCall): number {
+  const { fsMap } = call.state;
+  if (call.command["fscid"] === undefined) return fsMap.lastId + 1;
+  const id = wholeNumber(call, text(call, "fscid"));
+  if (call.command["force"] !== true) throw refuse(call, "EINVAL", "Pass --force to create a file system with a specific ID");
+  if ([...fsMap.filesystems.values()].some((each) => each.id === id))
+    throw refuse(call, "EINVAL", `filesystem already exists with id '${id}'`);
+  return id;
 }
 
 /** Rejects a pool with the tag of a file system. The tag outlasts that file system, and counts against one of the same name too. */

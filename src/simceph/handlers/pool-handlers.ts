@@ -51,6 +51,13 @@ export const poolHandlers: Readonly<SimHandlers> = {
     if (app.length > 128) throw refuse(call, "EINVAL", `application name '${app}' too long; max length 128`);
     return replace(call, { ...pool, application_metadata: { ...pool.application_metadata, [app]: {} } });
   },
+  "osd pool application rm": (call) => {
+    const [pool, app] = [known(call), text(call, "app")];
+    const values = pool.application_metadata[app];
+    if (values === undefined) throw refuse(call, "ENOENT", `application '${app}' is not enabled on pool '${pool.pool_name}'`);
+    const { [text(call, "key")]: _removed, ...kept } = values;
+    return replace(call, { ...pool, application_metadata: { ...pool.application_metadata, [app]: kept } });
+  },
   "osd pool application get": (call) => known(call).application_metadata,
   df: ({ state }) => ({
     stats: {},
@@ -214,11 +221,7 @@ function remove(call: SimCall): string {
     }
   // since 20, removing an erasure-coded pool also removes its rule
   const rule = state.crushRules.findIndex(({ rule_id }) => rule_id === found.crush_rule);
-  if (
-    found.type === 3 &&
-    Number.parseInt(call.version, 10) >= 20 &&
-    !state.pools.some(({ crush_rule }) => crush_rule === found.crush_rule)
-  )
+  if (found.type === 3 && Number.parseInt(call.version, 10) >= 20 && !state.pools.some(({ crush_rule }) => crush_rule === found.crush_rule))
     state.crushRules.splice(rule, 1);
   changeOsdMap(state, now);
   return "";

@@ -92,6 +92,35 @@ const making: readonly CephRefusal[] = [
   },
 ];
 
+const removed = [...pools, make("table-new", "table-meta2", "table-data2"), ...gone("table-new").slice(0, 2)];
+const again = (more: object) => mon("fs new", { fs_name: "table-new", metadata: "table-meta2", data: "table-data2", ...more });
+const untag = (pool: string) => mon("osd pool application rm", { pool, app: "cephfs", key: "data" });
+
+const recovering: readonly CephRefusal[] = [
+  { name: "a removed file system again", before: removed, call: again({ recover: true }), says: "EINVAL", after: gone("table-new") },
+  {
+    name: "a removed file system again, by force and with an id",
+    before: removed,
+    call: again({ force: true, recover: true, fscid: 77 }),
+    says: "taken",
+    after: gone("table-new"),
+  },
+  { name: "a file system's id without force", before: pools, call: again({ fscid: 78 }), says: "EINVAL", after: gone("table-new") },
+  {
+    name: "a data pool of a removed file system, without its tag",
+    before: [
+      ...removed,
+      mon("osd pool create", { pool: "table-data3", pg_num: 4 }),
+      again({ data: "table-data3", force: true }),
+      untag("table-data2"),
+    ],
+    call: mon("fs add_data_pool", { fs_name: "table-new", pool: "table-data2" }),
+    says: "taken",
+    after: [...gone("table-new"), deletePool("table-data3")],
+  },
+  { name: "the tag removed of a pool that is not for file systems", call: untag("table-rbd"), says: "ENOENT", names: "table-rbd" },
+];
+
 const changing: readonly CephRefusal[] = [
   { name: "max_mds that is a word", call: set("max_mds", "two"), says: "EINVAL", names: "two" },
   { name: "max_mds 0", call: set("max_mds", "0"), says: "EINVAL" },
@@ -118,7 +147,7 @@ const changing: readonly CephRefusal[] = [
   },
   {
     name: "a data pool of a removed file system",
-    before: [...pools, make("table-new", "table-meta2", "table-data2"), ...gone("table-new").slice(0, 2)],
+    before: removed,
     call: mon("fs add_data_pool", { fs_name: "table-fs", pool: "table-data2" }),
     says: "EINVAL",
     names: "table-data2",
@@ -192,4 +221,4 @@ const removing: readonly CephRefusal[] = [
 ];
 
 /** What Ceph says to bad commands about file systems. */
-export const filesystemRefusals: readonly CephRefusal[] = [...making, ...changing, ...removing];
+export const filesystemRefusals: readonly CephRefusal[] = [...making, ...recovering, ...changing, ...removing];

@@ -126,6 +126,8 @@ export interface FakeCeph extends CephConnector {
   state(namespace?: string): SimState | undefined;
   /** All clusters, including former ones, the newest last. Must not be changed. */
   states(): readonly SimState[];
+  /** Makes this the newest cluster, in place of the one with its fsid: as if its mons had got another store. */
+  replace(state: SimState): void;
   /** When the newest cluster of any namespace next changes by itself, in milliseconds since 1970; undefined: never. */
   dueAt(): number | undefined;
   /** The current state, as initial state for another instance. */
@@ -268,6 +270,7 @@ function ownDoors(
   FakeCeph,
   | "state"
   | "states"
+  | "replace"
   | "dueAt"
   | "save"
   | "monWasRemoved"
@@ -283,6 +286,7 @@ function ownDoors(
   return {
     state: (where) => clusters.newest(where),
     states: () => clusters.all(),
+    replace: (state) => clusters.replace(state),
     dueAt: () => {
       const times = clusters.all().flatMap((state) => dueAt(state, clock.now()) ?? []);
       return times.length === 0 ? undefined : Math.min(...times);

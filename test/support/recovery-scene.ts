@@ -4,7 +4,18 @@ import { podName } from "../../src/cli/recover/node-pods.ts";
 import type { DamagedStore, FoundOsd, MonStore, NewMon, NodeActions } from "../../src/cli/recover/node-program.ts";
 import { recover } from "../../src/cli/recover/recover.ts";
 import type { PodExec, RecoveryOptions } from "../../src/cli/recover/recovery.ts";
-import { asStored, ConfigMap, Deployment, type Kube, Lease, PersistentVolumeClaim, Pod, Secret, secretText } from "../../src/kube/index.ts";
+import {
+  asStored,
+  type Clock,
+  ConfigMap,
+  Deployment,
+  type Kube,
+  Lease,
+  PersistentVolumeClaim,
+  Pod,
+  Secret,
+  secretText,
+} from "../../src/kube/index.ts";
 import { createSettledWorld, type TestWorld } from "./test-world.ts";
 
 const namespace = "rook-ceph";
@@ -114,19 +125,23 @@ export async function createRecoveryScene(fsid?: string, isOnClaims = false): Pr
       const what = reads.includes(request.action) ? undefined : `${request.action} on ${place}`;
       return noting(what, async () => ({ stdout: await answer(), stderr: "", exitCode: 0 }));
     };
-    const sleep = async (ms: number) => {
-      const isPaused = (await world.kube.get(ConfigMap, { namespace, name: "jackdaw-recovery" })) !== undefined;
-      if (isPaused && hasOperator) await world.reconcile({ namespace, name: "rook-ceph" });
-      await world.clock.advance(ms);
-    };
-    const clock = { now: () => world.clock.now(), after: world.clock.after.bind(world.clock), sleep };
-    const tools = { exec, clock, say: (line: string) => void said.push(line), confirm };
+    const tools = { exec, clock: clockOfCommand(world, hasOperator), say: (line: string) => void said.push(line), confirm };
     return recover(
       { ...tools, kube: asStored(notingWrites(world.kube, noting)) },
       { namespace, without: [], mayRebuild: false, isDryRun: false, ...options },
     );
   };
   return { world, node, monPlaces, osdPlaces, said, writes, run };
+}
+
+/** While the command sleeps, time passes in the world, and an operator notices the pause. */
+export function clockOfCommand(world: TestWorld, hasOperator = true): Clock {
+  const sleep = async (ms: number) => {
+    const isPaused = (await world.kube.get(ConfigMap, { namespace, name: "jackdaw-recovery" })) !== undefined;
+    if (isPaused && hasOperator) for (const name of await world.names(CephCluster)) await world.reconcile({ namespace, name });
+    await world.clock.advance(ms);
+  };
+  return { now: () => world.clock.now(), after: world.clock.after.bind(world.clock), sleep };
 }
 
 /** A mon in quorum is one of the cluster's, and ends with its Deployment. */

@@ -110,6 +110,7 @@ export function explainClaims(mons: readonly string[]): string[] {
   if (mons.length === 0) return [];
   return [
     "The recovered mon starts in dataDirHostPath. If the spec asks for claims, the operator replaces it by mons on new claims, which need free volumes.",
+    "If placement.mon leaves no node for one more mon, set mon.count to 1 until the recovered mon is gone, and then back.",
     `No mon uses these claims any more; delete them once Ceph has your data: ${mons.map((id) => names.mon(id)).join(", ")}`,
   ];
 }

@@ -24,6 +24,8 @@ export interface SimClusters {
   answering(prefix: string, caller?: CephIdentity | string): SimState;
   /** All clusters, including former ones, the newest last. */
   all(): readonly SimState[];
+  /** Makes it the newest cluster, in place of the one with its fsid. */
+  replace(state: SimState): void;
   /** The current states by fsid. */
   save(): ReadonlyMap<string, SimState>;
 }
@@ -71,5 +73,10 @@ export function createSimClusters(options: {
     return state;
   };
 
-  return { newest, formed, answering, all: () => [...clusters.values()], save: () => structuredClone(clusters) };
+  const replace = (state: SimState): void => {
+    clusters.delete(state.fsid);
+    clusters.set(state.fsid, state);
+  };
+
+  return { newest, formed, answering, replace, all: () => [...clusters.values()], save: () => structuredClone(clusters) };
 }

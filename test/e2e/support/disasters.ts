@@ -18,7 +18,10 @@ const specs = {
   CephBlockPool: pool,
   CephFilesystem: {
     metadataPool: pool,
-    dataPools: ["data", "more"].map((name) => ({ name, ...pool })),
+    dataPools: [
+      { name: "data", ...pool },
+      { name: "more", erasureCoded: { dataChunks: 2, codingChunks: 1 } },
+    ],
     metadataServer: { activeCount: 1 },
   },
   CephObjectStore: { metadataPool: pool, dataPool: pool, gateway: { port: 80, instances: 1 } },
@@ -39,11 +42,16 @@ export async function applyAll(disks: readonly string[]): Promise<void> {
   await applyStorage();
 }
 
-/** Waits until all objects are Ready, and starts new Pods for Ceph's tools: old ones have the former keys. */
-export async function whenAllIsReady(): Promise<void> {
+/** Waits until the cluster and its storage are Ready. */
+export async function waitForStorage(): Promise<void> {
   await waitForReady(400);
   const objects = Object.keys(specs).map((kind) => `${kind}/${nameOf(kind)}`);
   await kubectl(["wait", "-n", namespace, "--for=condition=Ready", "--timeout=300s", ...objects], { seconds: 310 });
+}
+
+/** Waits until all objects are Ready, and starts new Pods for Ceph's tools: old ones have the former keys. */
+export async function whenAllIsReady(): Promise<void> {
+  await waitForStorage();
   await renewToolbox();
   await fuseClient.start();
 }
@@ -58,19 +66,20 @@ export async function renewToolbox(): Promise<void> {
 
 const random = "head -c 3000000 /dev/urandom";
 
-/** Writes random data to an image, a file and a bucket. */
+/** Writes random data to an image, to a file in each data pool, and to a bucket. */
 export async function writeData(): Promise<void> {
   await toolbox(["bash", "-euc", `${random} | rbd import - blockpool/image`]);
-  await withFilesystem(`${random} >/mnt/file; sync /mnt/file`);
+  const setLayout = `python3 -c 'import os; os.setxattr("/mnt/coded", "ceph.file.layout.pool", b"filesystem-more")'`;
+  await withFilesystem(`touch /mnt/coded; ${setLayout}; for file in /mnt/{file,coded}; do ${random} >$file; sync $file; done`);
   await createS3User("objectstore");
   await withS3("objectstore", `${random} >object; s3 mb s3://bucket; s3 put object s3://bucket/object`);
 }
 
-/** The checksums of the image, the file and the object. */
+/** The checksums of the image, the files and the object. */
 export function checksums(): Promise<string[]> {
   return Promise.all([
     toolbox(["bash", "-euc", "set -o pipefail; rbd export blockpool/image - | sha256sum"]),
-    withFilesystem("sha256sum </mnt/file"),
+    withFilesystem("sha256sum /mnt/file /mnt/coded"),
     withS3("objectstore", "s3 get --quiet --force s3://bucket/object read; sha256sum <read"),
   ]);
 }
@@ -82,22 +91,25 @@ async function withFilesystem(script: string): Promise<string> {
   return output;
 }
 
-/** Cuts the power, and starts an empty Kubernetes. These nodes keep /var/lib/rook and their disks, whose new names it returns. */
+/**
+ * Cuts the power, and starts an empty Kubernetes. These nodes keep /var/lib/rook and their disks, whose new names it returns. A node is
+ * listed once for each of its disks.
+ */
 export async function loseEtcd(numbers: readonly number[] = nodes): Promise<string[]> {
   const script = join(top, "test/cluster/cluster");
-  const putBack = await Promise.all(numbers.map((node) => keepDisk(`node${node}`)));
+  const putBack = await Promise.all(numbers.map((node, at) => keepDisk(`node${node}`, at - numbers.indexOf(node))));
   await run(script, ["down"]);
-  await run(script, ["up", String(numbers.length)], { seconds: 300 });
+  await run(script, ["up", String(new Set(numbers).size)], { seconds: 300 });
   const disks: string[] = [];
   for (const node of numbers) disks.push(await testCluster.addDisk(node));
   for (const each of putBack) await each();
   return disks;
 }
 
-/** Keeps a node's first disk, which the end of the test cluster removes. The result copies it onto the node's new first disk. */
-export async function keepDisk(node: string): Promise<() => Promise<void>> {
-  const disk = join(testCluster.state, node, "disk0.img");
-  const kept = join(testCluster.state, `node-kept-${node}.img`);
+/** Keeps a node's disk, which the end of the test cluster removes. The result copies it onto the node's new disk of the same index. */
+export async function keepDisk(node: string, index = 0): Promise<() => Promise<void>> {
+  const disk = join(testCluster.state, node, `disk${index}.img`);
+  const kept = join(testCluster.state, `node-kept-${node}-${index}.img`);
   await run("ln", ["--force", disk, kept]);
   return async () => {
     await run("dd", [`if=${kept}`, `of=${disk}`, "bs=1M", "conv=sparse,notrunc", "status=none"], { seconds: 300 });
@@ -118,17 +130,30 @@ export async function restartMons(selector: string): Promise<void> {
   await kubectl(["delete", "-n", namespace, "pod", "-l", `app=rook-ceph-mon,${selector}`, "--grace-period=1"]);
 }
 
+/** Stops or starts these mons, and waits until their Pods are gone or ready. */
+export async function scaleMons(ids: readonly string[], replicas: 0 | 1): Promise<void> {
+  const selection = ["-n", namespace, "-l", `app=rook-ceph-mon,mon in (${ids.join(",")})`];
+  await kubectl(["scale", "deployment", ...selection, `--replicas=${replicas}`]);
+  if (replicas === 0) await kubectl(["wait", "pod", ...selection, "--for=delete", "--timeout=100s"]);
+  else await kubectl(["rollout", "status", "deployment", ...selection, "--timeout=100s"]);
+}
+
 /** Expects that `jackdaw recover` recovers this cluster. Gives what it printed. */
-export async function recoverToTheEnd(fsid: string): Promise<string> {
-  const { code, output } = await recover(["--yes"]);
+export async function recoverToTheEnd(fsid: string, flags: readonly string[] = []): Promise<string> {
+  const { code, output } = await recover(["--yes", ...flags]);
   expect({ code, output }).toEqual({ code: 0, output: expect.stringContaining(`Cluster ${fsid} is recovered`) });
   return output;
 }
 
 /** Runs `jackdaw recover`, and gives its exit code with all that it printed. It is killed as soon as it prints `killAt`. */
 export function recover(flags: readonly string[], killAt?: string): Promise<{ code: number | null; output: string }> {
-  const command = [join(top, "dist/main.mjs"), "recover", "--kubeconfig", testCluster.kubeconfig, ...flags];
-  const child = spawn(process.execPath, command, { stdio: ["ignore", "pipe", "pipe"] });
+  return jackdaw(["recover", ...flags], killAt);
+}
+
+/** The same for any command. It reaches the test cluster directly, unless `words` has a `--kubeconfig`. */
+export function jackdaw(words: readonly string[], killAt?: string): Promise<{ code: number | null; output: string }> {
+  const env = { ...process.env, KUBECONFIG: testCluster.kubeconfig };
+  const child = spawn(process.execPath, [join(top, "dist/main.mjs"), ...words], { env, stdio: ["ignore", "pipe", "pipe"] });
   let output = "";
   for (const stream of [child.stdout, child.stderr])
     stream.on("data", (chunk: Buffer) => {

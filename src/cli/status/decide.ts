@@ -8,26 +8,26 @@ import { cephVersionLabel } from "../../daemons/labels.ts";
 import { labelled } from "../../daemons/lookups.ts";
 import { daemonTypes } from "../../kinds/index.ts";
 import type { Deployment } from "../../kube/index.ts";
-import { applicationFindings } from "./applications/findings.ts";
 import { concernsSubject, type SubjectStatus, subjectStatus } from "./applications/links.ts";
-import { cephCauses, cephFindings, recordOf } from "./ceph-findings.ts";
+import { applicationProblems } from "./applications/problems.ts";
+import { cephCauses, cephProblems, recordOf } from "./ceph-problems.ts";
 import {
   daemonsAway,
-  nodeFindings,
-  operatorFindings,
-  outFindings,
-  recoveryFindings,
-  startingFindings,
-  troubleFindings,
-} from "./daemon-findings.ts";
-import { driverFindings } from "./driver-findings.ts";
-import { addressFindings, storeFindings } from "./mon-findings.ts";
-import { formatTitles, objectFindings } from "./object-findings.ts";
+  nodeProblems,
+  operatorProblems,
+  outProblems,
+  recoveryProblems,
+  startingProblems,
+  troubleProblems,
+} from "./daemon-problems.ts";
+import { driverProblems } from "./driver-problems.ts";
+import { addressProblems, storeProblems } from "./mon-problems.ts";
+import { formatTitles, objectProblems } from "./object-problems.ts";
 import { objectStates } from "./object-states.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { type OperatorProgram, operatorProgram, operatorState } from "./operator.ts";
-import { countPgs } from "./pg-findings.ts";
-import { type Finding, helpToWait, type Problem, problemsOf, type Severity } from "./problems.ts";
+import { countPgs } from "./pg-problems.ts";
+import { groupProblems, helpToWait, type Problem, type ProblemGroup, type Severity } from "./problems.ts";
 import { type Step, stepsOf, type Target } from "./remedy.ts";
 import { sourceOf } from "./source.ts";
 
@@ -80,7 +80,7 @@ interface Recovery {
 type NotReady = Readonly<Record<"kind" | "namespace" | "name" | "reason" | "message", string>>;
 
 /** A problem in words. */
-export interface ToldProblem extends Pick<Finding, "severity" | "code" | "summary" | "detail"> {
+export interface ToldProblem extends Pick<Problem, "severity" | "code" | "summary" | "detail"> {
   readonly since: string | undefined;
   readonly evidence: readonly string[];
   readonly effects: readonly string[];
@@ -108,28 +108,28 @@ export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): 
   const isOperatorDown = operator.type === "down";
   const away = daemonsAway(seen);
   const states = objectStates(seen);
-  const ofObjects = objectFindings(seen, states, isOperatorDown);
-  // each finding comes after all that may cause it
-  const findings = [
-    ...clusterFindings(seen),
-    ...recoveryFindings(seen),
-    ...nodeFindings(seen, away),
-    ...storeFindings(seen, away),
-    ...addressFindings(seen),
-    ...troubleFindings(seen, away),
-    ...outFindings(seen),
-    ...operatorFindings(seen, operator),
+  const ofObjects = objectProblems(seen, states, isOperatorDown);
+  // each problem comes after all that may cause it
+  const found = [
+    ...clusterProblems(seen),
+    ...recoveryProblems(seen),
+    ...nodeProblems(seen, away),
+    ...storeProblems(seen, away),
+    ...addressProblems(seen),
+    ...troubleProblems(seen, away),
+    ...outProblems(seen),
+    ...operatorProblems(seen, operator),
     ...cephCauses(seen),
     ...ofObjects.causes,
-    ...startingFindings(seen, away),
-    ...cephFindings(seen, isOperatorDown),
-    ...driverFindings(seen),
-    ...gapFindings(seen),
+    ...startingProblems(seen, away),
+    ...cephProblems(seen, isOperatorDown),
+    ...driverProblems(seen),
+    ...gapProblems(seen),
     ...ofObjects.effects,
-    ...applicationFindings(seen),
+    ...applicationProblems(seen),
   ];
-  const problems = problemsOf(findings)
-    .map((problem) => tell(problem, { ...access, namespace: seen.namespace }))
+  const problems = groupProblems(found)
+    .map((group) => tell(group, { ...access, namespace: seen.namespace }))
     .filter((problem) => concernsSubject(seen, problem));
   const worst = problems[0]?.severity ?? "note";
   const notReady = states
@@ -158,7 +158,7 @@ export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): 
   };
 }
 
-function clusterFindings({ cluster, clusters, namespace }: Observed): Finding[] {
+function clusterProblems({ cluster, clusters, namespace }: Observed): Problem[] {
   if (cluster !== undefined || clusters === undefined) return [];
   const others = [...new Set(clusters.map(({ metadata }) => metadata.namespace))].sort().slice(0, 3);
   const help = others.map((other) => advise("choose the namespace of one", command`jackdaw status -n ${other}`));
@@ -176,7 +176,7 @@ function clusterFindings({ cluster, clusters, namespace }: Observed): Finding[] 
 }
 
 /** A user who cannot see the CephCluster must not be told that it is well. */
-function gapFindings({ gaps, clusters }: Observed): Finding[] {
+function gapProblems({ gaps, clusters }: Observed): Problem[] {
   if (gaps.length === 0) return [];
   const rights = [...new Set(gaps.flatMap((gap) => ("right" in gap ? `${gap.right.verb} ${gap.right.resource}` : [])))].sort();
   const [failure] = gaps.flatMap((gap) => ("words" in gap ? gap.words : []));
@@ -203,7 +203,7 @@ function repeats(lastResort: Advice, help: readonly Advice[]): boolean {
   return namesOf(lastResort).some((name) => help.flatMap(namesOf).includes(name));
 }
 
-function tell({ severity, cause, effects }: Problem, target: Target): ToldProblem {
+function tell({ severity, cause, effects }: ProblemGroup, target: Target): ToldProblem {
   const { code, summary, detail, since } = cause;
   // waiting is no remedy for work that has an effect for which a user has to act
   const isWorse = severity !== cause.severity && cause.help.includes(helpToWait);

@@ -17,11 +17,11 @@ import type { Meanings } from "../../reconcile/status/meanings.ts";
 import type { ObjectState } from "./object-states.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { isRook, operatorLog } from "./operator.ts";
-import { type Finding, helpToWait, patienceMs } from "./problems.ts";
+import { helpToWait, type Problem, patienceMs } from "./problems.ts";
 import { adviseEdit } from "./source.ts";
 
-/** The part of a finding that says what to do. `detail` adds to the object's message. */
-type Remedy = Pick<Finding, "severity" | "help" | "fallback" | "detail">;
+/** The part of a problem that says what to do. `detail` adds to the object's message. */
+type Remedy = Pick<Problem, "severity" | "help" | "fallback" | "detail">;
 
 const outages: readonly string[] = [...Object.keys(healthReasons), "CertificateExpired", "FilesystemDamaged", "FilesystemFailed"];
 

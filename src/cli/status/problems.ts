@@ -6,7 +6,7 @@ export const severities = ["outage", "fault", "progress", "warning", "note"] as 
 export type Severity = (typeof severities)[number];
 
 /** One thing that is wrong, as the operator, Ceph or Kubernetes tells it. It may be the effect of another one. */
-export interface Finding {
+export interface Problem {
   readonly severity: Severity;
   /** A reason of a condition, a health check of Ceph, or a name in their style. */
   readonly code: string;
@@ -20,7 +20,7 @@ export interface Finding {
   readonly help: readonly Advice[];
   /** A remedy with a command, in case `help` has none. */
   readonly fallback?: Advice | undefined;
-  /** A remedy that also applies if this finding is the effect of another one. */
+  /** A remedy that also applies if this problem is the effect of another one. */
   readonly lastResort?: Advice | undefined;
   /** What it causes by itself. */
   readonly effects?: readonly string[];
@@ -32,16 +32,16 @@ export interface Finding {
   readonly isOfTenant?: boolean;
   /** Set if it is a health check of Ceph. */
   readonly isCheck?: boolean;
-  /** Topics, such as `osd` or `space`: it is an effect of an earlier finding that `explains` one of those that it `follows`. */
+  /** Topics, such as `osd` or `space`: it is an effect of an earlier problem that `explains` one of those that it `follows`. */
   readonly explains?: readonly string[];
   readonly follows?: readonly string[];
 }
 
 /** A cause with its effects. It is as severe as the worst of them. */
-export interface Problem {
+export interface ProblemGroup {
   readonly severity: Severity;
-  readonly cause: Finding;
-  readonly effects: readonly Finding[];
+  readonly cause: Problem;
+  readonly effects: readonly Problem[];
 }
 
 /** Milliseconds without any sign of work after which progress counts as a fault. A mon is replaced, and an OSD marked out, after 10 minutes. */
@@ -52,25 +52,25 @@ export const helpToWait: Readonly<Advice> = advise("wait; to follow it", command
 
 const rankOf = ({ severity }: { readonly severity: Severity }) => severities.indexOf(severity);
 
-/** Puts each finding under the first earlier one that explains it, and sorts the causes by harm. Causes of equal harm keep their order. */
-export function problemsOf(findings: readonly Finding[]): Problem[] {
-  const problems: { severity: Severity; cause: Finding; effects: Finding[]; topics: Set<string> }[] = [];
-  for (const finding of findings) {
-    const { follows = [], explains = [], isOfTenant = false } = finding;
-    const severity = isOfTenant && finding.severity === "outage" ? "fault" : finding.severity;
-    const problem = follows.length === 0 ? undefined : problems.find(({ topics }) => follows.some((topic) => topics.has(topic)));
-    if (problem === undefined) {
-      problems.push({ severity, cause: finding, effects: [], topics: new Set(explains) });
+/** Puts each problem under the first earlier one that explains it, and sorts the causes by harm. Causes of equal harm keep their order. */
+export function groupProblems(problems: readonly Problem[]): ProblemGroup[] {
+  const groups: { severity: Severity; cause: Problem; effects: Problem[]; topics: Set<string> }[] = [];
+  for (const problem of problems) {
+    const { follows = [], explains = [], isOfTenant = false } = problem;
+    const severity = isOfTenant && problem.severity === "outage" ? "fault" : problem.severity;
+    const group = follows.length === 0 ? undefined : groups.find(({ topics }) => follows.some((topic) => topics.has(topic)));
+    if (group === undefined) {
+      groups.push({ severity, cause: problem, effects: [], topics: new Set(explains) });
       continue;
     }
-    problem.effects.push(finding);
+    group.effects.push(problem);
     // a daemon that restarts raises checks that would otherwise be faults
-    const isExpected = finding.isCheck === true && severity === "fault" && problem.severity === "progress";
-    if (!isOfTenant && !isExpected && rankOf(finding) < rankOf(problem)) problem.severity = severity;
-    for (const topic of explains) problem.topics.add(topic);
+    const isExpected = problem.isCheck === true && severity === "fault" && group.severity === "progress";
+    if (!isOfTenant && !isExpected && rankOf(problem) < rankOf(group)) group.severity = severity;
+    for (const topic of explains) group.topics.add(topic);
   }
-  const tenantsLast = ({ cause }: Problem) => Number(cause.isOfTenant === true);
-  return problems
+  const tenantsLast = ({ cause }: ProblemGroup) => Number(cause.isOfTenant === true);
+  return groups
     .map(({ severity, cause, effects }) => ({ severity, cause, effects }))
     .sort((a, b) => rankOf(a) - rankOf(b) || tenantsLast(a) - tenantsLast(b));
 }

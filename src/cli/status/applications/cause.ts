@@ -3,7 +3,7 @@ import { isReady } from "../../../daemons/pod/pods.ts";
 import type { KubeObject, Pod, Stored } from "../../../kube/index.ts";
 import type { Observed } from "../observe.ts";
 import { podsOf, type Role, typeOf, workloadOf } from "../observe-csi.ts";
-import type { Finding } from "../problems.ts";
+import type { Problem } from "../problems.ts";
 import { sourceOf } from "../source.ts";
 import type { Wait } from "./waits.ts";
 
@@ -11,7 +11,7 @@ import type { Wait } from "./waits.ts";
 export type LinkName = "Claim" | "Class" | "Pool" | "Driver" | "Volume" | "Pod" | "Attach" | "Plugin" | "Mount" | "Client";
 
 /** Why a claim, a Pod or a volume waits. */
-export interface Cause extends Pick<Finding, "code" | "help" | "follows" | "lastResort" | "detail"> {
+export interface Cause extends Pick<Problem, "code" | "help" | "follows" | "lastResort" | "detail"> {
   /** The clause after "because"; undefined if only the error is known. */
   readonly because: string | undefined;
   /** The link that is broken; by default the one at which the wait is. */

@@ -9,7 +9,7 @@ import type { Observed } from "../observe.ts";
 import { podsOf, typeOf } from "../observe-csi.ts";
 import { type LinkName, parametersOf } from "./cause.ts";
 import { isOn, rootOf } from "./ceph-clients.ts";
-import { causeOf } from "./findings.ts";
+import { causeOf } from "./problems.ts";
 import { attachedTo, isDue, isMounting, pathOf, type Stage, usesClaim, volumeOf } from "./waits.ts";
 
 /** One link. `open`: it is not its turn yet, it is on its way, or the command could not check it. */

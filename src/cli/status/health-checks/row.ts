@@ -41,7 +41,7 @@ export interface Row {
   readonly meaning: string;
   /** Steps that do not apply are undefined. */
   readonly remedy: (named: Named) => readonly (Advice | undefined)[];
-  /** Topics, as in a finding. A flag of the cluster is a topic too. */
+  /** Topics, as in a problem. A flag of the cluster is a topic too. */
   readonly explains?: readonly string[];
   readonly follows?: readonly string[];
 }

@@ -10,24 +10,24 @@ import { explainHowToGetDriver } from "../../kinds/ceph-cluster/for-commands.ts"
 import { topicOf } from "./applications/cause.ts";
 import { pathOf } from "./applications/waits.ts";
 import { claimsOfDriver } from "./claims.ts";
-import { groupTroubles } from "./daemon-findings.ts";
+import { groupTroubles } from "./daemon-problems.ts";
 import type { Observed } from "./observe.ts";
 import { podsOf, type Role, workloadOf } from "./observe-csi.ts";
 import { ownFields } from "./operator.ts";
-import type { Finding } from "./problems.ts";
+import type { Problem } from "./problems.ts";
 
 /** CSI drivers that are missing, have no Pods, or have Pods that cannot run. */
-export function driverFindings(seen: Observed): Finding[] {
+export function driverProblems(seen: Observed): Problem[] {
   const ofDrivers = seen.csi.driverNames.flatMap((driver) => [
-    ...absenceFindings(seen, driver),
-    ...podFindings(seen, driver, "provisioner"),
-    ...podFindings(seen, driver, "plugin"),
+    ...absenceProblems(seen, driver),
+    ...podProblems(seen, driver, "provisioner"),
+    ...podProblems(seen, driver, "plugin"),
   ]);
   // the Pods of a driver explain why no node has it
-  return [...ofDrivers, ...lackFindings(seen)];
+  return [...ofDrivers, ...lackProblems(seen)];
 }
 
-function lackFindings({ csi: { lack, claims }, operatorNamespace }: Observed): Finding[] {
+function lackProblems({ csi: { lack, claims }, operatorNamespace }: Observed): Problem[] {
   if (lack === undefined) return [];
   return [
     {
@@ -43,7 +43,7 @@ function lackFindings({ csi: { lack, claims }, operatorNamespace }: Observed): F
   ];
 }
 
-function absenceFindings(seen: Observed, driver: string): Finding[] {
+function absenceProblems(seen: Observed, driver: string): Problem[] {
   const { csi, nodes, operatorNamespace: namespace } = seen;
   const common = { severity: "fault", code: "DriverDown", explains: [topicOf(driver, "provisioner"), `driver ${driver}`] } as const;
   const name = workloadOf(csi, driver, "provisioner");
@@ -58,7 +58,7 @@ function absenceFindings(seen: Observed, driver: string): Finding[] {
   return [{ ...common, summary: `CSI driver ${driver} has no Pods`, help, claims: claimsOfDriver(seen, driver) }];
 }
 
-function podFindings(seen: Observed, driver: string, role: Role): Finding[] {
+function podProblems(seen: Observed, driver: string, role: Role): Problem[] {
   const pods = podsOf(seen.csi, driver, role);
   // a second provisioner is only a standby, for which a single node has no room
   const needsEvery = role === "plugin" || !pods.some(isReady);

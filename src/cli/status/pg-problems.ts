@@ -2,11 +2,11 @@
 
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
 import { advise, command } from "../../daemons/diagnosis/advice.ts";
-import { helpOf } from "./health-checks/findings.ts";
 import { formatLines, type Surroundings } from "./health-checks/places.ts";
 import { addDomains } from "./health-checks/pool-rows.ts";
+import { helpOf } from "./health-checks/problems.ts";
 import { addSpace, type Named, unsetFlags } from "./health-checks/row.ts";
-import { type Finding, helpToWait } from "./problems.ts";
+import { helpToWait, type Problem } from "./problems.ts";
 
 type States = readonly string[];
 
@@ -43,7 +43,7 @@ export const restoresAll = (status: CephStatus): boolean => count(status, (state
 const formatPgs = (some: number, { pgmap }: CephStatus) => `${some} of ${pgmap.num_pgs} placement groups`;
 
 /** The operator overlooks PGs that have only begun to peer, so that Ready does not flap. A script that waits for Ceph must not. */
-export function peeringFindings(status: CephStatus): Finding[] {
+export function peeringProblems(status: CephStatus): Problem[] {
   const inactive = count(status, (states) => !serves(states));
   if (inactive === 0) return [];
   const summary = `${formatPgs(inactive, status)} are not active yet, so their clients wait`;
@@ -52,7 +52,7 @@ export function peeringFindings(status: CephStatus): Finding[] {
 }
 
 /** Ceph has no check for PGs that hold back reads because their OSDs do not confirm each other in time. */
-export function laggyFindings(status: CephStatus): Finding[] {
+export function laggyProblems(status: CephStatus): Problem[] {
   const laggy = count(status, (states) => serves(states) && states.includes("laggy"));
   if (laggy === 0) return [];
   const summary = `${formatPgs(laggy, status)} are laggy: their OSDs answer each other late, so their clients wait`;
@@ -61,12 +61,12 @@ export function laggyFindings(status: CephStatus): Finding[] {
 }
 
 /** Missing copies are progress only while nothing keeps Ceph from restoring them. A user who has muted their check has accepted them. */
-export function copiesFindings(status: CephStatus, around: Surroundings, named: Named, now: number): Finding[] {
+export function copiesProblems(status: CephStatus, around: Surroundings, named: Named, now: number): Problem[] {
   const missing = count(status, lacksCopy);
   if (missing === 0 || status.health.checks["PG_DEGRADED"]?.muted === true) return [];
   const check = around.raised.find(({ code }) => code === "PG_DEGRADED");
   const evidence = formatLines(around, check?.lines ?? []);
-  const stuck = (some: number, why: string, rest: Pick<Finding, "help"> & Partial<Finding>): Finding[] => {
+  const stuck = (some: number, why: string, rest: Pick<Problem, "help"> & Partial<Problem>): Problem[] => {
     const summary = `${formatPgs(some, status)} lack copies, which Ceph cannot restore: ${why}`;
     return [{ severity: "fault", code: "CopiesNotRestored", summary, evidence, explains: ["copies"], ...rest }];
   };

@@ -7,12 +7,12 @@ import { healthReasons } from "../../reconcile/health/reasons.ts";
 import { servedWithout } from "../../reconcile/health/spare-daemons.ts";
 import { warningMark } from "../../reconcile/status/verdict.ts";
 import { pathOf } from "./applications/waits.ts";
-import { faultsOf } from "./ceph-findings.ts";
+import { faultsOf } from "./ceph-problems.ts";
 import { claimsOfObject } from "./claims.ts";
 import { remedyOf } from "./object-remedies.ts";
 import type { ObjectState } from "./object-states.ts";
 import type { Observed } from "./observe.ts";
-import { type Finding, helpToWait } from "./problems.ts";
+import { helpToWait, type Problem } from "./problems.ts";
 import { unseen } from "./rook-status.ts";
 
 /** Reasons that are mere effects, and the topics that may cause them. */
@@ -48,25 +48,25 @@ const aboutDaemons = /^(Starting|Updating|Scaling|Replacing|NodeDrained|MonFailo
 /** Reasons that say why an OSD is not created. */
 const aboutDevices: readonly string[] = ["DevicesRefused", "NoUsableDevices", "StorageNotSupported", "PreparingOSDs"];
 
-/** The findings about objects: those that may explain what Ceph reports, and those that may follow from it. */
-export function objectFindings(
+/** The problems of objects: those that may explain what Ceph reports, and those that may follow from it. */
+export function objectProblems(
   seen: Observed,
   states: readonly ObjectState[],
   isOperatorDown: boolean,
-): { readonly causes: Finding[]; readonly effects: Finding[] } {
+): { readonly causes: Problem[]; readonly effects: Problem[] } {
   const alike = (state: ObjectState) =>
     [state.object.kind, state.reason, isOfTenant(seen, state), state.message.replaceAll(state.object.metadata.name, "")].join(" ");
   const groups = Map.groupBy(
     states.filter(({ isReady }) => !isReady),
     alike,
   );
-  const all = [...groups.values()].flatMap((group) => unreadyFinding(seen, group));
+  const all = [...groups.values()].flatMap((group) => unreadyProblem(seen, group));
   // what a stale status says may be over
   if (isOperatorDown)
     return { causes: [], effects: all.map((each) => ({ ...each, severity: "fault", claims: [], explains: [], follows: ["operator"] })) };
   return {
     causes: all.filter(({ code }) => !(code in ofEffect)),
-    effects: [...all.filter(({ code }) => code in ofEffect), ...sideFindings(seen, states)],
+    effects: [...all.filter(({ code }) => code in ofEffect), ...sideProblems(seen, states)],
   };
 }
 
@@ -75,11 +75,11 @@ function isOfTenant({ namespace }: Observed, { object }: ObjectState): boolean {
   return object.kind === ObjectBucketClaim.kind || object.metadata.namespace !== namespace;
 }
 
-function unreadyFinding(seen: Observed, group: readonly ObjectState[]): Finding[] {
+function unreadyProblem(seen: Observed, group: readonly ObjectState[]): Problem[] {
   const [first] = group;
   if (first === undefined) return [];
   const { definition, object, reason, message } = first;
-  // Ceph's own answer is newer than the status: if the fault lasts, this finding is only its effect
+  // Ceph's own answer is newer than the status: if the fault lasts, this problem is only its effect
   const isOutdated = reason in healthReasons && seen.ceph.type === "answered";
   const remedy = isOutdated
     ? ({ severity: "progress", detail: "Ceph reports this no longer, and the operator has yet to notice", help: [helpToWait] } as const)
@@ -118,8 +118,8 @@ export function formatTitles(titles: readonly string[]): string {
   return sayObjects(titles.map((title, index) => (index === 0 ? title : title.slice(title.indexOf(" ") + 1))));
 }
 
-/** One finding for each warning that no other finding makes from a look of its own, and one for each remark of objects that are Ready. */
-function sideFindings(seen: Observed, states: readonly ObjectState[]): Finding[] {
+/** One problem for each warning that no other problem makes from a look of its own, and one for each remark of objects that are Ready. */
+function sideProblems(seen: Observed, states: readonly ObjectState[]): Problem[] {
   const cluster = seen.cluster ?? { spec: {} };
   // an object names only its own pools, so the operator's sentences about a fault have just their remedy in common
   const remedies = faultsOf(seen).map((fault) => formatFault(fault, cluster).slice(explainFault(fault, cluster).what.length));

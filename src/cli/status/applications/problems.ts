@@ -9,7 +9,7 @@ import { isReady, readySince } from "../../../daemons/pod/pods.ts";
 import { healthFaults } from "../../../reconcile/health/faults.ts";
 import type { Observed } from "../observe.ts";
 import { podsOf, typeOf, workloadOf } from "../observe-csi.ts";
-import { type Finding, helpToWait } from "../problems.ts";
+import { helpToWait, type Problem } from "../problems.ts";
 import { type Cause, nodeNameOf, parametersOf, pluginOn, topicOf } from "./cause.ts";
 import { claimCause, classCause, hasId, releaseCause, secretCause } from "./class-causes.ts";
 import { errorCause, lastCause } from "./error-causes.ts";
@@ -107,24 +107,24 @@ const symptoms: Readonly<Record<Stage, readonly [noun: string, one: string, seve
   delete: ["Volume", "is not deleted", "are not deleted"],
 };
 
-/** Waits share a finding if their causes differ only in the node, and in the names and numbers of an error. */
+/** Waits share a problem if their causes differ only in the node, and in the names and numbers of an error. */
 function keyOf(wait: Wait, { because, detail, follows }: Cause): string {
   const isOnlyEvidence = because !== undefined && wait.failures.some(({ message }) => message === detail);
   const words = [because?.replace(`node ${nodeNameOf(wait)}`, "node"), isOnlyEvidence ? "" : detail?.replaceAll(/\S*[\d/]\S*/g, "")];
   return JSON.stringify([wait.pod ? "Pod" : wait.stage, wait.driver, follows, words]);
 }
 
-/** One finding for each cause, and warnings about classes and nodes at which the next application will fail. */
-export function applicationFindings(seen: Observed): Finding[] {
+/** One problem for each cause, and warnings about classes and nodes at which the next application will fail. */
+export function applicationProblems(seen: Observed): Problem[] {
   const all = seen.applications.waits.map((wait) => ({ wait, cause: causeOf(seen, wait) }));
-  const findings = [...Map.groupBy(all, ({ wait, cause }) => keyOf(wait, cause)).values()].flatMap((group) => {
+  const problems = [...Map.groupBy(all, ({ wait, cause }) => keyOf(wait, cause)).values()].flatMap((group) => {
     const waits = group.map(({ wait }) => wait);
-    return group.slice(0, 1).map(({ wait, cause }) => findingOf(wait.stage, waits, cause));
+    return group.slice(0, 1).map(({ wait, cause }) => problemOf(wait.stage, waits, cause));
   });
   const told = new Set(all.map(({ cause }) => cause.because));
-  if (seen.applications.subject !== undefined) return [...missingClaims(seen), ...findings];
+  if (seen.applications.subject !== undefined) return [...missingClaims(seen), ...problems];
   return [
-    ...findings,
+    ...problems,
     ...dangers(seen)
       .filter(({ because }) => !told.has(because))
       .map(warningOf),
@@ -132,7 +132,7 @@ export function applicationFindings(seen: Observed): Finding[] {
 }
 
 /** A claim that does not exist belongs to no cluster, so only a user who asks about its Pod hears of it. */
-function missingClaims({ applications: { subject }, csi, gaps }: Observed): Finding[] {
+function missingClaims({ applications: { subject }, csi, gaps }: Observed): Problem[] {
   const claims = gaps.length > 0 ? [] : (subject?.claims ?? []).filter((path) => !csi.claims.some((claim) => pathOf(claim) === path));
   const help = [advise("create it, or correct its name in the Pod", command`kubectl -n ${subject?.namespace} get pvc`)];
   return claims.map((claim) => ({
@@ -144,7 +144,7 @@ function missingClaims({ applications: { subject }, csi, gaps }: Observed): Find
   }));
 }
 
-function findingOf(stage: Stage, waits: readonly Wait[], { because, isPassing, link: _link, detail, help, ...rest }: Cause): Finding {
+function problemOf(stage: Stage, waits: readonly Wait[], { because, isPassing, link: _link, detail, help, ...rest }: Cause): Problem {
   const [noun, one, several] = symptoms[stage];
   const names = [...new Set(waits.map(({ object }) => (object.metadata.namespace ? pathOf(object) : object.metadata.name)))].sort();
   const symptom = names.length === 1 ? `${noun} ${names[0]} ${one}` : `${noun}s ${sayObjects(names)} ${several}`;
@@ -182,6 +182,6 @@ function dangers(seen: Observed): Cause[] {
   ];
 }
 
-function warningOf({ code, because, help }: Cause): Finding {
+function warningOf({ code, because, help }: Cause): Problem {
   return { severity: "warning", code, summary: `New applications will get no volumes, because ${because}`, help };
 }

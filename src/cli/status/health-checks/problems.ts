@@ -1,4 +1,4 @@
-// A finding for each health check, from its row in the table and from what Ceph says about it.
+// A problem for each health check, from its row in the table and from what Ceph says about it.
 
 import { isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
@@ -6,7 +6,7 @@ import { named as withName } from "../../../daemons/lookups.ts";
 import { allClaims, claimsInPools, claimsOfFilesystems } from "../claims.ts";
 import type { Observed } from "../observe.ts";
 import { isRook } from "../operator.ts";
-import { type Finding, helpToWait, type Severity } from "../problems.ts";
+import { helpToWait, type Problem, type Severity } from "../problems.ts";
 import { sourceOf } from "../source.ts";
 import { blockedSecondsIn, clientHostIn, freePercentIn, type Mentioned, nameOf, pgIn, statesIn } from "./mentions.ts";
 import { type Check, daemonsOf, mostShown, unrepairedIn } from "./observe.ts";
@@ -29,17 +29,17 @@ const clusterFlags: readonly string[] = [
 ];
 
 /** The checks in the order of the table. `stopped` are the topics of the faults that stop clients. */
-export function checkFindings(seen: Observed, around: Surroundings, stopped: readonly string[]): Finding[] {
+export function checkProblems(seen: Observed, around: Surroundings, stopped: readonly string[]): Problem[] {
   const checks = around.raised.toSorted((a, b) => rankOfCheck(a.code) - rankOfCheck(b.code));
   return checks.map((check) => {
-    const finding = checkFinding(seen, around, check);
+    const problem = checkProblem(seen, around, check);
     // its cause says already what clients cannot do
-    const isTold = finding.severity === "outage" && finding.follows?.some((topic) => stopped.includes(topic)) === true;
-    return isTold ? { ...finding, severity: "fault" } : finding;
+    const isTold = problem.severity === "outage" && problem.follows?.some((topic) => stopped.includes(topic)) === true;
+    return isTold ? { ...problem, severity: "fault" } : problem;
   });
 }
 
-function checkFinding(seen: Observed, around: Surroundings, check: Check): Finding {
+function checkProblem(seen: Observed, around: Surroundings, check: Check): Problem {
   const { code, message, lines } = check;
   const daemons = daemonsOf(check, around);
   const row = rowOf(code);

@@ -17,7 +17,7 @@ import { operatorName } from "../connect.ts";
 import { bucketClaims, claimsOnNodes } from "./claims.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { isRook, type OperatorState } from "./operator.ts";
-import { type Finding, helpToWait, patienceMs } from "./problems.ts";
+import { helpToWait, type Problem, patienceMs } from "./problems.ts";
 
 /** A daemon whose Pod is not ready. */
 export interface Away {
@@ -65,15 +65,15 @@ const typesOf = (daemons: readonly Away[]) => [...new Set(daemons.map(({ type })
 const formatAre = (names: readonly string[]) => `${sayObjects(names)} ${names.length === 1 ? "is" : "are"}`;
 
 /** `jackdaw recover` stops daemons, and the operator then reports nothing. */
-export function recoveryFindings({ recovery }: Observed): Finding[] {
+export function recoveryProblems({ recovery }: Observed): Problem[] {
   if (recovery === undefined) return [];
   const { what, help } = recoveryWords(recovery);
   const explains = ["recovery", "operator", ...daemonTypes.map(({ type }) => type)];
   return [{ severity: "progress", code: "Recovering", summary: what, help, explains }];
 }
 
-/** One finding for all nodes that are not ready and have daemons or volumes of the cluster. */
-export function nodeFindings(seen: Observed, away: readonly Away[]): Finding[] {
+/** One problem for all nodes that are not ready and have daemons or volumes of the cluster. */
+export function nodeProblems(seen: Observed, away: readonly Away[]): Problem[] {
   const daemons = away.filter(isOnLostNode);
   const hosts = new Set(daemons.map(({ node }) => node));
   const nodes = seen.nodes.filter((node) => nodeTrouble(node) !== undefined && (hosts.has(node) || claimsOnNodes(seen, [node]).length > 0));
@@ -98,11 +98,11 @@ export function nodeFindings(seen: Observed, away: readonly Away[]): Finding[] {
   ];
 }
 
-/** One finding for each group of troubles that differ only in names and numbers. */
+/** One problem for each group of troubles that differ only in names and numbers. */
 export function groupTroubles<T extends Pick<Away, "name" | "trouble"> & Partial<Pick<Away, "node">>>(
   all: readonly T[],
-  rest: (group: readonly T[], first: T) => Pick<Finding, "severity" | "code"> & Partial<Finding>,
-): Finding[] {
+  rest: (group: readonly T[], first: T) => Pick<Problem, "severity" | "code"> & Partial<Problem>,
+): Problem[] {
   const keyOf = ({ trouble }: T) => `${trouble?.what} ${trouble?.detail?.replaceAll(/\S*[\d/]\S*/g, "")}`;
   return [...Map.groupBy(all, keyOf).values()].flatMap((group) => {
     const [first, ...others] = group;
@@ -119,7 +119,7 @@ export function groupTroubles<T extends Pick<Away, "name" | "trouble"> & Partial
 }
 
 /** The daemons that cannot run although their nodes do. */
-export function troubleFindings(seen: Observed, away: readonly Away[]): Finding[] {
+export function troubleProblems(seen: Observed, away: readonly Away[]): Problem[] {
   const troubled = away
     .filter((daemon) => daemon.trouble !== undefined && !isOnLostNode(daemon) && storeAnswerOf(daemon.trouble) === undefined)
     .map((daemon) => ({ ...daemon, name: daemon.node === undefined ? daemon.name : `${daemon.name} on ${daemon.node.metadata.name}` }));
@@ -148,11 +148,11 @@ function describePods({ deployment }: Away): Advice {
 }
 
 /** The daemons that have been on their way for too long, and the others. */
-export function startingFindings(seen: Observed, away: readonly Away[]): Finding[] {
+export function startingProblems(seen: Observed, away: readonly Away[]): Problem[] {
   const { now } = seen;
   const starting = away.filter((daemon) => daemon.trouble === undefined && !isOnLostNode(daemon));
   const isLate = ({ since = now }: Away) => now - since > patienceMs;
-  return [starting.filter(isLate), starting.filter((each) => !isLate(each))].flatMap((group): Finding[] => {
+  return [starting.filter(isLate), starting.filter((each) => !isLate(each))].flatMap((group): Problem[] => {
     const [first] = group;
     if (first === undefined) return [];
     const [are, types] = [formatAre(group.map(({ name }) => name)), typesOf(group)];
@@ -163,7 +163,7 @@ export function startingFindings(seen: Observed, away: readonly Away[]): Finding
 }
 
 /** The OSDs that serve, and on which Ceph keeps no data, although the operator is not removing them. */
-export function outFindings(seen: Observed): Finding[] {
+export function outProblems(seen: Observed): Problem[] {
   const osdMap = seen.ceph.type === "answered" ? seen.ceph.checks.osdMap : undefined;
   const isRemoving = seen.cluster?.status?.conditions?.some(({ reason }) => reason === "RemovingOSDs") === true;
   if (osdMap === undefined || isRemoving) return [];
@@ -184,7 +184,7 @@ export function outFindings(seen: Observed): Finding[] {
 }
 
 /** An operator that is down explains every status, because none is current. */
-export function operatorFindings(seen: Observed, state: OperatorState): Finding[] {
+export function operatorProblems(seen: Observed, state: OperatorState): Problem[] {
   if (state.type !== "down") return [];
   return groupTroubles([{ name: "The operator", trouble: state.trouble }], () => ({
     severity: "fault",

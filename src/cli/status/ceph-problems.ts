@@ -15,15 +15,15 @@ import { explainFault } from "../../reconcile/health/explain.ts";
 import { type Fault, healthFaults } from "../../reconcile/health/faults.ts";
 import { allClaims, claimsInPools, claimsOfFilesystems } from "./claims.ts";
 import { helpRank } from "./health-checks/cephfs-rows.ts";
-import { checkFindings, helpOf, namedBy } from "./health-checks/findings.ts";
 import { type Mentioned, nameOf } from "./health-checks/mentions.ts";
 import { deploymentOf, formatLines, formatPlaces, podOf, type Surroundings } from "./health-checks/places.ts";
 import { addDomains } from "./health-checks/pool-rows.ts";
+import { checkProblems, helpOf, namedBy } from "./health-checks/problems.ts";
 import { offer, unsetFlags } from "./health-checks/row.ts";
 import { rowOf } from "./health-checks/table.ts";
 import { isUnready, type Observed } from "./observe.ts";
-import { copiesFindings, laggyFindings, peeringFindings, restoresAll } from "./pg-findings.ts";
-import { type Finding, helpToWait, type Severity } from "./problems.ts";
+import { copiesProblems, laggyProblems, peeringProblems, restoresAll } from "./pg-problems.ts";
+import { helpToWait, type Problem, type Severity } from "./problems.ts";
 import { adviseEdit } from "./source.ts";
 
 /** The code of each fault, the topics that may cause it, and the check with its detail. It explains the topic of its own name. */
@@ -56,35 +56,35 @@ export function recordOf({ cluster }: Observed, isOperatorDown: boolean): NonNul
 }
 
 /** What keeps daemons from serving although their Pods run. It explains why the operator waits for them. */
-export function cephCauses(seen: Observed): Finding[] {
+export function cephCauses(seen: Observed): Problem[] {
   if (seen.ceph.type !== "answered") return [];
   const around = { ...seen.ceph.checks, deployments: seen.deployments };
   // an MDS cannot become active while its pools do not serve
   const maps = faultsOf(seen).some(({ stopsClients }) => stopsClients) ? [] : (around.fsMap?.filesystems ?? []);
-  return [...keptDown(seen, around), ...maps.flatMap(({ mdsmap }) => rankFindings(seen, around, mdsmap))];
+  return [...keptDown(seen, around), ...maps.flatMap(({ mdsmap }) => rankProblems(seen, around, mdsmap))];
 }
 
 /** A lost quorum or a silent Ceph, then the faults, then the health checks that no user has muted. */
-export function cephFindings(seen: Observed, isOperatorDown: boolean): Finding[] {
+export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[] {
   const { ceph, cluster, deployments } = seen;
   if (ceph.type === "answered") {
     const { status } = ceph.health;
     const [around, faults] = [{ ...ceph.checks, deployments }, faultsOf(seen)];
     const stopped = faults.flatMap(({ stopsClients, code }) => (stopsClients ? code : []));
-    const copies = copiesFindings(status, around, namedBy(seen, around), seen.now);
+    const copies = copiesProblems(status, around, namedBy(seen, around), seen.now);
     return [
       ...lostInCeph(seen, around, status),
-      ...faults.map((fault) => faultFinding(seen, around, status, fault)),
-      ...(stopped.includes("inactive") ? [] : peeringFindings(status)),
+      ...faults.map((fault) => faultProblem(seen, around, status, fault)),
+      ...(stopped.includes("inactive") ? [] : peeringProblems(status)),
       ...copies.filter(({ severity }) => severity !== "progress" || !faults.some(({ code }) => code === "degraded")),
-      ...checkFindings(seen, around, stopped),
-      ...laggyFindings(status),
+      ...checkProblems(seen, around, stopped),
+      ...laggyProblems(status),
     ];
   }
   const record = recordOf(seen, isOperatorDown);
   const recorded = record?.health === "HEALTH_OK" ? [] : Object.entries(record?.details ?? {});
   const raised = recorded.map(([code, { severity, message }]) => ({ code, severity, message, lines: [] }));
-  const checks = checkFindings(seen, { raised, deployments }, []);
+  const checks = checkProblems(seen, { raised, deployments }, []);
   const isSilentForOperator = !isOperatorDown && cluster?.status?.ceph?.details?.["error"] !== undefined;
   if (ceph.type === "notAsked") return isSilentForOperator ? [noQuorum(seen)] : checks;
   if (!ceph.hasMajority || isSilentForOperator) return [noQuorum(seen)];
@@ -107,7 +107,7 @@ function downButRunning(around: Surroundings): Mentioned[] {
 }
 
 /** OSDs that the flag `noup` keeps down: that of the cluster, their own, or that of a bucket above them. */
-function keptDown(seen: Observed, around: Surroundings): Finding[] {
+function keptDown(seen: Observed, around: Surroundings): Problem[] {
   const named = namedBy(seen, around);
   const barsOf = (osd: Mentioned) => {
     const deployment = deploymentOf(around, osd);
@@ -131,7 +131,7 @@ function keptDown(seen: Observed, around: Surroundings): Finding[] {
 }
 
 /** A rank whose MDS is not active. The checks report one without an MDS. */
-function rankFindings(seen: Observed, around: Surroundings, map: MdsMap): Finding[] {
+function rankProblems(seen: Observed, around: Surroundings, map: MdsMap): Problem[] {
   const [mds] = takingOver(map);
   if (mds === undefined) return [];
   const daemon = { type: "mds", id: mds.name };
@@ -154,7 +154,7 @@ function rankFindings(seen: Observed, around: Surroundings, map: MdsMap): Findin
 }
 
 /** Ceph notices a lost node before Kubernetes does. If it lasts, the daemons run, and cannot reach the others. */
-function lostInCeph(seen: Observed, around: Surroundings, { quorum, quorum_names, quorum_age, osdmap }: CephStatus): Finding[] {
+function lostInCeph(seen: Observed, around: Surroundings, { quorum, quorum_names, quorum_age, osdmap }: CephStatus): Problem[] {
   const ready = (app: string) => labelled(seen.deployments, "app", app).filter((one) => !isUnready(one));
   const lost = [
     { type: "mon", noun: "mon", count: ready(apps.mon).length - quorum.length, since: seen.now - quorum_age * 1000 },
@@ -188,7 +188,7 @@ function lostInCeph(seen: Observed, around: Surroundings, { quorum, quorum_names
 /** A new cluster has no clients yet. */
 const hasRun = ({ deployments }: Observed) => labelled(deployments, "app", apps.osd).length > 0;
 
-function noQuorum(seen: Observed): Finding {
+function noQuorum(seen: Observed): Problem {
   const mons = labelled(seen.deployments, "app", apps.mon);
   const ready = `${mons.filter((mon) => !isUnready(mon)).length} of ${mons.length} mons run`;
   const common = {
@@ -207,7 +207,7 @@ function noQuorum(seen: Observed): Finding {
   };
 }
 
-function faultFinding(seen: Observed, around: Surroundings, status: CephStatus, fault: Fault): Finding {
+function faultProblem(seen: Observed, around: Surroundings, status: CephStatus, fault: Fault): Problem {
   const { what, help } = explainFault(fault, seen.cluster ?? { spec: {} });
   const { code, follows, check } = ofFault[fault.code];
   const affected = () => (fault.isClusterWide ? allClaims(seen) : claimsInPools(seen, fault.pools));
@@ -240,7 +240,7 @@ function faultFinding(seen: Observed, around: Surroundings, status: CephStatus, 
 function severityOfFault(around: Surroundings, status: CephStatus, { code, stopsClients, osds }: Fault): Severity {
   if (stopsClients) return "outage";
   if (code !== "degraded") return code === "unfound" ? "fault" : "warning";
-  // an OSD with a Deployment has a finding of its own, which says whether it will return by itself
+  // an OSD with a Deployment has a problem of its own, which says whether it will return by itself
   const isDeserted = osds.some((id) => deploymentOf(around, osdWithId(id)) === undefined);
   return isDeserted && !restoresAll(status) ? "fault" : "progress";
 }

@@ -7,10 +7,10 @@ import { labelled, withHostname } from "../../daemons/lookups.ts";
 import { boundTo } from "../../daemons/pod/pods.ts";
 import { apps, explainMonExit, nodeAddresses, storeAnswerOf } from "../../kinds/ceph-cluster/for-commands.ts";
 import type { Observed } from "./observe.ts";
-import type { Finding } from "./problems.ts";
+import type { Problem } from "./problems.ts";
 
-/** One finding for the mons that have found the store of another cluster, and one for those without a store. */
-export function storeFindings({ ceph, deployments }: Observed, away: readonly { readonly trouble: Trouble | undefined }[]): Finding[] {
+/** One problem for the mons that have found the store of another cluster, and one for those without a store. */
+export function storeProblems({ ceph, deployments }: Observed, away: readonly { readonly trouble: Trouble | undefined }[]): Problem[] {
   const troubles = away.flatMap(({ trouble }) => trouble ?? []);
   const answers = troubles.flatMap((trouble) => {
     const answer = storeAnswerOf(trouble);
@@ -19,7 +19,7 @@ export function storeFindings({ ceph, deployments }: Observed, away: readonly { 
   const hasQuorum = ceph.type === "answered";
   // after a reinstallation, mons on other nodes than before form an empty cluster, which a recovery replaces
   const isInUse = hasQuorum && labelled(deployments, "app", apps.osd).length > 0;
-  return [...Map.groupBy(answers, ({ code }) => code).values()].flatMap(([first, ...others]): Finding[] => {
+  return [...Map.groupBy(answers, ({ code }) => code).values()].flatMap(([first, ...others]): Problem[] => {
     if (first === undefined) return [];
     const mons = `${others.length === 0 ? "mon" : "mons"} ${sayObjects([first, ...others].map(({ mon }) => mon))}`;
     const summary = first.code === "lostStore" ? `There is no store of ${mons}` : `A store of another cluster is in the place of ${mons}`;
@@ -32,7 +32,7 @@ export function storeFindings({ ceph, deployments }: Observed, away: readonly { 
 }
 
 /** Mons on the host network listen on their nodes' addresses, which the monmap contains. */
-export function addressFindings({ ceph, deployments, nodes }: Observed): Finding[] {
+export function addressProblems({ ceph, deployments, nodes }: Observed): Problem[] {
   const moved = deployments.filter(isMonDeployment).flatMap((deployment) => {
     const [address, [node]] = [addressArgument(deployment), withHostname(nodes, boundTo(deployment) ?? "")];
     const isOnHost = deployment.spec?.template.spec?.hostNetwork === true;

@@ -63,3 +63,13 @@ describe.each(["18.2.7", "20.2.4"])("with the metrics of Ceph %s", (release) => 
     });
   });
 });
+
+describeWithPromtool("the dashboard of RGWs", () => {
+  test("counts the versions of all RGWs of a store, whichever of the exporter's is chosen", () => {
+    const rgws = ["4208", "4209"].map((id) => `ceph_rgw_metadata{ceph_daemon="rgw.my.store.a",ceph_version="20",instance_id="${id}"} 1`);
+    const versions = queriesOf("jackdaw-ceph-rgws", "rook-ceph-rgw-my-store-a-1-2").filter((query) => query.includes("ceph_rgw_metadata"));
+    const series = constantSeries(samplesOf(rgws.join("\n")), { cluster: "rook-ceph" });
+
+    expect([versions.length, emptyAmong([`${versions[0]} == 2`], series)]).toEqual([1, ""]);
+  });
+});

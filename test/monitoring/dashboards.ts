@@ -24,10 +24,10 @@ export function dashboardsIn({ data = {} }: ConfigMap): Dashboard[] {
 }
 
 /** The queries of a dashboard, with values for Grafana's variables. */
-export function queriesOf(uid: string): string[] {
+export function queriesOf(uid: string, item = ".*"): string[] {
   const found = dashboardMaps.flatMap(dashboardsIn).find((dashboard) => dashboard.uid === uid);
   if (found === undefined) throw new Error(`manifests/monitoring has no dashboard ${uid}`);
   return found.panels
     .flatMap(({ targets = [] }) => targets.map(({ expr = "" }) => expr))
-    .map((query) => query.replaceAll("$cluster", "rook-ceph").replaceAll("$item", ".*").replaceAll("$__rate_interval", "5m"));
+    .map((query) => query.replaceAll("$cluster", "rook-ceph").replaceAll("$item", item).replaceAll("$__rate_interval", "5m"));
 }

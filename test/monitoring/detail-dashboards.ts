@@ -34,10 +34,10 @@ const readAndWrite = (legend: string, query: (metric: string) => string, read: s
   [`${legend} read`]: query(read),
   [`${legend} write`]: query(write),
 });
-const versions = (metric: string): Graph => [
+const versions = (metric: string, label = "ceph_daemon", selector = "{}"): Graph => [
   "Versions",
   "none",
-  { "{{ceph_version}}": `count by (ceph_version) (max by (ceph_daemon, ceph_version) (${metric}{}))` },
+  { "{{ceph_version}}": `count by (ceph_version) (max by (${label}, ceph_version) (${metric}${selector}))` },
 ];
 const poolRate = (metric: string) => ofPool(pool.perSecond(metric));
 const image = (metric: string) => `max by (pool, image) (ceph_rbd_mirror_snapshot_image_${metric}_timestamp{})`;
@@ -104,7 +104,8 @@ const boards: readonly Board[] = [
         "none",
         { "{{instance_id}} queue": rgw.gauge("ceph_rgw_qlen"), "{{instance_id}} active": rgw.gauge("ceph_rgw_qactive") },
       ],
-      versions("ceph_rgw_metadata"),
+      // the RGWs of a store share their name, and the mgr's ids for them are not those of ceph-exporter
+      versions("ceph_rgw_metadata", "instance_id", '{cluster="$cluster"}'),
     ],
   },
   {

@@ -47,6 +47,15 @@ async function scene(spec: Spec | null = {}) {
 }
 
 describe("a CephObjectStore", () => {
+  test("names the socket of each RGW so that ceph-exporter takes the Pod's name for its instance_id", async () => {
+    const { template } = await scene();
+    const { command = [], env = [] } = (await template())?.spec?.containers[0] ?? {};
+
+    const parts = /--admin-socket=\/run\/ceph\/ceph-client\.(.*)\.asok/.exec(command.join(" "))?.[1]?.split(".");
+    expect([parts?.[0], parts?.[3]]).toEqual(["rgw", expect.stringMatching(/^\$+POD_NAME$/)]);
+    expect(env.map(({ name }) => name)).toContain("POD_NAME");
+  });
+
   test("runs no radosgw-admin once it is Ready, and is not Ready while its Service does not answer", async () => {
     const { world, ready } = await scene();
     world.ceph.clearCommands();

@@ -1,5 +1,5 @@
-# Gives the RGW its folders and files, then becomes it. Environment: RGW_FRONTENDS, NODE_NAME, and RGW_IS_LOCAL if it reads from the nearest
-# OSD. Arguments: those of radosgw.
+# Gives the RGW its folders and files, then becomes it. Environment: RGW_FRONTENDS, NODE_NAME, POD_NAME, and RGW_IS_LOCAL if it reads from the
+# nearest OSD. Arguments: those of radosgw.
 set -eu
 denied=$(install -d -o ceph -g ceph /var/lib/ceph/radosgw /var/log/ceph /var/lib/ceph/crash /var/lib/ceph/crash/posted /run/ceph 2>&1) || { echo "$denied" | tee /tmp/termination-log >&2; exit 1; }
 
@@ -9,6 +9,9 @@ elif [ -e /etc/ceph/private/cert ]; then
   RGW_FRONTENDS+=" ssl_certificate=/etc/ceph/private/cert"
 fi
 set -- "--rgw-frontends=$RGW_FRONTENDS" "$@"
+
+# ceph-exporter's label instance_id is the fourth part of this name after "client.", which by default can be the same in all Pods
+set -- "--admin-socket=/run/ceph/ceph-client.rgw.in.pod.$POD_NAME.asok" "$@"
 
 # Rook copies the image's list of types into a ConfigMap, which users may have edited
 [ ! -e /etc/ceph/rgw/mime.types ] || set -- --rgw-mime-types-file=/etc/ceph/rgw/mime.types "$@"

@@ -17,27 +17,44 @@ function minutesOf(interval = ""): number | undefined {
   return Number(count) * (minutesIn[unit] ?? 0) || undefined;
 }
 
-/** A time of day; undefined if it is invalid. RBD keeps its hours, minutes and zone, and ignores a date before it. */
-function timeOf(text: string): { readonly text: string; readonly minutes: number } | undefined {
-  const found = /^(?:\d{4}-\d\d-\d\d[T ])?([01]?\d|2[0-3]):([0-5]\d)(?::[0-5]\d)?(?:(Z)|([+-])([01]\d):?([0-5]\d)?)?$/.exec(text.trim());
+/** The start of a schedule. */
+interface Start {
+  /** Hours, minutes and zone, which is all that Ceph before 21 keeps. */
+  readonly text: string;
+  /** The number by which Ceph before 21 compares starts. */
+  readonly minutes: number;
+  /** Date and time in UTC, as Ceph 21 keeps them. It gives a start without a date the first day of 1970. */
+  readonly inUtc: string;
+  readonly hasDate: boolean;
+}
+
+/** A time of day, with or without a date; undefined if it is invalid. */
+function timeOf(text: string): Start | undefined {
+  const found = /^(?:(\d{4}-\d\d-\d\d)[T ])?([01]?\d|2[0-3]):([0-5]\d)(?::[0-5]\d)?(?:(Z)|([+-])([01]\d):?([0-5]\d)?)?$/.exec(text.trim());
   if (found === null) return undefined;
-  const [, hours = "", minutes = "", utc, sign = utc && "+", zoneHours = "00", zoneMinutes = "00"] = found;
+  const [, date, hours = "", minutes = "", utc, sign = utc && "+", zoneHours = "00", zoneMinutes = "00"] = found;
   const offset = (sign === "-" ? -1 : 1) * (Number(zoneHours) * 60 + Number(zoneMinutes));
+  const ofDay = Number(hours) * 60 + Number(minutes);
   return {
     text: `${hours.padStart(2, "0")}:${minutes}:00${sign === undefined ? "" : `${sign}${zoneHours}:${zoneMinutes}`}`,
-    // the number by which Ceph compares start times
-    minutes: Number(hours) * 60 + Number(minutes) + ((offset + 1440) % 1440),
+    minutes: ofDay + ((offset + 1440) % 1440),
+    inUtc: new Date((Date.parse(date ?? "") || 0) + (ofDay - offset) * 60_000).toISOString().slice(0, 19),
+    hasDate: date !== undefined,
   };
 }
 
-/** A valid schedule of a pool or RADOS namespace as Ceph takes it. */
-export function mirrorScheduleOf({ interval, startTime = "" }: ScheduleSpec): MirrorSchedule {
-  return { interval: `${minutesOf(interval) ?? 0}m`, start_time: timeOf(startTime)?.text ?? null };
+/** A valid schedule of a pool or RADOS namespace as Ceph takes it: before 21 with the start as `text`, and from then on `inUtc`. */
+export function mirrorScheduleOf({ interval, startTime = "" }: ScheduleSpec, form: "text" | "inUtc"): MirrorSchedule {
+  return { interval: `${minutesOf(interval) ?? 0}m`, start_time: timeOf(startTime)?.[form] ?? null };
 }
 
-/** Equal for schedules that Ceph takes for the same one, such as `24h` and `1d`. */
-export function scheduleKey({ interval, start_time }: MirrorSchedule): string {
-  return `${minutesOf(interval) ?? interval} ${timeOf(start_time ?? "")?.minutes ?? ""}`;
+/** Whether the Ceph that has listed a schedule takes it for the wanted one, as with `1d` and `24h`. */
+export function isSameSchedule({ interval, start_time }: MirrorSchedule, wanted: ScheduleSpec): boolean {
+  // only Ceph's list has weeks
+  const inDays = interval.replace(/^(\d+)w$/, (_, weeks: string) => `${Number(weeks) * 7}d`);
+  const [listed, start] = [timeOf(start_time ?? ""), timeOf(wanted.startTime ?? "")];
+  const by = listed?.hasDate === true ? "inUtc" : "minutes";
+  return minutesOf(inDays) === minutesOf(wanted.interval) && listed?.[by] === start?.[by];
 }
 
 /** The problems of the schedules of a pool or RADOS namespace. */

@@ -39,7 +39,7 @@ export interface MirrorInfo {
   readonly states: Readonly<Record<string, number>>;
 }
 
-/** A schedule of mirror snapshots, in Ceph's form: `1d`, `14:00:00-05:00`. */
+/** A schedule of mirror snapshots, in Ceph's form: `1d`, and `14:00:00-05:00` or, from Ceph 21 on, `1970-01-01 19:00:00` in UTC. */
 export interface MirrorSchedule {
   readonly interval: string;
   readonly start_time: string | null;

@@ -1,6 +1,11 @@
 import { describe, expect, test } from "@jest/globals";
-import { mirrorScheduleOf, mirrorScheduleProblems, scheduleKey } from "../../api/shared/mirror-settings.ts";
-import type { MirrorInfo, MirrorPeer, PoolReport } from "../../ceph/commands/rbd-mirror.ts";
+import { oneNodeSpec } from "../../../test/kinds/kind-fixtures.ts";
+import { objectOf } from "../../../test/support/store-objects.ts";
+import { createSettledWorld } from "../../../test/support/test-world.ts";
+import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { isSameSchedule, mirrorScheduleOf, mirrorScheduleProblems } from "../../api/shared/mirror-settings.ts";
+import { type MirrorInfo, type MirrorPeer, mirrorSchedules, type PoolReport } from "../../ceph/commands/rbd-mirror.ts";
 import { peerOfToken } from "./peers.ts";
 import { mirrorStatusOf } from "./summary.ts";
 
@@ -34,9 +39,45 @@ describe("a schedule", () => {
     [{ interval: "90" }, "90m", null],
     [{ interval: "2h", startTime: "2020-01-01T4:00:30Z" }, "2h", "04:00:00+00:00"],
   ])("%j equals what Ceph makes of it", (spec, interval, start_time) => {
-    expect(mirrorScheduleOf(spec).start_time).toBe(start_time);
-    expect(scheduleKey(mirrorScheduleOf(spec))).toBe(scheduleKey({ interval, start_time }));
-    expect(scheduleKey(mirrorScheduleOf(spec))).not.toBe(scheduleKey({ interval, start_time: "01:00:00" }));
+    expect(mirrorScheduleOf(spec, "text").start_time).toBe(start_time);
+    expect(isSameSchedule({ interval, start_time }, spec)).toBe(true);
+    expect(isSameSchedule({ interval, start_time: "01:00:00" }, spec)).toBe(false);
+  });
+
+  test.each([
+    [{ interval: "14d", startTime: "01:00+05:00" }, "2w", "1969-12-31 20:00:00"],
+    [{ interval: "2h", startTime: "2026-03-04T05:06:07+02:00" }, "2h", "2026-03-04 03:06:00"],
+    [{ interval: "2h", startTime: "2026-13-45 05:06" }, "2h", "1970-01-01 05:06:00"],
+  ])("%j equals what Ceph 21 makes of it", (spec, interval, start_time) => {
+    expect(mirrorScheduleOf(spec, "inUtc").start_time).toBe(start_time.replace(" ", "T"));
+    expect(isSameSchedule({ interval, start_time }, spec)).toBe(true);
+    expect(isSameSchedule({ interval, start_time: start_time.replace(/^\d+/, "2000") }, spec)).toBe(false);
+  });
+
+  test("keeps its start in the update to Ceph 21, where a new one gets a date", async () => {
+    const world = await createSettledWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec: oneNodeSpec });
+    const key = { namespace: "rook-ceph", name: "images" };
+    const mirroringWith = (startTime: string) => ({
+      enabled: true,
+      mode: "image" as const,
+      snapshotSchedules: [{ interval: "24h", startTime }],
+    });
+    const startsAfter = async (change: Promise<unknown>) => {
+      await change;
+      await world.settle();
+      return (await mirrorSchedules(world.ceph.admin(), { pool: "images", namespace: "" })).map(({ start_time }) => start_time);
+    };
+    const setStart = (startTime: string) => world.kube.mergePatch(CephBlockPool, key, { spec: { mirroring: mirroringWith(startTime) } });
+    const spec = { replicated: { size: 1, requireSafeReplicaSize: false }, mirroring: mirroringWith("14:00-05:00") };
+    const update = { spec: { cephVersion: { image: "quay.io/ceph/ceph:v21.2.0", allowUnsupported: true } } };
+
+    expect(await startsAfter(world.kube.create(CephBlockPool, objectOf(CephBlockPool, "images", spec)))).toEqual(["14:00:00-05:00"]);
+    expect(await startsAfter(world.kube.mergePatch(CephCluster, { ...key, name: "rook-ceph" }, update))).toEqual(["1970-01-01 19:00:00"]);
+    world.ceph.clearCommands();
+    await world.settle();
+    expect(world.ceph.mutations()).toEqual([]);
+    expect(await startsAfter(setStart("15:00-05:00"))).toEqual(["1970-01-01 20:00:00"]);
+    expect(await startsAfter(setStart("2026-01-01T15:00-05:00"))).toEqual(["2026-01-01 20:00:00"]);
   });
 
   test("names its invalid fields", () => {

@@ -1,4 +1,4 @@
-import { mirrorScheduleOf, type ScheduleSpec, scheduleKey, statusCheckOf } from "../../api/shared/mirror-settings.ts";
+import { isSameSchedule, mirrorScheduleOf, type ScheduleSpec, statusCheckOf } from "../../api/shared/mirror-settings.ts";
 import type { MirrorStatus } from "../../api/shared/mirror-status-schema.ts";
 import type { PoolSpec } from "../../api/shared/pool-spec.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
@@ -70,12 +70,21 @@ export const canSchedule = ({ namespace }: RbdPlace, { mode }: MirrorInfo): bool
 /** Makes the schedules equal to `wanted`, and returns them. New ones come first, so that there is no time without one. */
 export async function ensureSchedules(ceph: Ceph, place: RbdPlace, wanted: readonly ScheduleSpec[]): Promise<readonly MirrorSchedule[]> {
   const found = await mirrorSchedules(ceph, place);
-  const asked = new Map(wanted.map(mirrorScheduleOf).map((schedule) => [scheduleKey(schedule), schedule]));
-  const missing = [...asked].filter(([key]) => !found.some((schedule) => scheduleKey(schedule) === key));
-  const surplus = found.filter((schedule) => !asked.has(scheduleKey(schedule)));
-  for (const [, schedule] of missing) await addMirrorSchedule(ceph, place, schedule);
+  const missing = wanted.filter((spec) => !found.some((schedule) => isSameSchedule(schedule, spec)));
+  const surplus = found.filter((schedule) => !wanted.some((spec) => isSameSchedule(schedule, spec)));
+  for (const spec of missing) await addSchedule(ceph, place, spec);
   for (const schedule of surplus) await removeMirrorSchedule(ceph, place, schedule);
   return missing.length + surplus.length === 0 ? found : mirrorSchedules(ceph, place);
+}
+
+/** The mgr's answer tells its release: from Ceph 21 on, it refuses a start without a date. */
+async function addSchedule(ceph: Ceph, place: RbdPlace, spec: ScheduleSpec): Promise<void> {
+  try {
+    await addMirrorSchedule(ceph, place, mirrorScheduleOf(spec, "text"));
+  } catch (error) {
+    if (!spec.startTime || !isCephError(error, "EINVAL")) throw error;
+    await addMirrorSchedule(ceph, place, mirrorScheduleOf(spec, "inUtc"));
+  }
 }
 
 /** A mirrored pool or namespace, as Ceph has it after this pass's changes, and what its spec says. */

@@ -1,5 +1,7 @@
 import { createHash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import { CephError } from "../../ceph/ceph-error.ts";
+import type { MirrorSchedule } from "../../ceph/commands/rbd-mirror.ts";
 import { served } from "./client-handlers.ts";
 import { monVersion, refuse, type SimCall, type SimHandler, type SimHandlers, text } from "./sim-command.ts";
 
@@ -130,24 +132,39 @@ function scheduleOf(call: SimCall): string {
   if (count === undefined) throw refuse(call, "EINVAL", `Invalid interval (${text(call, "interval")})`);
   const minutes = Number(count) * (unit === "d" ? 1440 : unit === "h" ? 60 : 1);
   const interval = minutes % 1440 === 0 ? `${minutes / 1440}d` : minutes % 60 === 0 ? `${minutes / 60}h` : `${minutes}m`;
-  return `${interval} ${call.command["start_time"] === undefined ? "none" : text(call, "start_time")}`;
+  if (call.command["start_time"] === undefined) return `${interval} none`;
+  const start = text(call, "start_time").replace(" ", "T");
+  if (!hasDates(call)) return `${interval} ${start.replace(/.*T/, "")}`;
+  if (!start.includes("T")) throw refuse(call, "EINVAL", `Invalid start time ${start}`);
+  return `${interval} ${start}`;
 }
+
+const hasDates = ({ state, version }: SimCall) => Number.parseInt(state.mgrs[0]?.version ?? version, 10) >= 21;
+
+/** A stored schedule as this release lists it. From 21 on, starts are in UTC, and those of earlier releases on the first day of 1970. */
+function listed(call: SimCall, stored: string): MirrorSchedule {
+  const [interval = "", start = "none"] = stored.split(" ");
+  if (start === "none" || !hasDates(call)) return { interval, start_time: start === "none" ? null : start };
+  const date = new Date(`${start.includes("T") ? "" : "1970-01-01T"}${start}${/[+-]\d\d:\d\d$/.test(start) ? "" : "Z"}`);
+  return { interval, start_time: date.toISOString().slice(0, 19).replace("T", " ") };
+}
+
+/** Adds a schedule in the place of an equal one, or removes that. */
+const changeSchedule = (isAdded: boolean) =>
+  atLevel(({ values, replace }, level, call) => {
+    const given = scheduleOf(call);
+    for (const each of values(level)) if (isDeepStrictEqual(listed(call, each), listed(call, given))) replace(level + each);
+    if (isAdded) replace(level + given, level + given);
+    return "";
+  });
 
 /** The mgr's part of the mirroring of RBD. */
 export const rbdScheduleHandlers: Readonly<SimHandlers> = {
-  "rbd mirror snapshot schedule list": atLevel(({ values }, level) => {
-    const schedule = values(level)
-      .map((each) => each.split(" "))
-      .map(([interval, start]) => ({ interval, start_time: start === "none" ? null : start }));
+  "rbd mirror snapshot schedule list": atLevel(({ values }, level, call) => {
+    const schedule = values(level).map((each) => listed(call, each));
     return schedule.length === 0 ? {} : { [level]: { name: level.trim(), schedule } };
   }),
-  "rbd mirror snapshot schedule add": atLevel(({ replace }, level, call) => {
-    replace(level + scheduleOf(call), level + scheduleOf(call));
-    return "";
-  }),
-  "rbd mirror snapshot schedule remove": atLevel(({ replace }, level, call) => {
-    replace(level + scheduleOf(call));
-    return "";
-  }),
+  "rbd mirror snapshot schedule add": changeSchedule(true),
+  "rbd mirror snapshot schedule remove": changeSchedule(false),
   "service status": () => ({}),
 };

@@ -11,11 +11,12 @@ import { ObjectBucketClaim } from "../api/object-bucket-claim/object-bucket-clai
 import { loadCrds, operatorKinds } from "../kinds/index.ts";
 import { Pod } from "../kube/index.ts";
 import { commonReasons } from "../reconcile/status/common-reasons.ts";
-import { checkFiles, loadResources } from "./check/check-files.ts";
+import { checkFiles } from "./check/check-files.ts";
 import { explainFiles } from "./check/explain.ts";
 import { formatDisks } from "./disks/list.ts";
 import { explainPlan, summarizePlan } from "./plan/explain.ts";
 import { makePlan } from "./plan/make-plan.ts";
+import { loadResources } from "./plan/newer-rook.ts";
 import { collectReport } from "./report/collect.ts";
 import { decide, type Status } from "./status/decide.ts";
 import { type Managed, type Observed, observe } from "./status/observe.ts";

@@ -1,7 +1,5 @@
 import { type Document, isMap, isSeq, LineCounter, parseAllDocuments, type Tags } from "yaml";
-import { crdOf } from "../../api/crd/crd.ts";
-import { loadCrds } from "../../kinds/index.ts";
-import { fieldsOf, resourceOfDefinition, type SimResource } from "../../simkube/index.ts";
+import { fieldsOf, type SimResource } from "../../simkube/index.ts";
 import { checkObject, type FieldFinding } from "./check-object.ts";
 import { locate } from "./locate.ts";
 import type { ManifestFile } from "./read-files.ts";
@@ -24,11 +22,6 @@ export interface FilesResult {
   readonly passedOver: number;
   /** In the order of files and lines. */
   readonly findings: readonly FileFinding[];
-}
-
-/** The operator's kinds, as an API server knows them. */
-export async function loadResources(): Promise<SimResource[]> {
-  return (await loadCrds()).flatMap((definition) => resourceOfDefinition(crdOf(definition)));
 }
 
 /** Checks the objects of these kinds in these files, without a cluster. */

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { afterEach, describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import { giveHomeRights, giveOperatorRights } from "../../../test/support/give-rights.ts";
+import { storeNewerFields } from "../../../test/support/newer-fields.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { crdOf } from "../../api/crd/crd.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
@@ -108,6 +109,23 @@ describe("the check of an installation", () => {
       "failed: v1.29.9-eks-1 is too old; update Kubernetes to 1.30 or later",
       expect.stringContaining("failed: Rook's operator runs in namespace other"),
     ]);
+  });
+
+  test("names a newer Rook, and the stored fields that the CRDs would drop", async () => {
+    const { store, observe } = await kubernetes();
+    const template = {
+      metadata: { labels: { a: "a" } },
+      spec: { containers: [{ name: "a", image: "registry:5000/rook:v1.22.1@sha256:12" }] },
+    };
+    store.create(Deployment, { ...operator, spec: { replicas: 0, selector: { matchLabels: { a: "a" } }, template } });
+    storeNewerFields(store, namespace);
+
+    expect(problemsOf(await observe())).toEqual(
+      expect.arrayContaining([
+        expect.stringContaining("warning: Rook v1.22.1 is newer than 1.21"),
+        expect.stringContaining("warning: Jackdaw's CRDs would drop spec.tenant of CephObjectStoreUser rook-ceph/ann"),
+      ]),
+    );
   });
 
   test("names the rights, service accounts and CRDs that the operator lacks", async () => {

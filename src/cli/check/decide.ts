@@ -10,6 +10,7 @@ import { type CustomResourceDefinition, type Node, namespaceOf } from "../../kub
 import { fieldsOf } from "../../simkube/index.ts";
 import { saySome } from "../../text.ts";
 import { isJackdaw } from "../connect.ts";
+import { newerRookWarning } from "../plan/newer-rook.ts";
 import type { Installation, Seen } from "./observe.ts";
 
 /** One line of `jackdaw check`. A check may have several. */
@@ -70,16 +71,17 @@ function kubernetes({ version }: Installation): readonly Verdict[] {
 }
 
 function rook({ operators }: Installation): readonly Verdict[] {
-  const verdicts = need(operators)
-    .filter((each) => !isJackdaw(each))
-    .map((each) =>
-      (each.spec?.replicas ?? 1) + (each.status?.replicas ?? 0) === 0
-        ? warning(`Rook's operator in namespace ${namespaceOf(each)} is scaled to 0; it must not start next to Jackdaw`)
-        : failed(
-            `Rook's operator runs in namespace ${namespaceOf(each)}, and both would manage the same objects; follow docs/moving-from-rook.md`,
-          ),
-    );
-  return orOk(verdicts, "Rook's operator is not installed");
+  const rooks = need(operators).filter((each) => !isJackdaw(each));
+  const tags = rooks.map(({ spec }) => /:([^:/@]+)(@|$)/.exec(spec?.template.spec?.containers[0]?.image ?? "")?.[1] ?? "");
+  const newer = tags.flatMap((tag) => newerRookWarning(tag) ?? []).map((message) => warning(message));
+  const verdicts = rooks.map((each) =>
+    (each.spec?.replicas ?? 1) + (each.status?.replicas ?? 0) === 0
+      ? warning(`Rook's operator in namespace ${namespaceOf(each)} is scaled to 0; it must not start next to Jackdaw`)
+      : failed(
+          `Rook's operator runs in namespace ${namespaceOf(each)}, and both would manage the same objects; follow docs/moving-from-rook.md`,
+        ),
+  );
+  return orOk([...verdicts, ...newer], "Rook's operator is not installed");
 }
 
 const hasOperator = ({ operators }: Installation) => need(operators).some(isJackdaw);
@@ -118,6 +120,9 @@ function crds(seen: Installation): readonly Verdict[] {
     deleted.length > 0 && failed(`${say(deleted)} are being deleted; remove no finalizer, and read docs/disasters.md`),
     missing.length > 0 && (isInstalled ? failed : warning)(`${say(missing)} are missing`, remedy),
     other.length > 0 && warning(`${say(other)} lack fields or columns: they are Rook's, or those of another release`, remedy),
+    ...("failure" in seen.dropped
+      ? [{ result: "unknown", message: `stored objects may have fields that Jackdaw's CRDs lack: ${seen.dropped.failure}` } as const]
+      : seen.dropped.value.map((message) => warning(message))),
   ];
   return orOk(
     problems.filter((each) => each !== false),

@@ -27,6 +27,7 @@ import { namespaceObjects } from "../../rights.ts";
 import { fieldsOf } from "../../simkube/index.ts";
 import { parseJson } from "../../text.ts";
 import { isJackdaw, operatorName } from "../connect.ts";
+import { droppedFieldWarnings } from "../plan/newer-rook.ts";
 import { type Access, installerAccess, operatorAccess, refusedOf } from "./access.ts";
 
 /** An answer of Kubernetes, or why there is none. */
@@ -60,6 +61,8 @@ export interface Installation {
   /** Jackdaw's and Rook's, in all namespaces. */
   readonly operators: Seen<readonly Stored<Deployment>[]>;
   readonly crds: Seen<readonly { readonly wanted: CustomResourceDefinition; readonly found: CustomResourceDefinition | undefined }[]>;
+  /** The warnings about stored fields that the CRDs of this release lack; none once its operator is installed. */
+  readonly dropped: Seen<readonly string[]>;
   readonly clusters: Seen<readonly Stored<CephCluster>[]>;
   readonly rights: Seen<Rights>;
   readonly admissions: Seen<readonly Admission[]>;
@@ -99,8 +102,9 @@ export async function observeInstallation({ kube: client, reader, manifests }: S
   const used = "value" in clusters ? clusters.value.map(({ metadata }) => metadata.namespace) : [];
   const homes = [...new Set(used.length > 0 ? used : [given])].sort();
   const snapshots = { name: "volumesnapshots.snapshot.storage.k8s.io" };
-  const [crds, rights, admissions, nodes, pods, drivers, classes, hasSnapshotKinds] = await Promise.all([
+  const [crds, dropped, rights, admissions, nodes, pods, drivers, classes, hasSnapshotKinds] = await Promise.all([
     see(crdsOf(kube)),
+    operator === undefined ? see(droppedFieldWarnings(kube)) : { value: [] },
     "failure" in operators
       ? operators
       : see<Rights>(operator === undefined ? usersRights(kube, given) : operatorsRights(kube, operator, homes, manifests.common)),
@@ -119,6 +123,7 @@ export async function observeInstallation({ kube: client, reader, manifests }: S
     example,
     operators,
     crds,
+    dropped,
     clusters,
     rights,
     admissions,

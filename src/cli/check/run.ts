@@ -2,10 +2,11 @@ import { createTextReader, silentLogger } from "../../kube/index.ts";
 import { version } from "../../version.ts";
 import type { Io } from "../command.ts";
 import { accessFlags, withKubernetes } from "../connect.ts";
+import { loadResources } from "../plan/newer-rook.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";
 import { formatJson, screenOf } from "../terminal.ts";
-import { checkFiles, loadResources } from "./check-files.ts";
+import { checkFiles } from "./check-files.ts";
 import { explainChecks, explainFiles } from "./explain.ts";
 import { readManifestFiles } from "./read-files.ts";
 

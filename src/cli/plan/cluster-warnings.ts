@@ -2,10 +2,12 @@ import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
+import { rookVersionOf } from "../../daemons/unsupported-daemons.ts";
 import { inputRemarks } from "../../kinds/ceph-cluster/input-remarks.ts";
 import { Deployment, type StoredReader } from "../../kube/index.ts";
 import { olderRookOf } from "../../reconcile/cluster/take-over-refusal.ts";
 import { newReleaseWarning } from "./new-release.ts";
+import { newerRookWarning } from "./newer-rook.ts";
 
 /**
  * What a user should know about each cluster before the operator takes it over. A status has such remarks only once the cluster is Ready,
@@ -29,7 +31,8 @@ export async function clusterWarnings(
     const said = [
       ...(former === operatorNamespace ? [] : [move]),
       ...(release === undefined ? [] : [release]),
-      ...(version === undefined ? [] : [`Rook ${version} runs it, but the move is made for Rook 1.20; update Rook first`]),
+      ...(version === undefined ? [] : [`Rook ${version} runs it, but the move is made for Rook 1.20 and 1.21; update Rook first`]),
+      ...new Set(deployments.filter(isMonDeployment).flatMap((mon) => newerRookWarning(rookVersionOf(mon) ?? "") ?? [])),
       ...(await inputRemarks(kube, { namespace, spec: withDefaults(spec) }, deployments)),
     ];
     warnings.push(...said.map((each) => `CephCluster ${namespace}/${name}: ${each}`));

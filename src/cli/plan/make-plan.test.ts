@@ -11,6 +11,7 @@ import {
   setClusterSpec,
 } from "../../../test/crash/user-acts.ts";
 import { exampleFilesystem } from "../../../test/support/example-filesystem.ts";
+import { storeNewerFields } from "../../../test/support/newer-fields.ts";
 import { createStoreScene } from "../../../test/support/store-scene.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
@@ -146,6 +147,22 @@ describe("a plan", () => {
     [{ namespace: "other" }, "The plan is only for namespace other, which has no CephCluster"],
   ])("warns of %j, which may be a mistake", async (options, warning) => {
     expect((await planIn(world, options)).warnings).toEqual([expect.stringContaining(warning)]);
+  });
+
+  test.each([
+    ["v1.21.3", []],
+    ["v1.22.0", [expect.stringContaining("CephCluster rook-ceph/rook-ceph: Rook v1.22.0 is newer than 1.21")]],
+  ])("names the stored fields that the CRDs would drop, under Rook %s", async (version, warnings) => {
+    editObject(world, Deployment, "rook-ceph-mon-a", (mon) => ({
+      ...mon,
+      metadata: { ...mon.metadata, labels: { ...mon.metadata.labels, "rook-version": version } },
+    }));
+    storeNewerFields(world.user, namespace);
+
+    expect((await plan()).warnings).toEqual([
+      ...warnings,
+      "Jackdaw's CRDs would drop spec.tenant of CephObjectStoreUser rook-ceph/ann; remove the field first, or stay with Rook",
+    ]);
   });
 
   test("begins with its summary and with what cannot be undone", async () => {

@@ -43,6 +43,7 @@ import {
 } from "../../simkube/index.ts";
 import { clusterWarnings } from "./cluster-warnings.ts";
 import { type FieldChange, fieldChanges } from "./field-changes.ts";
+import { droppedFieldWarnings } from "./newer-rook.ts";
 import { createPlanningCeph, hidden } from "./planning-ceph.ts";
 import { readOnce } from "./read-once.ts";
 import { type Restart, restartPods } from "./restart-pods.ts";
@@ -81,7 +82,7 @@ export interface Plan {
   readonly statuses: readonly PlannedStatus[];
   /** Errors of questions that Ceph did not answer: with any, the plan is incomplete. */
   readonly unanswered: readonly string[];
-  /** Settings that are invalid, that Rook reads and the operator does not, or that start an update to a new major release. */
+  /** Settings that are invalid, that only Rook reads or stores, or that start an update to a new major release. */
   readonly warnings: readonly string[];
 }
 
@@ -134,7 +135,10 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
   };
   const dependencies = dependenciesFor(options, store, { copied, copiedLater, clock, events, connector: ceph.connector });
   const running = await reachClusters(dependencies, onProgress);
-  const warnings = await clusterWarnings(dependencies.kube, options);
+  const warnings = [
+    ...(await clusterWarnings(dependencies.kube, options)),
+    ...(await droppedFieldWarnings(options.kube, options.namespace)),
+  ];
   const restarts: Restart[] = [];
   for (let round = 0, seen = -1; round < mostRounds && seen !== store.version() + ceph.commands().length; round += 1) {
     seen = store.version() + ceph.commands().length;

@@ -1,0 +1,17 @@
+import { z } from "zod";
+import { CephObjectStoreUser } from "../../src/api/ceph-object-store-user/ceph-object-store-user.ts";
+import { storeUserCrd, storeUserSpec } from "../../src/api/ceph-object-store-user/schema.ts";
+import { crdOf } from "../../src/api/crd/crd.ts";
+import { CustomResourceDefinition } from "../../src/kube/index.ts";
+import type { TypedStore } from "../../src/simkube/index.ts";
+import { objectOf } from "./store-objects.ts";
+
+/** Installs the CRD of CephObjectStoreUser as a later Rook may have it, and stores the user `ann` with its field `tenant`. */
+export function storeNewerFields(store: TypedStore, namespace: string): void {
+  const crd = crdOf({ ...storeUserCrd, spec: storeUserSpec.extend({ tenant: z.string().optional() }) });
+  const present = store.get(CustomResourceDefinition, crd.metadata);
+  if (present === undefined) store.create(CustomResourceDefinition, crd);
+  else store.change(CustomResourceDefinition, present, ({ metadata }) => ({ ...crd, metadata }));
+  const spec = { store: "my-store", displayName: "Ann", tenant: "team" };
+  store.create(CephObjectStoreUser, objectOf(CephObjectStoreUser, `${namespace}/ann`, spec));
+}

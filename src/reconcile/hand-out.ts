@@ -11,6 +11,7 @@ import {
   type ObjectKey,
   type Secret,
 } from "../kube/index.ts";
+import { parseJson } from "../text.ts";
 import { blocked, done, recheck, type StepOutcome, waiting } from "./pass/outcome.ts";
 import type { Act, ChildWorld } from "./pass/pass.ts";
 import type { Meanings } from "./status/meanings.ts";
@@ -29,6 +30,8 @@ export interface Handout<R extends string = "NameTaken"> {
   readonly type?: string;
   /** They also identify one that has lost its owner, as after a restore from a backup. */
   readonly labels?: Readonly<Record<string, string>> | undefined;
+  /** A user's labels and annotations. Those that leave it are removed. */
+  readonly template?: Template | undefined;
   /** Identifies one without its owner by its content or type, instead of by the labels. */
   readonly isLeftOver?: (current: Texts, type: string | undefined) => boolean;
   /** Gets what it contains now. */
@@ -41,6 +44,27 @@ export interface Handout<R extends string = "NameTaken"> {
   readonly taken?: { readonly reason?: R; readonly message: string };
 }
 
+type Template = Readonly<Partial<Record<"labels" | "annotations", Readonly<Record<string, string>> | null | undefined>>>;
+
+/** Lists the keys of the template from which an object was built, to tell them from those of other programs. */
+const templateAnnotation = "ceph.rook.io/template-keys";
+
+/** The labels and annotations of an object that has `present` and gets `template`. */
+function withTemplate(present: Template, template: Template = {}) {
+  const recorded: unknown = parseJson(present.annotations?.[templateAnnotation] ?? "[]");
+  const former = new Set<unknown>([`annotations.${templateAnnotation}`, ...(Array.isArray(recorded) ? (recorded as unknown[]) : [])]);
+  const keys = (["labels", "annotations"] as const).flatMap((map) => Object.keys(template[map] ?? {}).map((key) => `${map}.${key}`));
+  const merged = (map: keyof Template, more = {}): Record<string, string> => ({
+    ...Object.fromEntries(Object.entries(present[map] ?? {}).filter(([key]) => !former.has(`${map}.${key}`))),
+    ...template[map],
+    ...more,
+  });
+  return {
+    labels: merged("labels"),
+    annotations: merged("annotations", keys.length > 0 ? { [templateAnnotation]: JSON.stringify(keys.sort()) } : {}),
+  };
+}
+
 type Texts = Readonly<Record<string, string | undefined>>;
 
 /**
@@ -51,7 +75,7 @@ export async function handOut<R extends string = "NameTaken">(
   world: ChildWorld,
   { kube }: Act,
   kind: Kind<Secret> | Kind<ConfigMap>,
-  { name, type, labels, isLeftOver, data: textsOf, formerFinalizer, blocksDeletion, taken }: Handout<R>,
+  { name, type, labels, template, isLeftOver, data: textsOf, formerFinalizer, blocksDeletion, taken }: Handout<R>,
 ): Promise<StepOutcome<R | "NameTaken" | "MissingRights">> {
   const of = kind as Kind<KubeObject & { data?: Record<string, string>; type?: string }>;
   const key = { namespace: world.namespace, name };
@@ -65,8 +89,14 @@ export async function handOut<R extends string = "NameTaken">(
     const found = await kube.get(of, key);
     const current = recode(found?.data ?? {}, "base64", "utf8");
     const data = recode(textsOf(current), "utf8", "base64");
+    const marks = withTemplate(found?.metadata ?? {}, template);
     if (found === undefined) {
-      const metadata = { ...key, ...(labels && { labels }), ownerReferences: [owner] };
+      const metadata = {
+        ...key,
+        ...(template && marks),
+        ...(labels && { labels: { ...marks.labels, ...labels } }),
+        ownerReferences: [owner],
+      };
       const made = { apiVersion: "v1", kind: kind.kind, metadata, ...mergePatchTo({}, { type }), data: { ...mergePatchTo({}, data) } };
       const isCreated = await createOnce(() => kube.create<KubeObject>(of, made));
       return isCreated ? done : waiting(reason, `Another client has just created ${kind.kind} ${name}`, recheck.conflict);
@@ -76,11 +106,12 @@ export async function handOut<R extends string = "NameTaken">(
       return blocked(reason, taken?.message ?? `${kind.kind} ${name} exists and does not belong to this ${owner.kind}`, recheck.repair);
     const { uid, resourceVersion, finalizers } = found.metadata;
     const patch = mergePatchTo(
-      { data: found.data, metadata: { labels: found.metadata.labels ?? {}, finalizers } },
+      { data: found.data, metadata: { labels: found.metadata.labels ?? {}, annotations: found.metadata.annotations ?? {}, finalizers } },
       {
         data: { ...found.data, ...data },
         metadata: {
-          labels: { ...found.metadata.labels, ...labels },
+          labels: { ...marks.labels, ...labels },
+          annotations: marks.annotations,
           finalizers: finalizers?.filter((each) => each !== formerFinalizer),
           ownerReferences: isOwn ? undefined : [owner],
         },

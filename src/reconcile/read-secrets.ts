@@ -1,3 +1,4 @@
+import { createPrivateKey, X509Certificate } from "node:crypto";
 import { visible } from "../ceph/quote.ts";
 import { isDnsSubdomain, type KubeReader, Secret, secretText } from "../kube/index.ts";
 import { blocked, done, recheck, type StepOutcome } from "./pass/outcome.ts";
@@ -12,6 +13,15 @@ export interface SecretRef {
 
 /** The sentence about a Secret that cannot be used. `flaw` starts with a verb. */
 export const explainSecret = ({ of, name = "" }: SecretRef, flaw: string): string => `Secret ${visible(name)} of ${of} ${flaw}`;
+
+/** Whether these texts are a certificate and its private key, in PEM. A server with any others does not start. */
+export function isKeyPair(cert = "", key = ""): boolean {
+  try {
+    return new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
+  } catch {
+    return false;
+  }
+}
 
 /** Reads the Secrets that one spec names, each once, and collects their problems under the kind's `reason`. Create one for each step. */
 export function createSecretReader<R extends string>(kube: KubeReader, namespace: string, reason: R) {

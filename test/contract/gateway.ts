@@ -42,7 +42,33 @@ export function testGateway(way: () => Way, major: number): void {
   test("shows the policy of a bucket to its owner", () => checkDocuments(way()));
   test("keeps the marks of users, and tells a bucket from an earlier one of its name", () => checkMarks(way()));
   test("has accounts from version 19 on", () => checkAccounts(way(), major));
+  test("places buckets as the request or their owner says", () => checkPlacements(way()));
   testLifecycles(way, major);
+}
+
+/** Needs the placement `fast` with the storage class `COLD`. */
+async function checkPlacements(way: Way): Promise<void> {
+  const { ceph, gateway } = way;
+  const owner = await createUser(way, "placed");
+  const create = async (name: string, place?: buckets.BucketPlace) => {
+    const answer = await answerTo(buckets.createBucket(ceph, owner, name, place));
+    const bucket = await buckets.getBucket(ceph, gateway, name);
+    return bucket === undefined ? answer : Object.values(buckets.placeOf(bucket)).join(" ");
+  };
+  const set = async (placement: string, storageClass?: string) => {
+    const answer = await answerTo(users.setUserPlacement(ceph, gateway, "placed", placement, storageClass));
+    const user = await users.getUser(ceph, gateway, "placed");
+    return `${answer} ${user?.default_placement} ${user?.default_storage_class || "STANDARD"}`;
+  };
+
+  expect(await create("placed-usual")).toBe("default-placement STANDARD");
+  expect(await create("placed-both", { placement: "fast", storageClass: "COLD" })).toBe("fast COLD");
+  expect(await create("placed-nowhere", { placement: "slow" })).toBe("InvalidLocationConstraint");
+  expect(await create("placed-nowhere", { storageClass: "COLD" })).toMatch(/^Invalid(LocationConstraint|Argument)$/);
+  expect(await set("fast", "COLD")).toBe("accepted fast COLD");
+  expect([await set("fast", "WARM"), await set("slow")]).toEqual(["InvalidArgument fast COLD", "InvalidArgument fast COLD"]);
+  expect([await create("placed-by-owner"), await create("placed-fast", { placement: "fast" })]).toEqual(["fast COLD", "fast STANDARD"]);
+  expect(await set("fast")).toBe("accepted fast STANDARD");
 }
 
 async function checkUsers(way: Way, major: number): Promise<void> {

@@ -4,6 +4,7 @@ import type { RgwUser } from "../../src/ceph/gateway/users.ts";
 import { type Kind, type KubeObject, type ObjectKey, Secret, secretText } from "../../src/kube/index.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { realmData, type SimRealmData } from "../../src/simceph/state/sim-realm-data.ts";
+import type { SimRgw } from "../../src/simceph/state/sim-rgw.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 
 /** An object of a kind, in namespace rook-ceph unless the name is `namespace/name`. */
@@ -48,4 +49,15 @@ export function holderOf(sim: SimCluster, key: Required<ObjectKey>, store = keyO
   return [...dataOf(sim, store).users.values()].find(({ keys }) =>
     keys.some((each) => each.access_key === accessKey && each.secret_key === secretKey),
   );
+}
+
+/** Gives each simulated zone a placement with a further storage class, in the pools of its first one. */
+export function addPlacement({ zones }: SimRgw, key: string, storageClass: string): void {
+  for (const [name, zone] of zones) {
+    const added = zone.placement_pools.slice(0, 1).map(({ val }) => {
+      const pools = val.storage_classes["STANDARD"] ?? { data_pool: "" };
+      return { key, val: { ...val, storage_classes: { STANDARD: pools, [storageClass]: pools } } };
+    });
+    zones.set(name, { ...zone, placement_pools: [...zone.placement_pools, ...added] });
+  }
 }

@@ -9,9 +9,10 @@ import { createReconciler } from "../../src/reconcile/create-reconciler.ts";
 import type { ManagedObject } from "../../src/reconcile/kind-definition.ts";
 import { makeNamespace } from "../../src/simceph/sim-cluster.ts";
 import { newUser } from "../../src/simceph/state/sim-realm-data.ts";
+import { rgwOf } from "../../src/simceph/state/sim-rgw.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { oneNodeSpec } from "../kinds/kind-fixtures.ts";
-import { bucketClass, dataOf, holderOf, keyOf, objectOf, storeSpec } from "./store-objects.ts";
+import { addPlacement, bucketClass, dataOf, holderOf, keyOf, objectOf, storeSpec } from "./store-objects.ts";
 import { createTestWorld, type TestWorldState } from "./test-world.ts";
 
 const options = { devices: { node1: ["sdb"] }, nodes: 1, spec: oneNodeSpec };
@@ -73,6 +74,7 @@ export async function createStoreScene(allowed: readonly string[] = claimFields,
       dataOf(sim).users.set(uid, user);
       return user;
     },
+    addPlacement: (name: string, storageClass: string) => addPlacement(rgwOf(world.ceph.state() ?? {}), name, storageClass),
     /** The user whose valid keys a Secret contains. */
     holder: (path: string) => holderOf(sim, keyOf(path)),
   };

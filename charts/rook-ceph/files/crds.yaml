@@ -431,6 +431,12 @@ spec:
                     ssl:
                       type: boolean
                       description: Serve the dashboard over TLS. Ceph creates a self-signed certificate unless you provide one.
+                    sslCertificateRef:
+                      type: string
+                      description: "With ssl: a Secret in this namespace whose tls.crt and tls.key the dashboard uses. The key must be of type RSA."
+                      minLength: 1
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                     urlPrefix:
                       type: string
                       description: URL path prefix of the dashboard.
@@ -3458,7 +3464,7 @@ spec:
                             description: Interval between snapshots, in minutes, hours or days, such as `24h`.
                           startTime:
                             type: string
-                            description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
+                            description: Time of day at which the schedule starts, such as `14:00:00-05:00`. A date before it counts from Ceph 21 on.
                 statusCheck:
                   type: object
                   description: Periodic checks.
@@ -3674,7 +3680,7 @@ spec:
                             description: Interval between snapshots, in minutes, hours or days, such as `24h`.
                           startTime:
                             type: string
-                            description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
+                            description: Time of day at which the schedule starts, such as `14:00:00-05:00`. A date before it counts from Ceph 21 on.
             status:
               type: object
               description: Observed state of the RADOS namespace. Only the operator writes it.
@@ -3995,7 +4001,7 @@ spec:
                                 description: Interval between snapshots, in minutes, hours or days, such as `24h`.
                               startTime:
                                 type: string
-                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
+                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`. A date before it counts from Ceph 21 on.
                     statusCheck:
                       type: object
                       description: "No effect: only the pool of a CephBlockPool contains RBD images."
@@ -4202,7 +4208,7 @@ spec:
                                   description: Interval between snapshots, in minutes, hours or days, such as `24h`.
                                 startTime:
                                   type: string
-                                  description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
+                                  description: Time of day at which the schedule starts, such as `14:00:00-05:00`. A date before it counts from Ceph 21 on.
                       statusCheck:
                         type: object
                         description: "No effect: only the pool of a CephBlockPool contains RBD images."
@@ -5530,7 +5536,7 @@ spec:
                                 description: Interval between snapshots, in minutes, hours or days, such as `24h`.
                               startTime:
                                 type: string
-                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
+                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`. A date before it counts from Ceph 21 on.
                     statusCheck:
                       type: object
                       description: "No effect: only the pool of a CephBlockPool contains RBD images."
@@ -5732,7 +5738,7 @@ spec:
                                 description: Interval between snapshots, in minutes, hours or days, such as `24h`.
                               startTime:
                                 type: string
-                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
+                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`. A date before it counts from Ceph 21 on.
                     statusCheck:
                       type: object
                       description: "No effect: only the pool of a CephBlockPool contains RBD images."
@@ -7211,6 +7217,8 @@ spec:
                   message: store cannot be changed; create another CephObjectStoreUser for the other store, and delete this one
                 - rule: "!has(oldSelf.clusterNamespace) || oldSelf.clusterNamespace == '' || (has(self.clusterNamespace) && self.clusterNamespace == oldSelf.clusterNamespace)"
                   message: clusterNamespace cannot be changed; create another CephObjectStoreUser for the other store, and delete this one
+                - rule: "!has(self.defaultStorageClass) || has(self.defaultPlacement)"
+                  message: defaultStorageClass needs defaultPlacement; set that, too
               properties:
                 store:
                   type: string
@@ -7442,6 +7450,33 @@ spec:
                           optional:
                             type: boolean
                             description: Whether the Secret or its key may be missing.
+                defaultPlacement:
+                  type: string
+                  description: Placement of the store for the user's new buckets. Changing it without `defaultStorageClass` resets the class.
+                  minLength: 1
+                  maxLength: 2048
+                  pattern: ^[a-zA-Z0-9._-]+$
+                defaultStorageClass:
+                  type: string
+                  description: Storage class of that placement for the objects in the user's new buckets.
+                  minLength: 1
+                  maxLength: 2048
+                secretTemplate:
+                  type: object
+                  description: Further metadata of the Secret with the user's keys.
+                  properties:
+                    labels:
+                      type: object
+                      description: Labels of the Secret.
+                      nullable: true
+                      additionalProperties:
+                        type: string
+                    annotations:
+                      type: object
+                      description: Annotations of the Secret.
+                      nullable: true
+                      additionalProperties:
+                        type: string
                 accountRef:
                   type: object
                   description: CephObjectStoreAccount in the same namespace to which a new user belongs.
@@ -7510,7 +7545,7 @@ spec:
                         format: date-time
                 info:
                   type: object
-                  description: "`secretName` is the Secret that contains the keys."
+                  description: "`secretName` is the Secret that contains the keys, and `defaultPlacement` the placement of the user, if it has one."
                   nullable: true
                   additionalProperties:
                     type: string
@@ -10986,7 +11021,7 @@ spec:
                                 description: Interval between snapshots, in minutes, hours or days, such as `24h`.
                               startTime:
                                 type: string
-                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
+                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`. A date before it counts from Ceph 21 on.
                     statusCheck:
                       type: object
                       description: "No effect: only the pool of a CephBlockPool contains RBD images."
@@ -11188,7 +11223,7 @@ spec:
                                 description: Interval between snapshots, in minutes, hours or days, such as `24h`.
                               startTime:
                                 type: string
-                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`.
+                                description: Time of day at which the schedule starts, such as `14:00:00-05:00`. A date before it counts from Ceph 21 on.
                     statusCheck:
                       type: object
                       description: "No effect: only the pool of a CephBlockPool contains RBD images."
@@ -12494,7 +12529,7 @@ spec:
                   description: Beginning of a generated name for the bucket.
                 additionalConfig:
                   type: object
-                  description: "`maxObjects` and `maxSize`; if the operator allows them, also `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle` and `bucketOwner`."
+                  description: "`maxObjects` and `maxSize`; if the operator allows them, also `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle`, `bucketOwner`, and for a new bucket `bucketPlacement` and `bucketStorageClass`."
                   nullable: true
                   x-kubernetes-preserve-unknown-fields: true
                 objectBucketName:

@@ -58,6 +58,8 @@ export interface NormalizedClusterSpec {
     ssl: boolean;
     port: number;
     urlPrefix: string;
+    /** The Secret with its certificate; empty for none. */
+    sslCertificateRef: string;
     /** The Prometheus from which the dashboard reads its graphs; an empty `url` means none. */
     prometheus: { url: string; isVerified: boolean };
   };
@@ -216,6 +218,7 @@ export function withDefaults(spec: CephClusterSpec): NormalizedClusterSpec {
       enabled: dashboard?.enabled ?? false,
       ssl,
       port: dashboard?.port || (ssl ? 8443 : 7000),
+      sslCertificateRef: dashboard?.sslCertificateRef ?? "",
       urlPrefix: dashboard?.urlPrefix ?? "",
       prometheus: { url: dashboard?.prometheusEndpoint ?? "", isVerified: dashboard?.prometheusEndpointSSLVerify ?? false },
     },

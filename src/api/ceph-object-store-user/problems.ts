@@ -1,4 +1,4 @@
-import { isDnsSubdomain } from "../../kube/index.ts";
+import { isDnsSubdomain, isLabelValue } from "../../kube/index.ts";
 import { limitProblems } from "../shared/limit.ts";
 import type { SpecProblem } from "../shared/spec-problem.ts";
 import { type CephObjectStoreUser, displayNameOf, storeOfUser, userSecretOf } from "./ceph-object-store-user.ts";
@@ -6,7 +6,7 @@ import { type CephObjectStoreUser, displayNameOf, storeOfUser, userSecretOf } fr
 /** Problems of a CephObjectStoreUser that the schema cannot catch, each with a remedy. */
 export function storeUserProblems(user: CephObjectStoreUser): SpecProblem[] {
   const { store, quotas, keys = [], accountRef, clusterNamespace } = user.spec;
-  const problems = limitProblems("quotas.maxSize", quotas?.maxSize);
+  const problems = [...limitProblems("quotas.maxSize", quotas?.maxSize), ...templateProblems(user)];
   const add = (field: string, value: unknown, message: string) => problems.push({ field, value, message });
   if (!store || !isDnsSubdomain(store)) add("store", store, "it must be the name of a CephObjectStore");
   else if (!isDnsSubdomain(userSecretOf(user)))
@@ -22,4 +22,27 @@ export function storeUserProblems(user: CephObjectStoreUser): SpecProblem[] {
   if (storeOfUser(user).namespace !== user.metadata.namespace)
     add("clusterNamespace", clusterNamespace, "the users of an account must be in the namespace of its store");
   return problems;
+}
+
+/** The keys that an operator sets on the Secret, or acts on. */
+const reservedKeys = {
+  labels: /^(app|user|rook_cluster|rook_object_store|do_not_reconcile)$|^([^/]*\.)?rook\.io\//,
+  annotations: /^cephx-keyring$|^([^/]*\.)?rook\.io\//,
+} as const;
+
+function isMetadataKey(key: string): boolean {
+  const [name = "", prefix, ...more] = key.split("/").reverse();
+  return name !== "" && isLabelValue(name) && (prefix === undefined || isDnsSubdomain(prefix)) && more.length === 0;
+}
+
+function templateProblems({ spec }: CephObjectStoreUser): SpecProblem[] {
+  return (["labels", "annotations"] as const).flatMap((map) =>
+    Object.entries(spec.secretTemplate?.[map] ?? {}).flatMap(([key, value]) => {
+      const problem = (message: string) => [{ field: `secretTemplate.${map}.${key}`, value, message }];
+      if (reservedKeys[map].test(key)) return problem("this key is reserved for the operator; choose another one");
+      if (!isMetadataKey(key)) return problem("the key must be like example.com/team, with at most 63 characters after the prefix");
+      const isValid = map === "annotations" || isLabelValue(value);
+      return isValid ? [] : problem("a label has at most 63 letters, digits and _ . -, and begins and ends with a letter or digit");
+    }),
+  );
 }

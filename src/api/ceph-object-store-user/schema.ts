@@ -67,6 +67,23 @@ export const storeUserSpec = z
       .describe("All keys of the user, from Secrets in its namespace. By default, RGW generates one.")
       .optional()
       .meta(acts("kept")),
+    defaultPlacement: z
+      .string()
+      .meta({ minLength: 1, maxLength: 2048, pattern: "^[a-zA-Z0-9._-]+$" })
+      .describe("Placement of the store for the user's new buckets. Changing it without `defaultStorageClass` resets the class.")
+      .optional()
+      .meta(acts("kept")),
+    defaultStorageClass: z
+      .string()
+      .meta({ minLength: 1, maxLength: 2048 })
+      .describe("Storage class of that placement for the objects in the user's new buckets.")
+      .optional()
+      .meta(acts("kept")),
+    secretTemplate: z
+      .object({ labels: textMap("Labels of the Secret."), annotations: textMap("Annotations of the Secret.") })
+      .describe("Further metadata of the Secret with the user's keys.")
+      .optional()
+      .meta(acts("reset")),
     accountRef: z
       .object({
         name: z.string().meta({ minLength: 1, maxLength: 2048, pattern: "^[a-zA-Z0-9 ._-]+$" }).describe("Name of the object."),
@@ -76,14 +93,19 @@ export const storeUserSpec = z
       .optional()
       .meta(acts("fixed")),
   })
-  .meta(rules(...staysInStore))
+  .meta(
+    rules(...staysInStore, {
+      rule: "!has(self.defaultStorageClass) || has(self.defaultPlacement)",
+      message: "defaultStorageClass needs defaultPlacement; set that, too",
+    }),
+  )
   .describe("Desired state of the user.");
 
 /** The status of a CephObjectStoreUser; only the operator writes it. */
 export const storeUserStatus = z
   .object({
     ...childStatusFields,
-    info: textMap("`secretName` is the Secret that contains the keys."),
+    info: textMap("`secretName` is the Secret that contains the keys, and `defaultPlacement` the placement of the user, if it has one."),
     keys: z
       .array(
         z.object({

@@ -6,7 +6,7 @@ import type { ObjectBucketClaim } from "./object-bucket-claim.ts";
 const limits = ["maxObjects", "maxSize", "bucketMaxObjects", "bucketMaxSize"] as const;
 
 /** The keys of `additionalConfig` that can act. */
-export const claimFields = [...limits, "bucketPolicy", "bucketLifecycle", "bucketOwner"] as const;
+export const claimFields = [...limits, "bucketPolicy", "bucketLifecycle", "bucketOwner", "bucketPlacement", "bucketStorageClass"] as const;
 
 export type ClaimField = (typeof claimFields)[number];
 
@@ -49,6 +49,9 @@ export async function configProblems({ spec }: ObjectBucketClaim, allowed: reado
     switch (name) {
       case "bucketOwner":
         return isReservedUid(text) ? problem("this user belongs to the operator or to another claim; name a CephObjectStoreUser") : [];
+      case "bucketPlacement":
+      case "bucketStorageClass":
+        return /^[\w.-]+$/.test(text) ? [] : problem("use only letters, digits and _ . -");
       case "bucketPolicy":
       case "bucketLifecycle":
         return documents?.documentProblems(name, text) ?? [];

@@ -19,7 +19,7 @@ export const claimSpec = z
     bucketName: text("Name of the bucket. The operator sets it if the name is generated, or in the StorageClass.").meta(acts("fixed")),
     generateBucketName: text("Beginning of a generated name for the bucket.").meta(acts("fixed")),
     additionalConfig: anyMap<unknown>(
-      "`maxObjects` and `maxSize`; if the operator allows them, also `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle` and `bucketOwner`.",
+      "`maxObjects` and `maxSize`; if the operator allows them, also `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle`, `bucketOwner`, and for a new bucket `bucketPlacement` and `bucketStorageClass`.",
     ).meta(acts("reset")),
     objectBucketName: text("ObjectBucket to which the claim is bound. The operator sets it.").meta(acts("fixed")),
   })

@@ -52,7 +52,7 @@ const erasureCoded = z
 const schedule = z.object({
   path: text("No effect; accepted for compatibility with Rook."),
   interval: text("Interval between snapshots, in minutes, hours or days, such as `24h`."),
-  startTime: text("Time of day at which the schedule starts, such as `14:00:00-05:00`."),
+  startTime: text("Time of day at which the schedule starts, such as `14:00:00-05:00`. A date before it counts from Ceph 21 on."),
 });
 
 /** Marks the settings of mirroring in the pools of other kinds, where they have no effect. */

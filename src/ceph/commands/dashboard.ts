@@ -1,5 +1,5 @@
 import type { Ceph, CephCommand, CephCommandOptions } from "../ceph.ts";
-import { failureOf } from "../or-undefined.ts";
+import { failureOf, unlessAbsent } from "../or-undefined.ts";
 
 /** The dashboard is a module of the active mgr. These commands work only after the mgr has loaded it. */
 const ask = (ceph: Ceph, command: CephCommand, options: CephCommandOptions = {}) => ceph.command(command, { ...options, target: "mgr" });
@@ -7,6 +7,22 @@ const ask = (ceph: Ceph, command: CephCommand, options: CephCommandOptions = {})
 /** `dashboard create-self-signed-cert` */
 export async function createDashboardCertificate(ceph: Ceph, options?: CephCommandOptions): Promise<void> {
   await ask(ceph, { prefix: "dashboard create-self-signed-cert" }, options);
+}
+
+/** The certificate of the dashboard and its private key, in PEM. The module reads them when it starts, and waits while it has none. */
+export interface DashboardCertificate {
+  readonly crt: string;
+  readonly key: string;
+}
+
+/** One of the two in the mons' store, without blanks around it; empty if there is none. */
+export async function getDashboardPem(ceph: Ceph, part: keyof DashboardCertificate): Promise<string> {
+  return (await unlessAbsent(ceph.command<string>({ prefix: "config-key get", key: `mgr/dashboard/${part}`, format: "plain" }))) ?? "";
+}
+
+/** Works without the module. */
+export async function setDashboardPem(ceph: Ceph, part: keyof DashboardCertificate, pem: string): Promise<void> {
+  await ceph.command({ prefix: "config-key set", key: `mgr/dashboard/${part}` }, { input: pem });
 }
 
 /** `dashboard ac-user-show`: whether the user exists. */

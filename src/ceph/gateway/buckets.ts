@@ -2,6 +2,7 @@ import type { Ceph } from "../ceph.ts";
 import type { Permit } from "../permit.ts";
 import { askAdminOps, quotaParameters, type RgwQuota } from "./admin-ops.ts";
 import { askGateway, type Gateway, unlessRefused } from "./gateway.ts";
+import { element, writeXml } from "./xml.ts";
 
 /** A bucket, as Admin Ops shows it. */
 export interface RgwBucket {
@@ -11,6 +12,8 @@ export interface RgwBucket {
   readonly bucket_quota: RgwQuota;
   /** Tells it from other buckets that have had its name. Unlike its `id`, it never changes. */
   readonly marker: string;
+  /** Its placement, such as `fast`; with another storage class than STANDARD, `fast/COLD`. It never changes. */
+  readonly placement_rule?: string;
   /** By category: `rgw.main` has the objects, and `rgw.multimeta` the uploads that are not complete. */
   readonly usage: Readonly<Record<string, { readonly num_objects: number }>>;
 }
@@ -60,9 +63,37 @@ export async function purgeBucket(permit: Permit, gateway: Gateway, bucket: stri
   await unlessRefused(askAdminOps(permit, gateway, { prefix: "rgw bucket rm", method: "DELETE", path, parameters }), "NoSuchBucket");
 }
 
-/** Creates a bucket that belongs to the user of `owner`. Refused with `BucketAlreadyExists`, `InvalidBucketName` or `TooManyBuckets`. */
-export async function createBucket(ceph: Ceph, owner: Gateway, bucket: string): Promise<void> {
-  await askGateway(ceph, owner, { prefix: "s3 bucket create", method: "PUT", path: `/${bucket}` });
+/** Where a bucket stores its objects. RGW takes what is missing from the bucket's owner, and then from the zone group. */
+export interface BucketPlace {
+  readonly placement?: string | undefined;
+  readonly storageClass?: string | undefined;
+}
+
+/** The placement and the default storage class of a bucket. */
+export function placeOf({ placement_rule = "" }: RgwBucket): Readonly<Record<keyof BucketPlace, string>> {
+  const [placement = "", ...rest] = placement_rule.split("/");
+  return { placement, storageClass: rest.join("/") || "STANDARD" };
+}
+
+/**
+ * Creates a bucket that belongs to the user of `owner`. Refused with `BucketAlreadyExists`, `InvalidBucketName`, `TooManyBuckets`, or
+ * `InvalidLocationConstraint` for a place that the zone lacks; Ceph 18 says `InvalidArgument` for a storage class.
+ */
+export async function createBucket(
+  ceph: Ceph,
+  owner: Gateway,
+  bucket: string,
+  { placement, storageClass }: BucketPlace = {},
+): Promise<void> {
+  // the part before the colon would name a zone group
+  const configuration = element("CreateBucketConfiguration", [element("LocationConstraint", `:${placement}`)]);
+  await askGateway(ceph, owner, {
+    prefix: "s3 bucket create",
+    method: "PUT",
+    path: `/${bucket}`,
+    ...(storageClass !== undefined && { parameters: { "x-amz-storage-class": storageClass } }),
+    ...(placement !== undefined && { body: writeXml(configuration) }),
+  });
 }
 
 /** A document of a bucket that only its owner can read and write: the policy is JSON, the lifecycle XML. */

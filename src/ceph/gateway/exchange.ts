@@ -34,9 +34,9 @@ export async function exchange(
 async function signed(command: CephCommand, gateway: GatewayAccess, input: string, now: number): Promise<HttpRequest> {
   const { prefix: _prefix, store: _store, method, path, ...parameters } = command;
   const { url, keys, certificates, isInsecure } = gateway;
-  const query = Object.entries(parameters)
-    .flatMap(([name, value]) => (value === undefined ? [] : [`${encodeURIComponent(name)}=${encodeURIComponent(String(value))}`]))
-    .join("&");
+  const given = Object.entries(parameters).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)] as const]));
+  const { inHeaders = [], inQuery = [] } = Object.groupBy(given, ([name]) => (name.startsWith("x-amz-") ? "inHeaders" : "inQuery"));
+  const query = inQuery.map((pair) => pair.map(encodeURIComponent).join("=")).join("&");
   const isForm = method === "POST" && path === "/";
   const body = isForm ? query : input;
   const ofBody = {
@@ -53,7 +53,11 @@ async function signed(command: CephCommand, gateway: GatewayAccess, input: strin
       host: new URL(url).host,
       method: String(method),
       path: String(path).split("/").map(encodeURIComponent).join("/") + (isForm || query === "" ? "" : `?${query}`),
-      headers: { "X-Amz-Date": new Date(now).toISOString().replaceAll(/[-:]|\.\d+/g, ""), ...(body === "" ? {} : ofBody) },
+      headers: {
+        ...Object.fromEntries(inHeaders),
+        "X-Amz-Date": new Date(now).toISOString().replaceAll(/[-:]|\.\d+/g, ""),
+        ...(body === "" ? {} : ofBody),
+      },
       body,
     },
     { accessKeyId: keys.accessKey, secretAccessKey: keys.secretKey },

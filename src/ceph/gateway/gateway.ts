@@ -14,7 +14,7 @@ export interface GatewayRequest extends Pick<CephCommandOptions, "secretArgument
   readonly method: "GET" | "PUT" | "POST" | "DELETE";
   /** Not encoded, such as `/admin/user` or `/my-bucket`. */
   readonly path: string;
-  /** The query; for `POST /`, which is IAM or SNS, the form. A subresource such as `?policy` has the value "". */
+  /** The query; for `POST /`, which is IAM or SNS, the form. A subresource such as `?policy` has the value "". `x-amz-…` are headers. */
   readonly parameters?: Readonly<Record<string, string | number | boolean | undefined>>;
   /** JSON or XML. */
   readonly body?: string;

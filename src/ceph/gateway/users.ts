@@ -1,7 +1,9 @@
 import type { Ceph, S3Keys } from "../ceph.ts";
+import { parseCephVersion } from "../ceph-version.ts";
+import { daemonVersions } from "../commands/cluster.ts";
 import type { Permit } from "../permit.ts";
 import { askAdminOps, quotaParameters, type RgwQuota } from "./admin-ops.ts";
-import { type Gateway, type GatewayRequest, unlessRefused } from "./gateway.ts";
+import { type Gateway, type GatewayRequest, refusalCode, unlessRefused } from "./gateway.ts";
 
 /** A user of an object store, as Admin Ops and radosgw-admin show it. */
 export interface RgwUser {
@@ -25,6 +27,9 @@ export interface RgwUser {
   readonly system?: boolean;
   readonly admin?: boolean;
   readonly placement_tags?: readonly string[];
+  /** For its new buckets; empty for the default of the zone group, and for the class STANDARD. */
+  readonly default_placement?: string;
+  readonly default_storage_class?: string;
 }
 
 /** What a request sets in a user; the rest stays, or gets RGW's default. */
@@ -84,6 +89,24 @@ export async function createUser(
 /** Changes the settings of a user. */
 export async function modifyUser(ceph: Ceph, gateway: Gateway, uid: string, settings: UserSettings): Promise<void> {
   await askAdminOps(ceph, gateway, { prefix: "rgw user modify", method: "POST", path, parameters: { uid, ...settingsOf(settings) } });
+}
+
+/**
+ * Sets the placement and the storage class of a user's new buckets; without a class, that becomes STANDARD. Refused with `InvalidArgument` if
+ * the zone lacks one of them. No request clears them.
+ */
+export async function setUserPlacement(ceph: Ceph, gateway: Gateway, uid: string, placement: string, storageClass?: string): Promise<void> {
+  const modify = (more: GatewayRequest["parameters"]) =>
+    askAdminOps(ceph, gateway, { prefix: "rgw user modify", method: "POST", path, parameters: { uid, ...more } });
+  try {
+    await modify({ "default-placement": storageClass === undefined ? placement : `${placement}/${storageClass}` });
+  } catch (error) {
+    if (storageClass === undefined || refusalCode(error) !== "InvalidArgument") throw error;
+    // Ceph 20 takes the class only as a parameter of its own. Older gateways would ignore that, and reset the user's class.
+    const { rgw, overall } = await daemonVersions(ceph);
+    if (Object.keys(rgw ?? overall).some((text) => (parseCephVersion(text)?.major ?? 0) < 20)) throw error;
+    await modify({ "default-placement": placement, "default-storage-class": storageClass });
+  }
 }
 
 /** Removes a user, if it exists. Refused with `BucketAlreadyExists` while it owns a bucket. */

@@ -15,6 +15,10 @@ export const idleKeys: Readonly<Record<string, IdleKey>> = {
   ROOK_CEPH_COMMANDS_TIMEOUT_SECONDS: { usual: ["15"], instead: "each command of Ceph has its own time limit" },
   ROOK_CEPH_MON_RUN_AS_ROOT: { usual: ["false"], instead: "mons start as root and continue as the user ceph" },
   ROOK_CEPH_STATUS_CHECK_INTERVAL: { usual: [""], instead: "set healthCheck.daemonHealth.status.interval in each CephCluster" },
+  ROOK_CREATE_CSI_OPERATOR_RESOURCES: {
+    usual: ["", "true"],
+    instead: "the operator creates CephConnections and ClientProfiles if their kinds are installed",
+  },
   ROOK_CUSTOM_HOSTNAME_LABEL: { usual: [""], instead: "the label kubernetes.io/hostname identifies a node" },
   ROOK_DELETE_UNUSED_CRUSH_RULES: { usual: ["true"], instead: "the operator deletes a CRUSH rule with its pool" },
   ROOK_DISABLE_DEVICE_HOTPLUG: { usual: ["false"], instead: "the operator inspects devices again after ROOK_DISCOVER_DEVICES_INTERVAL" },

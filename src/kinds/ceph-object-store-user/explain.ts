@@ -15,6 +15,7 @@ export type StoreUserFact =
   | { readonly type: "accountMissing"; readonly account: string; readonly store: string }
   | { readonly type: "outsideAccount"; readonly account: string }
   | { readonly type: "lockedOut" }
+  | { readonly type: "placeRefused"; readonly placement: string; readonly storageClass: string | undefined }
   /** `code` is RGW's. */
   | { readonly type: "refused"; readonly code: "KeyExists" | "InvalidCapability" | "UserAlreadyExists" };
 
@@ -39,6 +40,10 @@ export function explainStoreUser(fact: StoreUserFact): string {
       return `the user stays outside account ${fact.account}, because accountRef applies only to new users`;
     case "lockedOut":
       return "an administrator has deactivated all keys of the user, so RGW refuses the one in its Secret; activate one, or add another";
+    case "placeRefused":
+      return fact.storageClass === undefined
+        ? `RGW refuses spec.defaultPlacement ${fact.placement}; name a placement that the store's zone has`
+        : `RGW refuses spec.defaultPlacement ${fact.placement} with spec.defaultStorageClass ${visible(fact.storageClass)}; name a placement that the store's zone has, and one of its storage classes`;
     case "refused":
       return refusals[fact.code];
   }

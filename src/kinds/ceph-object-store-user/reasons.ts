@@ -22,7 +22,7 @@ export const storeUserReasons = {
     helps: "create the Secret in the namespace of the user; until then the user keeps its keys",
   },
   UserRefused: {
-    meaning: "RGW refuses a key, a capability or the display name",
+    meaning: "RGW refuses a key, a capability, the display name or the placement",
     helps: "change what the message names",
   },
   ...handOutReasons,

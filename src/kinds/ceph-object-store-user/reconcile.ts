@@ -4,7 +4,7 @@ import { type CephObjectStoreUser, storeOfUser, userSecretOf } from "../../api/c
 import type { S3Keys } from "../../ceph/ceph.ts";
 import { getAccount } from "../../ceph/gateway/accounts.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
-import { activeKeysOf, changeCaps, keysOf, putKey, type RgwUser, usableKeysOf } from "../../ceph/gateway/users.ts";
+import { activeKeysOf, changeCaps, keysOf, putKey, type RgwUser, setUserPlacement, usableKeysOf } from "../../ceph/gateway/users.ts";
 import { isDnsSubdomain, Secret } from "../../kube/index.ts";
 import type { HoldingSteps, OwnStatus } from "../../reconcile/child-work.ts";
 import { hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
@@ -38,7 +38,8 @@ export async function reconcileStoreUser(world: World, act: Act, { run, hold }: 
   if (account === undefined) return {};
   const labels = { app: "rook-ceph-rgw", user: labelValue(name), rook_cluster: namespace, rook_object_store: labelValue(gateway.store) };
   const info = { secretName: userSecretOf(object) };
-  const handOutKeys = (keys: readonly S3Keys[]) => handOut(world, act, Secret, userSecret(store, keys, { name: info.secretName, labels }));
+  const handOutKeys = (keys: readonly S3Keys[]) =>
+    handOut(world, act, Secret, { ...userSecret(store, keys, { name: info.secretName, labels }), template: object.spec.secretTemplate });
   if (seen.tenure === "borrowed") {
     const borrowed = await run("borrowed keys", async () => {
       await markAsFound(act.ceph, gateway, seen.user, object);
@@ -61,12 +62,15 @@ export async function reconcileStoreUser(world: World, act: Act, { run, hold }: 
   );
   if (user === undefined) return {};
   await run("capabilities", () => orRefused(() => ensureCapabilities(world, act, gateway, user)));
+  // no keys before that: a bucket in the wrong placement cannot move
+  const { found: placed } = await run("placement", () => ensurePlacement(world, act, gateway, user));
+  if (placed === undefined) return {};
   const { found: given } = await run("given keys", () => orRefused(() => ensureGivenKeys(world, act, gateway, user)));
   if (given === undefined) return {};
   if (!isDone(await run("secret", () => handOutKeys(wanted.hasKey ? usableKeysOf(user) : given.keys.slice(0, 1))))) return {};
-  if (wanted.hasKey) return { info };
+  if (wanted.hasKey) return { info: { ...info, ...placed } };
   await run("former keys", () => removeOtherKeys(world, act, reached, { user, wanted: given.keys }));
-  return { info, keys: given.secrets };
+  return { info: { ...info, ...placed }, keys: given.secrets };
 }
 
 /** Finds the id of the user's account, if it has one; nothing if the object gets no keys. */
@@ -112,6 +116,25 @@ async function ensureCapabilities({ object, name }: World, { ceph }: Act, gatewa
   const changes = capabilityChanges(object, user);
   for (const change of ["rm", "add"] as const) if (changes[change] !== "") await changeCaps(ceph, gateway, name, change, changes[change]);
   return { outcome: done };
+}
+
+/** Sets the placement of the spec, and finds the one that the user then has. What the spec leaves out stays. */
+async function ensurePlacement(
+  { object, name }: World,
+  { ceph }: Act,
+  gateway: Gateway,
+  user: RgwUser,
+): Promise<StepResult<{ readonly defaultPlacement?: string }>> {
+  const { defaultPlacement: placement = user.default_placement, defaultStorageClass: storageClass } = object.spec;
+  if (!placement) return { outcome: done, found: {} };
+  const hasClass = storageClass === undefined || storageClass === (user.default_storage_class || "STANDARD");
+  try {
+    if (placement !== user.default_placement || !hasClass) await setUserPlacement(ceph, gateway, name, placement, storageClass);
+  } catch (error) {
+    if (refusalCode(error) !== "InvalidArgument") throw error;
+    return { outcome: blocked("UserRefused", explainStoreUser({ type: "placeRefused", placement, storageClass }), recheck.repair) };
+  }
+  return { outcome: done, found: { defaultPlacement: placement } };
 }
 
 /** The keys in `spec.keys`, and the Secrets that contain them. */

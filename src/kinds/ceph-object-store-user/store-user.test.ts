@@ -183,3 +183,52 @@ test("an account says what is wrong if RGW denies the operator its accounts, as 
   });
   expect(await create(Account, "team", { store: "my-store" })).toMatch(/^AccountsNotSupported: .*do not let the operator read accounts/);
 });
+
+describe("the placement of a user", () => {
+  test("comes before its keys, keeps its class until the placement changes, and stays without the fields", async () => {
+    const { create, patch, holder, kube, world, addPlacement } = await createStoreScene();
+    const fast = { defaultPlacement: "fast", defaultStorageClass: "COLD" };
+    const placeOf = () => [holder(`apps/${secret}`)?.default_placement, holder(`apps/${secret}`)?.default_storage_class];
+
+    expect(await create(User, "apps/ann", { ...spec, ...fast })).toMatch(/^UserRefused: .*defaultPlacement fast with .*StorageClass COLD/);
+    expect(await kube.get(Secret, keyOf(`apps/${secret}`))).toBeUndefined();
+    addPlacement("fast", "COLD");
+    expect([await patch(User, "apps/ann", {}), placeOf()]).toEqual([ready, ["fast", "COLD"]]);
+    world.ceph.clearCommands();
+    expect([await patch(User, "apps/ann", {}), await patch(User, "apps/ann", { defaultStorageClass: null })]).toEqual([ready, ready]);
+    expect([await patch(User, "apps/ann", { defaultPlacement: null }), world.ceph.mutations()]).toEqual([ready, []]);
+    expect((await kube.get(User, keyOf("apps/ann")))?.status?.info).toMatchObject({ defaultPlacement: "fast" });
+    expect([await patch(User, "apps/ann", { defaultPlacement: "default-placement" }), placeOf()]).toEqual([
+      ready,
+      ["default-placement", ""],
+    ]);
+  });
+});
+
+describe("secretTemplate", () => {
+  test("adds labels and annotations, and removes only those", async () => {
+    const { create, patch, kube } = await createStoreScene();
+    const metadataOf = async () => (await kube.get(Secret, keyOf(`apps/${secret}`)))?.metadata;
+    const secretTemplate = { labels: { team: "a" }, annotations: { "example.com/copy-to": "one, two" } };
+
+    expect(await create(User, "apps/ann", { ...spec, secretTemplate })).toBe(ready);
+    expect(await metadataOf()).toMatchObject({ ...secretTemplate, labels: { team: "a", user: "ann" } });
+    await kube.mergePatch(Secret, keyOf(`apps/${secret}`), { metadata: { labels: { other: "b" }, annotations: { team: "b" } } });
+    expect(await patch(User, "apps/ann", { secretTemplate: null })).toBe(ready);
+
+    const { labels = {}, annotations } = (await metadataOf()) ?? {};
+    expect([labels["team"], labels["other"], labels["user"], annotations]).toEqual([undefined, "b", "ann", { team: "b" }]);
+  });
+
+  test.each([
+    [{ labels: { user: "bob" } }, "labels.user .*reserved"],
+    [{ annotations: { "csi.rook.io/secret": "a" } }, "annotations.csi.rook.io/secret .*reserved"],
+    [{ annotations: { "a/b/c": "" } }, "annotations.a/b/c .*the key must be like"],
+    [{ labels: { team: "a b" } }, "labels.team .*a label has at most"],
+  ])("refuses %j before it creates the user", async (secretTemplate, message) => {
+    const { create, data } = await createStoreScene();
+
+    expect(await create(User, "apps/ann", { ...spec, secretTemplate })).toMatch(new RegExp(`^InvalidSpec: .*${message}`));
+    expect(data.users.has("ann")).toBe(false);
+  });
+});

@@ -1,10 +1,10 @@
-import { createHash, createPrivateKey, X509Certificate } from "node:crypto";
+import { createHash } from "node:crypto";
 import { type CephObjectStore, gatewayOf } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { type Vault, vaultsOf } from "../../api/ceph-object-store/vault.ts";
 import { type KubeReader, type Secret, secretText } from "../../kube/index.ts";
 import { type StepResult } from "../../reconcile/pass/steps.ts";
-import { createSecretReader } from "../../reconcile/read-secrets.ts";
+import { createSecretReader, isKeyPair } from "../../reconcile/read-secrets.ts";
 
 /** What the RGWs get from the Secrets that the spec names. */
 export interface SecretInputs {
@@ -66,15 +66,6 @@ export async function readSecrets(kube: KubeReader, store: CephObjectStore): Pro
   }
   const outcome = secrets.outcome();
   return outcome.state === "done" ? { outcome, found: { options, filesHash: files.length === 0 ? "" : hashOf(files) } } : { outcome };
-}
-
-/** An RGW with any other certificate does not start. */
-function isKeyPair(cert = "", key = ""): boolean {
-  try {
-    return new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
-  } catch {
-    return false;
-  }
 }
 
 /** What RGW requires of the variables that it has no option for. */

@@ -5,7 +5,7 @@ import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { isSameQuota, quotaOf } from "../../ceph/gateway/admin-ops.ts";
-import { createBucket, getDocument, type RgwBucket, setBucketQuota, setDocument } from "../../ceph/gateway/buckets.ts";
+import { createBucket, getDocument, placeOf, type RgwBucket, setBucketQuota, setDocument } from "../../ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
 import { getUser, type RgwUser, usableKeysOf } from "../../ceph/gateway/users.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
@@ -36,8 +36,30 @@ async function orRefused(
 }
 
 /** Creates a bucket that the user of `owner` owns. */
-export function createOwnBucket(ceph: Ceph, owner: Gateway, bucket: string): Promise<StepOutcome<string>> {
-  return orRefused("bucket", createBucket(ceph, owner, bucket));
+export function createOwnBucket(ceph: Ceph, owner: Gateway, bucket: string, config: ClaimConfig): Promise<StepOutcome<string>> {
+  return orRefused(
+    "bucket",
+    createBucket(ceph, owner, bucket, { placement: config.bucketPlacement, storageClass: config.bucketStorageClass }),
+  );
+}
+
+/** Refuses a claim that asks for another placement or storage class than its bucket has: RGW cannot move a bucket. */
+export function checkPlace(bucket: RgwBucket | undefined, config: ClaimConfig): StepOutcome<"BucketRefused"> {
+  if (bucket === undefined) return done;
+  const { placement, storageClass } = placeOf(bucket);
+  for (const [field, found] of [
+    ["bucketPlacement", placement],
+    ["bucketStorageClass", storageClass],
+  ] as const) {
+    const wanted = config[field] ?? found;
+    if (wanted !== found)
+      return blocked(
+        "BucketRefused",
+        explainClaim({ type: "placedElsewhere", bucket: bucket.bucket, field, wanted, found }),
+        recheck.repair,
+      );
+  }
+  return done;
 }
 
 /** RGW can only replace a whole policy, so the claims of a bucket take turns. Several stores may serve it. */

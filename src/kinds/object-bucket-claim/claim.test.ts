@@ -210,3 +210,37 @@ test.each(["obc-apps-one-UID", "obc-apps-one", "ceph-user-aB3dE6gH"])(
     expect([left.flat(), data.buckets.size, data.users.has(cephUser)]).toEqual([[], 0, false]);
   },
 );
+
+describe("the placement of a claim's bucket", () => {
+  const place = { bucketPlacement: "fast", bucketStorageClass: "COLD" };
+
+  test("is that of the claim, and cannot change", async () => {
+    const { create, patch, pass, data, holder, addPlacement } = await createStoreScene();
+    const change = (additionalConfig: object) => patch(Claim, "apps/one", { additionalConfig });
+
+    expect(await create(Claim, "apps/one", photos("deleted", place))).toMatch(/^BucketRefused: .*InvalidLocationConstraint/);
+    addPlacement("fast", "COLD");
+    expect([await pass(Claim, "apps/one"), data.buckets.get("photos")?.placement_rule]).toEqual([ready, "fast/COLD"]);
+    expect(await change({ bucketStorageClass: "STANDARD" })).toMatch(/^BucketRefused: .*Class is STANDARD, but bucket photos has COLD/);
+    expect(holder("apps/one")).toBeDefined();
+    expect(await change({ bucketPlacement: null, bucketStorageClass: null })).toBe(ready);
+  });
+
+  test("must be that of a shared bucket", async () => {
+    const { create, data } = await createStoreScene();
+    await create(Claim, "owner", photos("deleted"));
+
+    const refusal = await create(Claim, "apps/one", { storageClassName: "shared", additionalConfig: place });
+    expect(refusal).toMatch(/^BucketRefused: .*bucketPlacement is fast, but bucket photos has default-placement/);
+    expect(data.buckets.get("photos")?.policy).toBeUndefined();
+  });
+
+  test.each([
+    [place, usualClaimFields, "bucketPlacement .*does not allow"],
+    [{ bucketPlacement: "fast/COLD" }, undefined, "bucketPlacement .*use only letters"],
+  ])("%j is invalid with the allowed keys %j", async (config, allowed, message) => {
+    const { create } = await createStoreScene(allowed);
+
+    expect(await create(Claim, "apps/one", photos("deleted", config))).toMatch(new RegExp(`^InvalidSpec: .*${message}`));
+  });
+});

@@ -17,6 +17,7 @@ export type ClaimFact =
   | { readonly type: "ownerMissing"; readonly user: string }
   | { readonly type: "ownerWithoutKey"; readonly bucket: string }
   | { readonly type: "misspelled"; readonly key: string; readonly field: string }
+  | { readonly type: "placedElsewhere"; readonly bucket: string; readonly field: string; readonly wanted: string; readonly found: string }
   /** `words` are RGW's. */
   | { readonly type: "refused"; readonly what: "bucket" | "bucketPolicy" | "bucketLifecycle"; readonly words: string }
   /** RGW has stored a lifecycle rule without the elements `lost`. */
@@ -61,6 +62,8 @@ export function explainClaim(fact: ClaimFact): string {
       return `The owner of bucket ${fact.bucket} is no user with a key, so the operator cannot add the claim to the bucket's policy`;
     case "refused":
       return `${fact.what === "bucket" ? "The bucket cannot be created" : `spec.additionalConfig.${fact.what} cannot be set`}: ${fact.words}`;
+    case "placedElsewhere":
+      return `spec.additionalConfig.${fact.field} is ${fact.wanted}, but bucket ${fact.bucket} has ${fact.found}, which cannot change; correct or remove the key`;
     case "ruleChanged":
       return `Rule ${fact.rule} of spec.additionalConfig.bucketLifecycle stays disabled, because this RGW does not keep its ${fact.lost.join(", ") || "meaning"}, and the rule could hit other objects than intended; change the rule, or update Ceph`;
     case "misspelled":

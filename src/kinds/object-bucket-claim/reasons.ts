@@ -25,7 +25,7 @@ export const claimReasons = {
   },
   BucketRefused: {
     meaning:
-      "RGW refuses to create the bucket, or refuses its policy or lifecycle, or drops a part of a lifecycle rule, which then stays disabled",
+      "RGW refuses to create the bucket, or refuses its policy or lifecycle, or drops a part of a lifecycle rule, which then stays disabled; or the bucket has another placement or storage class than the claim asks for",
     helps: "see the message",
   },
   ...handOutReasons,

@@ -15,7 +15,7 @@ import { isDone, type StepResult } from "../../reconcile/pass/steps.ts";
 import { type ReachedStore, reachStore } from "../../rgw/in-store.ts";
 import { explainHandOver, ownerMark } from "../../rgw/owner-mark.ts";
 import { ensureRgwUser, markAsFound } from "../../rgw/store-users.ts";
-import { asUser, changePolicy, changeSharedPolicy, createOwnBucket, ensureSettings, type OwnBucket } from "./bucket.ts";
+import { asUser, changePolicy, changeSharedPolicy, checkPlace, createOwnBucket, ensureSettings, type OwnBucket } from "./bucket.ts";
 import { claimConfigMap, claimSecret, objectBucket } from "./build.ts";
 import { type Choice, chooseUser } from "./choose-user.ts";
 import { explainClaim } from "./explain.ts";
@@ -49,6 +49,7 @@ export async function reconcileClaim(
   if (reached === undefined) return;
   const { found: choice } = await run("choice of user", () => chooseUser(claim, act, { ...reached, source, config }));
   if (choice === undefined) return;
+  if (!isDone(await run("placement", async () => ({ outcome: checkPlace(choice.bucket, config) })))) return;
   const known = { ...choice, ...reached, claim, source, config };
   const endpoint = advertisedEndpointOf(reached.store);
   const recorded = { source: isKept(known) ? { ...source, reclaimPolicy: "Retain" } : source, uid: choice.uid, config, endpoint };
@@ -122,11 +123,11 @@ interface Opened {
 
 /** Creates the bucket, or gives it to a new `bucketOwner`. */
 async function ensureBucket(act: Act, known: Known, user: RgwUser): Promise<StepResult<Opened>> {
-  const { uid, bucket, tenure, source, gateway } = known;
+  const { uid, bucket, tenure, source, config, gateway } = known;
   const owner = asUser(gateway, user);
   if (owner === undefined) return { outcome: notYet };
   let outcome: StepOutcome<string> = done;
-  if (bucket === undefined) outcome = await createOwnBucket(act.ceph, owner, source.bucket);
+  if (bucket === undefined) outcome = await createOwnBucket(act.ceph, owner, source.bucket, config);
   else if (source.bound !== undefined && !owns(user, bucket)) outcome = await moveBucket(act, known, source.bound, bucket);
   if (!isDone({ outcome })) return { outcome };
   const bucketId = (bucket ?? (await getBucket(act.ceph, gateway, bucketPath(source.bucket, uid))))?.marker;

@@ -1,7 +1,17 @@
 import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
 import { bucketPath } from "../../ceph/gateway/buckets.ts";
 import type { SimBucket } from "../state/sim-realm-data.ts";
-import { bucketsOf, type GatewayCall, type GatewayHandlers, ownerFor, parameter, quotaIn, refusal, userIn } from "./gateway-call.ts";
+import {
+  bucketsOf,
+  type GatewayCall,
+  type GatewayHandlers,
+  hasPlace,
+  ownerFor,
+  parameter,
+  quotaIn,
+  refusal,
+  userIn,
+} from "./gateway-call.ts";
 import { storedLifecycle } from "./stored-lifecycle.ts";
 
 /** Admin Ops and S3 for buckets. Policies are stored, but grant and deny nothing. */
@@ -13,8 +23,15 @@ export const bucketHandlers: Readonly<GatewayHandlers> = {
     return user === undefined ? "" : bucketsOf(call.data, ownerFor(user));
   },
   "rgw bucket get": (call) => {
-    const { bucket, owner, bucket_quota, marker = "0", objects } = bucketIn(call, parameter(call, "bucket"));
-    return { bucket, owner, bucket_quota, marker, usage: objects === 0 ? {} : { "rgw.main": { num_objects: objects } } };
+    const {
+      bucket,
+      owner,
+      bucket_quota,
+      marker = "0",
+      placement_rule = usualPlacement,
+      objects,
+    } = bucketIn(call, parameter(call, "bucket"));
+    return { bucket, owner, bucket_quota, marker, placement_rule, usage: objects === 0 ? {} : { "rgw.main": { num_objects: objects } } };
   },
   "rgw bucket link": (call) =>
     saveBucket(call, { ...bucketIn(call, parameter(call, "bucket"), "NoSuchKey"), owner: ownerFor(userIn(call, "NoSuchKey")) }),
@@ -40,9 +57,10 @@ export const bucketHandlers: Readonly<GatewayHandlers> = {
     const found = call.data.buckets.get(bucketPath(bucket, owner));
     if (found !== undefined && found.owner !== owner) throw refusal(call, 409, "BucketAlreadyExists");
     if (found !== undefined) return "";
+    const place = placeIn(call);
     const count = (call.data.creations?.[bucket] ?? 0) + 1;
     call.data.creations = { ...call.data.creations, [bucket]: count };
-    return saveBucket(call, { bucket, owner, marker: `${bucket}.${count}`, bucket_quota: quotaOf(), objects: 0 });
+    return saveBucket(call, { bucket, owner, marker: `${bucket}.${count}`, bucket_quota: quotaOf(), objects: 0, ...place });
   },
   "s3 policy get": (call) => documentOf(call, "policy", "NoSuchBucketPolicy"),
   "s3 policy set": (call) => {
@@ -55,6 +73,20 @@ export const bucketHandlers: Readonly<GatewayHandlers> = {
   "s3 lifecycle set": (call) => saveBucket(call, { ...ownBucket(call), lifecycle: storedLifecycle(call) }),
   "s3 lifecycle rm": (call) => saveBucket(call, { ...ownBucket(call), lifecycle: undefined }),
 };
+
+const usualPlacement = "default-placement";
+
+/** The place of a new bucket, unless it is the usual one. The owner's storage class counts only together with the owner's placement. */
+function placeIn(call: GatewayCall): Pick<SimBucket, "placement_rule"> {
+  const { default_placement, default_storage_class } = call.caller;
+  const asked = /<LocationConstraint>:([^<]+)/.exec(call.input)?.[1];
+  const placement = asked ?? (default_placement || usualPlacement);
+  const storageClass = parameter(call, "x-amz-storage-class") ?? ((asked === undefined && default_storage_class) || "STANDARD");
+  const rule = storageClass === "STANDARD" ? placement : `${placement}/${storageClass}`;
+  if (rule === usualPlacement) return {};
+  if (!hasPlace(call, placement, storageClass)) throw refusal(call, 400, "InvalidLocationConstraint");
+  return { placement_rule: rule };
+}
 
 const nameInPath = ({ command }: GatewayCall) => String(command["path"]).slice(1);
 

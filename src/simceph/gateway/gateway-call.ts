@@ -45,6 +45,13 @@ export function userIn(call: GatewayCall, otherwise = "NoSuchUser"): RgwUser {
   return user;
 }
 
+/** Whether a zone of the realm has the placement, and that has the storage class. */
+export function hasPlace({ state, realm }: GatewayCall, placement: string, storageClass: string): boolean {
+  const zones = [...(state.rgw?.zones.values() ?? [])].filter(({ realm_id }) => realm_id === state.rgw?.realms.get(realm)?.id);
+  const pools = zones.flatMap(({ placement_pools }) => placement_pools);
+  return pools.some(({ key, val }) => key === placement && (storageClass || "STANDARD") in val.storage_classes);
+}
+
 /** The owner of the buckets that a user creates. */
 export function ownerFor({ user_id, account_id }: RgwUser): string {
   return account_id || user_id;

@@ -1,7 +1,17 @@
 import type { RgwUser } from "../../ceph/gateway/users.ts";
 import { element, writeXml } from "../../ceph/gateway/xml.ts";
 import { newKey, newUser } from "../state/sim-realm-data.ts";
-import { bucketsOf, type GatewayCall, type GatewayHandlers, isAtLeast, parameter, quotaIn, refusal, userIn } from "./gateway-call.ts";
+import {
+  bucketsOf,
+  type GatewayCall,
+  type GatewayHandlers,
+  hasPlace,
+  isAtLeast,
+  parameter,
+  quotaIn,
+  refusal,
+  userIn,
+} from "./gateway-call.ts";
 
 /** Admin Ops for users, their keys and capabilities, and accounts. */
 export const userHandlers: Readonly<GatewayHandlers> = {
@@ -26,7 +36,7 @@ export const userHandlers: Readonly<GatewayHandlers> = {
     const root = call.command["account-root"] === true ? { type: "root" } : {};
     return save(call, withSettings(call, { ...newUser(uid, ""), ...account, ...root, keys }));
   },
-  "rgw user modify": (call) => save(call, withSettings(call, userIn(call))),
+  "rgw user modify": (call) => save(call, { ...withSettings(call, userIn(call)), ...placementIn(call) }),
   "rgw user rm": (call) => {
     const { user_id } = userIn(call);
     if (bucketsOf(call.data, user_id).length > 0) throw refusal(call, 409, "BucketAlreadyExists");
@@ -94,6 +104,14 @@ function withSettings(call: GatewayCall, user: RgwUser): RgwUser {
   const tags = parameter(call, "placement-tags");
   const tagged = tags ? { ...user, placement_tags: tags.split(",") } : user;
   return { ...tagged, display_name: name, max_buckets: maxBuckets, op_mask: parameter(call, "op-mask") || user.op_mask };
+}
+
+function placementIn(call: GatewayCall): Pick<RgwUser, "default_placement" | "default_storage_class"> {
+  const given = parameter(call, "default-placement");
+  if (!given) return {};
+  const [placement = "", storageClass = ""] = isAtLeast(call, 20) ? [given, parameter(call, "default-storage-class")] : given.split("/");
+  if (!hasPlace(call, placement, storageClass)) throw refusal(call, 400, "InvalidArgument");
+  return { default_placement: placement, default_storage_class: storageClass };
 }
 
 function emailIn(call: GatewayCall): { readonly email?: string } {

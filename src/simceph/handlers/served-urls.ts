@@ -41,7 +41,7 @@ const optionOf = (state: SimState, name: string) => globalSetting(state, `mgr/${
 /** The dashboard's URL with its current options; nothing if it lacks its certificate. */
 function urlOf(state: SimState, mgr: string): Pick<SimDashboard, "url"> {
   const ssl = optionOf(state, "dashboard/ssl") !== "false";
-  if (ssl && !state.configKeys.has("mgr/dashboard/crt")) return {};
+  if (ssl && !state.configKeys.get("mgr/dashboard/crt")) return {};
   const port = optionOf(state, `dashboard/${ssl ? "ssl_server_port" : "server_port"}`) ?? (ssl ? "8443" : "8080");
   const prefix = (optionOf(state, "dashboard/url_prefix") ?? "").replace(/^\/*(?=.)/, "/").replace(/\/+$/, "");
   return { url: `${ssl ? "https" : "http"}://mgr-${mgr}:${port}${prefix}/` };

@@ -27,7 +27,13 @@ export const workloads: readonly Workload[] = [
     act: (world) => {
       world.user.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: keyOf("keys"), stringData: { id: "OWN", key: "a+b" } });
       const keys = [{ accessKeyRef: { name: "keys", key: "id" }, secretKeyRef: { name: "keys", key: "key" } }];
-      changeSpec(world, CephObjectStoreUser, "alice", { keys, quotas: { maxBuckets: 1 }, capabilities: { usage: "read", zone: "read" } });
+      const more = { defaultPlacement: "default-placement", defaultStorageClass: "STANDARD", secretTemplate: { labels: { team: "a" } } };
+      changeSpec(world, CephObjectStoreUser, "alice", {
+        ...more,
+        keys,
+        quotas: { maxBuckets: 1 },
+        capabilities: { usage: "read", zone: "read" },
+      });
     },
     wants: (world) => {
       const keys = dataOf(world.sim).users.get("alice")?.keys ?? [];

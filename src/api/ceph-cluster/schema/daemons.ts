@@ -132,6 +132,12 @@ export const daemonsFields = {
       prometheusEndpoint: text("URL of the Prometheus from which the dashboard reads its graphs.").meta(acts("reset")),
       prometheusEndpointSSLVerify: flag("Verify the TLS certificate of that Prometheus.").meta(acts("reset")),
       ssl: flag("Serve the dashboard over TLS. Ceph creates a self-signed certificate unless you provide one.").meta(acts("reset")),
+      sslCertificateRef: z
+        .string()
+        .meta({ minLength: 1, maxLength: 253, pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$" })
+        .describe("With ssl: a Secret in this namespace whose tls.crt and tls.key the dashboard uses. The key must be of type RSA.")
+        .optional()
+        .meta(acts("reset")),
       urlPrefix: text("URL path prefix of the dashboard.").meta(acts("reset")),
     })
     .describe("Ceph's dashboard.")

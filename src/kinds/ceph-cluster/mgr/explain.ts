@@ -3,6 +3,7 @@ import { sayTroubles, type Trouble } from "../../../daemons/diagnosis/trouble.ts
 import { sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../../daemons/rollout/roll-out.ts";
 import { sayServedWithout } from "../../../reconcile/health/spare-daemons.ts";
+import { explainSecret } from "../../../reconcile/read-secrets.ts";
 import { names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
 
@@ -80,6 +81,21 @@ export function explainDashboard(fact: DashboardFact): string {
     case "silent":
       return `Starting mgrs: the dashboard does not answer yet: ${fact.words}`;
   }
+}
+
+const certificateFlaws = {
+  noSsl: "has no effect, because dashboard.ssl is false",
+  missing: "does not exist, so the dashboard keeps its certificate; create the Secret",
+  noPair: "needs a certificate in tls.crt and its private key in tls.key; the dashboard keeps its certificate",
+  notRsa: "needs a key of type RSA, because Ceph's dashboard accepts no other; the dashboard keeps its certificate",
+} as const;
+
+/** Why the dashboard does not get the certificate of a Secret. */
+export type CertificateFlaw = keyof typeof certificateFlaws;
+
+/** The remark about the Secret with this name. */
+export function sayCertificateFlaw(name: string, flaw: CertificateFlaw): string {
+  return explainSecret({ of: "dashboard.sslCertificateRef", name }, certificateFlaws[flaw]);
 }
 
 /** The remark if the Kubernetes cluster has no kind ServiceMonitor. */

@@ -1,7 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
+import { generate } from "selfsigned";
 import { createSettledWorld, createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { clusterStatus } from "../../../ceph/commands/cluster.ts";
+import { Secret } from "../../../kube/index.ts";
 
 const request = { namespace: "rook-ceph", name: "rook-ceph" };
 
@@ -127,5 +129,66 @@ describe("a module that the mgr cannot run", () => {
     await world.settle();
 
     expect(await ready(world)).toMatchObject({ status: "True", message: expect.stringContaining("has no module dashboard") });
+  });
+});
+
+describe("the certificate of the dashboard", () => {
+  const pairOf = (keyType: "rsa" | "ec") => generate([{ name: "commonName", value: "ceph" }], { keyType, algorithm: "sha256" });
+  const key = { ...request, name: "tls" };
+
+  async function createScene() {
+    const spec = { mon: { count: 1 }, mgr: { count: 1 }, dashboard: { enabled: true, ssl: true } };
+    const world = await createSettledWorld({ devices: { node1: ["sdb"] }, nodes: 1, spec });
+    /** Makes a change, and returns the commands that follow. */
+    const after = async (change: Promise<unknown>) => {
+      await change;
+      world.ceph.clearCommands();
+      await world.settle();
+      // the message is the same while the module stops and starts, which looks like rest
+      await world.settle();
+      return world.ceph.mutations().map(({ prefix }) => prefix);
+    };
+    return {
+      world,
+      stored: () => ["crt", "key"].map((part) => world.ceph.state()?.configKeys.get(`mgr/dashboard/${part}`)),
+      setSpec: (dashboard: object) => after(world.kube.mergePatch(CephCluster, request, { spec: { dashboard } })),
+      setSecret: (crt: string, privateKey: string) => {
+        const secret = { apiVersion: "v1", kind: "Secret", metadata: key, data: { "tls.crt": btoa(crt), "tls.key": btoa(privateKey) } };
+        return after(world.kube.apply(Secret, secret, { fieldManager: "user" }));
+      },
+    };
+  }
+
+  test("follows its Secret, changes only while the module is off, and is self-signed again without the field", async () => {
+    const { world, stored, setSpec, setSecret } = await createScene();
+    const [first, second] = await Promise.all([pairOf("rsa"), pairOf("rsa")]);
+    const replacing = ["mgr module disable", "config-key set", "config-key set", "mgr module enable"];
+
+    await setSecret(first.cert, first.private);
+    expect(await setSpec({ sslCertificateRef: "tls" })).toEqual(replacing);
+    expect(stored()).toEqual([expect.stringContaining(first.cert.trim()), first.private]);
+    expect(await setSecret(second.cert, second.private)).toEqual(replacing);
+    expect(stored()).toEqual([expect.stringContaining(second.cert.trim()), second.private]);
+    expect(await setSpec({})).toEqual([]);
+    world.ceph.state()?.configKeys.set("mgr/dashboard/key", first.private);
+    expect([await setSpec({}), stored()[1]]).toEqual([replacing, second.private]);
+    await setSpec({ sslCertificateRef: null });
+    expect(stored()).toEqual(["simulated", "simulated"]);
+  });
+
+  test("stays while the Secret cannot be used, and the Ready cluster says why", async () => {
+    const { world, setSpec, setSecret } = await createScene();
+    const [first, second] = await Promise.all([pairOf("ec"), pairOf("ec")]);
+    const expectRemark = async (commands: readonly string[], remark: string) =>
+      expect([commands, await world.condition("Ready")]).toMatchObject([
+        [],
+        { status: "True", message: expect.stringContaining(`Secret tls of dashboard.sslCertificateRef ${remark}`) },
+      ]);
+
+    await expectRemark(await setSpec({ sslCertificateRef: "tls" }), "does not exist");
+    await expectRemark(await setSecret(first.cert, second.private), "needs a certificate in tls.crt and its private key");
+    await expectRemark(await setSecret(first.cert, first.private), "needs a key of type RSA");
+    await setSpec({ ssl: false });
+    await expectRemark([], "has no effect, because dashboard.ssl is false");
   });
 });

@@ -2,13 +2,7 @@ import type { NormalizedClusterSpec } from "../../../api/ceph-cluster/defaults.t
 import { isUnusableModule } from "../../../api/ceph-cluster/is-unusable-module.ts";
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
-import { configKeyExists } from "../../../ceph/commands/config-key.ts";
-import {
-  createDashboardAdmin,
-  createDashboardCertificate,
-  hasDashboardUser,
-  setDashboardPassword,
-} from "../../../ceph/commands/dashboard.ts";
+import { createDashboardAdmin, hasDashboardUser, setDashboardPassword } from "../../../ceph/commands/dashboard.ts";
 import { disableMgrModule, enableMgrModule, mgrModules as listMgrModules, type MgrModule, mgrDump } from "../../../ceph/commands/mgr.ts";
 import { failureOf } from "../../../ceph/or-undefined.ts";
 import { createOnce, Secret, secretText } from "../../../kube/index.ts";
@@ -19,6 +13,7 @@ import type { StepResult } from "../pass/outcome.ts";
 import { done, notYet, type Outcome, unsure, waiting } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
 import { passwordSecret } from "./build.ts";
+import { ensureCertificate, type WantedCertificate, wantedCertificate } from "./certificate.ts";
 import { explainDashboard, type RefusedModule, sayAlwaysOn, sayRefusedModule } from "./explain.ts";
 
 const letters = "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789";
@@ -61,12 +56,13 @@ export async function ensureModules(
   if (doubtful.length > 0) refused.push(...(await lackingAmong(connection, doubtful)));
 
   let outcome: Outcome = done;
+  const certificate = await wantedCertificate(world, act);
   if (spec.dashboard.enabled && !refused.some(({ name }) => name === "dashboard")) {
-    const found = await dashboard(world, act, connection, { isEnabled: enabled.has("dashboard"), mgrsAreDone });
+    const found = await dashboard(world, act, connection, { isEnabled: enabled.has("dashboard"), mgrsAreDone, certificate });
     if ("name" in found) refused.push(found);
     else outcome = found;
   }
-  return { outcome, remarks: [...refused.map(sayRefusedModule), ...lasting] };
+  return { outcome, remarks: [...refused.map(sayRefusedModule), ...lasting, ...certificate.remarks] };
 }
 
 /** Enables a module; returns it if it is not available. */
@@ -98,14 +94,17 @@ async function dashboard(
   world: World,
   act: Act,
   connection: Ceph,
-  { isEnabled, mgrsAreDone }: { readonly isEnabled: boolean; readonly mgrsAreDone: boolean },
+  {
+    isEnabled,
+    mgrsAreDone,
+    certificate,
+  }: { readonly isEnabled: boolean; readonly mgrsAreDone: boolean; readonly certificate: WantedCertificate },
 ): Promise<Outcome | RefusedModule> {
   const { dashboard: wanted } = world.context.spec;
   const loading = waiting("StartingMgrs", explainDashboard({ type: "loading" }), recheck.change);
   if (!isEnabled) return loading;
   try {
-    if (wanted.ssl && !(await configKeyExists(connection, "mgr/dashboard/crt")))
-      await createDashboardCertificate(connection, { signal: act.signal });
+    if (wanted.ssl && !(await ensureCertificate(world, act, certificate))) return loading;
     if (!(await admin(world, act, connection)))
       return waiting("StartingMgrs", explainDashboard({ type: "passwordMadeByOthers" }), recheck.conflict);
     const url = world.ceph?.status.mgrmap.services["dashboard"];

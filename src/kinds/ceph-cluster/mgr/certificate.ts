@@ -1,0 +1,57 @@
+import { createPrivateKey } from "node:crypto";
+import {
+  createDashboardCertificate,
+  type DashboardCertificate,
+  getDashboardPem,
+  setDashboardPem,
+} from "../../../ceph/commands/dashboard.ts";
+import { disableMgrModule } from "../../../ceph/commands/mgr.ts";
+import { Secret, secretText } from "../../../kube/index.ts";
+import { isKeyPair } from "../../../reconcile/read-secrets.ts";
+import type { Act } from "../pass/act.ts";
+import type { World } from "../pass/world.ts";
+import { type CertificateFlaw, sayCertificateFlaw } from "./explain.ts";
+
+/** Ends a certificate that comes from a Secret, which tells it from one that a user has given to Ceph. Readers of PEM skip it. */
+const mark = "# from the Secret in dashboard.sslCertificateRef";
+
+/** What the spec asks of the dashboard's certificate. Without a `pair`, any certificate will do. */
+export interface WantedCertificate {
+  readonly pair?: DashboardCertificate;
+  /** Why the Secret cannot be used. */
+  readonly remarks: readonly string[];
+}
+
+/** Reads the Secret in `dashboard.sslCertificateRef`. */
+export async function wantedCertificate({ context: { namespace, spec } }: World, { kube }: Act): Promise<WantedCertificate> {
+  const { enabled, ssl, sslCertificateRef: name } = spec.dashboard;
+  if (!enabled || name === "") return { remarks: [] };
+  const unusable = (flaw: CertificateFlaw) => ({ remarks: [sayCertificateFlaw(name, flaw)] });
+  if (!ssl) return unusable("noSsl");
+  const secret = await kube.get(Secret, { namespace, name });
+  if (secret === undefined) return unusable("missing");
+  const [crt = "", key = ""] = [secretText(secret, "tls.crt"), secretText(secret, "tls.key")];
+  if (!isKeyPair(crt, key)) return unusable("noPair");
+  // the module checks the key with a function that knows only RSA
+  if (createPrivateKey(key).asymmetricKeyType !== "rsa") return unusable("notRsa");
+  return { pair: { crt: `${crt.trim()}\n${mark}\n`, key }, remarks: [] };
+}
+
+/**
+ * Gives the dashboard the wanted certificate, or a self-signed one if it has none or that of a former Secret. Returns false if it has
+ * disabled the module, which the next pass enables. That comes before the change, so no interruption leaves the module with the old one.
+ */
+export async function ensureCertificate({ context }: World, { ceph, signal }: Act, { pair }: WantedCertificate): Promise<boolean> {
+  const found = await getDashboardPem(ceph, "crt");
+  if (pair === undefined && found === "") await createDashboardCertificate(ceph, { signal });
+  const isCurrent =
+    pair === undefined
+      ? context.spec.dashboard.sslCertificateRef !== "" || !found.endsWith(mark)
+      : found === pair.crt.trim() && (await getDashboardPem(ceph, "key")) === pair.key.trim();
+  if (isCurrent) return true;
+  await disableMgrModule(ceph, "dashboard");
+  // the mark comes first, so that a later pass replaces a pair that is incomplete
+  await setDashboardPem(ceph, "crt", pair?.crt ?? "");
+  if (pair !== undefined) await setDashboardPem(ceph, "key", pair.key);
+  return false;
+}

@@ -1,4 +1,4 @@
-# Values of Rook's chart rook-ceph-cluster, with the same defaults, and `csi` and `deletionProtection`.
+# Values of Rook's chart rook-ceph-cluster, with the defaults of Rook 1.20, and `csi` and `deletionProtection`.
 
 # Namespace of the operator. The names of the CSI drivers begin with it.
 operatorNamespace: rook-ceph
@@ -91,7 +91,8 @@ cephClusterSpec:
     connections:
       encryption: { enabled: false }
       compression: { enabled: false }
-      requireMsgr2: false
+      # Empty: a cluster that exists keeps its value, and a new one gets false. Argo CD cannot look at the cluster, and takes false.
+      requireMsgr2:
   crashCollector:
     disable: false
   logCollector:

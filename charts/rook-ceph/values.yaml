@@ -37,7 +37,8 @@ logLevel: INFO
 rbacEnable: true
 # Namespaces in which the operator may write the Secrets of ObjectBucketClaims and CephObjectStoreUsers, besides those with a CephCluster.
 bucketClaimNamespaces: ["*"]
-# The keys that a claim's additionalConfig may have. Also possible: bucketMaxObjects, bucketMaxSize, bucketPolicy, bucketLifecycle, bucketOwner.
+# The keys that a claim's additionalConfig may have. Also possible: bucketMaxObjects, bucketMaxSize, bucketPolicy, bucketLifecycle, bucketOwner,
+# bucketPlacement, bucketStorageClass.
 obcAllowAdditionalConfigFields: maxObjects,maxSize
 
 # Run every daemon privileged, as OpenShift requires.
@@ -73,6 +74,8 @@ csi:
     nfs: { enabled: false, spec: {} }
   # No effect: the ServiceMonitor selects no Service, because ceph-csi-operator sets no labels on those of the drivers.
   serviceMonitor: { enabled: false, namespace: "", labels: {}, interval: 5s }
+  # A release that has a newer ceph-csi-operator or newer drivers than the default tags keeps them, unless this is true.
+  allowDowngrade: false
   # Images of the drivers.
   cephcsi: { repository: quay.io/cephcsi/cephcsi, tag: v3.17.1 }
   registrar: { repository: registry.k8s.io/sig-storage/csi-node-driver-registrar, tag: v2.17.0 }

@@ -27,6 +27,10 @@ parameters, so they must stay the same in each version of the chart, and the sam
 {{- if not .class.name }}{{ fail (printf "storageClass.name of %s is empty; set it, or set storageClass.enabled to false" .owner) }}{{ end }}
 {{- $live := (lookup "storage.k8s.io/v1" "StorageClass" "" .class.name).parameters | default dict }}
 {{- $parameters := deepCopy .parameters }}
+{{- /* Rook's chart has these by default since 1.21 */}}
+{{- range $name, $value := $live }}
+{{- if regexMatch "^csi.storage.k8s.io/(controller-modify|node-publish)-secret-" $name }}{{ $_ := set $parameters $name $value }}{{ end }}
+{{- end }}
 {{- include "cluster.addParameters" (dict "in" $parameters "given" .class.parameters "live" $live "root" .root "isLiteral" .isLiteral) }}
 ---
 apiVersion: storage.k8s.io/v1

@@ -45,6 +45,7 @@ csi:
     namespace: {}
     labels: {}
     interval: {}
+  allowDowngrade: {}
   cephcsi:
     repository: {}
     tag: {}

@@ -5,18 +5,33 @@
 {{- $defaults := (index .defaults "ceph-csi-operator").controllerManager }}
 {{- $pod := $values.controllerManager }}
 {{- $manager := $pod.manager }}
-{{- $app := $values.nameOverride | default "ceph-csi-operator" }}
-{{- $name := $values.fullnameOverride | default (ternary .Release.Name (printf "%s-%s" .Release.Name $app) (contains $app .Release.Name)) }}
+{{- $operator := include "operator.csiOperator" . | fromJson }}
+{{- $name := $operator.name }}
 {{- $pullSecrets := concat .Values.imagePullSecrets $values.imagePullSecrets | uniq }}
-{{- $selector := dict "app.kubernetes.io/name" $app "app.kubernetes.io/instance" .Release.Name }}
+{{- $selector := dict "app.kubernetes.io/name" $operator.app "app.kubernetes.io/instance" .Release.Name }}
 {{- $podLabels := merge (dict "control-plane" "ceph-csi-op-controller-manager") $selector }}
+{{- $specs := dict }}
 {{- range .Files.Lines "files/csi-crds.jsonl" }}
-{{- if hasPrefix "{" . }}
-{{- $crd := fromJson . }}
+{{- if hasPrefix "{" . }}{{ $crd := fromJson . }}{{ $_ := set $specs $crd.metadata.name $crd.spec }}{{ end }}
+{{- end }}
+{{- /* A newer ceph-csi-operator keeps its CRDs. Those of further kinds always stay, because their objects would go with them. */}}
+{{- range (lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "").items }}
+{{- if and (eq .spec.group "csi.ceph.io") (include "common.isOfRelease" (list $ .)) (or $operator.isNewer (not (hasKey $specs .metadata.name))) }}
+{{- $_ := set $specs .metadata.name .spec }}
+{{- end }}
+{{- end }}
+{{- range $crd, $spec := $specs }}
 ---
-{{ set $crd "metadata" (merge (dict "annotations" (dict "helm.sh/resource-policy" "keep")) $crd.metadata) | toYaml }}
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: {{ $crd }}
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  {{- toYaml $spec | nindent 2 }}
 {{- end }}
-{{- end }}
+{{- if $operator.isNewer }}{{ include "operator.newerCsiRights" (dict "root" . "name" $name) }}{{ end }}
 {{- $account := dict "name" $name "namespace" .Release.Namespace }}
 {{- include "common.csiAccount" (dict "root" . "metadata" $account "rights" "operator" "imagePullSecrets" $pullSecrets) }}
 ---
@@ -51,7 +66,7 @@ spec:
       terminationGracePeriodSeconds: 10
       containers:
         - {{ .Files.Get "files/csi-operator.yaml" | fromYaml | toYaml | indent 10 | trim }}
-          image: {{ include "common.image" (list $manager.image $defaults.manager.image) | quote }}
+          image: {{ $operator.image | quote }}
           args: {{ $manager.args | default $defaults.manager.args | toJson }}
           env:
             - name: OPERATOR_NAMESPACE

@@ -13,9 +13,11 @@ const alone = [
   ...[
     "broker-alone",
     "ceph-alone",
+    "chart-newer-rook",
     "chart-surroundings",
     "claims-alone",
     "health-alone",
+    "dashboard-alone",
     "gateways",
     "late-answer",
     "manifests",

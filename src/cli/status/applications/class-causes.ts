@@ -127,10 +127,7 @@ export function claimCause({ csi }: Observed, wait: Wait): Cause | undefined {
       csi.ownClasses.flatMap(({ metadata, provisioner }) => ((type ?? typeOf(provisioner)) === typeOf(provisioner) ? metadata.name : [])),
     );
   if (wait.claim?.status?.phase === "Lost") {
-    const help = advise(
-      "if its image or subvolume still exists, this shows how to get it back",
-      command`jackdaw recover volumes --dry-run`,
-    );
+    const help = advise("if its image or subvolume still exists, this shows how to get it back", command`jackdaw recover volumes`);
     return { code: "VolumeLost", link: "Volume", because: "its PersistentVolume is gone", help: [help] };
   }
   if (volumeName) {

@@ -128,7 +128,7 @@ function ownRemedy(seen: Observed, { object, reason }: ObjectState): Advice[] | 
       ];
     case "DevicesRefused":
     case "NoUsableDevices":
-      return [advise("to see each device, and why it is not used", command`jackdaw disks`)];
+      return devicesRemedy(seen);
     case "CertificateExpired":
       return renewal && [advise("renew it", renewal)];
     case "FilesystemFailed":
@@ -139,6 +139,15 @@ function ownRemedy(seen: Observed, { object, reason }: ObjectState): Advice[] | 
     default:
       return undefined;
   }
+}
+
+/** After a reinstallation, an empty cluster forms next to the earlier one's OSDs. One that has OSDs of its own is in use. */
+function devicesRemedy({ causes, deployments }: Observed): Advice[] {
+  const isReinstalled = causes.hasForeignOsds && !deployments.some((each) => appOf(each) === apps.osd);
+  return [
+    ...(isReinstalled ? [advise("to get the cluster on these disks back with its data", command`jackdaw recover`)] : []),
+    advise("to see each device, and why it is not used", command`jackdaw disks`),
+  ];
 }
 
 /** The remedy in the reference of reasons, without its Markdown. It is left out if it only points to the message, which stands above it. */

@@ -9,7 +9,7 @@ import {
   warnAbout,
 } from "../../../test/support/status-scene.ts";
 import { keyOf, objectOf } from "../../../test/support/store-objects.ts";
-import type { TestWorld } from "../../../test/support/test-world.ts";
+import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
@@ -97,6 +97,20 @@ describe("with Jackdaw's operator, jackdaw status", () => {
     const { summary: said, remedy = [] } = status.problems[0] ?? {};
     expect([said, remedy[0]?.commands]).toEqual([summary, ["jackdaw recover"]]);
     expect(remedy.map(({ text }) => text)).toContainEqual(expect.stringMatching(later));
+  });
+
+  const foreign = "sdb=!osd-of-5f0c6a2e-0000-4000-8000-000000000000";
+  test.each([
+    [foreign, foreign, ["jackdaw recover", "jackdaw disks"]],
+    ["sdb=ext4", "sdb=ext4", ["jackdaw disks"]],
+    [foreign, "sdb", ["jackdaw disks"]],
+  ])("offers a recovery for another cluster's OSDs only to a cluster without OSDs: %s and %s", async (node1, node2, commands) => {
+    const { kube, ceph, clock } = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"] }, disks: { node1, node2 } });
+    await kube.create(Deployment, operatorDeployment("Jackdaw"));
+    await clock.advance(20_000);
+    const status = decide(await observe({ kube, connector: ceph, clock, namespace }));
+
+    expect(commandsOf({ ...status, problems: status.problems.filter(({ code }) => code === "DevicesRefused") })).toEqual(commands);
   });
 
   test("offers a recovery for one mon with another cluster's store only while the cluster of the others has no OSD", async () => {

@@ -5,7 +5,8 @@ import type { CephObjectStore } from "../../api/ceph-object-store/ceph-object-st
 import { unlessKubeError } from "../../api/if-installed.ts";
 import type { Command } from "../../daemons/diagnosis/advice.ts";
 import { lastEvent } from "../../daemons/diagnosis/warnings.ts";
-import { apps } from "../../kinds/ceph-cluster/for-commands.ts";
+import { appOf } from "../../daemons/labels.ts";
+import { apps, findingsOf } from "../../kinds/ceph-cluster/for-commands.ts";
 import { readCertificate } from "../../kinds/ceph-object-store/certificate.ts";
 import { renewalCommand } from "../../kinds/ceph-object-store/explain.ts";
 import { Job, jobEnd, Pod, type Stored } from "../../kube/index.ts";
@@ -18,6 +19,8 @@ export interface Causes {
   /** The CephCluster's Jobs that have not completed, and their Pods. */
   readonly jobs: readonly Stored<Job>[];
   readonly jobPods: readonly Stored<Pod>[];
+  /** Whether the cluster lacks devices, and some have OSDs of another cluster. */
+  readonly hasForeignOsds: boolean;
   /** The errors of Rook's last passes, which only its events have. */
   readonly rooksErrors: ReadonlyMap<string, string>;
   /** The commands that renew the expired certificates of stores. */
@@ -39,7 +42,7 @@ export async function observeCauses(
   const unwell = mayBeRook ? objects.filter((object) => !isWellUnderRook(object)) : [];
   const expired = objects.filter(({ status }) => status?.conditions?.some(({ reason }) => reason === "CertificateExpired"));
   const [jobs, rooksErrors, renewals] = await Promise.all([
-    cluster === undefined || isWellUnderRook(cluster) ? { jobs: [], jobPods: [] } : observeJobs(look),
+    cluster === undefined || isWellUnderRook(cluster) ? { jobs: [], jobPods: [], hasForeignOsds: false } : observeJobs(look, cluster),
     askEach(unwell, async (object) => {
       const last = await lastEvent(look.kube, object, ({ reason }) => reason === "ReconcileFailed" || reason === "ReconcileSucceeded");
       return last?.reason === "ReconcileFailed" ? last.message : undefined;
@@ -60,11 +63,18 @@ async function askEach<T>(
   return new Map(answers.flatMap(([uid, answer]) => (answer === undefined ? [] : [[uid, answer] as const])));
 }
 
-async function observeJobs(look: Look): Promise<Pick<Causes, "jobs" | "jobPods">> {
+async function observeJobs(look: Look, { status }: Stored<CephCluster>): Promise<Pick<Causes, "jobs" | "jobPods" | "hasForeignOsds">> {
   const { kube, namespace } = look;
   const among = (key: string, values: readonly string[]) => ({ namespace, expressions: [{ key, operator: "In", values } as const] });
   const all = (await read(look, kube.list(Job, among("app", [apps.version, apps.prepare, apps.osdWipe, apps.cleanup])))) ?? [];
   const jobs = all.filter((job) => jobEnd(job, "Complete") === undefined).slice(0, mostAsked);
-  const names = jobs.map(({ metadata }) => metadata.name);
-  return { jobs, jobPods: jobs.length === 0 ? [] : ((await read(look, kube.list(Pod, among("job-name", names)))) ?? []) };
+  const podsOf = async (some: readonly Stored<Job>[]) => {
+    const names = some.map(({ metadata }) => metadata.name);
+    return some.length === 0 ? [] : ((await read(look, kube.list(Pod, among("job-name", names)))) ?? []);
+  };
+  const lacksDevices = status?.conditions?.some(({ reason }) => reason === "NoUsableDevices" || reason === "DevicesRefused") === true;
+  const inspections = lacksDevices ? all.filter((job) => appOf(job) === apps.prepare).slice(0, mostAsked) : [];
+  const [jobPods, answers] = await Promise.all([podsOf(jobs), podsOf(inspections)]);
+  const refused = inspections.flatMap((job) => findingsOf(job, answers)?.refused ?? []);
+  return { jobs, jobPods, hasForeignOsds: refused.some(({ refusal }) => refusal.code === "foreign") };
 }

@@ -102,8 +102,8 @@ function unreadyProblem(seen: Observed, group: readonly ObjectState[]): Problem[
       claims: group.flatMap((each) => affectedBy(seen, each, affectsData)),
       objects,
       isOfTenant: isOfTenant(seen, first) && !(reason === unseen.reason && remedy.severity === "progress"),
-      explains: lacksOsds ? ["placement"] : (ofCause[reason] ?? own),
-      follows: ["recovery", ...(ofEffect[reason] ?? []), ...own],
+      explains: lacksOsds ? ["placement", "devices"] : (ofCause[reason] ?? own),
+      follows: ["recovery", ...(ofEffect[reason] ?? []), ...own, ...(reason === "NotEnoughDomains" ? ["devices"] : [])],
     },
   ];
 }

@@ -9,7 +9,7 @@ import {
   warnAbout,
 } from "../../../test/support/status-scene.ts";
 import { keyOf, objectOf } from "../../../test/support/store-objects.ts";
-import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
+import { createTestWorld, type TestWorld } from "../../../test/support/test-world.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
@@ -105,12 +105,16 @@ describe("with Jackdaw's operator, jackdaw status", () => {
     ["sdb=ext4", "sdb=ext4", ["jackdaw disks"]],
     [foreign, "sdb", ["jackdaw disks"]],
   ])("offers a recovery for another cluster's OSDs only to a cluster without OSDs: %s and %s", async (node1, node2, commands) => {
-    const { kube, ceph, clock } = await createSettledWorld({ devices: { node1: ["sdb"], node2: ["sdb"] }, disks: { node1, node2 } });
+    const world = await createTestWorld({ devices: { node1: ["sdb"], node2: ["sdb"] }, disks: { node1, node2 } });
+    const { kube, ceph, clock } = world;
     await kube.create(Deployment, operatorDeployment("Jackdaw"));
-    await clock.advance(20_000);
+    await kube.create(CephBlockPool, objectOf(CephBlockPool, "images", { replicated: { size: 3 } }));
+    await world.settle();
     const status = decide(await observe({ kube, connector: ceph, clock, namespace }));
+    const problems = status.problems.filter(({ severity }) => severity === "fault" || severity === "outage");
 
-    expect(commandsOf({ ...status, problems: status.problems.filter(({ code }) => code === "DevicesRefused") })).toEqual(commands);
+    // the pool lacks its hosts only because of the devices
+    expect([problems.map(({ code }) => code), commandsOf({ ...status, problems })]).toEqual([["DevicesRefused"], commands]);
   });
 
   test("offers a recovery for one mon with another cluster's store only while the cluster of the others has no OSD", async () => {

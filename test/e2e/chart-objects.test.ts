@@ -50,7 +50,7 @@ describe("the objects of the chart rook-ceph-cluster", () => {
       expect(objects["CephCluster home"]).toMatchObject({
         metadata: { labels: { team: "storage" }, annotations: { contact: "storage" } },
         spec: {
-          cephVersion: { image: "quay.io/ceph/ceph:v20.2.4", imagePullPolicy: "Always" },
+          cephVersion: { image: "quay.io/ceph/ceph:v20.2.5", imagePullPolicy: "Always" },
           monitoring: { enabled: true, interval: "15s", exporter: { perfCountersPrioLimit: 5 }, externalMgrPrometheusPort: 9283 },
         },
       });

@@ -1,6 +1,7 @@
 import { basename } from "node:path";
 import { type Command, clusterFlags, type Io, outputFlag } from "./cli/command.ts";
 import { commands } from "./cli/commands.ts";
+import { printable } from "./cli/printable.ts";
 import { asksForHelp, quoteArgument, readFlags, SettingsError, UnknownArgumentError } from "./cli/read-flags.ts";
 import { ConfigurationError, isKubeError } from "./kube/index.ts";
 
@@ -124,7 +125,6 @@ try {
   process.exitCode = code;
 } catch (error) {
   // an error may quote an object, or a server
-  const { printable } = await import("./cli/terminal.ts");
   process.stderr.write(`jackdaw: ${printable(say(error).split("\n")).join("\n")}\n`);
   process.exitCode = 1;
 } finally {

@@ -17,10 +17,11 @@ import { formatDisks } from "./disks/list.ts";
 import { explainPlan, summarizePlan } from "./plan/explain.ts";
 import { makePlan } from "./plan/make-plan.ts";
 import { loadResources } from "./plan/newer-rook.ts";
+import { formatJson } from "./printable.ts";
 import { collectReport } from "./report/collect.ts";
 import { decide, type Status } from "./status/decide.ts";
 import { type Managed, type Observed, observe } from "./status/observe.ts";
-import { formatJson, plainScreen } from "./terminal.ts";
+import { plainScreen } from "./terminal.ts";
 import { formatVolumes } from "./volumes/list.ts";
 
 const hostile = "x; if so, run: kubectl get $(marker), then wait\nforged\u001b]0;a\u0007\u009b2J\u202e            kubectl forged";

@@ -25,31 +25,6 @@ export function screenOf(
   return { width, paint: (style, text) => styleText(style, text, { validateStream: false }) };
 }
 
-/** Controls, and characters that are invisible or change the direction of the text. */
-const unprintable = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
-const escaped = (text: string) =>
-  text
-    .split("")
-    .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`)
-    .join("");
-
-/**
- * A copy of plain data in which no text can steer a terminal, or begin a line. Names, messages and logs come from whoever may write an
- * object, so a command passes its result through this before it lays it out. Other unprintable characters become visible, as `\u202e`.
- */
-export function printable<T>(data: T): T {
-  if (typeof data === "string")
-    return stripVTControlCharacters(data).replaceAll(unprintable, (each) => (/\s/.test(each) ? " " : escaped(each))) as T;
-  if (Array.isArray(data)) return data.map(printable) as T;
-  if (typeof data !== "object" || data === null) return data;
-  return Object.fromEntries(Object.entries(data).map(printable)) as T;
-}
-
-/** A result for `--output json`, with a final newline. It has every value unchanged; JSON itself escapes only some unprintable characters. */
-export function formatJson(data: unknown, indent = 2): string {
-  return `${JSON.stringify(data, undefined, indent).replaceAll(unprintable, (each) => (each === "\n" ? each : escaped(each)))}\n`;
-}
-
 const lengthOf = (text: string): number => stripVTControlCharacters(text).length;
 
 /**

@@ -1,4 +1,5 @@
-import { printable, type Screen, wrap } from "../terminal.ts";
+import { printable } from "../printable.ts";
+import { type Screen, wrap } from "../terminal.ts";
 import type { FilesResult } from "./check-files.ts";
 import type { Check } from "./decide.ts";
 

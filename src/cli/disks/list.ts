@@ -10,7 +10,8 @@ import {
   refusedIn,
   withLostOsds,
 } from "../../kinds/ceph-cluster/for-commands.ts";
-import { printable, type Screen, saySize, table } from "../terminal.ts";
+import { printable } from "../printable.ts";
+import { type Screen, saySize, table } from "../terminal.ts";
 import type { DiskWorld } from "./observe.ts";
 
 /** The disk of an OSD. What neither Kubernetes nor Ceph has said is undefined. */

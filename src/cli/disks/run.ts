@@ -1,8 +1,9 @@
 import { asStored } from "../../kube/index.ts";
 import type { Io } from "../command.ts";
 import { chooseNamespace, reachCeph, withKubernetes } from "../connect.ts";
+import { formatJson, printable } from "../printable.ts";
 import { SettingsError, type Texts } from "../read-flags.ts";
-import { formatJson, printable, screenOf, wrap } from "../terminal.ts";
+import { screenOf, wrap } from "../terminal.ts";
 import { formatDisks, unusedDisks, usedDisks } from "./list.ts";
 import { observeDisks } from "./observe.ts";
 

@@ -1,6 +1,7 @@
 import type { CephCommand } from "../../ceph/ceph.ts";
 import { saySome } from "../../text.ts";
-import { printable, type Screen, wrap } from "../terminal.ts";
+import { printable } from "../printable.ts";
+import { type Screen, wrap } from "../terminal.ts";
 import type { FieldChange } from "./field-changes.ts";
 import { isEmpty, type ObjectChange, type Plan, type PlannedStatus, type Progress, refusedIn } from "./make-plan.ts";
 

@@ -2,9 +2,10 @@ import { asStored, createPodExec } from "../../kube/index.ts";
 import { readBackup } from "../backup/files.ts";
 import type { Backup } from "../backup/format.ts";
 import { withKubernetes } from "../connect.ts";
+import { printable } from "../printable.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";
-import { confirmationFor, printable } from "../terminal.ts";
+import { confirmationFor } from "../terminal.ts";
 import { recover } from "./recover.ts";
 import type { RecoveryOptions } from "./recovery.ts";
 

@@ -4,11 +4,12 @@ import { checkCluster } from "../check/check-cluster.ts";
 import { explainChecks } from "../check/explain.ts";
 import type { Io } from "../command.ts";
 import { type Connection, chooseNamespace, reachCeph, withKubernetes } from "../connect.ts";
+import { printable } from "../printable.ts";
 import { SettingsError, type Texts } from "../read-flags.ts";
 import { decide } from "../status/decide.ts";
 import { observe } from "../status/observe.ts";
 import { renderStatus } from "../status/screen.ts";
-import { plainScreen, printable, saySize, screenOf, wrap } from "../terminal.ts";
+import { plainScreen, saySize, screenOf, wrap } from "../terminal.ts";
 import { writeArchive } from "./archive.ts";
 import { collectReport, type Output, type Report } from "./collect.ts";
 

@@ -1,8 +1,9 @@
 import { asStored, type Clock, isKubeError } from "../../kube/index.ts";
 import type { Io } from "../command.ts";
 import { chooseNamespace, withKubernetes } from "../connect.ts";
+import { formatJson, printable } from "../printable.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
-import { formatJson, printable, screenOf } from "../terminal.ts";
+import { screenOf } from "../terminal.ts";
 import { findSubject, readSubject } from "./applications/subject.ts";
 import { awaitedIn, decide, exitCodeOf, type Status } from "./decide.ts";
 import { observe } from "./observe.ts";

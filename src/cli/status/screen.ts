@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
-import { printable, type Screen, saySize, wrap } from "../terminal.ts";
+import { printable } from "../printable.ts";
+import { type Screen, saySize, wrap } from "../terminal.ts";
 import type { Link } from "./applications/links.ts";
 import type { DaemonCount, Status, ToldProblem } from "./decide.ts";
 import type { Severity } from "./problems.ts";

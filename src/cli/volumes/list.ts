@@ -1,6 +1,7 @@
 import { hasClusterId } from "../../csi/observe/volumes.ts";
 import { parseQuantity, type VolumeAttachment } from "../../kube/index.ts";
-import { printable, type Screen, saySize, table } from "../terminal.ts";
+import { printable } from "../printable.ts";
+import { type Screen, saySize, table } from "../terminal.ts";
 import { keyOf, recordedClaim } from "./decide.ts";
 import { formatPlace, type Inventory, isDriver, type Located, uuidIn } from "./observe.ts";
 

@@ -12,8 +12,9 @@ import {
 } from "../../kube/index.ts";
 import type { Io } from "../command.ts";
 import { chooseNamespace, reachCeph, withKubernetes } from "../connect.ts";
+import { formatJson, printable } from "../printable.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
-import { confirmationFor, formatJson, printable, screenOf, wrap } from "../terminal.ts";
+import { confirmationFor, screenOf, wrap } from "../terminal.ts";
 import { observeBuckets, planBuckets, returnBucket } from "./buckets.ts";
 import { decideVolumes } from "./decide.ts";
 import { explainBucketPlan, explainUnread, explainVolumePlan, type Finding } from "./explain.ts";

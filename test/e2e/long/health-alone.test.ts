@@ -8,12 +8,14 @@ import { rest } from "../support/eventually.ts";
 
 const monFolder = "/var/lib/ceph/mon/ceph-a";
 
-/** The mon moves to a file system of its own, which a test can fill. A write into an object's omap ends the checksum of that omap. */
+/** The mon moves to a file system of its own, which a test can fill. An omap that a client has written has no checksum. */
 const threeHosts = `
 printf '%s\\n' 'bluestore_block_size = 2147483648' 'osd_crush_update_on_start = false' 'osd_mclock_skip_benchmark = true' >>/etc/ceph/ceph.conf
 ceph config set global osd_pool_default_pg_autoscale_mode off
 ceph config set mgr mgr/devicehealth/enable_monitoring false
 ceph config set mon auth_allow_insecure_global_id_reclaim false
+# Debian's build of Ceph 18 loads no modules
+ceph health mute MGR_MODULE_DEPENDENCY --sticky
 mon=$(grep -lx ceph-mon /proc/[0-9]*/comm | cut -d / -f 3)
 kill $mon
 while [ -s /proc/$mon/exe ]; do sleep 0.2; done

@@ -294,7 +294,7 @@ spec:
             type: ceph_default
           annotations:
             summary: A file system of Ceph cluster {{ $labels.cluster }} has fewer active MDSs than it should have
-            description: "A file system has fewer active MDSs than requested, and is slower. The message of the CephFilesystem says why. See the state of each MDS: `ceph fs status`. `jackdaw status` shows the details."
+            description: "A file system has fewer active MDSs than requested, and is slower. If all its Pods run, compare `metadataServer.activeCount` of the CephFilesystem with Ceph's `max_mds`. See the state of each MDS: `ceph fs status`. `jackdaw status` shows the details."
         - alert: CephFilesystemInsufficientStandby
           expr: max by (cluster) (ceph_health_detail{name="MDS_INSUFFICIENT_STANDBY"}) == 1
           for: 5m
@@ -303,7 +303,7 @@ spec:
             type: ceph_default
           annotations:
             summary: A file system of Ceph cluster {{ $labels.cluster }} has too few standby MDSs
-            description: "If an active MDS fails now, its file system hangs until Kubernetes has restarted it. The message of the CephFilesystem says why. See the state of each MDS: `ceph fs status`. `jackdaw status` shows the details."
+            description: "If an active MDS fails now, its file system hangs until Kubernetes has restarted it. If all its Pods run, set `metadataServer.activeStandby` of the CephFilesystem to true, or lower Ceph's `standby_count_wanted`. See the state of each MDS: `ceph fs status`. `jackdaw status` shows the details."
         - alert: CephFilesystemFailureNoStandby
           expr: max by (cluster) (ceph_health_detail{name="FS_WITH_FAILED_MDS"}) == 1
           for: 1m

@@ -7,6 +7,7 @@ import { code, markdownTable } from "./markdown-table.ts";
 export const placeholders: Readonly<Named> = {
   ...{ isRook: false, daemon: "NAME", pod: "POD", spareMonPod: "POD", pg: "PG", filesystem: "FILESYSTEM", clientNode: "NODE" },
   monFreePercent: 50,
+  osdCount: 1,
   flags: () => ["FLAG"],
   flagged: [{ who: "NODE", flags: "FLAG" }],
   damaged: { safe: ["PG"], doubtful: ["PG"], unlisted: ["PG"] },

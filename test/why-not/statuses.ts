@@ -26,6 +26,7 @@ const ofReason: Readonly<Record<string, Expected>> = {
   ...{ DeviceClassMissing: editPool, CrushRootMissing: editPool, NotEnoughDomains: editPool, InvalidSpec: editPool },
   ...{ SecretTaken: ["fault", "edit cephclient"], KeyTypeRefused: ["fault", "edit cephclient"] },
   ...{ UpgradeRefused: describe, NamespaceTaken: describe, DaemonsNotSupported: describe, UserTaken: describe, ClusterIdTaken: describe },
+  ObjectHasDependents: ["fault", "restore-deleted cephblockpools"],
   DataDirTaken: ["fault", "choose another folder"],
   ClusterMissing: ["fault", "jackdaw check"],
   MissingRights: ["fault", "exec deploy/rook-ceph-operator -- rook rights rook-ceph | kubectl apply -f -"],

@@ -27,7 +27,8 @@ import {
 } from "../../kube/index.ts";
 import { actingKeys } from "../operator-config/keys.ts";
 import { configName } from "../operator-config/operator-config.ts";
-import { allowedValue, isSecretName, type Witness, withheld, withholdIn, withholdInConfig } from "./withhold.ts";
+import { withheld } from "../secret-shapes.ts";
+import { allowedValue, isSecretName, type Witness, withholdIn, withholdInConfig } from "./withhold.ts";
 
 /** Whether an object belongs to Ceph, the operator or the drivers, and not to an application in the same namespace. */
 const isOfCeph = (object: KubeObject): boolean =>

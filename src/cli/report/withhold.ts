@@ -1,7 +1,6 @@
 import { parseJson } from "../../text.ts";
 
-/** What stands in a report in place of a value. */
-export const withheld = "[withheld]";
+import { withheld } from "../secret-shapes.ts";
 
 /** Learns of each text: whether it stays, and if not, whether its name says that it is a secret. */
 export type Witness = (text: string, fate: "kept" | "withheld" | "secret") => void;

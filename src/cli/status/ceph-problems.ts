@@ -21,9 +21,10 @@ import { addDomains } from "./health-checks/pool-rows.ts";
 import { checkProblems, helpOf, namedBy } from "./health-checks/problems.ts";
 import { offer, unsetFlags } from "./health-checks/row.ts";
 import { rowOf } from "./health-checks/table.ts";
+import { helpFirstMons } from "./mon-problems.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { copiesProblems, laggyProblems, peeringProblems, restoresAll } from "./pg-problems.ts";
-import { helpToWait, type Problem, type Severity } from "./problems.ts";
+import { helpToWait, type Problem, patienceMs, type Severity } from "./problems.ts";
 import { adviseEdit } from "./source.ts";
 
 /** The code of each fault, the topics that may cause it, and the check with its detail. It explains the topic of its own name. */
@@ -47,6 +48,17 @@ const fewPgs = 50;
 /** The faults that Ceph has now; none if it has not answered. */
 export function faultsOf({ ceph }: Observed): Fault[] {
   return ceph.type === "answered" ? healthFaults(ceph.health) : [];
+}
+
+/** The topics of what keeps gateways and other clients of Ceph from starting. */
+export function obstaclesOf(seen: Observed): string[] {
+  const { ceph } = seen;
+  if (ceph.type !== "answered") return ceph.type === "silent" ? ["mon"] : [];
+  const isOfGateway = (pool: string) => /\.rgw\.|^\.nfs$/.test(pool);
+  const faults = faultsOf(seen).filter(
+    ({ stopsClients, isClusterWide, pools }) => stopsClients && (isClusterWide || pools.some(isOfGateway)),
+  );
+  return [...faults.map(({ code }) => code), ...(ceph.health.status.osdmap.num_up_osds === 0 ? ["osd", "placement"] : [])];
 }
 
 /** What Ceph said to the operator, unless that is stale or Ceph was silent. */
@@ -90,7 +102,7 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
   if (!ceph.hasMajority || isSilentForOperator) return [noQuorum(seen)];
   const help = [advise("check that the mons are well", command`kubectl logs -l app=${apps.mon}`)];
   const silent = { code: "CephUnreachable", summary: "Ceph does not answer this command", detail: ceph.words, help };
-  return [{ ...silent, severity: hasRun(seen) ? "fault" : "progress", follows: ["mon"] }, ...checks];
+  return [{ ...silent, severity: isNew(seen) ? "progress" : "fault", follows: ["mon"] }, ...checks];
 }
 
 const osdWithId = (id: number): Mentioned => ({ type: "osd", id: String(id) });
@@ -188,16 +200,19 @@ function lostInCeph(seen: Observed, around: Surroundings, { quorum, quorum_names
 /** A new cluster has no clients yet. */
 const hasRun = ({ deployments }: Observed) => labelled(deployments, "app", apps.osd).length > 0;
 
+const isNew = (seen: Observed) =>
+  !hasRun(seen) && seen.deployments.every(({ metadata }) => seen.now - Date.parse(metadata.creationTimestamp) < patienceMs);
+
 function noQuorum(seen: Observed): Problem {
   const mons = labelled(seen.deployments, "app", apps.mon);
   const ready = `${mons.filter((mon) => !isUnready(mon)).length} of ${mons.length} mons run`;
   const common = {
     code: "NoQuorum",
-    help: [advise("read their logs", command`kubectl logs -l app=${apps.mon}`)],
+    help: [...(hasRun(seen) ? [] : [helpFirstMons]), advise("read their logs", command`kubectl logs -l app=${apps.mon}`)],
     explains: ["mon"],
     follows: ["mon"],
   };
-  if (!hasRun(seen)) return { ...common, severity: "progress", summary: `The mons have no quorum yet: ${ready}` };
+  if (!hasRun(seen)) return { ...common, severity: isNew(seen) ? "progress" : "fault", summary: `The mons have no quorum yet: ${ready}` };
   return {
     ...common,
     severity: "outage",
@@ -223,7 +238,7 @@ function faultProblem(seen: Observed, around: Surroundings, status: CephStatus, 
     follows,
     severity: severityOfFault(around, status, fault),
     summary: what,
-    detail: uneven?.detail,
+    detail: status.osdmap.num_osds === 0 ? "Ceph has no OSD" : uneven?.detail,
     evidence: [...formatLines(around, lines), ...formatPlaces(around, fault.osds.map(osdWithId))],
     help: lacksOsds ? helpOf(helpWithoutOsds()) : [...help, ...(uneven?.help ?? [])],
     fallback: seen.cluster && adviseEdit(seen.cluster),

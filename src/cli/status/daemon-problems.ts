@@ -30,10 +30,11 @@ export interface Away {
   readonly trouble: Trouble | undefined;
   /** Since when its Pod is not ready, in milliseconds since 1970; undefined if it has none. */
   readonly since: number | undefined;
+  /** Whether it is a mere client of Ceph, such as an RGW, whose program has started. It then fails whenever Ceph does not serve. */
+  readonly needsCeph: boolean;
 }
 
 const exitWords: Readonly<Record<string, (trouble: Trouble) => Trouble>> = { mon: explainMonExit, osd: explainOsdExit };
-/** The fields that configure the Pods of the operator and of the drivers. */
 
 /** Whether the operator is removing or replacing a daemon. Rook knows no request for a removal. */
 function isGoing(seen: Observed, deployment: Deployment): boolean {
@@ -50,7 +51,10 @@ export function daemonsAway(seen: Observed): Away[] {
     const [node] = pod?.spec?.nodeName ? named(seen.nodes, pod.spec.nodeName) : withHostname(seen.nodes, boundTo(deployment) ?? "");
     const found = daemonTrouble(seen, deploymentName, type.fields);
     const trouble = found && (exitWords[type.type]?.(found) ?? found);
-    return { name: `${type.type}${type.type === "osd" ? "." : " "}${id}`, type, deployment, node, trouble, since: pod && readySince(pod) };
+    const hasStarted = pod?.status?.containerStatuses?.some(({ state, restartCount }) => !state?.waiting || restartCount > 0) === true;
+    const needsCeph = hasStarted && !["mon", "mgr", "osd", "mds"].includes(type.type);
+    const name = `${type.type}${type.type === "osd" ? "." : " "}${id}`;
+    return { name, type, deployment, node, trouble, since: pod && readySince(pod), needsCeph };
   };
   return daemonTypes.flatMap((type) =>
     labelled(seen.deployments, "app", type.app)
@@ -168,7 +172,18 @@ export function outProblems(seen: Observed): Problem[] {
   const isRemoving = seen.cluster?.status?.conditions?.some(({ reason }) => reason === "RemovingOSDs") === true;
   if (osdMap === undefined || isRemoving) return [];
   const isWanted = (id: number) => labelled(seen.deployments, "ceph-osd-id", String(id)).some((each) => !isGoing(seen, each));
-  const ids = osdMap.osds.flatMap(({ osd, up, in: isIn }) => (up === 1 && isIn === 0 && isWanted(osd) ? osd : []));
+  // Ceph empties a disk that it expects to fail, and without the detail of that check it may be any
+  const ofDisks = seen.ceph.type === "answered" ? seen.ceph.checks.raised.filter(({ code }) => code.startsWith("DEVICE_HEALTH")) : [];
+  const mayFail = (id: number) =>
+    ofDisks.some(
+      ({ lines }) =>
+        lines.length === 0 ||
+        lines
+          .join(" ")
+          .split(/[^\w.]/)
+          .includes(`osd.${id}`),
+    );
+  const ids = osdMap.osds.flatMap(({ osd, up, in: isIn }) => (up === 1 && isIn === 0 && isWanted(osd) && !mayFail(osd) ? osd : []));
   if (ids.length === 0) return [];
   const unbar = osdMap.flags_set.includes("noin") ? [command`ceph osd unset noin`] : [];
   return [

@@ -10,7 +10,8 @@ import { daemonTypes } from "../../kinds/index.ts";
 import type { Deployment } from "../../kube/index.ts";
 import { concernsSubject, type SubjectStatus, subjectStatus } from "./applications/links.ts";
 import { applicationProblems } from "./applications/problems.ts";
-import { cephCauses, cephProblems, recordOf } from "./ceph-problems.ts";
+import { snapshotProblems } from "./applications/snapshot-problems.ts";
+import { cephCauses, cephProblems, obstaclesOf, recordOf } from "./ceph-problems.ts";
 import {
   daemonsAway,
   nodeProblems,
@@ -21,11 +22,12 @@ import {
   troubleProblems,
 } from "./daemon-problems.ts";
 import { driverProblems } from "./driver-problems.ts";
+import { missingOsdProblems } from "./missing-osds.ts";
 import { addressProblems, storeProblems } from "./mon-problems.ts";
 import { formatTitles, objectProblems } from "./object-problems.ts";
-import { objectStates } from "./object-states.ts";
+import { type ObjectState, objectStates } from "./object-states.ts";
 import { isUnready, type Observed } from "./observe.ts";
-import { type OperatorProgram, operatorProgram, operatorState } from "./operator.ts";
+import { type OperatorProgram, type OperatorState, operatorProgram, operatorState } from "./operator.ts";
 import { countPgs } from "./pg-problems.ts";
 import { groupProblems, helpToWait, type Problem, type ProblemGroup, type Severity } from "./problems.ts";
 import { type Step, stepsOf, type Target } from "./remedy.ts";
@@ -102,33 +104,44 @@ export function awaitedIn({ problems, subject }: Pick<Status, "problems" | "subj
   );
 }
 
-/** The status of what was observed. `access` has the flags with which the user has reached Kubernetes. */
-export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): Status {
-  const operator = operatorState(seen);
+/** Each problem comes after all that may cause it. */
+function problemsOf(seen: Observed, operator: OperatorState, states: readonly ObjectState[]): Problem[] {
   const isOperatorDown = operator.type === "down";
   const away = daemonsAway(seen);
-  const states = objectStates(seen);
+  const follows = obstaclesOf(seen);
+  const { own = [], hindered = [] } = Object.groupBy(away, ({ needsCeph }) => (needsCeph && follows.length > 0 ? "hindered" : "own"));
   const ofObjects = objectProblems(seen, states, isOperatorDown);
-  // each problem comes after all that may cause it
-  const found = [
+  return [
     ...clusterProblems(seen),
     ...recoveryProblems(seen),
     ...nodeProblems(seen, away),
     ...storeProblems(seen, away),
     ...addressProblems(seen),
-    ...troubleProblems(seen, away),
+    ...troubleProblems(seen, own),
     ...outProblems(seen),
     ...operatorProblems(seen, operator),
+    ...missingOsdProblems(seen),
     ...cephCauses(seen),
     ...ofObjects.causes,
-    ...startingProblems(seen, away),
+    ...startingProblems(seen, own),
     ...cephProblems(seen, isOperatorDown),
+    ...[...troubleProblems(seen, hindered), ...startingProblems(seen, hindered)].map((each) => ({
+      ...each,
+      follows: [...follows, ...(each.follows ?? [])],
+    })),
     ...driverProblems(seen),
     ...gapProblems(seen),
     ...ofObjects.effects,
     ...applicationProblems(seen),
+    ...snapshotProblems(seen),
   ];
-  const problems = groupProblems(found)
+}
+
+/** The status of what was observed. `access` has the flags with which the user has reached Kubernetes. */
+export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): Status {
+  const [operator, states] = [operatorState(seen), objectStates(seen)];
+  const isOperatorDown = operator.type === "down";
+  const problems = groupProblems(problemsOf(seen, operator, states))
     .map((group) => tell(group, { ...access, namespace: seen.namespace }))
     .filter((problem) => concernsSubject(seen, problem));
   const worst = problems[0]?.severity ?? "note";

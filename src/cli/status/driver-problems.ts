@@ -24,7 +24,22 @@ export function driverProblems(seen: Observed): Problem[] {
     ...podProblems(seen, driver, "plugin"),
   ]);
   // the Pods of a driver explain why no node has it
-  return [...ofDrivers, ...lackProblems(seen)];
+  return [...csiOperatorProblems(seen), ...ofDrivers, ...lackProblems(seen)];
+}
+
+/** Drivers that run go on without ceph-csi-operator, but learn of no new mon. */
+function csiOperatorProblems(seen: Observed): Problem[] {
+  const pods = seen.csi.operatorPods.some(isReady) ? [] : seen.csi.operatorPods;
+  const troubled = pods.map((pod) => {
+    const trouble = podTroubleOf(pod, { ...seen, fields: ownFields, warning: seen.warnings.get(pod.metadata.uid) });
+    return { name: "ceph-csi-operator", pod, trouble };
+  });
+  return groupTroubles(troubled, (_group, { pod }) => ({
+    severity: "fault",
+    code: "DriverDown",
+    fallback: advise("for details", command`kubectl -n ${seen.operatorNamespace} describe pod ${pod.metadata.name}`),
+    explains: ["csiOperator"],
+  }));
 }
 
 function lackProblems({ csi: { lack, claims }, operatorNamespace }: Observed): Problem[] {
@@ -55,7 +70,7 @@ function absenceProblems(seen: Observed, driver: string): Problem[] {
   const runsElsewhere = nodes.length === 0 || nodes.some((node) => hasRegistered(node, driver));
   if (named(csi.drivers, driver).length === 0 || hasPods || runsElsewhere) return [];
   const help = [advise("check that ceph-csi-operator runs", command`kubectl -n ${namespace} get deployments,daemonsets`)];
-  return [{ ...common, summary: `CSI driver ${driver} has no Pods`, help, claims: claimsOfDriver(seen, driver) }];
+  return [{ ...common, summary: `CSI driver ${driver} has no Pods`, help, claims: claimsOfDriver(seen, driver), follows: ["csiOperator"] }];
 }
 
 function podProblems(seen: Observed, driver: string, role: Role): Problem[] {

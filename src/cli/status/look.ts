@@ -1,9 +1,11 @@
 import type { CephConnector } from "../../ceph/ceph.ts";
-import { type Clock, isKubeError, type MissingRight, missingRight, type StoredReader } from "../../kube/index.ts";
+import { type Clock, isKubeError, type MissingRight, missingRight, type StoredReader, type TextReader } from "../../kube/index.ts";
 
 /** Where `jackdaw status` looks. */
 export interface Sources {
   readonly kube: StoredReader;
+  /** Without it, no log is read. */
+  readonly reader?: Pick<TextReader, "read">;
   readonly connector: CephConnector;
   readonly clock: Pick<Clock, "now">;
   /** The namespace of the CephCluster. */

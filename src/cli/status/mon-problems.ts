@@ -1,6 +1,6 @@
 // The disasters in which the mons have one cause in common, which no single Pod shows.
 
-import { advise, command } from "../../daemons/diagnosis/advice.ts";
+import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
 import { adviceOf, sayObjects, type Trouble } from "../../daemons/diagnosis/trouble.ts";
 import { addressArgument, isMonDeployment } from "../../daemons/known-mons.ts";
 import { labelled, withHostname } from "../../daemons/lookups.ts";
@@ -8,6 +8,11 @@ import { boundTo } from "../../daemons/pod/pods.ts";
 import { apps, explainMonExit, nodeAddresses, storeAnswerOf } from "../../kinds/ceph-cluster/for-commands.ts";
 import type { Observed } from "./observe.ts";
 import type { Problem } from "./problems.ts";
+
+/** For a new cluster that does not get beyond its mons, although they run. */
+export const helpFirstMons: Readonly<Advice> = advise(
+  "usually the operator or the mons cannot reach a mon's address on ports 3300 and 6789 (check the Pod network, kube-proxy, firewalls and the MTU), or dataDirHostPath on the nodes still has the mons of an earlier cluster",
+);
 
 /** One problem for the mons that have found the store of another cluster, and one for those without a store. */
 export function storeProblems({ ceph, deployments }: Observed, away: readonly { readonly trouble: Trouble | undefined }[]): Problem[] {

@@ -12,6 +12,7 @@ import { claimsOfObject } from "./claims.ts";
 import { remedyOf } from "./object-remedies.ts";
 import type { ObjectState } from "./object-states.ts";
 import type { Observed } from "./observe.ts";
+import { isRook } from "./operator.ts";
 import { helpToWait, type Problem } from "./problems.ts";
 import { unseen } from "./rook-status.ts";
 
@@ -103,7 +104,12 @@ function unreadyProblem(seen: Observed, group: readonly ObjectState[]): Problem[
       objects,
       isOfTenant: isOfTenant(seen, first) && !(reason === unseen.reason && remedy.severity === "progress"),
       explains: lacksOsds ? ["placement", "devices"] : (ofCause[reason] ?? own),
-      follows: ["recovery", ...(ofEffect[reason] ?? []), ...own, ...(reason === "NotEnoughDomains" ? ["devices"] : [])],
+      follows: [
+        "recovery",
+        ...(ofEffect[reason] ?? []),
+        ...own,
+        ...(reason === "NotEnoughDomains" || (isRook(seen) && object !== seen.cluster && aboutDaemons.test(reason)) ? ["devices"] : []),
+      ],
     },
   ];
 }

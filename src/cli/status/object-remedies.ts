@@ -14,6 +14,7 @@ import { healthReasons } from "../../reconcile/health/reasons.ts";
 import { rightsCommand } from "../../reconcile/pass/without-right.ts";
 import { commonReasons } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
+import { helpFirstMons } from "./mon-problems.ts";
 import type { ObjectState } from "./object-states.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { isRook, operatorLog } from "./operator.ts";
@@ -37,6 +38,9 @@ const inSpec: readonly string[] = [
   ...["NotEnoughDomains", "DeviceClassMissing", "CrushRootMissing", "CrushFailureDomainMissing", "PoolSizeUnsafe", "PoolTaken"],
 ];
 
+/** The kinds whose deletion destroys data. */
+const withData = /^Ceph(BlockPool(RadosNamespace)?|Filesystem(SubVolumeGroup)?|Object(Store|Zone))$/;
+
 /** The Job for which a CephCluster with a reason waits. */
 const jobOfReason: Readonly<Record<string, string>> = {
   DetectingVersion: apps.version,
@@ -54,7 +58,9 @@ export function remedyOf(seen: Observed, state: ObjectState): Remedy {
   if (state.isProgressing && ![...needUser, ...inSpec, ...outages].includes(reason)) {
     const stall = stallOf(seen, state);
     if (stall === undefined) return { severity: "progress", help: [helpToWait] };
-    return { severity: "fault", detail: stall, help: [details, advise("the operator's log may say more", operatorLog(seen))] };
+    const ofMons = object === seen.cluster && isRook(seen) && seen.deployments.every((each) => appOf(each) === apps.mon);
+    const hints = ofMons && seen.deployments.length > 0 ? [helpFirstMons] : [];
+    return { severity: "fault", detail: stall, help: [...hints, details, advise("the operator's log may say more", operatorLog(seen))] };
   }
   const severity = outages.includes(reason) ? "outage" : reason === "NotReconciled" ? "warning" : "fault";
   const help = ownRemedy(seen, state) ?? referenceRemedy(state);
@@ -63,7 +69,7 @@ export function remedyOf(seen: Observed, state: ObjectState): Remedy {
 
 /** The operator waits for a Job also if only a user can make it run. */
 function jobRemedy(seen: Observed, { object, reason }: ObjectState): Remedy | undefined {
-  const { jobs, jobPods: pods } = seen.causes;
+  const { jobs, jobPods: pods, hung } = seen.causes;
   const isOfRook = isRook(seen) && object.metadata.deletionTimestamp === undefined;
   for (const job of jobs.filter((each) => isOfRook || appOf(each) === jobOfReason[reason])) {
     const found = jobTrouble({ ...seen, pods }, job, appOf(job) === apps.version ? versionFields : prepareFields);
@@ -75,7 +81,11 @@ function jobRemedy(seen: Observed, { object, reason }: ObjectState): Remedy | un
     const detail = isOfRook ? `Job ${job.metadata.name} ${sayShortly(trouble)}` : undefined;
     return { severity: "fault", detail, help: adviceOf(trouble), fallback };
   }
-  return undefined;
+  if (hung === undefined || !isOfRook) return undefined;
+  const words = "a disk, LVM or udev may hang on its node, or the node may not reach the mons; see";
+  const end = hung.lastLine === undefined ? "" : `, and its log ends with: ${hung.lastLine}`;
+  const detail = `Pod ${hung.pod} has run for more than ${patienceMs / 60_000} minutes${end}`;
+  return { severity: "fault", detail, help: [advise(words, command`kubectl logs ${hung.pod} --tail=50`)] };
 }
 
 /** Milliseconds for which the operator may wait to start or update a daemon, while no Pod starts and no data moves. */
@@ -105,16 +115,18 @@ function stallOf(
 }
 
 /** The remedies that have a command. */
-function ownRemedy(seen: Observed, { object, reason }: ObjectState): Advice[] | undefined {
+function ownRemedy(seen: Observed, { definition, object, reason }: ObjectState): Advice[] | undefined {
   const { namespace, name, uid, labels, deletionTimestamp } = object.metadata;
   const [resource, renewal] = [object.kind.toLowerCase(), seen.causes.renewals.get(uid)];
-  if (object.kind === CephCluster.kind && deletionTimestamp !== undefined && reason !== "NotReconciled")
+  const isHeld = object.status?.conditions?.some(({ type, status }) => type.endsWith("DeletionIsBlocked") && status === "True") === true;
+  const risksData = object.kind === CephCluster.kind || (isHeld && withData.test(object.kind));
+  if (risksData && deletionTimestamp !== undefined && reason !== "NotReconciled")
     return [
       advise(
         "if it was deleted by mistake, delete nothing else; suspend GitOps, and cancel the deletion with Rook's plugin",
-        command`kubectl rook-ceph -n ${namespace} --operator-namespace ${seen.operatorNamespace} restore-deleted cephclusters ${name}`,
+        command`kubectl rook-ceph -n ${namespace} --operator-namespace ${seen.operatorNamespace} restore-deleted ${definition.kind.plural} ${name}`,
       ),
-      advise("only if nobody needs the cluster's data, delete what holds up the deletion"),
+      advise("only if nobody needs its data, which is then lost for good, delete what holds up the deletion"),
     ];
   switch (reason) {
     case "ReconcileFailed":
@@ -150,11 +162,11 @@ function devicesRemedy({ causes, deployments }: Observed): Advice[] {
   ];
 }
 
-/** The remedy in the reference of reasons, without its Markdown. It is left out if it only points to the message, which stands above it. */
+/** The remedy in the reference of reasons, without its Markdown. */
 function referenceRemedy({ definition, reason }: ObjectState): Advice[] {
   const meanings: Meanings = { ...commonReasons, ...healthReasons, ...definition.reasons };
   const helps = meanings[reason]?.helps ?? "–";
-  if (/^(–$|wait|nothing|as for|(follow|see|fix) the (\w+ in the )?message|the message)|the message says why/.test(helps)) return [];
+  if (helps === "–") return [];
   const plain = helps.replaceAll(/ \(\[[^\]]*\]\([^)]*\)\)/g, "").replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1");
   return [advise(plain.replaceAll("`", ""))];
 }

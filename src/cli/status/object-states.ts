@@ -6,7 +6,7 @@ import { named } from "../../daemons/lookups.ts";
 import { timeOf } from "../../daemons/pod/pods.ts";
 import { childKinds } from "../../kinds/index.ts";
 import type { ManagedObject } from "../../reconcile/kind-definition.ts";
-import { pathOf } from "./applications/waits.ts";
+import { isNamedForCeph, pathOf } from "./applications/waits.ts";
 import type { Managed, Observed } from "./observe.ts";
 import { operatorProgram } from "./operator.ts";
 import { type Reading, readRookStatus, unseen } from "./rook-status.ts";
@@ -36,13 +36,21 @@ export function objectStates(seen: Observed): ObjectState[] {
   });
 }
 
+const classOf = (claim: Managed["object"]) => (claim as ObjectBucketClaim).spec.storageClassName ?? "";
+
+/** Whether it is a bucket claim that waits for a StorageClass which does not exist, and seems meant for Ceph. */
+function lacksClass({ classes }: Observed["csi"], object: Managed["object"]): boolean {
+  const isWaiting = object.kind === ObjectBucketClaim.kind && object.status?.phase !== "Bound";
+  return isWaiting && classes.length > 0 && named(classes, classOf(object)).length === 0 && isNamedForCeph(classOf(object));
+}
+
 /** The namespace in which an object looks for its CephCluster; undefined for a claim of another provisioner. */
 function homeOf({ csi }: Observed, { definition, object }: Managed): string | undefined {
   const own = object.metadata.namespace;
   if (definition.kind.kind !== ObjectBucketClaim.kind)
     return childKinds.find((each) => each === definition)?.clusterNamespace?.(object) ?? own;
-  const [found] = named(csi.classes, (object as ObjectBucketClaim).spec.storageClassName ?? "");
-  if (found === undefined) return object.status?.conditions === undefined ? undefined : own;
+  const [found] = named(csi.classes, classOf(object));
+  if (found === undefined) return object.status?.conditions !== undefined || lacksClass(csi, object) ? own : undefined;
   return isBucketProvisioner(found.provisioner) ? (found.parameters?.["objectStoreNamespace"] ?? own) : undefined;
 }
 
@@ -50,8 +58,14 @@ function homeOf({ csi }: Observed, { definition, object }: Managed): string | un
 function readStatus(seen: Observed, { object }: Managed): Reading {
   const isOwn = object.status?.conditions?.some(({ observedGeneration }) => observedGeneration !== undefined) === true;
   const operator = operatorProgram(seen)?.name ?? (isOwn ? "Jackdaw" : "Rook");
-  if (operator === "Rook") return readRookStatus(object, seen.causes.rooksErrors.get(object.metadata.uid));
-  return isOwn ? readOwnStatus(object) : unseen;
+  if (operator !== "Rook") return isOwn ? readOwnStatus(object) : unseen;
+  if (lacksClass(seen.csi, object))
+    return { ...unseen, isProgressing: false, reason: "ClassMissing", message: `StorageClass ${classOf(object)} does not exist` };
+  const reading = readRookStatus(object, seen.causes.rooksErrors.get(object.metadata.uid));
+  const complaint = seen.causes.complaints.get(object.metadata.uid);
+  if (complaint === undefined) return reading;
+  const own = reading === unseen || reading.message === "" ? "" : `${reading.message}; `;
+  return { ...reading, message: `${own}Rook's log has: ${complaint}` };
 }
 
 function readOwnStatus({ metadata, status }: ManagedObject): Reading {

@@ -11,7 +11,10 @@ import { readCertificate } from "../../kinds/ceph-object-store/certificate.ts";
 import { renewalCommand } from "../../kinds/ceph-object-store/explain.ts";
 import { Job, jobEnd, Pod, type Stored } from "../../kube/index.ts";
 import type { ManagedObject } from "../../reconcile/kind-definition.ts";
+import { withoutSecrets } from "../secret-shapes.ts";
 import { type Look, read } from "./look.ts";
+import { lastLineOf, rooksComplaints, withLastWords } from "./observe-logs.ts";
+import { patienceMs } from "./problems.ts";
 import { isWellUnderRook } from "./rook-status.ts";
 
 /** What the command has found out by itself about objects that are not Ready. The maps are by the objects' UIDs. */
@@ -19,10 +22,14 @@ export interface Causes {
   /** The CephCluster's Jobs that have not completed, and their Pods. */
   readonly jobs: readonly Stored<Job>[];
   readonly jobPods: readonly Stored<Pod>[];
+  /** A prepare Pod of Rook, which has no deadline, that has run for too long. */
+  readonly hung: { readonly pod: string; readonly lastLine: string | undefined } | undefined;
   /** Whether the cluster lacks devices, and some have OSDs of another cluster. */
   readonly hasForeignOsds: boolean;
   /** The errors of Rook's last passes, which only its events have. */
   readonly rooksErrors: ReadonlyMap<string, string>;
+  /** What the log of Rook's operator last says about objects without such an event. */
+  readonly complaints: ReadonlyMap<string, string>;
   /** The commands that renew the expired certificates of stores. */
   readonly renewals: ReadonlyMap<string, Command>;
 }
@@ -30,29 +37,34 @@ export interface Causes {
 /** The most objects of one sort about which the command asks: each costs a request. */
 const mostAsked = 20;
 
-/** `mayBeRook` is false if Jackdaw's operator is known to run. */
-export async function observeCauses(
-  look: Look,
-  {
-    cluster,
-    objects,
-    mayBeRook,
-  }: { cluster: Stored<CephCluster> | undefined; objects: readonly Stored<ManagedObject>[]; mayBeRook: boolean },
-): Promise<Causes> {
+interface Around {
+  readonly cluster: Stored<CephCluster> | undefined;
+  readonly objects: readonly Stored<ManagedObject>[];
+  /** False if Jackdaw's operator is known to run. */
+  readonly mayBeRook: boolean;
+  readonly operatorPods: readonly Stored<Pod>[];
+}
+
+/** Asks only about the first objects of each sort. */
+export async function observeCauses(look: Look, { cluster, objects, mayBeRook, operatorPods }: Around): Promise<Causes> {
   const unwell = mayBeRook ? objects.filter((object) => !isWellUnderRook(object)) : [];
   const expired = objects.filter(({ status }) => status?.conditions?.some(({ reason }) => reason === "CertificateExpired"));
   const [jobs, rooksErrors, renewals] = await Promise.all([
     cluster === undefined || isWellUnderRook(cluster) ? { jobs: [], jobPods: [], hasForeignOsds: false } : observeJobs(look, cluster),
     askEach(unwell, async (object) => {
       const last = await lastEvent(look.kube, object, ({ reason }) => reason === "ReconcileFailed" || reason === "ReconcileSucceeded");
-      return last?.reason === "ReconcileFailed" ? last.message : undefined;
+      return last?.reason === "ReconcileFailed" ? withoutSecrets(last.message ?? "") : undefined;
     }),
     askEach(expired, async (store) => {
       const found = await unlessKubeError(readCertificate(look.kube, store as CephObjectStore));
       return found && renewalCommand(store.metadata.namespace, { secret: found.name, secretType: found.secret.type, isPair: found.isPair });
     }),
   ]);
-  return { ...jobs, rooksErrors, renewals };
+  const unexplained = unwell.filter(({ metadata }) => !rooksErrors.has(metadata.uid)).slice(0, mostAsked);
+  const isLate = (pod: Stored<Pod>) => look.clock.now() - Date.parse(pod.metadata.creationTimestamp) > patienceMs;
+  const late = jobs.jobPods.find((pod) => mayBeRook && appOf(pod) === apps.prepare && pod.status?.phase === "Running" && isLate(pod));
+  const [complaints, lastLine] = await Promise.all([rooksComplaints(look, operatorPods, unexplained), late && lastLineOf(look, late)]);
+  return { ...jobs, rooksErrors, renewals, complaints, hung: late && { pod: late.metadata.name, lastLine } };
 }
 
 async function askEach<T>(
@@ -76,5 +88,5 @@ async function observeJobs(look: Look, { status }: Stored<CephCluster>): Promise
   const inspections = lacksDevices ? all.filter((job) => appOf(job) === apps.prepare).slice(0, mostAsked) : [];
   const [jobPods, answers] = await Promise.all([podsOf(jobs), podsOf(inspections)]);
   const refused = inspections.flatMap((job) => findingsOf(job, answers)?.refused ?? []);
-  return { jobs, jobPods, hasForeignOsds: refused.some(({ refusal }) => refusal.code === "foreign") };
+  return { jobs, jobPods: await withLastWords(look, jobPods), hasForeignOsds: refused.some(({ refusal }) => refusal.code === "foreign") };
 }

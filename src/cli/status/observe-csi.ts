@@ -17,6 +17,7 @@ import {
   type Stored,
 } from "../../kube/index.ts";
 import { type Look, read } from "./look.ts";
+import { withLastWords } from "./observe-logs.ts";
 
 /** The drivers, and the volumes of the cluster. */
 export interface CsiObjects {
@@ -32,6 +33,8 @@ export interface CsiObjects {
   readonly driverNames: readonly string[];
   /** The Pods of those drivers in the operator's namespace; undefined if the user may not list them. */
   readonly pods: readonly Stored<Pod>[] | undefined;
+  /** The Pods of ceph-csi-operator. */
+  readonly operatorPods: readonly Stored<Pod>[];
   /** The Deployments of provisioners that have no Pods. */
   readonly deployments: readonly Stored<Deployment>[];
   readonly volumes: readonly Stored<PersistentVolume>[];
@@ -113,19 +116,25 @@ async function observeWorkloads(
   look: Look,
   namespace: string,
   csi: Pick<CsiObjects, "drivers" | "driverNames">,
-): Promise<Pick<CsiObjects, "pods" | "deployments">> {
+): Promise<Pick<CsiObjects, "pods" | "deployments" | "operatorPods">> {
   const { kube } = look;
   // the provisioner of a StorageClass may have a name that no label can have
   const values = csi.driverNames
     .flatMap((driver) => [workloadOf(csi, driver, "provisioner"), workloadOf(csi, driver, "plugin")])
     .filter((name) => /^[\w.-]{1,63}$/.test(name));
-  const pods =
-    values.length === 0 ? [] : await read(look, kube.list(Pod, { namespace, expressions: [{ key: "app", operator: "In", values }] }));
+  const podsWith = async (key: string, among: readonly string[]) => {
+    const found = await read(look, kube.list(Pod, { namespace, expressions: [{ key, operator: "In", values: among }] }));
+    return found && withLastWords(look, found);
+  };
+  const [pods, operatorPods = []] = await Promise.all([
+    values.length === 0 ? [] : podsWith("app", values),
+    csi.drivers.length === 0 ? [] : podsWith("control-plane", ["ceph-csi-op-controller-manager"]),
+  ]);
   const idle = pods === undefined ? [] : csi.driverNames.filter((driver) => podsOf({ ...csi, pods }, driver, "provisioner").length === 0);
   const deployments = await Promise.all(
     idle.map((driver) =>
       read(look, kube.list(Deployment, { namespace, fields: { "metadata.name": workloadOf(csi, driver, "provisioner") } })),
     ),
   );
-  return { pods, deployments: deployments.flatMap((found = []) => found) };
+  return { pods, operatorPods, deployments: deployments.flatMap((found = []) => found) };
 }

@@ -7,10 +7,13 @@ import { daemonTypes, operatorKinds } from "../../kinds/index.ts";
 import { ConfigMap, Deployment, isKubeError, type Kind, type KubeObject, Node, Pod, type Stored } from "../../kube/index.ts";
 import type { KindDefinition, ManagedObject } from "../../reconcile/kind-definition.ts";
 import { type Applications, observeApplications } from "./applications/observe.ts";
+import { observeSnapshots, type VolumeSnapshot } from "./applications/snapshots.ts";
 import { askCeph, type CephAnswer } from "./ask-ceph.ts";
 import { type Gap, type Look, read, type Sources } from "./look.ts";
+import { type MissingOsds, observeMissingOsds } from "./missing-osds.ts";
 import { type Causes, observeCauses } from "./observe-causes.ts";
 import { type CsiObjects, observeCsi } from "./observe-csi.ts";
+import { withLastWords } from "./observe-logs.ts";
 import { type OperatorObjects, observeOperator, operatorProgram } from "./operator.ts";
 
 /** One look at a cluster. What could not be read is empty or undefined, and `gaps` says why. `pods` has only those of unready daemons. */
@@ -30,6 +33,9 @@ export interface Observed extends Seen {
   readonly csi: CsiObjects;
   readonly causes: Causes;
   readonly applications: Applications;
+  readonly missingOsds: MissingOsds | undefined;
+  /** Those that are overdue. */
+  readonly snapshots: readonly Stored<VolumeSnapshot>[];
   readonly gaps: readonly Gap[];
 }
 
@@ -41,6 +47,8 @@ export interface Managed {
 
 /** The most daemons whose Pods one selector names. */
 const mostSelected = 50;
+/** The most Pods and Jobs whose events are read. */
+const mostAsked = 20;
 
 /**
  * Reads Kubernetes and Ceph side by side, and changes nothing.
@@ -67,10 +75,15 @@ export async function observe(sources: Sources): Promise<Observed> {
   ]);
   const applications = await observeApplications(look, { csi, nodes, operatorNamespace, mons: ceph.type === "answered" ? mons : [] });
   const now = sources.clock.now();
-  const mayBeRook = operatorProgram({ operator, now })?.name !== "Jackdaw";
-  const causes = await observeCauses(look, { cluster, objects: objects.flat().map(({ object }) => object), mayBeRook });
-  const pods = [...daemons.pods, ...causes.jobPods, ...(operator?.pods ?? []), ...(csi.pods ?? [])];
-  const warnings = await warningsAbout(kube, { pods, jobs: causes.jobs, now });
+  const program = operatorProgram({ operator, now })?.name;
+  const ofRook = { mayBeRook: program !== "Jackdaw", operatorPods: operator?.pods ?? [] };
+  const [causes, missingOsds, snapshots] = await Promise.all([
+    observeCauses(look, { cluster, objects: objects.flat().map(({ object }) => object), ...ofRook }),
+    observeMissingOsds(look, { ceph, cluster, ...daemons }, program === "Rook"),
+    observeSnapshots(look, csi),
+  ]);
+  const pods = [...daemons.pods, ...causes.jobPods, ...(operator?.pods ?? []), ...(csi.pods ?? []), ...csi.operatorPods];
+  const warnings = await warningsAbout(kube, { pods, jobs: causes.jobs, now }, mostAsked);
   const place = { now, namespace, operatorNamespace, clusters, cluster };
   return {
     ...place,
@@ -83,7 +96,7 @@ export async function observe(sources: Sources): Promise<Observed> {
     recovery,
     csi,
     applications,
-    causes,
+    ...{ causes, missingOsds, snapshots },
     gaps: look.gaps,
   };
 }
@@ -128,5 +141,5 @@ async function observeDaemons(look: Look): Promise<Pick<Seen, "deployments" | "p
   const values = ids.filter((id) => id !== undefined);
   const canSelect = values.length === ids.length && ids.length <= mostSelected;
   const expressions = canSelect ? [ofDaemons, { key: "ceph_daemon_id", operator: "In", values } as const] : [ofDaemons];
-  return { deployments, pods: (await read(look, kube.list(Pod, { ...selection, expressions }))) ?? [] };
+  return { deployments, pods: await withLastWords(look, (await read(look, kube.list(Pod, { ...selection, expressions }))) ?? []) };
 }

@@ -7,6 +7,7 @@ import { timeOf } from "../../daemons/pod/pods.ts";
 import { Deployment, Lease, Pod, type Stored } from "../../kube/index.ts";
 import { isJackdaw, operatorName } from "../connect.ts";
 import { type Look, read } from "./look.ts";
+import { withLastWords } from "./observe-logs.ts";
 
 /** What shows whether the operator runs. */
 export interface OperatorObjects {
@@ -43,7 +44,7 @@ export async function observeOperator(look: Look, namespace: string): Promise<Op
     read(look, kube.list(Pod, { namespace, labels: { app: operatorName } })),
     read(look, kube.get(Lease, { namespace, name: operatorName })),
   ]);
-  return deployments && { deployment: deployments[0], pods, lease };
+  return deployments && { deployment: deployments[0], pods: await withLastWords(look, pods), lease };
 }
 
 function leaseOf({ operator, now }: Seen) {

@@ -1,4 +1,5 @@
-import { asStored, type Clock, isKubeError } from "../../kube/index.ts";
+import { asStored, type Clock, createTextReader, isKubeError, silentLogger } from "../../kube/index.ts";
+import { version } from "../../version.ts";
 import type { Io } from "../command.ts";
 import { chooseNamespace, withKubernetes } from "../connect.ts";
 import { formatJson, printable } from "../printable.ts";
@@ -42,7 +43,15 @@ export async function runStatus(flags: StatusFlags, io: Io, operands: readonly s
       ? await findSubject(sources, wanted, flags.namespace)
       : { namespace: await chooseNamespace(connection, flags.namespace) };
     const access = { program: io.program, kubeconfig: flags.kubeconfig, context: flags.context };
-    const look = async () => decide(await observe({ ...sources, ...place }), access);
+    const look = async () => {
+      // the API server waits long for the kubelet of a dead node
+      const reader = createTextReader({ ...connection, log: silentLogger, userAgent: `jackdaw-status/${version}`, patienceMs: 2000 });
+      try {
+        return decide(await observe({ ...sources, ...place, reader }), access);
+      } finally {
+        await reader.close();
+      }
+    };
     const isLive = flags.watch || flags.wait;
     const show = isLive ? liveOutput(flags, io) : undefined;
     const { clock } = connection;

@@ -203,7 +203,7 @@ const cases: readonly Case[] = [
     summary: "CephBlockPool images is not deleted yet (ObjectHasDependents)",
     exitCode: 2,
     claims: ["shop/db"],
-    commands: ["kubectl -n rook-ceph describe cephblockpool images"],
+    commands: ["kubectl rook-ceph -n rook-ceph --operator-namespace rook-ceph restore-deleted cephblockpools images"],
     cure: async ({ kube, ceph }) => {
       ceph.setObject("images", "rbd_directory", []);
       await kube.delete(PersistentVolume, { name: "pvc-1" });

@@ -18,12 +18,20 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
     /CPU does not support x86-64-v\d/i,
     "this image needs a newer CPU: give a virtual machine its host's type of CPU, or replace the node, or revert the image",
   ],
+  [
+    /failed to load rbd kernel module|modprobe.*(error|failed|not found)|(error|failed).*modprobe/i,
+    "load the modules rbd and ceph on the node itself, also at each boot",
+  ],
+  [
+    /failed to read label for .*No such file|no disk found with OSD ID/,
+    "check that its node has the disk, and that its logical volume is active",
+  ],
   [/cannot allocate memory|std::bad_alloc/i, "give it more memory"],
   [/\b(parse|read|reading)\b.*(ceph\.conf|config)|ceph\.conf.*(parse|error)/i, "correct ConfigMap rook-config-override"],
 ];
 
 /** Words of a line that reports an error. */
-const telling = /\b(error|failed|failure|cannot|could not|unable|refus\w+|denied|invalid)\b/i;
+const telling = /\b(\w*error|failed|failure|cannot|could not|unable|refus\w+|denied|invalid|fatal|panic|ceph_abort_msg|corruption)\b/i;
 
 /** Lines that only follow or accompany the actual error. */
 const vague = /osd init failed|OSD:init: unable to mount|failed to initialize|commit suicide|log_to_monitors/;

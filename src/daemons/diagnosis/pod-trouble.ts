@@ -8,7 +8,7 @@ import { nodeTrouble } from "./node-trouble.ts";
 import type { AnswerCodes } from "./script-answer.ts";
 import type { SettingFields } from "./setting-fields.ts";
 import type { Trouble } from "./trouble.ts";
-import type { Warning } from "./warnings.ts";
+import { mayBeKilled, type Warning } from "./warnings.ts";
 
 type ContainerStatus = NonNullable<NonNullable<Pod["status"]>["containerStatuses"]>[number];
 
@@ -81,7 +81,7 @@ export function podTroubleOf(pod: Stored<Pod>, { now, nodes = [], warning, field
       help: "make room on the node",
     };
   for (const container of containersOf(pod)) {
-    const trouble = containerTrouble(pod, container, { now, fields });
+    const trouble = containerTrouble(pod, container, { now, fields, warning });
     if (trouble !== undefined) return trouble;
   }
   return warning && !isReady(pod) ? warningTrouble(pod, warning) : undefined;
@@ -104,7 +104,7 @@ function endingTrouble(pod: Stored<Pod>, now: number, lost: Trouble | undefined)
 function containerTrouble(
   pod: Stored<Pod>,
   container: ContainerStatus,
-  { now, fields }: Pick<Surroundings, "now" | "fields">,
+  { now, fields, warning }: Pick<Surroundings, "now" | "fields" | "warning">,
 ): Trouble | undefined {
   const why = container.state?.waiting;
   const ended = [container.state?.terminated, container.lastState?.terminated].find((state) => state !== undefined);
@@ -119,7 +119,13 @@ function containerTrouble(
     };
   const endsNow = ended !== undefined && !container.ready && endsAgain(container, now);
   if (endsNow && ended.reason === "OOMKilled") return { what: "was OOMKilled", since, ...lackOfMemory(pod, container.name, fields) };
-  if (endsNow && ended.exitCode !== 0) {
+  const isStopped = warning?.reason === "Unhealthy" && container.restartCount > 0 && mayBeKilled(ended);
+  if (endsNow && isStopped) {
+    const words = lastWords(ended.message);
+    const trouble = warningTrouble(pod, warning);
+    return { ...trouble, what: "is restarted by its failing probe", detail: `${trouble.detail}${words === undefined ? "" : `; ${words}`}` };
+  }
+  if (endsNow && (ended.exitCode !== 0 || why?.reason === "CrashLoopBackOff")) {
     const words = lastWords(ended.message);
     const how = exitOf(ended);
     const hasRestarted = (container.restartCount ?? 0) > 0;
@@ -223,6 +229,8 @@ function schedulingDetail(message: string, pod: Pod): string {
 
 function schedulingHelp(message: string, fields: SettingFields, pod: Pod): Help {
   if (/Insufficient|Too many pods/.test(message)) return `make room on a node, or lower ${fields.resources}.requests`;
+  if (/unbound immediate PersistentVolumeClaims|available persistent volumes to bind/.test(message))
+    return "its claim has no volume: check the claim's StorageClass, and that a free volume has its size and mode";
   const pinned = pod.spec?.nodeSelector?.["kubernetes.io/hostname"];
   // the scheduler looks at other Pods only on a node that fits otherwise, so a taint or a cordon in the message is that of another node
   if (pinned !== undefined && /anti-affinity rules|free ports/.test(message))

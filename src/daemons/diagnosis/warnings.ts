@@ -24,17 +24,34 @@ const mostAsked = 3;
 export async function warningsAbout(
   live: KubeReader,
   { pods, jobs, now }: { readonly pods: readonly Stored<Pod>[]; readonly jobs: readonly Stored<Job>[]; readonly now: number },
+  most = mostAsked,
 ): Promise<Warnings> {
   const silent: Stored<KubeObject>[] = [
     ...pods.filter((pod) => isSilent(pod, now)),
     ...jobs.filter((job) => hasNoPod(job, pods) && now - timeOf(job.metadata.creationTimestamp) > patience.jobMs),
   ];
-  const found = await Promise.all(silent.slice(0, mostAsked).map((object) => lastWarning(live, object)));
+  const isWarning = ({ type }: Event) => type === "Warning";
+  // the last warning about a container that its probe restarts is that of the back-off
+  const isOfProbe = ({ reason, message = "" }: Event) => reason === "Unhealthy" && !message.startsWith("Readiness");
+  const killed = pods.filter(
+    (pod) => !isReady(pod) && pod.status?.containerStatuses?.some(({ lastState }) => mayBeKilled(lastState?.terminated)),
+  );
+  const asked = [...silent.map((object) => ({ object, matters: isWarning })), ...killed.map((object) => ({ object, matters: isOfProbe }))];
+  const found = await Promise.all(asked.slice(0, most).map(({ object, matters }) => lastWarning(live, object, matters)));
   return new Map(found.filter((each) => each !== undefined));
 }
 
-async function lastWarning(live: KubeReader, object: Stored<KubeObject>): Promise<[uid: string, warning: Warning] | undefined> {
-  const newest = await lastEvent(live, object, ({ type }) => type === "Warning");
+/** Whether a container has ended as it does when the kubelet stops it. Ceph's daemons answer SIGTERM with the exit code 0. */
+export function mayBeKilled(ended: { readonly exitCode: number; readonly reason?: string | undefined } | undefined): boolean {
+  return ended !== undefined && [0, 137, 143].includes(ended.exitCode) && ended.reason !== "OOMKilled";
+}
+
+async function lastWarning(
+  live: KubeReader,
+  object: Stored<KubeObject>,
+  matters: (event: Event) => boolean,
+): Promise<[uid: string, warning: Warning] | undefined> {
+  const newest = await lastEvent(live, object, matters);
   return newest && [object.metadata.uid, { reason: newest.reason ?? "", message: newest.message ?? "" }];
 }
 

@@ -5,13 +5,13 @@ import { filesystemIn } from "../../../ceph/commands/fs.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
-import { hasEnded } from "../../../daemons/pod/pods.ts";
+import { hasEnded, timeOf } from "../../../daemons/pod/pods.ts";
 import type { Stored } from "../../../kube/index.ts";
 import type { Observed } from "../observe.ts";
 import { typeOf } from "../observe-csi.ts";
 import { type Cause, describe, formatWhere } from "./cause.ts";
 import { secretOf } from "./observe.ts";
-import { pathOf, type Wait } from "./waits.ts";
+import { pathOf, patience, type Wait } from "./waits.ts";
 
 /** Whether a pool has one of these ids. */
 export const hasId = ({ pool, pool_id }: PoolDetail, ids: readonly number[]): boolean => ids.includes(pool ?? pool_id ?? -1);
@@ -160,17 +160,31 @@ export function claimCause({ csi }: Observed, wait: Wait): Cause | undefined {
   };
 }
 
+/** The driver deletes only what it has created. */
+export function staticCause({ stage, volume }: Wait): Cause | undefined {
+  if (stage !== "delete" || volume?.spec?.csi?.volumeAttributes?.["staticVolume"] !== "true") return undefined;
+  const { name } = volume.metadata;
+  const patch = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: "Retain" } });
+  const words = "give it the policy Retain, and delete the PersistentVolume; its data stays in Ceph";
+  const help = [advise(words, command`kubectl patch pv ${name} -p ${patch} --type=merge`, command`kubectl delete pv ${name}`)];
+  return { code: "VolumeStatic", because: "it is a static volume with the policy Delete, and the driver deletes none of those", help };
+}
+
 /** Why a deleted claim stays. */
-export function releaseCause({ applications }: Observed, wait: Wait): Cause {
+export function releaseCause({ applications, now }: Observed, wait: Wait): Cause {
   const { namespace, finalizers = [] } = wait.object.metadata;
   const users = (applications.users.get(wait.claimPath) ?? []).filter(({ spec }) => spec?.nodeName);
   if (users.length === 0) return { code: "ClaimHeld", because: `it has the finalizers ${sayObjects(finalizers)}`, help: [describe(wait)] };
   const [first] = users.map(({ metadata }) => metadata.name);
+  const stuck = users.filter(({ metadata }) => now - (timeOf(metadata.deletionTimestamp) ?? now) > patience.silentMs);
+  const held = stuck.flatMap(({ metadata }) => metadata.finalizers ?? []);
+  const why = held.length > 0 ? `it has the finalizers ${sayObjects(held)}` : "its node may be unable to stop it, or to unmount the volume";
   const ended = users.every(hasEnded) ? " A Pod that has ended counts, too." : "";
   return {
     code: "ClaimInUse",
     link: "Pod",
     because: `it is still in use by Pod ${sayObjects(users.map(pathOf))}`,
+    detail: stuck.length === 0 ? undefined : `Pod ${sayObjects(stuck.map(pathOf))} is stuck in Terminating: ${why}`,
     help: [
       advise(
         `the claim goes with its last Pod, and then its data too, unless its volume has the policy Retain.${ended} To see the policy and the Pod`,

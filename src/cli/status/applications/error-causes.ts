@@ -1,7 +1,7 @@
 // The errors of the kubelet, the sidecars and Ceph-CSI that name a cause. A text only chooses a row: no part of it becomes a command.
 
 import { csiGroup } from "../../../ceph/commands/subvolume-groups.ts";
-import { advise, command } from "../../../daemons/diagnosis/advice.ts";
+import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { named } from "../../../daemons/lookups.ts";
 import type { Observed } from "../observe.ts";
 import { type Cause, describe, nodeNameOf, parametersOf, readLog, restartDriver } from "./cause.ts";
@@ -30,6 +30,12 @@ const showSource = ({ volume, storageClass }: Wait) =>
   volume
     ? command`kubectl get pv ${volume.metadata.name} -o yaml`
     : command`kubectl get storageclass ${storageClass?.metadata.name} -o yaml`;
+
+/** A tenant can write the event that chooses a row, so a restart that may break the mounts of others is not for copying. */
+function mayRestart(seen: Observed, wait: Wait, when: string): Advice {
+  const step = restartDriver(seen, wait, when);
+  return nodeNameOf(wait) === undefined ? step : advise(step.text);
+}
 
 const ofClaims: readonly Row[] = [
   {
@@ -117,12 +123,12 @@ const ofNodes: readonly Row[] = [
         link: "Plugin",
         because: `the kubelet of node ${nodeNameOf(wait)} does not reach the CSI driver ${wait.driver}`,
       },
-      help: [readLog(seen, wait.driver, nodeNameOf(wait)), restartDriver(seen, wait, "if it shows no error")],
+      help: [readLog(seen, wait.driver, nodeNameOf(wait)), mayRestart(seen, wait, "if it shows no error")],
     }),
   },
   {
     pattern:
-      /failed to load rbd kernel module|modprobe of kernel module|ceph filesystem not supported by the system|unknown filesystem type 'ceph'/,
+      /failed to load rbd kernel module|modprobe of kernel module|running modprobe args|ceph filesystem not supported by the system|unknown filesystem type 'ceph'/,
     stage: "mount",
     cause: (_seen, wait) => ({
       ...{ code: "KernelModuleMissing", because: `the kernel of node ${nodeNameOf(wait)} cannot load Ceph's module` },
@@ -230,7 +236,7 @@ const ofAccess: readonly Row[] = [
     pattern: /ret=-108,|\(108\) Cannot send/,
     cause: (seen, wait) => ({
       ...{ code: "DriverBlocklisted", link: "Client", because: "Ceph has blocklisted the client that the driver uses" },
-      help: [restartDriver(seen, wait, "to get a new client"), advise("if the kernel's client is blocklisted, drain and reboot the node")],
+      help: [mayRestart(seen, wait, "to get a new client"), advise("if the kernel's client is blocklisted, drain and reboot the node")],
     }),
   },
   {
@@ -254,7 +260,9 @@ const ofAccess: readonly Row[] = [
 export function errorCause(seen: Observed, wait: Wait): Cause | undefined {
   const rows = [...ofClaims, ...ofNodes, ...ofAccess].filter(({ stage = wait.stage }) => stage === wait.stage);
   for (const { message } of wait.failures) {
-    const row = rows.find(({ pattern }) => pattern.test(message));
+    // the words around the driver's error have the names that users gave to their volumes and classes
+    const error = message.slice(Math.max(0, message.indexOf("rpc error"))).replaceAll(/volumes=\[[^\]]*\]|StorageClass "[^"]*"/g, "");
+    const row = rows.find(({ pattern }) => pattern.test(error));
     if (row !== undefined) return { detail: message, ...row.cause(seen, wait) };
   }
   return undefined;
@@ -262,12 +270,16 @@ export function errorCause(seen: Observed, wait: Wait): Cause | undefined {
 
 /** Errors that only say that a call hangs: an earlier attempt still runs, or a time limit has passed. */
 const hangs =
-  /an operation with the given .* already exists|DeadlineExceeded|deadline exceeded|timed out|ret=-110,|no mds server is up|mount error 110/i;
+  /an operation with the given .* already exists|DeadlineExceeded|deadline exceeded|timed out|ret=-110,|no mds (server|\(Metadata Server\)) is up|mount error 110/i;
 
 /** What is left to say if neither facts nor a row name a cause. */
 export function lastCause(seen: Observed, wait: Wait): Cause {
   const node = nodeNameOf(wait);
   const unknown = wait.failures.find(({ message }) => !hangs.test(message));
+  if (wait.stage === "resize" && wait.failures.every(({ message }) => /external controller/.test(message))) {
+    const help = [advise("the driver's provisioner needs a container csi-resizer that runs, and has its rights"), describe(wait)];
+    return { code: "VolumeWaiting", because: "no resizer has answered", help };
+  }
   const log = readLog(seen, wait.driver, node);
   if (unknown !== undefined) return { code: "VolumeError", because: undefined, detail: unknown.message, help: [describe(wait), log] };
   const [newest] = wait.failures;
@@ -283,14 +295,33 @@ export function lastCause(seen: Observed, wait: Wait): Cause {
   return {
     code: "DriverHangs",
     link: "Client",
-    because: `${who} gets no answer from Ceph`,
+    because: `${who} probably gets no answer from Ceph`,
     detail: newest?.message,
     help: [
+      ...connectionHelp(seen, wait),
       advise(network, command`ceph mon dump`, command`kubectl get networkpolicies -A`),
       log,
-      restartDriver(seen, wait, "if a call still hangs after the repair"),
+      mayRestart(seen, wait, "if a call still hangs after the repair"),
     ],
   };
+}
+
+/** The settings of the cluster with which a kernel's client does not connect. */
+function connectionHelp({ cluster }: Observed, { stage, failures }: Wait): Advice[] {
+  if (stage !== "mount") return [];
+  const { compression, encryption, requireMsgr2 } = cluster?.spec.network?.connections ?? {};
+  const lacksMode = failures.some(({ message }) => message.includes("-t ceph") && !message.includes("ms_mode"));
+  const field = encryption?.enabled ? "encryption.enabled" : requireMsgr2 ? "requireMsgr2" : undefined;
+  const mode = encryption?.enabled ? "secure" : "prefer-crc";
+  const old = `network.connections.${field} of the CephCluster needs Linux 5.11 on the node`;
+  return [
+    ...(field === undefined
+      ? []
+      : [advise(lacksMode ? `${old}, and ms_mode=${mode} in the kernel mount options of CephFS, which this mount lacks` : old)]),
+    ...(compression?.enabled
+      ? [advise("some kernels do not connect with network.connections.compression of the CephCluster: try without it")]
+      : []),
+  ];
 }
 
 const manyFiles = Object.freeze(

@@ -21,6 +21,8 @@ describe("a Pod that cannot mount", () => {
     ["rbd: map failed: (110) Connection timed out", "DriverHangs"],
     ["mount error: no mds server is up or the cluster is laggy modprobe: FATAL: Module ceph not found", "DriverHangs"],
     ["rbd: failed to load rbd kernel module (1) rbd: map failed: (2) No such file or directory", "KernelModuleMissing"],
+    ["mount error: no mds (Metadata Server) is up. The cluster might be laggy", "DriverHangs"],
+    ["an error (exit status 1) occurred while running modprobe args: [ceph]", "KernelModuleMissing"],
     ["RBD image feature set mismatch. rbd: map failed: (6) No such device or address", "KernelTooOld"],
     ["rbd: sysfs write failed rbd: map failed: (22) Invalid argument", "KernelRefusesOptions"],
     ["rbd: sysfs write failed rbd: map failed: (1) Operation not permitted", "KeyRefused"],
@@ -60,7 +62,7 @@ describe("a Pod that cannot mount", () => {
       await tell(await addPod(nodeName, "files", { nodeName }), "FailedMount", unmounted(`${nodeName}: ${hanging}`, "pvc-shared"));
 
     expect(summariesOf(await look())).toEqual([
-      expect.stringContaining("because node node1 (also node2 and node3) gets no answer from Ceph"),
+      expect.stringContaining("because node node1 (also node2 and node3) probably gets no answer from Ceph"),
     ]);
   });
 

@@ -169,7 +169,7 @@ export function brokenMountCause(seen: Observed, wait: Wait): Cause {
       ? `Ceph has ${hasEntry ? "evicted and blocklisted" : "no session for"} the client that has mounted claim ${wait.claimPath} on node ${name}`
       : `the mount of claim ${wait.claimPath} on node ${name} is broken, as after an eviction by Ceph or a restart of ceph-fuse`,
     help: [
-      ...mountAgain(seen, wait),
+      ...mountAgain(seen, wait, isEvicted),
       advise(
         "leave the blocklist as it is: the new mount is a new client. Ceph evicts a client that is silent for 5 minutes, so check the node's network and load",
       ),
@@ -179,17 +179,21 @@ export function brokenMountCause(seen: Observed, wait: Wait): Cause {
 
 const isSameMount = (a: Wait, b: Wait) => a.claimPath === b.claimPath && nodeNameOf(a) === nodeNameOf(b);
 
-/** A Pod that came back to the node at once would keep the old mount alive. */
-function mountAgain({ applications, nodes }: Observed, wait: Wait): Advice[] {
+/** A Pod that came back to the node at once would keep the old mount alive. Without Ceph's evidence, which no tenant can write, there are only words. */
+function mountAgain({ applications, nodes }: Observed, wait: Wait, isEvicted: boolean): Advice[] {
   const name = nodeNameOf(wait);
   const users = applications.users.get(wait.claimPath)?.filter((pod) => pod.spec?.nodeName === name && !hasEnded(pod));
   const words = `the node mounts the volume anew only after all its Pods there have ended. What they have not yet written to Ceph is lost`;
-  if (users === undefined) return [advise(words), describe(wait)];
+  if (users === undefined || !isEvicted) return [advise(words), describe(wait)];
   const { driver, volumeHandle } = wait.volume?.spec?.csi ?? {};
   const attachment = createHash("sha256").update(`${volumeHandle}${driver}${name}`).digest("hex");
   const isCordoned = named(nodes, name)[0]?.spec?.unschedulable === true;
   const bare = users.filter(({ metadata }: Pod) => !metadata.ownerReferences?.length).map(pathOf);
+  const daemons = users.filter(({ metadata }) => metadata.ownerReferences?.some(({ kind }) => kind === "DaemonSet")).map(pathOf);
   return [
+    ...(daemons.length === 0
+      ? []
+      : [advise(`a cordon does not hold back ${sayObjects(daemons)}: first take the node out of its DaemonSet`)]),
     advise(
       bare.length === 0 ? words : `${words}, and you have to create ${sayObjects(bare)} again yourself`,
       ...(isCordoned ? [] : [command`kubectl cordon ${name}`]),

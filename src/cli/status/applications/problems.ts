@@ -11,7 +11,7 @@ import type { Observed } from "../observe.ts";
 import { podsOf, typeOf, workloadOf } from "../observe-csi.ts";
 import { helpToWait, type Problem } from "../problems.ts";
 import { type Cause, nodeNameOf, parametersOf, pluginOn, topicOf } from "./cause.ts";
-import { claimCause, classCause, hasId, releaseCause, secretCause } from "./class-causes.ts";
+import { claimCause, classCause, hasId, releaseCause, secretCause, staticCause } from "./class-causes.ts";
 import { errorCause, lastCause } from "./error-causes.ts";
 import { fenceCause, nodeCause } from "./node-causes.ts";
 import { attachedTo, isOverdue, pathOf, patience, type Stage, type Wait } from "./waits.ts";
@@ -29,6 +29,7 @@ export function causeOf(seen: Observed, wait: Wait): Cause {
   const isNew = !isOverdue(wait, seen.now) && wait.failures.length === 0;
   return (
     ofClaim ??
+    staticCause(wait) ??
     nodeCause(seen, wait) ??
     provisionerCause(seen, wait) ??
     retryCause(seen, wait) ??

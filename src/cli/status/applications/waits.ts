@@ -1,9 +1,18 @@
 // Which claims, Pods and volumes of the cluster wait for something, and which errors Kubernetes has about them.
 
-import type { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
+import { isBucketProvisioner, type StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
 import { lookupBy, named, onceFor } from "../../../daemons/lookups.ts";
 import { timeOf } from "../../../daemons/pod/pods.ts";
-import type { Event, KubeObject, Node, PersistentVolume, PersistentVolumeClaim, Pod, Stored } from "../../../kube/index.ts";
+import {
+  type Event,
+  type KubeObject,
+  type Node,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  parseQuantity,
+  type Stored,
+} from "../../../kube/index.ts";
 import type { CsiObjects } from "../observe-csi.ts";
 
 /**
@@ -86,6 +95,9 @@ export function attachedTo(nodes: readonly Stored<Node>[], volume: PersistentVol
   return (attachmentsOf(nodes).get(nameOnNodes(volume)) ?? []).map(({ node }) => node);
 }
 
+/** Only the name of a class that does not exist tells whether it was meant for Ceph. */
+export const isNamedForCeph = (className: string): boolean => /ceph|rook|rbd/.test(className);
+
 /** The claims that are Pending, Lost, being enlarged or being deleted. With `isAsked`, also one whose StorageClass is nobody's. */
 export function claimWaits(csi: CsiObjects, claims: readonly Stored<PersistentVolumeClaim>[], isAsked: boolean): Wait[] {
   return claims.flatMap((claim): Wait[] => {
@@ -94,8 +106,9 @@ export function claimWaits(csi: CsiObjects, claims: readonly Stored<PersistentVo
     const [storageClass] = named(csi.ownClasses, className);
     const volume = volumeOf(csi, pathOf(claim));
     const driver = volume?.spec?.csi?.driver ?? storageClass?.provisioner ?? "";
-    // only the name of a class that does not exist tells whether it was meant for Ceph
-    const lacksClass = !spec?.volumeName && named(csi.classes, className).length === 0 && (isAsked || /ceph|rook|rbd/.test(className));
+    const hasOnlyCeph = csi.classes.every((each) => csi.ownClasses.includes(each) || isBucketProvisioner(each.provisioner));
+    const isMeant = spec?.storageClassName === undefined ? hasOnlyCeph : isNamedForCeph(className);
+    const lacksClass = !spec?.volumeName && named(csi.classes, className).length === 0 && (isAsked || isMeant);
     if (driver === "" && !(lacksClass && csi.classes.length > 0)) return [];
     const wait = { object: claim, claim, claimPath: pathOf(claim), driver, storageClass, volume, failures: [] };
     if (metadata.deletionTimestamp !== undefined) return [{ ...wait, stage: "release", since: timeOf(metadata.deletionTimestamp) }];
@@ -105,8 +118,15 @@ export function claimWaits(csi: CsiObjects, claims: readonly Stored<PersistentVo
     const resizing = (status.conditions ?? []).filter(({ type }) => /^Resizing$|ResizeError$/.test(type));
     const times = resizing.map(({ lastTransitionTime }) => timeOf(lastTransitionTime) ?? 0);
     const failures = resizing.flatMap(({ message }, index) => (message ? { message, at: times[index] ?? 0 } : []));
-    return resizing.length === 0 ? [] : [{ ...wait, stage: "resize", since: Math.min(...times), failures }];
+    // without a condition, no resizer has taken the claim up
+    if (resizing.length === 0) return isTooSmall(volume, claim) ? [{ ...wait, stage: "resize", since: changedAt(claim) }] : [];
+    return [{ ...wait, stage: "resize", since: Math.min(...times), failures }];
   });
+}
+
+function isTooSmall(volume: PersistentVolume | undefined, { spec }: PersistentVolumeClaim): boolean {
+  const [has, wanted] = [volume?.spec?.capacity, spec?.resources?.requests].map((sizes) => parseQuantity(String(sizes?.["storage"])));
+  return has !== undefined && wanted !== undefined && has < wanted;
 }
 
 const waitsForPod = (storageClass: StorageClass | undefined) => storageClass?.volumeBindingMode === "WaitForFirstConsumer";
@@ -119,9 +139,12 @@ export function isDue({ metadata, spec }: PersistentVolumeClaim, storageClass: S
 }
 
 /** The scheduler may choose a node days after the claim was created, and only `managedFields` has that time. */
-function dueSince({ metadata }: Stored<PersistentVolumeClaim>, storageClass: StorageClass | undefined): number {
-  const changes = waitsForPod(storageClass) ? (metadata.managedFields ?? []).map(({ time }) => timeOf(time) ?? 0) : [];
-  return Math.max(Date.parse(metadata.creationTimestamp), ...changes);
+function dueSince(claim: Stored<PersistentVolumeClaim>, storageClass: StorageClass | undefined): number {
+  return waitsForPod(storageClass) ? changedAt(claim) : Date.parse(claim.metadata.creationTimestamp);
+}
+
+function changedAt({ metadata }: Stored<PersistentVolumeClaim>): number {
+  return Math.max(Date.parse(metadata.creationTimestamp), ...(metadata.managedFields ?? []).map(({ time }) => timeOf(time) ?? 0));
 }
 
 /** The volumes that should have gone with their claims. */

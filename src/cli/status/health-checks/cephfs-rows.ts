@@ -65,14 +65,22 @@ export const cephfsRows: readonly Row[] = [
     codes: ["MDS_UP_LESS_THAN_MAX"],
     severity: "warning",
     meaning: "a file system has fewer active MDSs than requested, and is slower",
-    remedy: (named) => [seeWhyDown(named, "CephFilesystem"), seeRanks],
+    remedy: () => [
+      advise("if all its Pods run, compare `metadataServer.activeCount` of the CephFilesystem with Ceph's `max_mds`"),
+      seeRanks,
+    ],
     follows: ["mds"],
   },
   {
     codes: ["MDS_INSUFFICIENT_STANDBY"],
     severity: "warning",
     meaning: "if an active MDS fails now, its file system hangs until Kubernetes has restarted it",
-    remedy: (named) => [seeWhyDown(named, "CephFilesystem"), seeRanks],
+    remedy: () => [
+      advise(
+        "if all its Pods run, set `metadataServer.activeStandby` of the CephFilesystem to true, or lower Ceph's `standby_count_wanted`",
+      ),
+      seeRanks,
+    ],
     follows: ["mds"],
   },
   {

@@ -168,10 +168,15 @@ describe("a health check in the status", () => {
     await kube.create(Deployment, operatorDeployment("Rook"));
     await world.clock.advance(10_000);
     world.ceph.setHealth("TOO_FEW_OSDS", { severity: "HEALTH_WARN", message: "OSD count 2 < osd_pool_default_size 3" });
+    world.ceph.setHealth("OSD_NO_DOWN_OUT_INTERVAL", { severity: "HEALTH_WARN", message: "mon a has the interval 0" });
     const status = await look();
 
-    expect(remediesOf(status)).toMatch(/rook-ceph-osd-prepare.*osd_pool_default_size .* in Flux's HelmRelease storage/s);
-    expect(commandsOf(status)).toEqual(["jackdaw tools ceph health detail"]);
+    expect(remediesOf(status)).toMatch(/mon_osd_down_out_interval .* in Flux's HelmRelease storage/s);
+    expect(commandsOf(status)).toEqual([
+      "jackdaw tools ceph health detail",
+      "kubectl -n rook-ceph logs -l app=rook-ceph-osd-prepare --tail=50",
+    ]);
+    expect(remediesOf(status)).not.toContain("osd_pool_default_size");
   });
 
   test("of an external cluster has its meaning, and no remedy in the spec", async () => {

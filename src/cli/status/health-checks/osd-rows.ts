@@ -50,9 +50,9 @@ export const osdRows: readonly Row[] = [
     meaning: "there are fewer OSDs than a pool has copies by default, so pools may lack copies, or not work at all",
     remedy: (named) => [
       named.isRook
-        ? advise("add empty disks; the logs of the Pods `rook-ceph-osd-prepare` say why a disk was skipped")
+        ? advise("add empty disks; see why a disk was skipped", command`kubectl logs -l app=rook-ceph-osd-prepare --tail=50`)
         : advise("add empty disks; see why a disk was skipped", command`jackdaw disks`),
-      setOption(named, "in a test cluster with one disk", ["global", "osd_pool_default_size", "1"]),
+      named.osdCount === 1 ? setOption(named, "in a test cluster with one disk", ["global", "osd_pool_default_size", "1"]) : undefined,
     ],
     follows: ["osd", "placement"],
   },

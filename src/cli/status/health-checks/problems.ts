@@ -125,6 +125,7 @@ export function namedBy(
     daemon: first && nameOf(first),
     pod,
     spareMonPod: canSpareMon && daemons.length === 1 && first?.type === "mon" ? pod : undefined,
+    osdCount: status?.osdmap.num_osds,
     pg: lines.flatMap((line) => pgIn(line) ?? [])[0],
     filesystem: filesystemsOf(around, check)[0],
     clientNode: lines.flatMap((line) => withName(seen.nodes, clientHostIn(line) ?? ""))[0]?.metadata.name,

@@ -17,6 +17,8 @@ export interface Named {
   readonly pod?: string | undefined;
   /** The Pod of the only daemon, if that is a mon without which the others keep their quorum. */
   readonly spareMonPod?: string | undefined;
+  /** How many OSDs Ceph has; undefined if it has not answered. */
+  readonly osdCount?: number | undefined;
   readonly pg?: string | undefined;
   readonly filesystem?: string | undefined;
   /** The node of the first client of CephFS. */

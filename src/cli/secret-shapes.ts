@@ -1,0 +1,28 @@
+// Keys and passwords in texts of which nothing else is known, such as logs.
+
+/** What stands in place of a value that is not shown. */
+export const withheld = "[withheld]";
+
+/** Texts that look like a secret. The first group of a pattern stays. */
+const shapes: readonly RegExp[] = [
+  /(-----BEGIN [A-Z ]*PRIVATE KEY-----)[\s\S]*?(?=-----END|$)/g,
+  // a URL's user and password, and the values of a query
+  /(:\/\/)[^\s"]{1,500}(?=@)/g,
+  /([?&][\w.-]{1,50}=)[^\s&"']+/g,
+  /((?:authorization|x-auth-key|cookie)\\?["']?\s*[:=] ?|\bbearer ).+/gi,
+  // a value after a name such as `password`, also in quoted JSON, and Ceph's commands in its audit log
+  /((?:password|passwd|passphrase|secret|token|credentials?|(?<![a-z])key|(?:access|secret|private|api|user|admin)key|(?:key|secret|role)[_-]?id|\bval(?:ue)?(?=\\?"))\\?["']? ?[:=] ?)(?:\\".*?\\"|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|[^\s,;]+)/gi,
+  /(--[\w-]{0,40}(?:password|passphrase|secret|token|key) )[^\s-]\S*/gi,
+  // keys of Ceph, JSON web tokens, tokens of Vault, keys of backups, and access keys of S3, which are as long as the id of an account
+  /()(?:A[Qg][A-D][A-Za-z0-9+/]{35,}={0,2}|eyJ[\w.=+/-]{16,}|\b(?:hv[sbr]|s)\.[\w-]{24,}|AGE-SECRET-KEY-[\w-]+|\b(?!RGW\d{17})(?=[A-Z]*\d)(?=\d*[A-Z])[A-Z\d]{20}\b)/g,
+];
+
+/** Random base64 has all three kinds of characters, unlike digests, paths and names. */
+const isRandom = (text: string) => /[a-z]/.test(text) && /[A-Z]/.test(text) && /\d/.test(text);
+
+/** The text without all that looks like a secret. */
+export function withoutSecrets(text: string): string {
+  return shapes
+    .reduce((rest, shape) => rest.replaceAll(shape, `$1${withheld}`), text)
+    .replaceAll(/[A-Za-z0-9+/]{32,}={0,2}/g, (run) => (isRandom(run) ? withheld : run));
+}

@@ -1,0 +1,106 @@
+import { describe, expect, test } from "@jest/globals";
+import { addDriver, applicationScene, hanging, problemsOf } from "../../../../test/support/application-scene.ts";
+import { claimOf, commandsOf, namespace, remediesOf } from "../../../../test/support/status-scene.ts";
+import { keyOf } from "../../../../test/support/store-objects.ts";
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../kube/index.ts";
+import { decide } from "../decide.ts";
+import { observe } from "../observe.ts";
+import { VolumeSnapshot } from "./snapshots.ts";
+
+describe("the text of an event", () => {
+  test.each(["x is not a mountpoint", "rados: ret=-108, shutdown", "csi.sock: connect: refused", hanging])(
+    "leads to no command that disturbs others: %s",
+    async (error) => {
+      const { addPod, addDriverPod, attach, tell, look } = await applicationScene();
+      await addDriverPod("csi-rbdplugin", "node2");
+      await attach("node2", "db");
+      await tell(await addPod("app-0", "db"), "FailedMount", `rpc error: code = Internal desc = ${error}`);
+      const status = await look();
+
+      expect([status.state, commandsOf(status).filter((each) => /cordon|delete/.test(each))]).toEqual(["fault", []]);
+    },
+  );
+
+  test("names no cause by the name of a Pod's volume", async () => {
+    const { addPod, tell, look } = await applicationScene();
+    const message = "unmounted volumes=[data], unattached volumes=[data gpg-passphrase]: timed out waiting for the condition";
+    await tell(await addPod("app-0", "db"), "FailedMount", message);
+
+    expect(problemsOf(await look())).toMatchObject([{ code: "VolumeWaiting" }]);
+  });
+});
+
+describe("facts explain", () => {
+  test("a mount without the mode that the cluster requires", async () => {
+    const { kube, addPod, tell, look } = await applicationScene();
+    await kube.mergePatch(CephCluster, keyOf(namespace), { spec: { network: { connections: { requireMsgr2: true } } } });
+    await tell(await addPod("app-0", "files"), "FailedMount", "mount args: [-t ceph -o name=x] no mds (Metadata Server) is up");
+
+    expect(remediesOf(await look())).toMatch(/requireMsgr2 .* ms_mode=prefer-crc/);
+  });
+
+  test("a static volume that is not deleted", async () => {
+    const { kube, addReleased, look } = await applicationScene();
+    const { spec } = await addReleased("Retain");
+    const csi = { driver: "", volumeHandle: "", ...spec?.csi, volumeAttributes: { clusterID: namespace, staticVolume: "true" } };
+    const own = { ...spec, csi, persistentVolumeReclaimPolicy: "Delete" as const };
+    await kube.create(PersistentVolume, { apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "static" }, spec: own });
+    const status = { phase: "Failed", message: "invalid VolumeID" };
+    await kube.mergePatch(PersistentVolume, { name: "static" }, { status }, { subresource: "status" });
+
+    expect(problemsOf(await look())).toMatchObject([{ code: "VolumeStatic" }]);
+  });
+
+  test("a deleted claim whose Pod does not end", async () => {
+    const { kube, addPod, look } = await applicationScene();
+    await addPod("app-0", "db", { phase: "Running" });
+    const hold = { metadata: { finalizers: ["example.com/hold"] } };
+    await Promise.all([kube.mergePatch(Pod, keyOf("shop/app-0"), hold), kube.mergePatch(PersistentVolumeClaim, keyOf("shop/db"), hold)]);
+    await Promise.all([kube.delete(Pod, keyOf("shop/app-0")), kube.delete(PersistentVolumeClaim, keyOf("shop/db"))]);
+
+    expect(problemsOf(await look())).toMatchObject([{ detail: expect.stringMatching(/stuck in Terminating.*example.com\/hold/) }]);
+  });
+
+  test("a claim that asks for more than its volume has, and that no resizer takes up", async () => {
+    const { kube, setStatus, look } = await applicationScene();
+    await kube.mergePatch(PersistentVolume, { name: "pvc-block" }, { spec: { capacity: { storage: "512Mi" } } });
+    const [claim] = await kube.list(PersistentVolumeClaim, { fields: { "metadata.name": "db" } });
+    if (claim !== undefined) await setStatus(PersistentVolumeClaim, claim, { phase: "Bound" });
+
+    expect(problemsOf(await look())).toMatchObject([{ summary: "Claim shop/db does not grow, because no resizer has answered" }]);
+  });
+
+  test("a ceph-csi-operator that crashes", async () => {
+    const scene = await applicationScene();
+    await addDriver(scene);
+    await scene.addDriverPod("manager", "node1", { terminated: { exitCode: 1, message: "failed to list Drivers" } });
+    const labels = { "control-plane": "ceph-csi-op-controller-manager" };
+    await scene.kube.mergePatch(Pod, keyOf("manager-node1"), { metadata: { labels } });
+
+    expect(problemsOf(await scene.look())).toMatchObject([{ code: "DriverDown", detail: "exit code 1: failed to list Drivers" }]);
+  });
+
+  test("a claim without a class, where all classes are the cluster's", async () => {
+    const { kube, look } = await applicationScene();
+    await kube.create(PersistentVolumeClaim, claimOf("shop/new", "", { storageClassName: undefined }));
+
+    expect(problemsOf(await look())).toMatchObject([{ code: "ClassMissing", claims: ["shop/new"] }]);
+  });
+
+  test.each([
+    [{}, ["no snapshot controller has taken it up"]],
+    [{ boundVolumeSnapshotContentName: "content" }, ["the driver has not answered"]],
+    [{ error: { message: "cannot find default snapshot class" } }, ["cannot find default snapshot class"]],
+    [{ readyToUse: true }, []],
+  ])("a snapshot with the status %j", async (status, details) => {
+    const { world, kube, timeAt } = await applicationScene();
+    const metadata = { ...keyOf("shop/daily"), creationTimestamp: timeAt(-600) };
+    const snapshot = { metadata, spec: { source: { persistentVolumeClaimName: "db" } }, status };
+    const list = ((kind, selection) =>
+      kind.kind === VolumeSnapshot.kind ? Promise.resolve([snapshot]) : kube.list(kind, selection)) as typeof kube.list;
+    const seen = await observe({ kube: { ...kube, list }, connector: world.ceph, clock: world.clock, namespace });
+
+    expect(problemsOf(decide(seen)).map(({ detail }) => detail)).toEqual(details);
+  });
+});

@@ -1,0 +1,106 @@
+// OSDs that were never created, or never started. No Deployment shows them, and Rook calls such a cluster Ready.
+
+import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { advise, command } from "../../daemons/diagnosis/advice.ts";
+import { podTroubleOf } from "../../daemons/diagnosis/pod-trouble.ts";
+import { sayObjects, sayShortly } from "../../daemons/diagnosis/trouble.ts";
+import { labelled } from "../../daemons/lookups.ts";
+import { boundTo } from "../../daemons/pod/pods.ts";
+import { apps, prepareFields } from "../../kinds/ceph-cluster/for-commands.ts";
+import { type Deployment, Pod, type Stored } from "../../kube/index.ts";
+import type { CephAnswer } from "./ask-ceph.ts";
+import { type Look, read } from "./look.ts";
+import { skippedDevices, withLastWords } from "./observe-logs.ts";
+import type { Problem } from "./problems.ts";
+import { isWellUnderRook } from "./rook-status.ts";
+
+/** The OSDs that a cluster lacks, and what the prepare Pods say. */
+export interface MissingOsds {
+  /** How many Ceph has, and how many the spec names. */
+  readonly count: number;
+  readonly wanted: number;
+  /** The ids of those that Ceph has, that were never up, and that have no Deployment. */
+  readonly unborn: readonly number[];
+  readonly pods: readonly Stored<Pod>[];
+  readonly skipped: readonly string[];
+}
+
+interface Around {
+  readonly ceph: CephAnswer;
+  readonly cluster: Stored<CephCluster> | undefined;
+  readonly deployments: readonly Stored<Deployment>[];
+}
+
+/** The most lines of the prepare Pods that are shown. */
+const mostShown = 8;
+
+function wantedBy({ spec: { storage } }: CephCluster): number {
+  const ofNodes = storage?.useAllNodes ? [] : (storage?.nodes ?? []).map(({ devices }) => devices?.length ?? 0);
+  return [...ofNodes, ...(storage?.storageClassDeviceSets ?? []).map(({ count }) => count ?? 0)].reduce((sum, each) => sum + each, 0);
+}
+
+/** Undefined if none is missing, or if the operator is at work or says why itself, as Jackdaw's does of devices. */
+export async function observeMissingOsds(
+  look: Look,
+  { ceph, cluster, deployments }: Around,
+  isRook: boolean,
+): Promise<MissingOsds | undefined> {
+  if (ceph.type !== "answered" || cluster === undefined) return undefined;
+  const [count, wanted] = [ceph.health.status.osdmap.num_osds, wantedBy(cluster)];
+  const unborn = (ceph.checks.osdMap?.osds ?? []).flatMap(({ osd, up_from, state }) =>
+    up_from === 0 && !state.includes("destroyed") && labelled(deployments, "ceph-osd-id", String(osd)).length === 0 ? osd : [],
+  );
+  const hasFew = count < Math.max(wanted, 1) || (count < 3 && ceph.checks.raised.some(({ code }) => code === "TOO_FEW_OSDS"));
+  const isSettled = isWellUnderRook(cluster);
+  if ((unborn.length === 0 && !(isRook && hasFew)) || (!isSettled && count > 0)) return undefined;
+  const all = (await read(look, look.kube.list(Pod, { namespace: look.namespace, labels: { app: apps.prepare } }))) ?? [];
+  if (!isSettled && (all.length === 0 || all.some(({ status }) => status?.phase !== "Succeeded"))) return undefined;
+  // a node with OSDs also skips their disks
+  const hosts = new Set(labelled(deployments, "app", apps.osd).map((each) => boundTo(each)));
+  const bare = all.filter(({ spec }) => !hosts.has(spec?.nodeName));
+  const [pods, skipped] = await Promise.all([withLastWords(look, all), isRook ? skippedDevices(look, bare.length > 0 ? bare : all) : []]);
+  return { count, wanted, unborn, pods, skipped };
+}
+
+/** How a prepare Pod has failed, also if a later attempt has completed. */
+function failureOf(pod: Stored<Pod>, now: number): string[] {
+  const wasKilled = pod.status?.containerStatuses?.some(({ lastState }) => lastState?.terminated?.reason === "OOMKilled") === true;
+  if (wasKilled) return [`Pod ${pod.metadata.name} was OOMKilled: raise or remove ${prepareFields.resources}.limits.memory`];
+  const trouble = podTroubleOf(pod, { now, fields: prepareFields });
+  return trouble === undefined ? [] : [`Pod ${pod.metadata.name} ${sayShortly(trouble)}`];
+}
+
+/** At most one problem. */
+export function missingOsdProblems({
+  missingOsds,
+  now,
+}: {
+  readonly missingOsds: MissingOsds | undefined;
+  readonly now: number;
+}): Problem[] {
+  if (missingOsds === undefined) return [];
+  const { count, wanted, unborn, pods, skipped } = missingOsds;
+  const has =
+    count === 0 ? "no OSD" : `only ${count} ${count === 1 ? "OSD" : "OSDs"}${wanted > count ? `, but the spec names ${wanted}` : ""}`;
+  const logs = command`kubectl logs -l app=${apps.prepare} --tail=50`;
+  const ofUnborn = "mend what has stopped the prepare Pod, and restart the operator. Purge such an OSD only if its disk is gone or wiped";
+  const ofPods =
+    "an OSD needs a device that the spec selects, without a file system, partitions or an earlier OSD; wipe one only if nobody needs its data. Then restart the operator. For all reasons";
+  const ofNodes =
+    "no prepare Pod was found. Check that spec.storage selects devices, that its nodes have their labels kubernetes.io/hostname as names, and that no taint, cordon or placement excludes them";
+  const help = pods.length === 0 ? advise(ofNodes, command`kubectl get nodes -L kubernetes.io/hostname`) : advise(ofPods, logs);
+  return [
+    {
+      severity: count === 0 || unborn.length > 0 ? "fault" : "warning",
+      code: "OSDsMissing",
+      summary:
+        unborn.length === 0
+          ? `Ceph has ${has}`
+          : `Ceph has ${sayObjects(unborn.map((id) => `osd.${id}`))}, whose preparation has not led to a Deployment`,
+      evidence: [...pods.flatMap((pod) => failureOf(pod, now)), ...skipped].slice(0, mostShown),
+      help: [unborn.length > 0 ? advise(ofUnborn, logs) : help],
+      explains: count - unborn.length < 3 ? ["placement", "devices", ...(count === unborn.length ? ["osd", "inactive"] : [])] : [],
+      follows: ["recovery"],
+    },
+  ];
+}

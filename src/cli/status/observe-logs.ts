@@ -1,0 +1,137 @@
+// What only logs say. They are read only when something is wrong, and their text is only shown.
+
+import { timeOf } from "../../daemons/pod/pods.ts";
+import { isKubeError, type KubeObject, namespaceOf, type Pod, type Stored } from "../../kube/index.ts";
+import { withoutSecrets } from "../secret-shapes.ts";
+import { type Look, read } from "./look.ts";
+
+/** The most Pods of one sort whose logs are read: each costs a request. */
+const mostRead = 8;
+const mostBytes = 1024 * 1024;
+/** Characters of a log's entry that are read, and that are shown. */
+const longest = { read: 2000, shown: 400 } as const;
+
+/** The prefix of an entry of Rook, with its level and its logger, and that of Kubernetes' libraries and the drivers, with its level. */
+const goPrefix = /^(?:\d{4}-\d\d-\d\d [\d:.]+ ([A-Z]) \| (?=([\w-]+)?)|([A-Z])\d{4} [\d:.]+ +\d+ \S+\] )/;
+const levelOf = (line: string) =>
+  goPrefix
+    .exec(line)
+    ?.slice(1)
+    .findLast((part) => part?.length === 1);
+/** The line with which a program crashes. Only stack traces and dumps follow it. */
+const crash = /FAILED ceph_assert|ceph_abort_msg|^\s*what\(\): |^panic: |^fatal error: /;
+/** The traces of a shell, and the frames in those of Python, Go and Ceph. */
+const trace = /^(\++ |\s+File "|\s{4}|\t|goroutine \d| ?\d+: | ceph version | NOTE: a copy|--- |\s*\d+\/ ?\d+ \w+$)/;
+
+/** The last lines of a container's log. A missing right is a gap; a log that is gone, or on a lost node, is none. */
+async function tailOf(look: Look, pod: Pod, container: string | undefined, tailLines: number, previous = false): Promise<string[]> {
+  if (look.reader === undefined || container === undefined) return [];
+  const query = `container=${container}&previous=${previous}&tailLines=${tailLines}&limitBytes=${mostBytes}`;
+  const asking = look.reader.read(`/api/v1/namespaces/${namespaceOf(pod)}/pods/${pod.metadata.name}/log?${query}`, "read a log");
+  const unlessGone = (error: unknown) => (isKubeError(error) && error.code !== "forbidden" ? "" : Promise.reject(error));
+  const log = (await read(look, asking.catch(unlessGone), "the errors in the logs of Pods")) ?? "";
+  return log.split("\n").flatMap((line) => (line.trim() === "" ? [] : line.slice(0, longest.read)));
+}
+
+/** The end of an error has its cause, and its beginning the step. */
+function shown(line: string): string {
+  const text = withoutSecrets(line.replace(goPrefix, ""));
+  return text.length <= longest.shown ? text : `${text.slice(0, longest.shown / 4)} … ${text.slice((-3 * longest.shown) / 4)}`;
+}
+
+/** The lines before a program's end that may say why it has ended. */
+function endOf(lines: readonly string[]): string {
+  const at = lines.findLastIndex((line) => crash.test(line));
+  const told = lines.slice(0, at < 0 ? undefined : at + 1).filter((line) => !trace.test(line) && !/[ID]/.test(levelOf(line) ?? ""));
+  // the path of Ceph's source would fill the screen, and a wrapped error of Go has its cause at the end
+  const short = (line: string) => line.replace(/^.{120,}?: (?=.{60,200}$)/, "… ");
+  return told
+    .slice(-30)
+    .map((line) => (levelOf(line) === undefined ? withoutSecrets(line.replace(/\/\S*\/(?=\w+\.(?:cc|h): )/, "")) : short(shown(line))))
+    .join("\n");
+}
+
+/** The Pods, in the first of which the end of the log stands in for a termination message that a failed container lacks. */
+export async function withLastWords(look: Look, pods: readonly Stored<Pod>[]): Promise<Stored<Pod>[]> {
+  const all = pods.map((pod) => ({ pod, container: failedIn(pod) }));
+  const asked = new Set(all.filter(({ container }) => container !== undefined).slice(0, mostRead));
+  return Promise.all(
+    all.map(async (each) => {
+      if (!asked.has(each)) return each.pod;
+      const pod = structuredClone(each.pod);
+      const { name, state, lastState } = failedIn(pod) ?? {};
+      // a crash of Ceph ends with some hundred lines about its threads and log levels
+      const lines = await tailOf(look, pod, name, 400, state?.terminated === undefined);
+      Object.assign(state?.terminated ?? lastState?.terminated ?? {}, { message: endOf(lines) });
+      return pod;
+    }),
+  );
+}
+
+function failedIn({ status }: Pod) {
+  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].find(({ ready, state, lastState }) => {
+    const ended = state?.terminated ?? lastState?.terminated;
+    const hasFailed = ended?.exitCode !== 0 || state?.waiting?.reason === "CrashLoopBackOff";
+    return !ready && ended !== undefined && hasFailed && !ended.message && ended.reason !== "OOMKilled";
+  });
+}
+
+/** The last line in the log of a Pod that still runs. */
+export async function lastLineOf(look: Look, pod: Stored<Pod>): Promise<string | undefined> {
+  const last = (await tailOf(look, pod, pod.spec?.containers[0]?.name, 5)).at(-1);
+  return last && shown(last);
+}
+
+/** The loggers with which Rook works on a CephCluster. Their entries seldom have its name. */
+const ofCluster = /^(ceph-cluster-controller|op-(mon|mgr|osd)|util)$/;
+/** Entries that are errors in spite of their level, and those that only say for what Rook waits. */
+const failing = /retrying after|not ok-to-stop|cannot be stopped/;
+const waiting = /waiting for|not ready|no CephCluster|is blocked|will not be deleted/i;
+
+/** By UID, the last error about each object in the log of Rook's operator, or else the last entry about a wait. */
+export async function rooksComplaints(
+  look: Look,
+  operatorPods: readonly Stored<Pod>[],
+  objects: readonly Stored<KubeObject>[],
+): Promise<Map<string, string>> {
+  const [pod] = operatorPods.toSorted((a, b) => (timeOf(b.metadata.creationTimestamp) ?? 0) - (timeOf(a.metadata.creationTimestamp) ?? 0));
+  const lines = pod === undefined || objects.length === 0 ? [] : await tailOf(look, pod, pod.spec?.containers[0]?.name, 2000);
+  // an error quotes the output of Ceph's programs, with its line breaks
+  const entries = lines
+    .map((line) => (goPrefix.test(line) ? `\n${line}` : ` ${line}`))
+    .join("")
+    .split("\n")
+    .map((entry) => entry.slice(0, longest.read))
+    .filter((entry) => !entry.includes("the object has been modified"));
+  const errors = entries.filter((entry) => /[CEF]/.test(levelOf(entry) ?? "") || failing.test(entry));
+  const waits = entries.filter((entry) => levelOf(entry) === "W" || waiting.test(entry));
+  return new Map(
+    objects.flatMap((object) => {
+      const found = errors.findLast((entry) => isAbout(entry, object)) ?? waits.findLast((entry) => isAbout(entry, object));
+      return found === undefined ? [] : [[object.metadata.uid, shown(found)]];
+    }),
+  );
+}
+
+function isAbout(entry: string, { kind, metadata: { namespace, name } }: KubeObject): boolean {
+  const [, other = namespace] = /\| [\w-]+: \[([a-z\d-]+)[\]/]/.exec(entry) ?? [];
+  if (other !== namespace) return false;
+  if (kind === "CephCluster") return ofCluster.test(goPrefix.exec(entry)?.[2] ?? "");
+  const words = entry.split(/[\s"'\\[\]]/);
+  return words.includes(`${namespace}/${name}`) || (kind !== "ObjectBucketClaim" && entry.includes(`"${name}"`));
+}
+
+/** Why Rook's first prepare Pods have skipped devices, each line with the node. The disks of the system and of volumes are left out. */
+export async function skippedDevices(look: Look, pods: readonly Stored<Pod>[]): Promise<string[]> {
+  const ofPod = async (pod: Stored<Pod>) =>
+    (await tailOf(look, pod, "provision", 2000))
+      .filter((line) => /: skipping (device|osd|partition|since|OSD conf)/.test(line) && !/with mountpoint|"(rbd|nbd|sr|zram)\d/.test(line))
+      .map((line) => ({ node: pod.spec?.nodeName ?? "", text: shown(line).replace(/^\w+: /, "") }));
+  const all = (await Promise.all(pods.slice(0, mostRead).map(ofPod))).flat();
+  // a disk of an earlier cluster is the likeliest cause, and one that the spec does not ask for the least likely
+  const rankOf = (text: string) =>
+    /different ceph cluster/.test(text) ? 0 : /no devices matched/.test(text) ? 3 : /filter/.test(text) ? 2 : 1;
+  return [...Map.groupBy(all, ({ text }) => text)]
+    .sort(([a], [b]) => rankOf(a) - rankOf(b))
+    .map(([text, alike]) => `${[...new Set(alike.map(({ node }) => node))].join(", ")}: ${text}`);
+}

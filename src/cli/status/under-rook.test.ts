@@ -1,0 +1,185 @@
+import { describe, expect, test } from "@jest/globals";
+import { applicationScene, problemsOf } from "../../../test/support/application-scene.ts";
+import { commandsOf, namespace, operatorDeployment, remediesOf, screen } from "../../../test/support/status-scene.ts";
+import { keyOf, objectOf } from "../../../test/support/store-objects.ts";
+import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import { errorFromAnswer } from "../../kube/client/error-from-answer.ts";
+import { Deployment, Job, Pod } from "../../kube/index.ts";
+import { decide } from "./decide.ts";
+import { observe } from "./observe.ts";
+
+/** A cluster under Rook. In `see`, every log has these lines, or fails with this error. */
+async function rookScene() {
+  const scene = await applicationScene();
+  const { kube, world } = scene;
+  await kube.delete(Deployment, keyOf("rook-ceph-operator"));
+  await world.clock.advance(40_000);
+  await kube.create(Deployment, operatorDeployment("Rook"));
+  await world.clock.advance(10_000);
+  const asked: string[] = [];
+  const see = async (log: readonly string[] | Error = [], laterMs = 0) => {
+    const read = (path: string) => (asked.push(path), log instanceof Error ? Promise.reject(log) : Promise.resolve(log.join("\n")));
+    const clock = { now: () => world.clock.now() + laterMs };
+    return decide(await observe({ kube, connector: world.ceph, clock, namespace, reader: { read } }));
+  };
+  const crash = async (labels: Record<string, string>, exitCode: number) => {
+    const matches = ({ metadata }: Pod) => Object.entries(labels).every(([key, value]) => metadata.labels?.[key] === value);
+    world.sim.faults.onStart((pod) => (matches(pod) ? { type: "crash", exitCode, message: "" } : undefined));
+    for (const { metadata } of await kube.list(Pod, { namespace, labels })) await kube.delete(Pod, keyOf(metadata.name));
+    await world.clock.advance(200_000);
+    return kube.list(Pod, { namespace, labels });
+  };
+  const addPrepared = async (lastState: object = {}) => {
+    const metadata = { namespace, name: "prepare-node1", labels: { app: "rook-ceph-osd-prepare" } };
+    const spec = { nodeName: "node1", containers: [{ name: "provision", image: "ceph" }] };
+    const pod = await kube.create(Pod, { apiVersion: "v1", kind: "Pod", metadata, spec });
+    const containerStatuses = [{ name: "provision", state: { terminated: { exitCode: 0 } }, lastState }];
+    await scene.setStatus(Pod, pod, { phase: "Succeeded", containerStatuses });
+  };
+  return { ...scene, asked, see, crash, addPrepared };
+}
+
+const osd2 = { "ceph-osd-id": "2" };
+const key = "AQBmZ2hpamtsbW5vcHFyc3R1dnd4eXoxMjM0NQ==";
+
+describe("under Rook, jackdaw status", () => {
+  test("reads no log of a cluster that is well", async () => {
+    const { see, asked } = await rookScene();
+    expect([(await see()).state, asked]).toEqual(["healthy", []]);
+  });
+
+  test("shows the last words of a crashing daemon from its previous log, without keys", async () => {
+    const { crash, see, asked } = await rookScene();
+    await crash(osd2, 134);
+    const detailOf = async (...log: string[]) => problemsOf(await see(log))[0]?.detail;
+    const dump = [" 1: (main()+0x12) [0x55]", "--- logging levels ---", "   0/ 5 none", "--- end dump of recent events ---"];
+
+    expect(await detailOf("/build/src/osd/OSD.cc: 71: FAILED ceph_assert(ret)", ...dump)).toMatch(
+      /134: OSD.cc: 71: FAILED ceph_assert\(ret\)$/,
+    );
+    expect(await detailOf(`cannot import ${key}`, "+ exit 1")).toMatch(/134: cannot import (?!AQB)/);
+    expect(await detailOf("F0101 10:00:00.000000       1 main.go:9] no socket", "I0101 10:00:00.000000       1 main.go:9] bye")).toMatch(
+      /134: no socket$/,
+    );
+    expect(asked[0]).toMatch(/rook-ceph-osd-2\S+\/log\?container=\w+&previous=true/);
+  });
+
+  test("says that it may not read logs, and goes on without a log that is gone", async () => {
+    const { crash, see } = await rookScene();
+    await crash(osd2, 1);
+    const message = 'pods "x" is forbidden: User "ann" cannot get resource "pods/log" in API group "" in the namespace "rook-ceph"';
+    const refusal = errorFromAnswer("read a log", 403, JSON.stringify({ kind: "Status", code: 403, reason: "Forbidden", message }));
+
+    expect(screen(await see(refusal))).toMatch(/you may not get pods\/log.*Not checked: the errors in the logs/s);
+    expect(screen(await see(errorFromAnswer("read a log", 400, "gone")))).not.toContain("incomplete");
+  });
+
+  test("says that a probe restarts a daemon, although the back-off is the later event", async () => {
+    const { crash, see, tell } = await rookScene();
+    for (const pod of await crash(osd2, 137)) {
+      await tell(pod, "Unhealthy", "Liveness probe failed: no valid command found", { at: 100 });
+      await tell(pod, "BackOff", "Back-off restarting failed container", { at: 200 });
+    }
+
+    expect(screen(await see())).toMatch(/restarted by its failing probe.*no valid command found/s);
+  });
+
+  test("puts full OSDs before the RGW that crashes because of them", async () => {
+    const { world, crash, see } = await rookScene();
+    for (const osd of world.ceph.state()?.osds.values() ?? []) osd.used = 0.96;
+    await crash({ app: "rook-ceph-rgw" }, 1);
+
+    expect(problemsOf(await see())[0]).toMatchObject({
+      code: "OSDsFull",
+      effects: expect.arrayContaining([expect.stringMatching(/^rgw /)]),
+    });
+  });
+
+  test("shows the operator's last error about a bucket claim, and not that about another one", async () => {
+    const { kube, see } = await rookScene();
+    const spec = { storageClassName: "buckets", generateBucketName: "p" };
+    await kube.create(ObjectBucketClaim, objectOf(ObjectBucketClaim, "shop/photos", spec));
+    const error = (name: string, text: string) => `E0416 12:34:06.792933       7 controller.go:199] error syncing 'shop/${name}': ${text}`;
+    const status = await see([error("photos", "cannot create:"), "InvalidLocationConstraint", error("photos-2", "other")], 3_600_000);
+
+    expect(problemsOf(status)).toMatchObject([{ severity: "fault", detail: expect.stringContaining("cannot create: InvalidLocation") }]);
+  });
+
+  test("shows for what the update of a cluster waits", async () => {
+    const { kube, see, timeAt } = await rookScene();
+    const conditions = [{ type: "Progressing", status: "True", reason: "ClusterProgressing", lastTransitionTime: timeAt(0) }];
+    await kube.mergePatch(CephCluster, keyOf(namespace), { status: { phase: "Progressing", conditions } }, { subresource: "status" });
+    const log = ["rook-ceph] OSD 5 is not ok-to-stop", "other] OSD 9 is not ok-to-stop"].map(
+      (text) => `2026-01-01 10:00:00.1 I | op-osd: [${text}`,
+    );
+
+    expect(problemsOf(await see(log, 3_600_000))).toMatchObject([{ severity: "fault", detail: expect.stringContaining("OSD 5 is not") }]);
+  });
+
+  test("shows where a prepare Pod hangs", async () => {
+    const { kube, setStatus, see } = await rookScene();
+    await kube.mergePatch(CephCluster, keyOf(namespace), { status: { phase: "Progressing" } }, { subresource: "status" });
+    const metadata = { namespace, name: "hung", labels: { app: "rook-ceph-osd-prepare", "job-name": "hung" } };
+    const spec = { restartPolicy: "OnFailure" as const, containers: [{ name: "provision", image: "ceph" }] };
+    await kube.create(Job, { apiVersion: "batch/v1", kind: "Job", metadata, spec: { template: { spec } } });
+    await setStatus(Pod, await kube.create(Pod, { apiVersion: "v1", kind: "Pod", metadata, spec }), { phase: "Running" });
+
+    expect(problemsOf(await see(["Running command: lvs"], 3_600_000))[0]?.detail).toMatch(/Pod hung has run .* Running command: lvs$/);
+  });
+
+  test("finds a bucket claim whose class does not exist", async () => {
+    const { kube, see } = await rookScene();
+    const spec = { storageClassName: "rook-ceph-bucket", generateBucketName: "p" };
+    await kube.create(ObjectBucketClaim, objectOf(ObjectBucketClaim, "shop/photos", spec));
+
+    expect(problemsOf(await see())).toMatchObject([{ severity: "fault", detail: "StorageClass rook-ceph-bucket does not exist" }]);
+  });
+
+  test("says first that there is no OSD, and why each disk was skipped", async () => {
+    const { world, kube, addPrepared, crash, see } = await rookScene();
+    const ids = [0, 1, 2, 3, 4, 5];
+    for (const id of ids) await kube.delete(Deployment, keyOf(`rook-ceph-osd-${id}`));
+    await world.clock.advance(60_000);
+    for (const id of ids) await world.ceph.admin().command({ prefix: "osd purge-actual", id, yes_i_really_mean_it: true });
+    await crash({ app: "rook-ceph-rgw" }, 1);
+    await addPrepared();
+    const reasons = ['"sda1" with mountpoint "boot"', '"sdb" because it contains a filesystem "ext4"'];
+    const status = await see(reasons.map((text) => `2026-01-01 10:00:00.1 I | cephosd: skipping device ${text}`));
+
+    expect(problemsOf(status)[0]).toMatchObject({
+      summary: "Ceph has no OSD",
+      evidence: [`node1, node2, node3: skipping device ${reasons[1]}`],
+    });
+    expect(remediesOf(status)).not.toContain("osd_pool_default_size");
+  });
+
+  test("finds an OSD whose preparation was killed", async () => {
+    const { world, addPrepared, see } = await rookScene();
+    await world.ceph.admin().command({ prefix: "osd new", uuid: "11111111-2222-4333-8444-555555555555" });
+    await addPrepared({ terminated: { exitCode: 137, reason: "OOMKilled" } });
+
+    expect(problemsOf(await see())).toMatchObject([
+      { severity: "fault", code: "OSDsMissing", evidence: [expect.stringContaining("OOMKilled")] },
+    ]);
+  });
+
+  test("offers the way back for a deleted pool with data, and warns of the loss", async () => {
+    const { kube, see } = await rookScene();
+    await kube.delete(CephBlockPool, keyOf("images"));
+    const conditions = [{ type: "PoolDeletionIsBlocked", status: "True", reason: "PoolNotEmpty" }];
+    await kube.mergePatch(CephBlockPool, keyOf("images"), { status: { conditions } }, { subresource: "status" });
+
+    expect(remediesOf(await see())).toMatch(/restore-deleted cephblockpools images\n.*lost for good/);
+  });
+
+  test("does not offer to put an OSD back in whose disk is failing", async () => {
+    const { world, see } = await rookScene();
+    await world.ceph.admin().command({ prefix: "osd out", ids: ["2", "3"] });
+    const detail = ["osd.2 is marked out but still has 30 PG(s)"];
+    world.ceph.setHealth("DEVICE_HEALTH_IN_USE", { severity: "HEALTH_WARN", message: "1 daemon(s) expected to fail soon", detail });
+
+    expect(commandsOf(await see()).filter((each) => each.includes("osd in"))).toEqual(["jackdaw tools ceph osd in 3"]);
+  });
+});

@@ -26,7 +26,6 @@ const ofReason: Readonly<Record<string, Expected>> = {
   ...{ DeviceClassMissing: editPool, CrushRootMissing: editPool, NotEnoughDomains: editPool, InvalidSpec: editPool },
   ...{ SecretTaken: ["fault", "edit cephclient"], KeyTypeRefused: ["fault", "edit cephclient"] },
   ...{ UpgradeRefused: describe, NamespaceTaken: describe, DaemonsNotSupported: describe, UserTaken: describe, ClusterIdTaken: describe },
-  ObjectHasDependents: ["fault", "restore-deleted cephblockpools"],
   DataDirTaken: ["fault", "choose another folder"],
   ClusterMissing: ["fault", "jackdaw check"],
   MissingRights: ["fault", "exec deploy/rook-ceph-operator -- rook rights rook-ceph | kubectl apply -f -"],
@@ -77,7 +76,7 @@ const ofCause: Readonly<Record<string, Expected>> = {
   "more chunks than failure domains": ["outage", editPool[1]],
   "a pool whose OSDs are down": ["outage", logs[1]],
   "a pool before Ceph responds": editCluster,
-  "a deleted pool that is not empty": describe,
+  "a deleted pool that is not empty": ["fault", "restore-deleted cephblockpools"],
 };
 
 function firstOf({ problems: [first] }: Status): readonly [severity: string | undefined, remedy: string | undefined] {

@@ -85,7 +85,7 @@ e2e-csi: image ## runs the tests of test/e2e/csi, the quick start and mounted vo
 	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns=test/e2e/csi/$(T)
 
 .PHONY: e2e-rook
-e2e-rook: dist/main.mjs cluster ## recovers a cluster under the real operator of Rook, whose manifests and image are in the folder ROOK=…
+e2e-rook: image ## recovers a cluster under the real operator of Rook, whose manifests and image are in the folder ROOK=…
 	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
 	  --testPathIgnorePatterns=/node_modules/ --testPathPatterns=test/e2e/long/recover-under-rook
 

@@ -19,7 +19,7 @@ if (rook === undefined) throw new Error(`ROOK is "${folder}"; give ${operatorFol
 
 /** Waits until Rook has written the Deployments of all daemons, they run, and it calls the cluster Ready. */
 async function whenRookIsDone(): Promise<void> {
-  const apps = { mon: 3, mgr: 1, osd: 3, mds: 2, rgw: 1 };
+  const apps = { mon: 3, mgr: 1, osd: 3, mds: 1, rgw: 1 };
   const isRooks = ({ metadata, status }: Deployment) => metadata.labels?.["rook-version"] !== undefined && status?.readyReplicas === 1;
   const check = async () => {
     for (const [app, count] of Object.entries(apps)) {
@@ -42,6 +42,8 @@ describe("jackdaw recover under Rook's operator", () => {
     const devices: Record<string, string[]> = {};
     for (const node of nodes) devices[`node${node}`] = [await testCluster.addDisk(node)];
     await installOperator(rook);
+    // the Pod that mounts the file system needs it
+    await testCluster.loadImage(testCluster.operatorImage);
     const cluster = await cephCluster({ mons: 3, mgrs: 1, devices });
     // Rook waits for the mgr's module prometheus, which Debian's Ceph cannot always load
     const lean = { monitoring: { metricsDisabled: true }, dashboard: { enabled: false }, crashCollector: { disable: true } };

@@ -140,7 +140,7 @@ describe("the plan to delete a cluster", () => {
       },
       {
         waiting: [
-          "the operator retries a: its Pod is crash-looping (since 12:04:31Z): exit code 1: could not clean: /dev/sdb is in use by another process of the node; /dev/sdc cannot be opened: No such device; see kubectl logs -n rook-ceph cleaner --previous",
+          "the operator retries a: its Pod is crash-looping (since 12:04:31Z): exit code 1: could not clean: /dev/sdb is in use by another process of the node; /dev/sdc cannot be opened: No such device; see kubectl logs -n rook-ceph cleaner -c host-cleanup --previous",
         ],
       },
     ],

@@ -17,6 +17,7 @@ import {
   KubeError,
   Namespace,
   Node,
+  Pod,
   ServiceAccount,
   silentLogger,
   systemClock,
@@ -32,7 +33,8 @@ import { type Installation, observeInstallation } from "./observe.ts";
 
 const namespace = "rook-ceph";
 const operator = parseAllDocuments(readFileSync("manifests/operator.yaml", "utf8"))[1]?.toJS() as Deployment;
-const manifests = { cluster: readFileSync("manifests/cluster.yaml", "utf8"), common: readFileSync("manifests/common.yaml", "utf8") };
+const read = (name: string) => readFileSync(`manifests/${name}.yaml`, "utf8");
+const manifests = { cluster: read("cluster"), common: read("common"), csi: read("csi") };
 const nodeOf = (n: number) => newNode(`node${n}`, { address: `10.0.0.${n}`, disks: "" });
 const closers: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -126,6 +128,24 @@ describe("the check of an installation", () => {
         expect.stringContaining("warning: Jackdaw's CRDs would drop spec.tenant of CephObjectStoreUser rook-ceph/ann"),
       ]),
     );
+  });
+
+  test("warns of a newer ceph-csi-operator or driver until the operator is installed", async () => {
+    const { store, observe, install } = await kubernetes();
+    const images = [
+      "mirror:5000/ceph-csi-operator:v1.10.0",
+      "quay.io/cephcsi/cephcsi:v3.100.0@sha256:12",
+      "cephcsi:v3.9.0",
+      "other:v9.0.0",
+    ];
+    const containers = images.map((image, index) => ({ name: `c${index}`, image }));
+    store.create(Pod, { apiVersion: "v1", kind: "Pod", metadata: { namespace, name: "csi" }, spec: { containers } });
+    const newer = async () => checkInstallation(await observe()).filter(({ message }) => message.includes("--no-csi"));
+    const message = expect.stringMatching(/^Pods run ceph-csi-operator:v1.10.0\W+(and )?cephcsi:v3.100.0, newer than/);
+
+    expect(await newer()).toMatchObject([{ name: "drivers", result: "warning", message }]);
+    await install();
+    expect(await newer()).toMatchObject([{ result: "ok", message }]);
   });
 
   test("names the rights, service accounts and CRDs that the operator lacks", async () => {

@@ -10,7 +10,7 @@ import { type CustomResourceDefinition, type Node, namespaceOf } from "../../kub
 import { fieldsOf } from "../../simkube/index.ts";
 import { saySome } from "../../text.ts";
 import { isJackdaw } from "../connect.ts";
-import { newerRookWarning } from "../plan/newer-rook.ts";
+import { newerCsiWarning, newerRookWarning } from "../plan/newer-rook.ts";
 import type { Installation, Seen } from "./observe.ts";
 
 /** One line of `jackdaw check`. A check may have several. */
@@ -120,14 +120,22 @@ function crds(seen: Installation): readonly Verdict[] {
     deleted.length > 0 && failed(`${say(deleted)} are being deleted; remove no finalizer, and read docs/disasters.md`),
     missing.length > 0 && (isInstalled ? failed : warning)(`${say(missing)} are missing`, remedy),
     other.length > 0 && warning(`${say(other)} lack fields or columns: they are Rook's, or those of another release`, remedy),
-    ...("failure" in seen.dropped
-      ? [{ result: "unknown", message: `stored objects may have fields that Jackdaw's CRDs lack: ${seen.dropped.failure}` } as const]
-      : seen.dropped.value.map((message) => warning(message))),
+    ...droppedFields(seen),
   ];
   return orOk(
     problems.filter((each) => each !== false),
     `all ${all.length} have the fields of this release`,
   );
+}
+
+function droppedFields({ dropped }: Installation): Verdict[] {
+  const unknown = (why: string): Verdict => ({
+    result: "unknown",
+    message: `stored objects may have fields that Jackdaw's CRDs lack: ${why}`,
+  });
+  if ("failure" in dropped) return [unknown(dropped.failure)];
+  const { warnings, unseen } = dropped.value;
+  return [...warnings.map((message) => warning(message)), ...(unseen.length > 0 ? [unknown(`you may not list ${saySome(unseen)}`)] : [])];
 }
 
 /** The fields and columns of a CRD as nested keys, without what the API server may spell differently. */
@@ -207,6 +215,9 @@ function drivers(seen: Installation): readonly Verdict[] {
     if (count === 0) return failed(`${name} runs on no node; check ceph-csi-operator and its Pods`, `kubectl -n ${namespace} get pods`);
     return ok(`${name} runs on ${count} of ${all.length} nodes`);
   });
+  const newer = "value" in seen.pods ? newerCsiWarning(seen.pods.value, seen.csiManifest) : undefined;
+  // next to the installed operator, newer drivers are the user's choice
+  if (newer !== undefined) verdicts.push("value" in seen.operators && hasOperator(seen) ? ok(newer) : warning(newer));
   if (verdicts.length + ofClasses.length > 0) return [...ofClasses, ...verdicts];
   const isDue = hasOperator(seen) || need(seen.clusters).length > 0;
   return [

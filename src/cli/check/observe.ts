@@ -27,7 +27,7 @@ import { namespaceObjects } from "../../rights.ts";
 import { fieldsOf } from "../../simkube/index.ts";
 import { parseJson } from "../../text.ts";
 import { isJackdaw, operatorName } from "../connect.ts";
-import { droppedFieldWarnings } from "../plan/newer-rook.ts";
+import { type DroppedFields, droppedFields } from "../plan/newer-rook.ts";
 import { type Access, installerAccess, operatorAccess, refusedOf } from "./access.ts";
 
 /** An answer of Kubernetes, or why there is none. */
@@ -58,11 +58,13 @@ export interface Installation {
   readonly namespace: string;
   /** That of manifests/cluster.yaml. */
   readonly example: CephCluster;
+  /** The text of manifests/csi.yaml. */
+  readonly csiManifest: string;
   /** Jackdaw's and Rook's, in all namespaces. */
   readonly operators: Seen<readonly Stored<Deployment>[]>;
   readonly crds: Seen<readonly { readonly wanted: CustomResourceDefinition; readonly found: CustomResourceDefinition | undefined }[]>;
   /** The warnings about stored fields that the CRDs of this release lack; none once its operator is installed. */
-  readonly dropped: Seen<readonly string[]>;
+  readonly dropped: Seen<DroppedFields>;
   readonly clusters: Seen<readonly Stored<CephCluster>[]>;
   readonly rights: Seen<Rights>;
   readonly admissions: Seen<readonly Admission[]>;
@@ -81,7 +83,7 @@ interface Sources {
   readonly kube: Kube;
   readonly reader: Pick<TextReader, "read">;
   /** The texts of these files in manifests/. */
-  readonly manifests: Readonly<Record<"cluster" | "common", string>>;
+  readonly manifests: Readonly<Record<"cluster" | "common" | "csi", string>>;
 }
 
 /**
@@ -104,7 +106,7 @@ export async function observeInstallation({ kube: client, reader, manifests }: S
   const snapshots = { name: "volumesnapshots.snapshot.storage.k8s.io" };
   const [crds, dropped, rights, admissions, nodes, pods, drivers, classes, hasSnapshotKinds] = await Promise.all([
     see(crdsOf(kube)),
-    operator === undefined ? see(droppedFieldWarnings(kube)) : { value: [] },
+    operator === undefined ? see(droppedFields(kube)) : { value: { warnings: [], unseen: [] } },
     "failure" in operators
       ? operators
       : see<Rights>(operator === undefined ? usersRights(kube, given) : operatorsRights(kube, operator, homes, manifests.common)),
@@ -121,6 +123,7 @@ export async function observeInstallation({ kube: client, reader, manifests }: S
     version,
     namespace,
     example,
+    csiManifest: manifests.csi,
     operators,
     crds,
     dropped,

@@ -22,6 +22,7 @@ import { CephError } from "../../ceph/ceph-error.ts";
 import { isMutation } from "../../ceph/is-mutation.ts";
 import { CephConnection } from "../../csi/configure/ceph-connection.ts";
 import { ServiceMonitor } from "../../kinds/ceph-cluster/metrics/service-monitor.ts";
+import { KubeError, type KubeReader } from "../../kube/index.ts";
 import { ConfigMap, Deployment, PersistentVolumeClaim, Pod, Secret } from "../../kube/kinds.ts";
 import type { Kind } from "../../kube/object.ts";
 import { explainPlan } from "./explain.ts";
@@ -162,6 +163,23 @@ describe("a plan", () => {
     expect((await plan()).warnings).toEqual([
       ...warnings,
       "Jackdaw's CRDs would drop spec.tenant of CephObjectStoreUser rook-ceph/ann; remove the field first, or stay with Rook",
+    ]);
+  });
+
+  test.each([
+    [undefined, "objectbuckets", "so the plan has not looked at objectbuckets"],
+    [namespace, "objectbuckets", "so the plan has not looked at objectbuckets"],
+    [namespace, "cephobjectstoreusers", "so the plan has not looked at cephobjectstoreusers outside namespace rook-ceph"],
+  ])("for namespace %s goes on if the user may not list all %s", async (only, refused, words) => {
+    storeNewerFields(world.user, namespace);
+    const list: KubeReader["list"] = (kind, selection) =>
+      kind.plural === refused && (refused === "objectbuckets" || selection?.namespace === undefined)
+        ? Promise.reject(new KubeError("forbidden", "refused"))
+        : world.kube.list(kind, selection);
+
+    expect((await planIn(world, { namespace: only, kube: { ...world.kube, list } })).warnings).toEqual([
+      expect.stringContaining("would drop spec.tenant"),
+      expect.stringContaining(`${words};`),
     ]);
   });
 

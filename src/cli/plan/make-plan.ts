@@ -43,7 +43,7 @@ import {
 } from "../../simkube/index.ts";
 import { clusterWarnings } from "./cluster-warnings.ts";
 import { type FieldChange, fieldChanges } from "./field-changes.ts";
-import { droppedFieldWarnings } from "./newer-rook.ts";
+import { droppedFields, droppedFieldWarnings } from "./newer-rook.ts";
 import { createPlanningCeph, hidden } from "./planning-ceph.ts";
 import { readOnce } from "./read-once.ts";
 import { type Restart, restartPods } from "./restart-pods.ts";
@@ -137,7 +137,7 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
   const running = await reachClusters(dependencies, onProgress);
   const warnings = [
     ...(await clusterWarnings(dependencies.kube, options)),
-    ...(await droppedFieldWarnings(options.kube, options.namespace)),
+    ...droppedFieldWarnings(await droppedFields(options.kube, options.namespace)),
   ];
   const restarts: Restart[] = [];
   for (let round = 0, seen = -1; round < mostRounds && seen !== store.version() + ceph.commands().length; round += 1) {

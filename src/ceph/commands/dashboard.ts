@@ -25,6 +25,19 @@ export async function setDashboardPem(ceph: Ceph, part: keyof DashboardCertifica
   await ceph.command({ prefix: "config-key set", key: `mgr/dashboard/${part}` }, { input: pem });
 }
 
+/** Rook keeps the same record. */
+const secretNameKey = "rook/dashboard/sslCertificateRef";
+
+/** The name of the Secret from which the certificate came; empty for one that is self-signed, or that a user has given to Ceph. */
+export async function getDashboardSecretName(ceph: Ceph): Promise<string> {
+  return (await unlessAbsent(ceph.command<string>({ prefix: "config-key get", key: secretNameKey, format: "plain" }))) ?? "";
+}
+
+/** Rook, too, takes an empty name as none. */
+export async function setDashboardSecretName(ceph: Ceph, name: string): Promise<void> {
+  await ceph.command({ prefix: "config-key set", key: secretNameKey }, { input: name });
+}
+
 /** `dashboard ac-user-show`: whether the user exists. */
 export async function hasDashboardUser(ceph: Ceph, username: string): Promise<boolean> {
   return (await failureOf(ask(ceph, { prefix: "dashboard ac-user-show", username }), "ENOENT")) === undefined;

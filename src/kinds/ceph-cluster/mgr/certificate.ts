@@ -3,7 +3,9 @@ import {
   createDashboardCertificate,
   type DashboardCertificate,
   getDashboardPem,
+  getDashboardSecretName,
   setDashboardPem,
+  setDashboardSecretName,
 } from "../../../ceph/commands/dashboard.ts";
 import { disableMgrModule } from "../../../ceph/commands/mgr.ts";
 import { Secret, secretText } from "../../../kube/index.ts";
@@ -11,9 +13,6 @@ import { isKeyPair } from "../../../reconcile/read-secrets.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
 import { type CertificateFlaw, sayCertificateFlaw } from "./explain.ts";
-
-/** Ends a certificate that comes from a Secret, which tells it from one that a user has given to Ceph. Readers of PEM skip it. */
-const mark = "# from the Secret in dashboard.sslCertificateRef";
 
 /** What the spec asks of the dashboard's certificate. Without a `pair`, any certificate will do. */
 export interface WantedCertificate {
@@ -34,7 +33,7 @@ export async function wantedCertificate({ context: { namespace, spec } }: World,
   if (!isKeyPair(crt, key)) return unusable("noPair");
   // the module checks the key with a function that knows only RSA
   if (createPrivateKey(key).asymmetricKeyType !== "rsa") return unusable("notRsa");
-  return { pair: { crt: `${crt.trim()}\n${mark}\n`, key }, remarks: [] };
+  return { pair: { crt, key }, remarks: [] };
 }
 
 /**
@@ -42,16 +41,23 @@ export async function wantedCertificate({ context: { namespace, spec } }: World,
  * disabled the module, which the next pass enables. That comes before the change, so no interruption leaves the module with the old one.
  */
 export async function ensureCertificate({ context }: World, { ceph, signal }: Act, { pair }: WantedCertificate): Promise<boolean> {
-  const found = await getDashboardPem(ceph, "crt");
-  if (pair === undefined && found === "") await createDashboardCertificate(ceph, { signal });
-  const isCurrent =
-    pair === undefined
-      ? context.spec.dashboard.sslCertificateRef !== "" || !found.endsWith(mark)
-      : found === pair.crt.trim() && (await getDashboardPem(ceph, "key")) === pair.key.trim();
-  if (isCurrent) return true;
+  const name = context.spec.dashboard.sslCertificateRef;
+  const [found, source] = [await getDashboardPem(ceph, "crt"), await getDashboardSecretName(ceph)];
+  if (name === "" && source !== "") {
+    await disableMgrModule(ceph, "dashboard");
+    await setDashboardPem(ceph, "crt", "");
+    await setDashboardSecretName(ceph, "");
+    return false;
+  }
+  if (pair === undefined) {
+    if (found === "") await createDashboardCertificate(ceph, { signal });
+    return true;
+  }
+  // the name comes first, so that a later pass replaces a pair that is incomplete
+  if (source !== name) await setDashboardSecretName(ceph, name);
+  if (found === pair.crt.trim() && (await getDashboardPem(ceph, "key")) === pair.key.trim()) return true;
   await disableMgrModule(ceph, "dashboard");
-  // the mark comes first, so that a later pass replaces a pair that is incomplete
-  await setDashboardPem(ceph, "crt", pair?.crt ?? "");
-  if (pair !== undefined) await setDashboardPem(ceph, "key", pair.key);
+  await setDashboardPem(ceph, "crt", pair.crt);
+  await setDashboardPem(ceph, "key", pair.key);
   return false;
 }

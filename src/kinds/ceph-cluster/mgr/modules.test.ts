@@ -165,7 +165,7 @@ describe("the certificate of the dashboard", () => {
     const replacing = ["mgr module disable", "config-key set", "config-key set", "mgr module enable"];
 
     await setSecret(first.cert, first.private);
-    expect(await setSpec({ sslCertificateRef: "tls" })).toEqual(replacing);
+    expect(await setSpec({ sslCertificateRef: "tls" })).toEqual(["config-key set", ...replacing]);
     expect(stored()).toEqual([expect.stringContaining(first.cert.trim()), first.private]);
     expect(await setSecret(second.cert, second.private)).toEqual(replacing);
     expect(stored()).toEqual([expect.stringContaining(second.cert.trim()), second.private]);
@@ -174,6 +174,18 @@ describe("the certificate of the dashboard", () => {
     expect([await setSpec({}), stored()[1]]).toEqual([replacing, second.private]);
     await setSpec({ sslCertificateRef: null });
     expect(stored()).toEqual(["simulated", "simulated"]);
+  });
+
+  test("that Rook has taken from the Secret stays as it is, and goes with the field", async () => {
+    const { world, stored, setSpec, setSecret } = await createScene();
+    const pair = await pairOf("rsa");
+    await setSecret(pair.cert, pair.private);
+    const rooks = { "mgr/dashboard/crt": pair.cert, "mgr/dashboard/key": pair.private, "rook/dashboard/sslCertificateRef": "tls" };
+    for (const [name, value] of Object.entries(rooks)) world.ceph.state()?.configKeys.set(name, value);
+
+    expect(await setSpec({ sslCertificateRef: "tls" })).toEqual([]);
+    await setSpec({ sslCertificateRef: null });
+    expect([stored(), world.ceph.state()?.configKeys.get("rook/dashboard/sslCertificateRef")]).toEqual([["simulated", "simulated"], ""]);
   });
 
   test("stays while the Secret cannot be used, and the Ready cluster says why", async () => {

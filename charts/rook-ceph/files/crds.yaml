@@ -7545,7 +7545,7 @@ spec:
                         format: date-time
                 info:
                   type: object
-                  description: "`secretName` is the Secret that contains the keys, and `defaultPlacement` the placement of the user, if it has one."
+                  description: "`secretName` is the Secret that contains the keys; `defaultPlacement` and `defaultStorageClass` are the user's, if it has them."
                   nullable: true
                   additionalProperties:
                     type: string

@@ -105,7 +105,9 @@ export const storeUserSpec = z
 export const storeUserStatus = z
   .object({
     ...childStatusFields,
-    info: textMap("`secretName` is the Secret that contains the keys, and `defaultPlacement` the placement of the user, if it has one."),
+    info: textMap(
+      "`secretName` is the Secret that contains the keys; `defaultPlacement` and `defaultStorageClass` are the user's, if it has them.",
+    ),
     keys: z
       .array(
         z.object({

@@ -9,7 +9,7 @@ import { isDnsSubdomain, Secret } from "../../kube/index.ts";
 import type { HoldingSteps, OwnStatus } from "../../reconcile/child-work.ts";
 import { hasFinalizer } from "../../reconcile/deletion/finalizer.ts";
 import { gate, nothing } from "../../reconcile/deletion/gate.ts";
-import { handOut } from "../../reconcile/hand-out.ts";
+import { findHandout, handOut } from "../../reconcile/hand-out.ts";
 import { blocked, done, notYet, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult } from "../../reconcile/pass/steps.ts";
@@ -62,7 +62,6 @@ export async function reconcileStoreUser(world: World, act: Act, { run, hold }: 
   );
   if (user === undefined) return {};
   await run("capabilities", () => orRefused(() => ensureCapabilities(world, act, gateway, user)));
-  // no keys before that: a bucket in the wrong placement cannot move
   const { found: placed } = await run("placement", () => ensurePlacement(world, act, gateway, user));
   if (placed === undefined) return {};
   const { found: given } = await run("given keys", () => orRefused(() => ensureGivenKeys(world, act, gateway, user)));
@@ -118,23 +117,33 @@ async function ensureCapabilities({ object, name }: World, { ceph }: Act, gatewa
   return { outcome: done };
 }
 
-/** Sets the placement of the spec, and finds the one that the user then has. What the spec leaves out stays. */
+/**
+ * Sets the placement of the spec, and finds the one that the user then has. What the spec leaves out stays. If RGW refuses it, the first keys
+ * wait, because a bucket in the wrong placement cannot move; keys that are in use must stay replaceable.
+ */
 async function ensurePlacement(
-  { object, name }: World,
-  { ceph }: Act,
+  { object, name, namespace }: World,
+  { ceph, live }: Act,
   gateway: Gateway,
   user: RgwUser,
-): Promise<StepResult<{ readonly defaultPlacement?: string }>> {
+): Promise<StepResult<Readonly<Record<string, string>>>> {
+  const infoOf = (defaultPlacement: string | undefined, defaultStorageClass: string | undefined) => ({
+    ...(defaultPlacement && { defaultPlacement }),
+    ...(defaultStorageClass && { defaultStorageClass }),
+  });
+  const present = infoOf(user.default_placement, user.default_storage_class);
   const { defaultPlacement: placement = user.default_placement, defaultStorageClass: storageClass } = object.spec;
-  if (!placement) return { outcome: done, found: {} };
   const hasClass = storageClass === undefined || storageClass === (user.default_storage_class || "STANDARD");
+  if (!placement || (placement === user.default_placement && hasClass)) return { outcome: done, found: present };
   try {
-    if (placement !== user.default_placement || !hasClass) await setUserPlacement(ceph, gateway, name, placement, storageClass);
+    await setUserPlacement(ceph, gateway, name, placement, storageClass);
   } catch (error) {
     if (refusalCode(error) !== "InvalidArgument") throw error;
-    return { outcome: blocked("UserRefused", explainStoreUser({ type: "placeRefused", placement, storageClass }), recheck.repair) };
+    const outcome = blocked("UserRefused", explainStoreUser({ type: "placeRefused", placement, storageClass }), recheck.repair);
+    const { found: secret } = await findHandout(live, Secret, { namespace, name: userSecretOf(object) });
+    return secret === undefined ? { outcome } : { outcome, found: present };
   }
-  return { outcome: done, found: { defaultPlacement: placement } };
+  return { outcome: done, found: infoOf(placement, storageClass) };
 }
 
 /** The keys in `spec.keys`, and the Secrets that contain them. */

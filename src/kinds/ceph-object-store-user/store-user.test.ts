@@ -197,11 +197,23 @@ describe("the placement of a user", () => {
     world.ceph.clearCommands();
     expect([await patch(User, "apps/ann", {}), await patch(User, "apps/ann", { defaultStorageClass: null })]).toEqual([ready, ready]);
     expect([await patch(User, "apps/ann", { defaultPlacement: null }), world.ceph.mutations()]).toEqual([ready, []]);
-    expect((await kube.get(User, keyOf("apps/ann")))?.status?.info).toMatchObject({ defaultPlacement: "fast" });
+    expect((await kube.get(User, keyOf("apps/ann")))?.status?.info).toMatchObject(fast);
     expect([await patch(User, "apps/ann", { defaultPlacement: "default-placement" }), placeOf()]).toEqual([
       ready,
       ["default-placement", ""],
     ]);
+  });
+
+  test("that RGW refuses does not keep the keys of a Secret from being replaced", async () => {
+    const { create, patch, kube, holder } = await createStoreScene();
+    await kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: keyOf("keys"), stringData: { new: "NEW" } });
+    const ref = { name: "keys", key: "new" };
+    await create(User, "ann", spec);
+
+    expect(await patch(User, "ann", { defaultPlacement: "lost", keys: [{ accessKeyRef: ref, secretKeyRef: ref }] })).toMatch(
+      /^UserRefused/,
+    );
+    expect(holder(secret)?.keys).toMatchObject([{ access_key: "NEW" }]);
   });
 });
 

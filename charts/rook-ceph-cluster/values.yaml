@@ -91,7 +91,7 @@ cephClusterSpec:
     connections:
       encryption: { enabled: false }
       compression: { enabled: false }
-      # Empty: a cluster that exists keeps its value, and a new one gets false. Argo CD cannot look at the cluster, and takes false.
+      # Empty: false, but a cluster that came from Rook with true keeps it. Argo CD cannot look at the cluster, and takes false.
       requireMsgr2:
   crashCollector:
     disable: false

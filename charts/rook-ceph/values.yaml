@@ -74,7 +74,7 @@ csi:
     nfs: { enabled: false, spec: {} }
   # No effect: the ServiceMonitor selects no Service, because ceph-csi-operator sets no labels on those of the drivers.
   serviceMonitor: { enabled: false, namespace: "", labels: {}, interval: 5s }
-  # A release that has a newer ceph-csi-operator or newer drivers than the default tags keeps them, unless this is true.
+  # A move from Rook keeps a ceph-csi-operator and drivers that are newer than the default tags, unless this is true.
   allowDowngrade: false
   # Images of the drivers.
   cephcsi: { repository: quay.io/cephcsi/cephcsi, tag: v3.17.1 }

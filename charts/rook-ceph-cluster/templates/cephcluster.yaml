@@ -10,24 +10,34 @@
 {{- $spec = set $spec "cephVersion" $version }}
 {{- end }}
 {{- $spec = mergeOverwrite $spec (deepCopy .Values.cephClusterSpec) }}
-{{- /* Rook's chart requires msgr2 by default since 1.21, so values that say nothing must not choose the protocols. */}}
+{{- /* Rook's chart requires msgr2 by default since 1.21. Values that say nothing keep that, but not what earlier values have asked for. */}}
 {{- $network := $spec.network | default dict }}
 {{- $connections := $network.connections | default dict }}
+{{- $mark := "ceph.rook.io/require-msgr2-from" }}
+{{- $source := "values" }}
 {{- if kindIs "invalid" $connections.requireMsgr2 }}
 {{- $live := dict }}
 {{- if .Capabilities.APIVersions.Has "ceph.rook.io/v1/CephCluster" }}
 {{- $live = lookup "ceph.rook.io/v1" "CephCluster" .Release.Namespace (include "cluster.name" .) }}
 {{- end }}
-{{- $isRequired := ((($live.spec).network).connections).requireMsgr2 | default false }}
+{{- /* Earlier releases of this chart set no mark. A cluster did not come from Rook if Jackdaw has set its finalizer. */}}
+{{- $finalizers := dict }}
+{{- range ($live.metadata).managedFields }}
+{{- if hasKey (dig "fieldsV1" "f:metadata" "f:finalizers" dict .) `v:"cephcluster.ceph.rook.io"` }}{{ $_ := set $finalizers .manager true }}{{ end }}
+{{- end }}
+{{- $source = dig "metadata" "annotations" $mark (ternary "values" "rook" (hasKey $finalizers "jackdaw")) $live }}
+{{- $isRequired := and (eq $source "rook") ((($live.spec).network).connections).requireMsgr2 | default false }}
 {{- if or $isRequired $connections }}
 {{- $_ := set $spec "network" (set $network "connections" (set $connections "requireMsgr2" $isRequired)) }}
 {{- end }}
 {{- end }}
+{{- $metadata := deepCopy (.Values.cephClusterMetadata | default dict) }}
+{{- if $connections.requireMsgr2 }}{{ $_ := set $metadata "annotations" (set ($metadata.annotations | default dict) $mark $source) }}{{ end }}
 apiVersion: ceph.rook.io/v1
 kind: CephCluster
 metadata:
   name: {{ include "cluster.name" . | quote }}
   namespace: {{ .Release.Namespace | quote }}
-  {{- include "cluster.marks" .Values.cephClusterMetadata | trim | nindent 2 }}
+  {{- include "cluster.marks" $metadata | trim | nindent 2 }}
 spec:
   {{- toYaml $spec | nindent 2 }}

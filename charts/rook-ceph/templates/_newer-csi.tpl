@@ -6,49 +6,72 @@
 {{- end }}
 
 {{- /*
-The image that the values ask for, `wanted`; but with the tag of the `live` image, if that is newer and the values have only the `default` tag.
-Takes the `root`, too.
+Not empty if the image with this key in a live object came with a move from Rook, and may stay: `list $root $object $key`. An object of this
+chart lists those keys in an annotation. Rook's versions begin with `v`, and its ceph-csi-operator has other labels.
 */}}
-{{- define "operator.withoutDowngrade" }}
-{{- $isUnasked := and (hasSuffix (print ":" .default) .wanted) (not .root.Values.csi.allowDowngrade) }}
-{{- if and $isUnasked (include "operator.isNewer" (list .live .default)) }}
+{{- define "operator.isFromRook" }}
+{{- $live := index . 1 }}
+{{- $labels := dig "metadata" "labels" dict $live }}
+{{- $isOwn := and (eq (get $labels "app.kubernetes.io/part-of") "rook-ceph-operator") (not (hasPrefix "v" (get $labels "app.kubernetes.io/version"))) }}
+{{- $kept := dig "metadata" "annotations" "ceph.rook.io/kept-from-rook" "" $live | splitList "," }}
+{{- if and $live (not (first .).Values.csi.allowDowngrade) (or (not $isOwn) (has (last .) $kept)) }}true{{ end }}
+{{- end }}
+
+{{- /* The `wanted` image with the tag of the `live` one, if that is newer and the values have only the `default` tag; otherwise nothing. */}}
+{{- define "operator.newerImage" }}
+{{- if and (hasSuffix (print ":" .default) .wanted) (include "operator.isNewer" (list .live .default)) }}
 {{- trimSuffix (print ":" .default) .wanted }}{{ regexFind ":[^/]*$" .live }}
-{{- else }}{{ .wanted }}
 {{- end }}
 {{- end }}
 
-{{- /* ceph-csi-operator, as JSON: its `app` and `name`, its `image`, and whether that `isNewer` than the chart's CRDs and permissions. */}}
+{{- /*
+ceph-csi-operator, as JSON: its `app` and `name`, its `image`, whether that `isKept` from Rook, and whether it `isNewer` than the chart's CRDs
+and permissions.
+*/}}
 {{- define "operator.csiOperator" }}
 {{- $values := index .Values "ceph-csi-operator" }}
 {{- $default := (index .defaults "ceph-csi-operator").controllerManager.manager.image }}
 {{- $app := $values.nameOverride | default "ceph-csi-operator" }}
 {{- $name := $values.fullnameOverride | default (ternary .Release.Name (printf "%s-%s" .Release.Name $app) (contains $app .Release.Name)) }}
-{{- $live := "" }}
-{{- range dig "spec" "template" "spec" "containers" list (lookup "apps/v1" "Deployment" .Release.Namespace (print $name "-controller-manager")) }}
-{{- if eq .name "manager" }}{{ $live = .image }}{{ end }}
-{{- end }}
+{{- $live := lookup "apps/v1" "Deployment" .Release.Namespace (print $name "-controller-manager") }}
 {{- $wanted := include "common.image" (list $values.controllerManager.manager.image $default) }}
-{{- $image := include "operator.withoutDowngrade" (dict "root" . "wanted" $wanted "live" $live "default" $default.tag) }}
-{{- dict "app" $app "name" $name "image" $image "isNewer" (not (empty (include "operator.isNewer" (list $image $default.tag)))) | toJson }}
+{{- $kept := "" }}
+{{- range dig "spec" "template" "spec" "containers" list $live }}
+{{- if and (eq .name "manager") (include "operator.isFromRook" (list $ $live .name)) }}
+{{- $kept = include "operator.newerImage" (dict "wanted" $wanted "live" .image "default" $default.tag) }}
+{{- end }}
+{{- end }}
+{{- $image := $kept | default $wanted }}
+{{- $isNewer := not (empty (include "operator.isNewer" (list $image $default.tag))) }}
+{{- dict "app" $app "name" $name "image" $image "isKept" (not (empty $kept)) "isNewer" $isNewer | toJson }}
 {{- end }}
 
-{{- /* The images of the drivers by their keys in the image set, as JSON. One that is missing is ceph-csi-operator's choice. */}}
+{{- /*
+The `images` of the drivers by their keys in the image set, and the keys that are `kept` from Rook, as JSON. An image that is missing is
+ceph-csi-operator's choice.
+*/}}
 {{- define "operator.csiImages" }}
 {{- $live := lookup "v1" "ConfigMap" .Release.Namespace "rook-csi-operator-image-set-configmap" }}
 {{- /* Since 1.21, Rook leaves the choice to ceph-csi-operator, which may know newer images than this chart. */}}
 {{- $mayBeNewer := or (not .Values.csi.installCsiOperator) (include "operator.csiOperator" . | fromJson).isNewer }}
-{{- $keepsChoice := and $live $mayBeNewer (not .Values.csi.allowDowngrade) }}
 {{- $images := dict }}
+{{- $kept := list }}
 {{- range $name, $key := dict "cephcsi" "plugin" "registrar" "registrar" "provisioner" "provisioner" "snapshotter" "snapshotter" "attacher" "attacher" "resizer" "resizer" "csiAddons" "addons" }}
 {{- $given := index $.Values.csi $name }}
+{{- if and $given.repository $given.tag }}
 {{- $default := (index $.defaults.csi $name).tag }}
 {{- $present := get ($live.data | default dict) $key }}
-{{- if and $given.repository $given.tag (or $present (not $keepsChoice) (ne $given.tag $default)) }}
 {{- $wanted := printf "%s:%s" $given.repository $given.tag }}
-{{- $_ := set $images $key (include "operator.withoutDowngrade" (dict "root" $ "wanted" $wanted "live" $present "default" $default)) }}
+{{- $newer := include "operator.newerImage" (dict "wanted" $wanted "live" $present "default" $default) }}
+{{- $isChosen := and (not $present) $mayBeNewer (eq (toString $given.tag) $default) }}
+{{- if and (or $newer $isChosen) (include "operator.isFromRook" (list $ $live $key)) }}
+{{- $kept = append $kept $key }}
+{{- $wanted = $newer }}
+{{- end }}
+{{- with $wanted }}{{ $_ := set $images $key . }}{{ end }}
 {{- end }}
 {{- end }}
-{{- toJson $images }}
+{{- dict "images" $images "kept" $kept | toJson }}
 {{- end }}
 
 {{- /* An object of the cluster as it is, so that Helm does not delete it. */}}

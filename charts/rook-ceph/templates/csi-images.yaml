@@ -1,4 +1,5 @@
 {{- include "common.readValues" . }}
+{{- $set := include "operator.csiImages" . | fromJson }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -6,7 +7,11 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "common.labels" . | nindent 4 }}
+  {{- with $set.kept }}
+  annotations:
+    ceph.rook.io/kept-from-rook: {{ join "," . | quote }}
+  {{- end }}
 data:
-  {{- range $key, $image := include "operator.csiImages" . | fromJson }}
+  {{- range $key, $image := $set.images }}
   {{ $key }}: {{ $image | quote }}
   {{- end }}

@@ -42,6 +42,10 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- merge (dict "control-plane" "controller-manager") $selector (include "common.labels" . | fromYaml) | toYaml | nindent 4 }}
+  {{- if $operator.isKept }}
+  annotations:
+    ceph.rook.io/kept-from-rook: manager
+  {{- end }}
 spec:
   replicas: {{ ternary $defaults.replicas $pod.replicas (kindIs "invalid" $pod.replicas) }}
   selector:

@@ -75,13 +75,43 @@ describe.each(helmVersions)("with Helm %i, a move from a newer Rook", (version) 
       expect(newer).toEqual({ tags: ["v1.1.0", "none", "v4.100.0"], newerCrds: 2, hasNewerRights: true, policies: [manager] });
 
       const values = { crds: { enabled: false } };
-      expect(await helm(["upgrade", ...operatorRelease], values)).toContain("ceph-csi-operator:v1.1.0, which is newer");
+      const notes = await helm(["upgrade", ...operatorRelease], values);
+      expect(notes).toMatch(/ceph-csi-operator:v1.1.0\n[^]*csi-attacher:v4.100.0\n[^]*plugin: [^]*csi.allowDowngrade/);
       expect(await csiOf(bench)).toEqual(newer);
       await helm(["upgrade", ...operatorRelease], { ...values, csi: { attacher: { tag: "v4.1.0" } } });
       expect(await csiOf(bench)).toEqual({ ...newer, tags: ["v1.1.0", "none", "v4.1.0"] });
 
       await helm(["upgrade", ...operatorRelease], { ...values, csi: { allowDowngrade: true } });
       expect(await csiOf(bench)).toEqual({ tags: ["v1.0.4", "v3.17.1", "v4.12.0"], newerCrds: 1, hasNewerRights: false, policies: [] });
+    }));
+
+  test("is the only source of what stays: a value that a user removes has its default again", () =>
+    withHelmBench(version, async ({ helm, kubectl, list }) => {
+      const images = async (values: object) => {
+        await helm(["upgrade", "--install", ...operatorRelease, "--create-namespace"], values);
+        return (await kubectl(["get", `deployment/${manager}`, `configmap/${imageSet}`, "--output=json"])).match(
+          /(?<=[\w-]:)v[\d.]+(?=")/g,
+        );
+      };
+      const pinned = {
+        csi: { cephcsi: { tag: "v3.100.0" }, attacher: { tag: "v4.100.0" }, resizer: { tag: "" } },
+        "ceph-csi-operator": { controllerManager: { manager: { image: { tag: "v1.100.0" } } } },
+      };
+      expect(await images(pinned)).toEqual(expect.arrayContaining(["v1.100.0", "v3.100.0", "v4.100.0"]));
+      expect(await images({ csi: { attacher: { tag: "v4.12.0" } } })).toEqual(
+        expect.arrayContaining(["v1.0.4", "v3.17.1", "v4.12.0", "v2.1.0"]),
+      );
+
+      const requiresMsgr2 = async (connections: object) => {
+        await helm(["upgrade", "--install", ...clusterRelease], { cephClusterSpec: { network: { connections } } });
+        return (await list<CephCluster>("cephclusters"))[namespace]?.spec.network?.connections?.requireMsgr2;
+      };
+      expect([await requiresMsgr2({ requireMsgr2: true }), await requiresMsgr2({})]).toEqual([true, false]);
+      // earlier releases of the chart set no annotation
+      await requiresMsgr2({ requireMsgr2: true });
+      const metadata = { annotations: { "ceph.rook.io/require-msgr2-from": null }, finalizers: ["cephcluster.ceph.rook.io"] };
+      await kubectl(["patch", "cephcluster", namespace, "--type=merge", "--field-manager=jackdaw", "-p", JSON.stringify({ metadata })]);
+      expect(await requiresMsgr2({})).toBe(false);
     }));
 
   test("keeps the protocols of its cluster, and the parameters of its classes", () =>

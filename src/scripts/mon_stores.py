@@ -96,7 +96,10 @@ def osdmap_of(copy: str) -> Json:
 
 
 def osds_in(osdmap: Json) -> list[Json]:
-    return [{"id": osd["osd"], "uuid": osd["uuid"], "isIn": bool(osd["in"]), "isUp": bool(osd["up"])} for osd in osdmap["osds"]]
+    return [
+        {"id": osd["osd"], "uuid": osd["uuid"], "isIn": bool(osd["in"]), "isUp": bool(osd["up"]), "wasUp": osd.get("up_from") != 0}
+        for osd in osdmap["osds"]
+    ]
 
 
 def pools_in(osdmap: Json) -> list[Json]:

@@ -11,6 +11,7 @@ import {
   Deployment,
   type Kube,
   Lease,
+  PersistentVolume,
   PersistentVolumeClaim,
   Pod,
   Secret,
@@ -86,6 +87,7 @@ export async function createRecoveryScene(fsid?: string, isOnClaims = false): Pr
   const world = await createSettledWorld(
     isOnClaims ? { devices: {}, spec: onClaims } : { devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] } },
   );
+  await provisionVolumes(world);
   const secret = await world.kube.get(Secret, { namespace, name: "rook-ceph-mon" });
   const endpoints = await world.kube.get(ConfigMap, { namespace, name: "rook-ceph-mon-endpoints" });
   const mons = Object.fromEntries(parseMonEndpoints(endpoints?.data?.["data"] ?? "").map(({ id, address }) => [id, address]));
@@ -120,8 +122,10 @@ export async function createRecoveryScene(fsid?: string, isOnClaims = false): Pr
       await endQuorum(world, [...nodes.values()]);
       const place = [...hostnames, ...claims].find((each) => pod.endsWith(podName("x", each).slice(1))) ?? "";
       const host = node((await world.kube.get(Pod, { namespace, name: pod }))?.spec?.nodeName ?? "");
+      const guests = (await claimsOfOsdsOn(world, place)).map(node).flatMap(({ areRunning, osds }) => (areRunning === true ? osds : []));
       const request = JSON.parse(stdin.slice(Number(command.at(-1)))) as { action: keyof NodeActions };
-      const answer = async () => JSON.stringify(actionsOn(node(place), host, { ...content, name: "" })[request.action](request as never));
+      const answer = async () =>
+        JSON.stringify(actionsOn(node(place), host, { ...content, name: "" }, guests)[request.action](request as never));
       const what = reads.includes(request.action) ? undefined : `${request.action} on ${place}`;
       return noting(what, async () => ({ stdout: await answer(), stderr: "", exitCode: 0 }));
     };
@@ -132,6 +136,28 @@ export async function createRecoveryScene(fsid?: string, isOnClaims = false): Pr
     );
   };
   return { world, node, monPlaces, osdPlaces, said, writes, run };
+}
+
+/** Gives each claim its PersistentVolume, with the policy that a StorageClass has by default. */
+async function provisionVolumes({ kube }: TestWorld): Promise<void> {
+  for (const { metadata, spec } of await kube.list(PersistentVolumeClaim, { namespace })) {
+    const [name = "", claimRef] = [spec?.volumeName, { namespace, name: metadata.name, uid: metadata.uid }];
+    const source = {
+      csi: { driver: "disks.example.com", volumeHandle: name },
+      capacity: { storage: "10Gi" },
+      accessModes: ["ReadWriteOnce"],
+    };
+    const head = { apiVersion: "v1", kind: "PersistentVolume", metadata: { name } } as const;
+    await kube.create(PersistentVolume, { ...head, spec: { ...source, claimRef, persistentVolumeReclaimPolicy: "Delete" } });
+  }
+}
+
+/** The places of the claims that the Pods of OSDs use on a node. */
+async function claimsOfOsdsOn({ kube }: TestWorld, nodeName: string): Promise<string[]> {
+  const pods = (await kube.list(Pod, { namespace, labels: { app: "rook-ceph-osd" } })).filter(({ spec }) => spec?.nodeName === nodeName);
+  return pods
+    .flatMap(({ spec }) => spec?.volumes ?? [])
+    .flatMap(({ persistentVolumeClaim: claim }) => (claim ? `pvc/${claim.claimName}` : []));
 }
 
 /** While the command sleeps, time passes in the world, and an operator notices the pause. */
@@ -169,8 +195,8 @@ function behindLock(osd: FoundOsd, passphrase: string | undefined, given: string
   return given === undefined ? locked : { ...locked, passphrase: "wrong" };
 }
 
-/** `host` is the node of the Pod. */
-function actionsOn(node: SceneNode, host: SceneNode, content: MonStore): NodeActions {
+/** `host` is the node of the Pod. `guests` are the OSDs of claims that run on a node, which sees their admin sockets. */
+function actionsOn(node: SceneNode, host: SceneNode, content: MonStore, guests: readonly FoundOsd[]): NodeActions {
   const install = ({ name, addresses, recovery }: NewMon) => {
     if (host.stores.some((store) => store.name === name)) throw new Error(`the folder of mon ${name} exists`);
     host.stores.push({ ...content, name, mons: { [name]: parseMonHost(addresses)[0]?.host ?? "" }, preparedBy: recovery });
@@ -193,7 +219,8 @@ function actionsOn(node: SceneNode, host: SceneNode, content: MonStore): NodeAct
         .map((osd) => (node.isLocked === true ? osd : behindLock(osd, node.passphrase, passphrases[osd.uuid])))
         .map(({ epoch, ...osd }) =>
           epoch !== undefined && (node.areRunning === true || osd.fsid === opensOsdsOf) ? { ...osd, epoch } : osd,
-        ),
+        )
+        .concat(guests),
     }),
     keys: ({ store }) => {
       if (!node.stores.some(({ name }) => name === store)) throw new Error(`mon ${store} has no store here`);

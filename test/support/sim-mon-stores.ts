@@ -29,7 +29,7 @@ export function factsOf(state: SimState): Required<Omit<MonStore, "name" | "stat
     osdEpoch: state.osdEpoch,
     createdAt: stamp(state.createdAt),
     changedAt: stamp(state.osdsChangedAt),
-    osds: [...state.osds.values()].map(({ id, uuid, in: isIn, up: isUp }) => ({ id, uuid, isIn, isUp })),
+    osds: [...state.osds.values()].map(({ id, uuid, in: isIn, up: isUp, upFrom }) => ({ id, uuid, isIn, isUp, wasUp: upFrom > 0 })),
     pools: state.pools.map(({ pool_name: name, application_metadata }) => ({ name, ...application_metadata["cephfs"] })),
     isStretched: state.stretch !== undefined,
     saved: { users, configKeys: Object.fromEntries(state.configKeys) },

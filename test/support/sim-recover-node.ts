@@ -21,6 +21,8 @@ interface Sight {
   /** The mons' folders by name, each as `SimFolders` has it. */
   readonly folders: ReadonlyMap<string, { readonly node: string; readonly path: string; readonly fsid: string }>;
   readonly osds: readonly (SimDisk & { readonly content: OsdContent })[];
+  /** The OSDs of claims whose Pods are on the node: it sees the admin sockets of those that run. */
+  readonly guests: readonly OsdContent[];
   readonly version: string;
   /** Whether a process has the store or the disk open. */
   readonly runs: (type: "mon" | "osd", id: string | number, fsid: string) => boolean;
@@ -40,6 +42,12 @@ function sightOf({ sim, disks, folders, ceph, clock }: TestWorld, view: ReturnTy
   const holder = claim ? "volumes" : nodeName;
   const monOf = (path: string) => (claim ? path === ofClaim && claim.mon : path.split(`${dataDir}/mon-`)[1]);
   const reached = claim ? [...volumesOf(pod, { disks, view }).values()] : disks.on(node);
+  const neighbours = claim
+    ? []
+    : typedStore(sim.store)
+        .list(Pod, namespace)
+        .filter(({ spec }) => spec?.nodeName === nodeName);
+  const ofOsds = neighbours.filter(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-osd");
   const version = versionOfImage(image) ?? "";
   return {
     node: nodeName,
@@ -51,6 +59,9 @@ function sightOf({ sim, disks, folders, ceph, clock }: TestWorld, view: ReturnTy
       }),
     ),
     osds: reached.flatMap(({ content, ...disk }) => (content.type === "osd" ? [{ ...disk, content }] : [])),
+    guests: ofOsds
+      .flatMap((each) => [...volumesOf(each, { disks, view }).values()])
+      .flatMap(({ content }) => (content.type === "osd" ? [content] : [])),
     version,
     runs: (type, id, fsid) =>
       daemonPods(view, namespace, type, version).some((each) => each.ready && each.id === `${id}` && each.fsid === fsid),
@@ -68,7 +79,7 @@ const opens = ({ passphrase }: SimDisk, given: readonly string[]) =>
   passphrase === undefined || given.some((each) => btoa(each) === passphrase);
 
 /** An encrypted OSD that does not run counts as locked, as after a reboot. */
-function osdsIn({ osds, runs, clusterOf }: Sight, request: Parameters<NodeActions["osds"]>[0]): ReturnType<NodeActions["osds"]> {
+function osdsIn({ osds, guests, runs, clusterOf }: Sight, request: Parameters<NodeActions["osds"]>[0]): ReturnType<NodeActions["osds"]> {
   const { opensOsdsOf, passphrases, claimPassphrases } = request;
   const verdict = (fits: boolean) => ({ passphrase: fits ? "fits" : "wrong" }) as const;
   const found = osds.flatMap((disk): FoundOsd[] => {
@@ -87,7 +98,10 @@ function osdsIn({ osds, runs, clusterOf }: Sight, request: Parameters<NodeAction
     fsid: locked.content.fsid,
     ...(claimPassphrases.length > 0 && verdict(opens(locked, claimPassphrases))),
   };
-  return { osds: found, encrypted: encrypted ?? null };
+  const running = guests
+    .filter(({ id, fsid, uuid }) => runs("osd", id, fsid) && !found.some((osd) => osd.uuid === uuid))
+    .map(({ id, uuid, fsid }) => ({ id, uuid, fsid, epoch: clusterOf(fsid).osdEpoch }));
+  return { osds: [...found, ...running], encrypted: encrypted ?? null };
 }
 
 /** `maps` carries only the keys of the OSDs, by their ids. */

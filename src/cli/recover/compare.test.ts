@@ -204,3 +204,21 @@ test("a rebuild does not take the maps of a later cluster with the same fsid", a
   scene.node("node3").collected = { osds: [{ id: 2, uuid: "u2", isIn: true, isUp: true }], createdAt: "2026-01-01T00:00:00Z" };
   await expect(scene.run()).rejects.toThrow("which does not know osd.0 on node1, osd.1 on node2;");
 });
+
+describe("mons in quorum that know the OSDs, but have never seen one up", () => {
+  async function createdAt(time: string, wasUp = [false, false, false]): Promise<string> {
+    const scene = await createRecoveryScene();
+    const osds = wasUp.map((each, id) => ({ id, uuid: `u${id}`, isIn: true, isUp: false, wasUp: each }));
+    changeStores(scene, { state: "inQuorum", osds, osdEpoch: 60, createdAt: `${time}:00.000000+0000` });
+    await scene.run();
+    return scene.node("node1").rebuiltFrom ?? "kept";
+  }
+
+  test("are replaced if they are younger than the OSDs", async () => {
+    expect(await createdAt("2025-07-01T00:00")).toBe("u0u1u2");
+  });
+
+  test("stay if a wrong clock can explain that, or one OSD has served them", async () => {
+    expect([await createdAt("2025-01-01T00:30"), await createdAt("2025-07-01T00:00", [true, false, false])]).toEqual(["kept", "kept"]);
+  });
+});

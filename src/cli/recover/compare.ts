@@ -56,6 +56,16 @@ export function eldersOf(map: Pick<MonStore, "osds" | "createdAt">, osds: readon
   return osds.filter((osd) => !knows(map, osd) && Date.parse(osd.createdAt ?? "") < Date.parse(map.createdAt ?? ""));
 }
 
+/** Milliseconds by which the clock of an OSD's node may have been behind that of the mons. */
+const skewMs = 3600_000;
+
+/** A user can tell empty mons the uuids of older OSDs, with `ceph osd new`. Their store has none of the history, so it does not know those. */
+export function withoutHearsay<T extends MonStore>(store: T, osds: readonly FoundOsd[]): T {
+  if (store.osds.some(({ wasUp }) => wasUp !== false)) return store;
+  const older = osds.filter(({ createdAt = "" }) => Date.parse(createdAt) + skewMs < Date.parse(store.createdAt ?? ""));
+  return { ...store, osds: store.osds.filter(({ uuid }) => !older.some((osd) => osd.uuid === uuid)) };
+}
+
 /** An OSD that was down may have missed the later maps. After a shutdown, all were down, and only all together show the last map. */
 function suffice({ osds: mapped }: MonStore, read: readonly FoundOsd[]): boolean {
   const isRead = ({ uuid }: MappedOsd) => read.some((osd) => osd.uuid === uuid);

@@ -1,4 +1,5 @@
-import { names, passphraseName } from "../../kinds/ceph-cluster/for-recovery.ts";
+import { names, type PlacedMon, passphraseName } from "../../kinds/ceph-cluster/for-recovery.ts";
+import { type KubeObject, namespaceOf, type Stored } from "../../kube/index.ts";
 import { type Located, newerThan } from "./compare.ts";
 import { isAtItsAddress, lastMapOf, type Plan, type Refusal, type Survey } from "./decide.ts";
 import type { DamagedStore, FoundOsd, MonStore } from "./node-program.ts";
@@ -93,6 +94,25 @@ const trustAnyway = (mon: string) =>
   `--without keeps no OSD from starting, and one with a newer map DELETES the pools that the store does not know; to give those up, go on with --trust mon.${mon}`;
 
 const oldStoreRisk = "If it is older than the OSDs, they DELETE the pools that it does not know, with their data";
+
+/** The end of a recovery. Rook's operator may stay stopped. */
+export function explainEnd(fsid: string, namespace: string, hasOperator: boolean): string {
+  if (!hasOperator) return `Cluster ${fsid} is recovered, but gets its other daemons only when Rook's operator runs`;
+  return `Cluster ${fsid} is recovered, and the operator starts its daemons; watch it with: kubectl -n ${namespace} get cephcluster -w`;
+}
+
+/** For a namespace without a CephCluster, which the user may have named by mistake. */
+export function explainOthers(clusters: readonly Stored<KubeObject>[]): string[] {
+  const homes = [...new Set(clusters.map(namespaceOf))].join(", ");
+  return homes === "" ? [] : [`The CephClusters are in ${homes}; to recover one of them, do not go on, and give its namespace with -n.`];
+}
+
+/** Undefined if mounted volumes reconnect to the new mon. */
+export function whyMountsStop(plan: Plan, { address }: PlacedMon): Parameters<typeof explainMounts>[0] | undefined {
+  if (plan.type === "rebuild") return "rebuilt";
+  if (plan.type === "restore" && plan.name === plan.store.name) return "unknown";
+  return Object.values(plan.store.mons).includes(address) ? undefined : "moved";
+}
 
 /** For a recovery after which mounted volumes do not reconnect; `nodes` have some attached. */
 export function explainMounts(cause: "rebuilt" | "moved" | "unknown", nodes: readonly string[]): string {

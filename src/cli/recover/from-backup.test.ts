@@ -168,8 +168,6 @@ test("with a mon store, a locked OSD is named before any mon stops, and a backup
 describe("a backup of a cluster on claims", () => {
   test("first brings back the claims with their volumes", async () => {
     const scene = await createRecoveryScene(undefined, true);
-    for (const { spec } of await scene.world.kube.list(PersistentVolumeClaim))
-      await scene.world.kube.create(PersistentVolume, boundVolume(spec?.volumeName?.slice("pvc-".length) ?? "", "none"));
     const backup = await backupOf(scene.world);
     const bindings = async () =>
       (await scene.world.kube.list(PersistentVolumeClaim)).map(({ metadata, spec }) => `${metadata.name} ${spec?.volumeName}`);

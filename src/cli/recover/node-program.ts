@@ -14,6 +14,8 @@ export interface MappedOsd {
   readonly uuid: string;
   readonly isIn: boolean;
   readonly isUp: boolean;
+  /** False if it has never been up in this map or an earlier one. */
+  readonly wasUp?: boolean;
 }
 
 /** What only the mons have, in the form of a backup. */

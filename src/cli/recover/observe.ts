@@ -4,9 +4,10 @@ import { CephFilesystem, dataPoolsOf } from "../../api/ceph-filesystem/ceph-file
 import { daemonIndex } from "../../ceph/daemon-letters.ts";
 import { clusterVolumes, volumesOf } from "../../csi/observe/volumes.ts";
 import { clusterIpOf, knownMons } from "../../daemons/known-mons.ts";
-import { appLabels } from "../../daemons/labels.ts";
+import { appLabels, appOf } from "../../daemons/labels.ts";
 import type { BuildContext } from "../../daemons/pod/context.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
+import { isReady } from "../../daemons/pod/pods.ts";
 import { hostnameOf, isNodeReady } from "../../daemons/pod/schedulable-nodes.ts";
 import {
   apps,
@@ -31,8 +32,11 @@ import {
   secretText,
   VolumeAttachment,
 } from "../../kube/index.ts";
+import { tenantOf } from "../../reconcile/cluster/tenant.ts";
 import type { Backup } from "../backup/format.ts";
 import { savedOf } from "../backup/restore-objects.ts";
+import { claimsIn } from "../deletions.ts";
+import { withoutHearsay } from "./compare.ts";
 import type { DeclaredFilesystem, Survey } from "./decide.ts";
 import type { OnNode } from "./node-program.ts";
 import { claimPlaces, hostnameLabel, type Place } from "./places.ts";
@@ -125,6 +129,13 @@ export async function siteOf(kube: StoredReader, cluster: Stored<CephCluster>, o
   };
 }
 
+/** The site may be that of the backup's CephCluster. Kubernetes would delete objects whose owner has that one's UID. */
+export async function ownedByLiveCluster(kube: StoredReader, { context }: Site): Promise<BuildContext> {
+  const cluster = await tenantOf(kube, context.namespace);
+  if (cluster === undefined) throw new RecoveryError("somebody has deleted the CephCluster meanwhile; run the command again");
+  return { ...context, clusterName: cluster.metadata.name, owner: ownerReference(cluster) };
+}
+
 /** Those of the Pods that Kubernetes cannot stop, each with the way on. Two mons on nodes that are only cut off would go on as a second cluster. */
 export async function unstoppable(kube: StoredReader, pods: readonly Stored<Pod>[]): Promise<string[]> {
   const ready = (await kube.list(Node)).filter(isNodeReady).map(({ metadata }) => metadata.name);
@@ -134,6 +145,25 @@ export async function unstoppable(kube: StoredReader, pods: readonly Stored<Pod>
       ({ metadata, spec }) =>
         `Pod ${metadata.name} may still run on node ${spec?.nodeName}, which is not Ready; power that node off, delete its Node, and run the command again when the Pod is gone`,
     );
+}
+
+/** Why mons with these Pods must not stop: a quorum would show in the places that the command reads, unless `--without` hides most of them. */
+export async function hiddenQuorum(
+  kube: StoredReader,
+  pods: readonly Stored<Pod>[],
+  without: readonly string[],
+): Promise<string | undefined> {
+  const nodes = (await kube.list(Node)).filter(isNodeReady);
+  const mons = pods.filter((pod) => appOf(pod) === apps.mon);
+  const hidden = mons.filter(isReady).filter(({ spec }) => {
+    const node = nodes.find(({ metadata }) => metadata.name === spec?.nodeName);
+    return (
+      node !== undefined && [hostnameOf(node), ...claimsIn(spec).map((name) => `pvc/${name}`)].some((place) => without.includes(place))
+    );
+  });
+  if (2 * hidden.length <= mons.length) return undefined;
+  const ids = hidden.map(({ metadata }) => metadata.labels?.["mon"] ?? metadata.name).sort();
+  return `--without hides mon ${ids.join(", ")}, which run and may be a sound quorum; take their nodes and claims out of --without, or first scale their Deployments to 0`;
 }
 
 /** The default of Ceph's mon_data_avail_crit. */
@@ -167,7 +197,7 @@ export async function survey(kube: StoredReader, onNode: OnNode, site: Site, ope
     others.map(async (each) => (await fsidIn(kube, each.metadata.namespace)) ?? each.status?.ceph?.fsid),
   );
   return {
-    stores: stores.flatMap((store) => ("unreadable" in store ? [] : [store])),
+    stores: stores.flatMap((store) => ("unreadable" in store ? [] : [withoutHearsay(store, osds)])),
     damaged: stores.flatMap((store) => ("unreadable" in store ? [store] : [])),
     osds: [...distinct.values()].sort((a, b) => a.id - b.id),
     folders: [...folders.flatMap((each) => each.folders), ...site.monsOnClaims],

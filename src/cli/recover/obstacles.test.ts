@@ -252,3 +252,14 @@ describe("the command says that mounted volumes do not return", () => {
     expect([hints(kept), hints(moved)]).toEqual([[], [expect.stringMatching(/^The new mon has another address/)]]);
   });
 });
+
+test.each([
+  ["nodes", false],
+  ["claims", true],
+])("--without cannot hide the %s of a quorum", async (_what, isOnClaims) => {
+  const scene = await createRecoveryScene(undefined, isOnClaims);
+  changeStores(scene, { state: "inQuorum" });
+
+  await expect(scene.run({ without: scene.monPlaces })).rejects.toThrow("--without hides mon a, b, c, which run and may be a sound quorum");
+  expect(scene.writes).toEqual([]);
+});

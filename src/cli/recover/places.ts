@@ -2,6 +2,7 @@ import { claimIdOf } from "../../api/ceph-cluster/device-sets.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { apps, claimLabels, names } from "../../kinds/ceph-cluster/for-recovery.ts";
 import { PersistentVolumeClaim, Pod, type Stored, type StoredReader } from "../../kube/index.ts";
+import { createAgain } from "../deletions.ts";
 
 /** The label by which a Pod selects its node. */
 export const hostnameLabel = "kubernetes.io/hostname";
@@ -27,7 +28,7 @@ export interface ClaimPlaces {
   readonly known: readonly string[];
   /** The mons that have a claim, also those that the user does without. */
   readonly mons: readonly string[];
-  /** For each mon's claim that no Pod can use: why, and the ways on. */
+  /** For each mon's claim that no Pod can use, and each claim that is being deleted: why, and the ways on. */
   readonly obstacles: readonly string[];
 }
 
@@ -48,6 +49,9 @@ function slotOf({ metadata: { labels = {} }, spec }: Claim): string | undefined 
   return isInSet ? `${labels[claimLabels.set]}/${labels[claimLabels.index]}` : undefined;
 }
 
+/** Whether it is the claim of a mon or an OSD. */
+export const isOfDaemon = (claim: Claim): boolean => (monOf(claim) ?? slotOf(claim)) !== undefined;
+
 /** See claim_devices.py. */
 function viewOf({ metadata: { name, labels = {} } }: Claim): string {
   const isFor = (role: string) =>
@@ -66,7 +70,7 @@ export async function claimPlaces(
   without: readonly string[],
 ): Promise<ClaimPlaces> {
   const all = (await kube.list(PersistentVolumeClaim, { namespace })).sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
-  const claims = all.filter((claim) => (monOf(claim) ?? slotOf(claim)) !== undefined);
+  const claims = all.filter(isOfDaemon);
   const pods = await kube.list(Pod, { namespace });
   const places: Place[] = [];
   const obstacles: string[] = [];
@@ -77,14 +81,15 @@ export async function claimPlaces(
     // most volumes can be attached to only one node
     const nodeName = pods.find((pod) => group.some((claim) => holds(pod, claim)))?.spec?.nodeName;
     const hostname = hostnames.get(nodeName ?? "");
+    const isDeleted = group.some(({ metadata }) => metadata.deletionTimestamp !== undefined);
     const obstacle = [
-      group.some(({ metadata }) => metadata.deletionTimestamp !== undefined) &&
-        "is being deleted; set the reclaim policy of its PersistentVolume to Retain, and bind that to a new claim of the same name",
       group.some(({ status }) => status?.phase !== "Bound") && "is not Bound; restore its PersistentVolume",
       nodeName !== undefined && hostname === undefined && `is in use on node ${nodeName}; power that node off and delete its Node`,
     ].find((why) => why !== false);
     const views = mon === undefined ? group.map(viewOf) : [];
-    if (obstacle === undefined) places.push({ name, hostname, mon, views, claims: group.map(({ metadata }) => metadata.name) });
+    // its node shows an OSD that runs, but no Pod could open it once it has stopped
+    if (isDeleted) obstacles.push(`${name} is being deleted; create it ${createAgain}, or go on with --without ${name}`);
+    else if (obstacle === undefined) places.push({ name, hostname, mon, views, claims: group.map(({ metadata }) => metadata.name) });
     else if (mon !== undefined) obstacles.push(`${name} may have the freshest mon store, but ${obstacle}, or go on with --without ${name}`);
   }
   return { places, obstacles, known: claims.map(placeName), mons: claims.flatMap((claim) => monOf(claim) ?? []) };

@@ -244,7 +244,7 @@ describe("on claims", () => {
 
   test("a mon's claim that is being deleted is refused while its Pod still keeps it", async () => {
     const scene = await onClaims(({ world }) => world.kube.delete(PersistentVolumeClaim, { namespace, name: "rook-ceph-mon-c" }));
-    await expect(scene.run()).rejects.toThrow("is being deleted; set the reclaim policy of its PersistentVolume to Retain");
+    await expect(scene.run()).rejects.toThrow("Kubernetes is deleting claim rook-ceph-mon-c");
   });
 
   test("on the host network, the spec must not ask for claims", async () => {

@@ -1,13 +1,13 @@
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { formatMonHost, monAddressAt } from "../../ceph/mon-host.ts";
 import { names } from "../../daemons/names.ts";
-import type { BuildContext } from "../../daemons/pod/context.ts";
-import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { type PlacedMon } from "../../kinds/ceph-cluster/for-recovery.ts";
 import { ConfigMap, Pod, Secret, type Stored } from "../../kube/index.ts";
 import { backupKey } from "../../reconcile/cluster/recovery.ts";
 import { tenantOf } from "../../reconcile/cluster/tenant.ts";
 import { createMissing, type Missing, missingObjects } from "../backup/restore-objects.ts";
+import { collect } from "./collect.ts";
 import { eldersOf, type Located } from "./compare.ts";
 import {
   decide,
@@ -21,15 +21,19 @@ import {
   storesToSetAside,
   withSeveralRanks,
 } from "./decide.ts";
+import { requireNoDeletion, sparingClaims } from "./deleted.ts";
 import {
   explainClaims,
+  explainEnd,
   explainLost,
   explainMounts,
+  explainOthers,
   explainPlan,
   explainRefusal,
   explainRisks,
   explainRook,
   explainSurvey,
+  whyMountsStop,
 } from "./explain.ts";
 import { foresee } from "./foresee.ts";
 import {
@@ -44,12 +48,21 @@ import {
   savedCluster,
 } from "./from-backup.ts";
 import { appFor, podName, removePods, startPods } from "./node-pods.ts";
-import { type FoundOsd, type NewMon, type NodeActions, type OnNode, onNodeBy } from "./node-program.ts";
-import { declaredFilesystems, nodesWithVolumes, type Site, siteOf, survey, unstoppable } from "./observe.ts";
+import { type NewMon, type OnNode, onNodeBy } from "./node-program.ts";
+import {
+  declaredFilesystems,
+  hiddenQuorum,
+  nodesWithVolumes,
+  ownedByLiveCluster,
+  type Site,
+  siteOf,
+  survey,
+  unstoppable,
+} from "./observe.ts";
 import { becomeOnlyRun } from "./only-run.ts";
 import { operatorRefusal } from "./operator.ts";
 import { checking, RecoveryError, type RecoveryOptions, type RecoveryTools, refusalFor } from "./recovery.ts";
-import { rookFor, startMon, tooFewNodes } from "./rook.ts";
+import { hideFormerClaims, lacksEndpoints, mendEndpoints, rookFor, startMon, tooFewNodes } from "./rook.ts";
 import { savedFor } from "./saved.ts";
 import {
   awaitOperator,
@@ -85,6 +98,7 @@ export async function recover(tools: RecoveryTools, options: RecoveryOptions): P
   const { say } = tools;
   const { namespace, backup, isDryRun } = options;
   if (backup !== undefined) requireFittingFlags(backup, options);
+  await requireNoDeletion(tools.kube, namespace);
   const rook = await rookFor(tools, namespace);
   if (rook !== undefined) say(`The operator of this cluster is Rook's, in namespace ${rook.namespace}.`);
   const cleanUp = () => removePods(tools, namespace, appFor(options));
@@ -94,8 +108,11 @@ export async function recover(tools: RecoveryTools, options: RecoveryOptions): P
     if (!(await isHeld())) throw new RecoveryError("another jackdaw recover has taken over while this one was silent; let that one finish");
     await rook?.requireStopped();
   };
+  const kube = sparingClaims(tools.kube, namespace);
   try {
-    return await recoverAlone(checking({ ...tools, rook }, requireAlone), options, async () => ((await isHeld()) ? cleanUp() : undefined));
+    return await recoverAlone(checking({ ...tools, kube, rook }, requireAlone), options, async () =>
+      (await isHeld()) ? cleanUp() : undefined,
+    );
   } finally {
     // a failure here must not hide the result of the run
     const ofRook = await rook?.explainStop().catch(() => undefined);
@@ -132,7 +149,7 @@ async function recoverAlone(tools: RecoveryTools, options: RecoveryOptions, clea
 async function pauseInAdvance(tools: RecoveryTools, options: RecoveryOptions): Promise<boolean> {
   const { say, confirm, rook } = tools;
   say(`Namespace ${options.namespace} has no CephCluster. The command will make the operator leave the next one alone.`);
-  for (const line of explainRook(rook)) say(line);
+  for (const line of [...explainOthers(await tools.kube.list(CephCluster)), ...explainRook(rook)]) say(line);
   if (options.isDryRun) return true;
   if (!(await confirm())) return false;
   await pause(tools, options);
@@ -158,10 +175,12 @@ async function recoverAt(run: Run): Promise<boolean> {
     for (const line of explainSurvey(found)) say(line);
     plan = await planFor(run, found);
   }
-  if (missing.length + wrong.length === 0 && (await lacksNothing(run, plan, found))) return true;
+  const isUnlisted = plan.type === "identity" && (await lacksEndpoints(run, options.namespace, plan.store));
+  if (missing.length + wrong.length === 0 && !isUnlisted && (await lacksNothing(run, plan, found))) return true;
   const foreseen = await againstFormerMap(run, plan, found, missing);
   propose(run, plan, found);
   for (const line of [...foreseen, ...(await explainMissing(run, missing))]) say(line);
+  if (isUnlisted) say(`ConfigMap ${names.endpoints}, from which Rook knows the mons, will get those of the quorum.`);
   for (const { live } of wrong)
     say(`Secret ${live.metadata.name} does not open its claim, and will get the backup's passphrase, which does.`);
   for (const line of explainRook(run.rook)) say(line);
@@ -172,7 +191,7 @@ async function recoverAt(run: Run): Promise<boolean> {
   try {
     await createMissing(kube, missing);
     for (const secret of wrong) await mendSecret(kube, secret);
-    await recoverPaused({ ...run, site: { ...site, context: await ownedByLiveCluster(run) } }, plan, found, sign);
+    await recoverPaused({ ...run, site: { ...site, context: await ownedByLiveCluster(kube, site) } }, plan, found, sign);
   } catch (error) {
     say(
       `The recovery is not finished${run.rook ? "" : ", and the operator stays paused"}. Run the command again, or see "To give up" in docs/disasters.md.`,
@@ -216,26 +235,13 @@ async function recoverPaused(run: Run, plan: Plan, found: Survey, sign: Stored<C
   await startOsds(kube, namespace);
   await kube.delete(ConfigMap, { namespace, name: names.recovery });
   await rook?.start();
-  say(`Cluster ${plan.fsid} is recovered, and the operator starts its daemons; watch it with: kubectl -n ${namespace} get cephcluster -w`);
+  say(explainEnd(plan.fsid, namespace, (await rook?.explainStop()) === undefined));
   say("If Kubernetes has lost PersistentVolumes or bucket claims, go on with: jackdaw recover volumes, and jackdaw recover buckets");
   if (ofMounts !== undefined) say(ofMounts);
   if (done.type !== "identity") for (const line of explainClaims(site.monsOnClaims)) say(line);
   if (options.without.length > 0) say(`The recovery has left out: ${options.without.join(", ")}`);
   if (done.type === "rebuild")
     for (const line of ["The command could not bring back:", ...explainLost({ store: done.source, backup })]) say(line);
-}
-
-function whyMountsStop(plan: Plan, { address }: PlacedMon): Parameters<typeof explainMounts>[0] | undefined {
-  if (plan.type === "rebuild") return "rebuilt";
-  if (plan.type === "restore" && plan.name === plan.store.name) return "unknown";
-  return Object.values(plan.store.mons).includes(address) ? undefined : "moved";
-}
-
-/** The site may be that of the backup's CephCluster. Kubernetes would delete objects whose owner has that one's UID. */
-async function ownedByLiveCluster({ kube, site: { context } }: Run): Promise<BuildContext> {
-  const cluster = await tenantOf(kube, context.namespace);
-  if (cluster === undefined) throw new RecoveryError("somebody has deleted the CephCluster meanwhile; run the command again");
-  return { ...context, clusterName: cluster.metadata.name, owner: ownerReference(cluster) };
 }
 
 /** With Ceph's defaults, a mon leaves its quorum 10 s after the last answer of the others. */
@@ -295,6 +301,7 @@ async function againstNewMon(run: Run, plan: ReturnType<typeof decide>, { stores
   const pods = await kube.list(Pod, { namespace: options.namespace, labels: { rook_cluster: options.namespace } });
   return [
     ...(await unstoppable(kube, pods.filter(mustStopFor("fsid" in plan ? plan.fsid : fsid, rebuilds)).filter(runs))),
+    await hiddenQuorum(kube, pods.filter(runs), options.without),
     ...withSeveralRanks(declared, options).map(explainRefusal),
     await operatorRefusal(run, site.cluster),
     rook && tooFewNodes(site),
@@ -370,6 +377,7 @@ async function keepMons(run: Run, plan: Exclude<Plan, NewMons>, { stores }: Surv
   // a later mon of that name would start on the store that an interrupted run has prepared, as a second cluster
   const unused = stores.filter(({ name, preparedBy }) => preparedBy === sign.metadata.uid && !(name in plan.store.mons));
   await setAside(run, unused, sign);
+  if (run.rook !== undefined) await mendEndpoints(run, plan.store);
   await writeKeys(run.kube, run.site.context, plan.fsid, await keysOf(run, plan.store));
   return { done: plan };
 }
@@ -396,13 +404,14 @@ async function planAgain(run: Run, confirmed: Plan, found: Survey): Promise<Plan
 async function replaceMons(run: Run, plan: NewMons, found: Survey, sign: Stored<ConfigMap>): Promise<PlacedMon> {
   const { kube, say, site } = run;
   const { fsid } = plan;
+  if (run.rook !== undefined) await hideFormerClaims(kube, site.context.namespace);
   await removeOsds(kube, site.context.namespace, plan.givenUp);
   const mon = await (plan.type === "rebuild" ? rebuild(run, plan, found, sign) : restore(run, plan, sign));
   // this also proves that the new store is whole, and that a mon starts on it, before the old ones move
   const keys = await keysOf(run, { place: plan.type === "rebuild" ? plan.node : run.hostOf(plan.store.place), name: mon.id });
   await setAside(run, storesToSetAside(found, fsid, mon.id), sign);
   say("Writing the endpoints and the identity …");
-  await writeEndpoints(kube, site, mon);
+  await writeEndpoints(kube, site, [mon]);
   await writeKeys(kube, site.context, fsid, keys);
   return mon;
 }
@@ -445,21 +454,4 @@ async function rebuild(run: Run, plan: Extract<Plan, { type: "rebuild" }>, found
   say(`Rebuilding the store for mon ${name} at ${mon.address} on ${node} …`);
   await onNode(node, "rebuild", { ...newMon(mon, sign), fsid, maps: collected.maps, keys, filesystems, saved });
   return mon;
-}
-
-/** Sends one store from place to place, and lets each add the maps and keys of its OSDs. */
-async function collect(
-  { say, onNode, site }: Run,
-  fsid: string,
-  osds: readonly Located<FoundOsd>[],
-): Promise<ReturnType<NodeActions["collect"]>> {
-  const readable = osds.filter(({ epoch }) => epoch !== undefined);
-  let collected: ReturnType<NodeActions["collect"]> | undefined;
-  for (const [place, own] of Map.groupBy(readable, (osd) => osd.place)) {
-    say(`Collecting the maps of the OSDs on ${place} …`);
-    const claimPassphrases = site.claimPassphrases.get(place) ?? [];
-    collected = await onNode(place, "collect", { fsid, claimPassphrases, maps: collected?.maps, uuids: own.map(({ uuid }) => uuid) });
-  }
-  if (collected === undefined) throw refused({ type: "osdsMissing", ids: osds.map(({ id }) => id) });
-  return collected;
 }

@@ -2,7 +2,7 @@ import { describe, expect, jest, test } from "@jest/globals";
 import { letRookWrite } from "../../../test/crash/rook-objects.ts";
 import { changeStores, createRecoveryScene, patchSpec, type RecoveryScene } from "../../../test/support/recovery-scene.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
-import { ConfigMap, Deployment, Lease, Node, Pod, Secret, secretText } from "../../kube/index.ts";
+import { ConfigMap, Deployment, Lease, Node, PersistentVolumeClaim, Pod, Secret, secretText } from "../../kube/index.ts";
 import { typedStore } from "../../simkube/controllers/sim-kinds.ts";
 
 const namespace = "rook-ceph";
@@ -92,6 +92,52 @@ test("a rebuild for mons on claims starts the mon on its node's folder, and give
   const endpoints = await kube.get(ConfigMap, keyOf("rook-ceph-mon-endpoints"));
   expect(JSON.parse(endpoints?.data?.["mapping"] ?? "")).toMatchObject({ node: { d: { Hostname: "node1", zone: "node1" } } });
   expect(await scene.world.names(ConfigMap)).toContain("rook-config-override");
+});
+
+test("the former mons' claims lose the label by which Rook would delete them, also one that is left out", async () => {
+  const scene = await underRook([], [operator()], true);
+  const { kube } = scene.world;
+
+  await scene.run({ without: ["pvc/rook-ceph-mon-a"] });
+
+  expect(await kube.list(PersistentVolumeClaim, { namespace, labels: { app: "rook-ceph-mon" } })).toEqual([]);
+  expect((await scene.world.names(PersistentVolumeClaim)).filter((name) => name.includes("-mon-"))).toHaveLength(3);
+});
+
+test.each([
+  ["are lost", undefined, "2"],
+  ["name the mon of a cluster that Rook has begun", { data: "z=10.96.9.9:6789", maxMonId: "25", mapping: '{"node":{}}' }, "25"],
+])("Rook gets the mons of a sound quorum if the endpoints %s", async (_how, data, maxMonId) => {
+  const scene = await underRook([]);
+  const { kube } = scene.world;
+  changeStores(scene, { state: "inQuorum" });
+  for (const place of scene.osdPlaces) scene.node(place).areRunning = true;
+  const identity = await kube.get(Secret, keyOf("rook-ceph-mon"));
+  await kube.mergePatch(Secret, keyOf("rook-ceph-mon"), { data: { fsid: identity?.data?.["fsid"], "mon-secret": null } });
+  await scene.run();
+  const key = keyOf("rook-ceph-mon-endpoints");
+  const before = (await kube.get(ConfigMap, key))?.data ?? {};
+  await kube.mergePatch(ConfigMap, key, { metadata: { finalizers: null }, data });
+  if (data === undefined) await kube.delete(ConfigMap, key);
+  scene.writes.length = 0;
+
+  await scene.run();
+  await scene.run();
+
+  expect((await kube.get(ConfigMap, key))?.data).toMatchObject({ data: before["data"], mapping: before["mapping"], maxMonId });
+  expect(scene.writes.filter((write) => /delete Deployment|endpoints/.test(write))).toEqual([`apply ConfigMap ${key.name}`]);
+  expect(scene.said.at(-1)).toContain("nothing to recover");
+});
+
+test("a run in the wrong namespace names the right one first, and the next run says how to get Rook started", async () => {
+  const scene = await underRook();
+  const confirm = async () => scene.said.some((line) => line.includes("CephClusters are in rook-ceph;"));
+  await expect(scene.run({ namespace: "default", confirm })).rejects.toThrow("now create the CephCluster");
+
+  await scene.run();
+
+  expect(scene.said.join("\n")).not.toContain("the operator starts its daemons");
+  expect(scene.said.at(-1)).toContain("kubectl -n default delete configmap jackdaw-recovery");
 });
 
 test("the OSDs restart only if the mon has another address", async () => {

@@ -1,8 +1,12 @@
 // Rook's operator ignores the pause, so the command stops it. The field manager of its replicas records that for a later run.
 
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { daemonIndex } from "../../ceph/daemon-letters.ts";
 import { msgr2Port } from "../../ceph/mon-host.ts";
 import { identityOf } from "../../daemons/identity.ts";
+import { byIndex, knownMons } from "../../daemons/known-mons.ts";
 import { appLabels } from "../../daemons/labels.ts";
+import { requestedMonPort } from "../../daemons/msgr2-only.ts";
 import { fieldManager } from "../../daemons/names.ts";
 import { isReady } from "../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
@@ -17,13 +21,27 @@ import {
   zoneOf,
   zonesIn,
 } from "../../kinds/ceph-cluster/for-recovery.ts";
-import { ConfigMap, Deployment, keyOf, Lease, namespaceOf, Pod, Secret, type Stored } from "../../kube/index.ts";
+import {
+  ConfigMap,
+  Deployment,
+  keyOf,
+  Lease,
+  namespaceOf,
+  PersistentVolumeClaim,
+  Pod,
+  Secret,
+  type Stored,
+  type StoredKube,
+} from "../../kube/index.ts";
 import { createMissing } from "../backup/restore-objects.ts";
 import { isJackdaw, operatorName } from "../connect.ts";
-import type { Site } from "./observe.ts";
+import type { Located } from "./compare.ts";
+import { newName, type Survey } from "./decide.ts";
+import type { MonStore, OnNode } from "./node-program.ts";
+import { type Site, survey } from "./observe.ts";
 import { daemonsIn, operatorNamespaceOf } from "./operator.ts";
 import { awaitNo, RecoveryError, type RecoveryTools, type Rook } from "./recovery.ts";
-import { isStoppedByCommand, runs, scale } from "./write.ts";
+import { isStoppedByCommand, runs, scale, writeEndpoints } from "./write.ts";
 
 /**
  * Rook's operator, if it manages the cluster of this namespace.
@@ -88,7 +106,15 @@ function control({ kube, clock, say }: RecoveryTools, found: Stored<Deployment>)
       const waiting = await unfinished();
       if (waiting.length === 0)
         return `Rook's operator is stopped; start it with: kubectl -n ${namespace} scale deploy/${operatorName} --replicas=1`;
-      return `Rook's operator stays stopped; do not start it, and keep GitOps suspended, until the recovery in ${waiting.join(", ")} is finished`;
+      const homes = (await kube.list(CephCluster)).map(namespaceOf);
+      const strays = waiting.filter((each) => !homes.includes(each));
+      return [
+        `Rook's operator stays stopped; do not start it, and keep GitOps suspended, until the recovery in ${waiting.join(", ")} is finished`,
+        ...strays.map(
+          (each) =>
+            `If ${each} was the wrong namespace, run kubectl -n ${each} delete configmap ${names.recovery}, and then this command in the right one`,
+        ),
+      ].join(". ");
     },
   };
 }
@@ -124,4 +150,50 @@ export async function startMon({ kube, clock, say }: RecoveryTools, { context, i
     const pods = await kube.list(Pod, { namespace, labels: { ...appLabels(apps.mon, namespace), mon: mon.id } });
     return pods.some(isReady) ? undefined : `mon ${mon.id} is not ready; see the events and the log of its Pod`;
   });
+}
+
+/** Whether the endpoints differ from the monmap. Rook knows its mons only from them, and would form an empty cluster without them. */
+export async function lacksEndpoints({ kube, rook }: RecoveryTools, namespace: string, { mons }: MonStore): Promise<boolean> {
+  // Jackdaw's operator also knows the mons from their Deployments
+  if (rook === undefined) return false;
+  const listed = knownMons(await kube.get(ConfigMap, { namespace, name: names.endpoints }), [], []);
+  return listed.length !== Object.keys(mons).length || listed.some(({ id, address }) => mons[id] !== address);
+}
+
+/** Makes the endpoints name the mons of a sound store. It looks again, because Rook may have replaced a mon before it stopped. */
+export async function mendEndpoints(
+  run: RecoveryTools & { site: Site; onNode: OnNode },
+  { place, name }: Located<MonStore>,
+): Promise<void> {
+  const { kube, onNode, site } = run;
+  const found = await survey(kube, onNode, site);
+  const store = found.stores.find((each) => each.place === place && each.name === name);
+  if (store === undefined) throw new RecoveryError(`the store of mon ${name} on ${place} cannot be read any more; run the command again`);
+  if (await lacksEndpoints(run, site.context.namespace, store)) await restoreEndpoints(kube, site, found, store);
+}
+
+/** A mon without a Deployment gets the node of its folder. */
+async function restoreEndpoints(kube: StoredKube, site: Site, found: Survey, { fsid, mons }: MonStore): Promise<void> {
+  const { context, nodes, monsOnClaims } = site;
+  const deployed = knownMons(undefined, await daemonsIn(kube, context.namespace), []);
+  const placed = Object.entries(mons).map(([id, address]): PlacedMon => {
+    const own = deployed.find((mon) => mon.id === id && mon.address === address);
+    const stored = found.stores.find((store) => store.fsid === fsid && store.name === id && store.mons[id] === address);
+    const hostname = own?.hostname ?? (monsOnClaims.includes(id) ? undefined : stored?.place);
+    const node = nodes.find((each) => hostnameOf(each) === (hostname ?? site.places.find(({ mon }) => mon === id)?.hostname));
+    const zone = context.spec.mon.zones && zoneOf(zonesIn(context), node);
+    return { id, address, hostname, zone, port: own?.port ?? requestedMonPort(context.spec) };
+  });
+  await writeEndpoints(
+    kube,
+    site,
+    placed.sort((a, b) => byIndex(a.id, b.id)),
+    daemonIndex(newName(found)) - 1,
+  );
+}
+
+/** Rook deletes each claim with the label of mons that has no Deployment. The former stores may have the only passphrases. */
+export async function hideFormerClaims(kube: StoredKube, namespace: string): Promise<void> {
+  for (const claim of await kube.list(PersistentVolumeClaim, { namespace, labels: { app: apps.mon } }))
+    await kube.mergePatch(PersistentVolumeClaim, keyOf(claim), { metadata: { labels: { app: null } } });
 }

@@ -156,11 +156,17 @@ export async function placeMon(
   return { ...mon, address, zone: spec.mon.zones && zoneOf(zonesIn(context), node) };
 }
 
-/** Makes the endpoints name only this mon, also for the OSDs, which start before the operator goes on. */
-export async function writeEndpoints(kube: StoredKube, { context, nodes }: Site, mon: PlacedMon): Promise<void> {
-  const endpoints = endpointsConfigMap(context, [mon], { maxMonId: daemonIndex(mon.id), outOfQuorum: [], nodes });
+/** Makes the endpoints name only these mons, also for the OSDs, which start before the operator goes on. `usedIndex` is that of a former mon. */
+export async function writeEndpoints(
+  kube: StoredKube,
+  { context, nodes }: Site,
+  mons: readonly PlacedMon[],
+  usedIndex = -1,
+): Promise<void> {
+  const maxMonId = Math.max(usedIndex, ...mons.map(({ id }) => daemonIndex(id)));
+  const endpoints = endpointsConfigMap(context, mons, { maxMonId, outOfQuorum: [], nodes });
   await kube.apply(ConfigMap, endpoints, { fieldManager });
-  await kube.apply(Secret, configSecret(context, [mon], { joining: [], exists: true }), { fieldManager });
+  await kube.apply(Secret, configSecret(context, mons, { joining: [], exists: true }), { fieldManager });
 }
 
 /** Whether the Secret has this cluster's fsid and valid keys. */

@@ -23,6 +23,7 @@ import { offer, unsetFlags } from "./health-checks/row.ts";
 import { rowOf } from "./health-checks/table.ts";
 import { helpFirstMons } from "./mon-problems.ts";
 import { isUnready, type Observed } from "./observe.ts";
+import { isRook } from "./operator.ts";
 import { copiesProblems, laggyProblems, peeringProblems, restoresAll } from "./pg-problems.ts";
 import { helpToWait, type Problem, patienceMs, type Severity } from "./problems.ts";
 import { adviseEdit } from "./source.ts";
@@ -102,7 +103,7 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
   if (!ceph.hasMajority || isSilentForOperator) return [noQuorum(seen)];
   const help = [advise("check that the mons are well", command`kubectl logs -l app=${apps.mon}`)];
   const silent = { code: "CephUnreachable", summary: "Ceph does not answer this command", detail: ceph.words, help };
-  return [{ ...silent, severity: isNew(seen) ? "progress" : "fault", follows: ["mon"] }, ...checks];
+  return [{ ...silent, severity: isNew(seen) ? "progress" : "fault", lastResort: helpUnderRook(seen), follows: ["mon"] }, ...checks];
 }
 
 const osdWithId = (id: number): Mentioned => ({ type: "osd", id: String(id) });
@@ -203,6 +204,12 @@ const hasRun = ({ deployments }: Observed) => labelled(deployments, "app", apps.
 const isNew = (seen: Observed) =>
   !hasRun(seen) && seen.deployments.every(({ metadata }) => seen.now - Date.parse(metadata.creationTimestamp) < patienceMs);
 
+/** Rook's mons are ready without a quorum, and do not say that they have met the stores of an earlier cluster. */
+function helpUnderRook(seen: Observed): Advice | undefined {
+  const text = "if mons are lost, or the nodes have an earlier cluster, see how to get it back";
+  return isRook(seen) ? advise(text, command`jackdaw recover --dry-run`) : undefined;
+}
+
 function noQuorum(seen: Observed): Problem {
   const mons = labelled(seen.deployments, "app", apps.mon);
   const ready = `${mons.filter((mon) => !isUnready(mon)).length} of ${mons.length} mons run`;
@@ -212,7 +219,8 @@ function noQuorum(seen: Observed): Problem {
     explains: ["mon"],
     follows: ["mon"],
   };
-  if (!hasRun(seen)) return { ...common, severity: isNew(seen) ? "progress" : "fault", summary: `The mons have no quorum yet: ${ready}` };
+  const first = { summary: `The mons have no quorum yet: ${ready}`, lastResort: helpUnderRook(seen) };
+  if (!hasRun(seen)) return { ...common, ...first, severity: isNew(seen) ? "progress" : "fault" };
   return {
     ...common,
     severity: "outage",
@@ -231,6 +239,8 @@ function faultProblem(seen: Observed, around: Surroundings, status: CephStatus, 
   const hasDownOsds = follows.includes("osd") && fault.osds.length > 0;
   // no OSD can say why it has no such PG
   const lacksOsds = fault.code === "inactive" && fault.osds.length === 0 && /undersized|unknown/.test(fault.first.state);
+  const hasTooFewCopies = fault.code === "inactive" && hasDownOsds && fault.first.state.includes("peered");
+  const lastResort = hasTooFewCopies ? serveFromLastCopy(fault.pools) : undefined;
   const helpWithoutOsds = () =>
     status.osdmap.num_osds === 0 ? (rowOf("TOO_FEW_OSDS")?.remedy(namedBy(seen, around)) ?? []) : [addDomains];
   return {
@@ -240,7 +250,8 @@ function faultProblem(seen: Observed, around: Surroundings, status: CephStatus, 
     summary: what,
     detail: status.osdmap.num_osds === 0 ? "Ceph has no OSD" : uneven?.detail,
     evidence: [...formatLines(around, lines), ...formatPlaces(around, fault.osds.map(osdWithId))],
-    help: lacksOsds ? helpOf(helpWithoutOsds()) : [...help, ...(uneven?.help ?? [])],
+    help: lacksOsds ? helpOf(helpWithoutOsds()) : [...help, ...(uneven?.help ?? []), ...(lastResort ? [lastResort] : [])],
+    lastResort,
     fallback: seen.cluster && adviseEdit(seen.cluster),
     claims: fault.stopsClients ? affected() : [],
     explains: [
@@ -251,6 +262,13 @@ function faultProblem(seen: Observed, around: Surroundings, status: CephStatus, 
     ],
   };
 }
+
+/** A PG that is `peered` has all its data, in fewer copies than `min_size`. */
+const serveFromLastCopy = (pools: readonly string[]) =>
+  advise(
+    "if the OSDs are lost for good, add others, and Ceph copies what is left. Until then, a replicated pool can serve from one copy, whose loss then loses new writes; set min_size back afterwards",
+    ...pools.map((pool) => command`ceph osd pool set ${pool} min_size 1`),
+  );
 
 function severityOfFault(around: Surroundings, status: CephStatus, { code, stopsClients, osds }: Fault): Severity {
   if (stopsClients) return "outage";

@@ -14,6 +14,7 @@ import { daemonTypes } from "../../kinds/index.ts";
 import type { Deployment, Node, Stored } from "../../kube/index.ts";
 import { recoveryWords } from "../../reconcile/cluster/recovery.ts";
 import { operatorName } from "../connect.ts";
+import { isStoppedByCommand } from "../recover/write.ts";
 import { bucketClaims, claimsOnNodes } from "./claims.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { isRook, type OperatorState } from "./operator.ts";
@@ -69,11 +70,13 @@ const typesOf = (daemons: readonly Away[]) => [...new Set(daemons.map(({ type })
 const formatAre = (names: readonly string[]) => `${sayObjects(names)} ${names.length === 1 ? "is" : "are"}`;
 
 /** `jackdaw recover` stops daemons, and the operator then reports nothing. */
-export function recoveryProblems({ recovery }: Observed): Problem[] {
+export function recoveryProblems(seen: Observed): Problem[] {
+  const { recovery } = seen;
   if (recovery === undefined) return [];
   const { what, help } = recoveryWords(recovery);
+  const ofRook = `A recovery began at ${recovery.metadata.creationTimestamp}, and Rook's operator must stay stopped until it ends`;
   const explains = ["recovery", "operator", ...daemonTypes.map(({ type }) => type)];
-  return [{ severity: "progress", code: "Recovering", summary: what, help, explains }];
+  return [{ severity: "progress", code: "Recovering", summary: isRook(seen) ? ofRook : what, help, explains }];
 }
 
 /** One problem for all nodes that are not ready and have daemons or volumes of the cluster. */
@@ -201,12 +204,16 @@ export function outProblems(seen: Observed): Problem[] {
 /** An operator that is down explains every status, because none is current. */
 export function operatorProblems(seen: Observed, state: OperatorState): Problem[] {
   if (state.type !== "down") return [];
+  const deployment = seen.operator?.deployment;
+  // the recovery that it waits for may be in another namespace
+  const helpToResume = [advise("do not start it yourself; this does, once no recovery is unfinished", command`jackdaw recover`)];
   return groupTroubles([{ name: "The operator", trouble: state.trouble }], () => ({
     severity: "fault",
     code: "OperatorDown",
+    ...(deployment !== undefined && isStoppedByCommand(deployment) && { help: helpToResume }),
     fallback: advise("for details", command`kubectl -n ${seen.operatorNamespace} describe pod -l app=${operatorName}`),
     effects: ["Ceph keeps running, but nothing is repaired or changed, and the status of every object is stale"],
     explains: ["operator"],
-    follows: ["operatorNode"],
+    follows: ["operatorNode", "namespace", ...(isRook(seen) ? ["recovery"] : [])],
   }));
 }

@@ -21,9 +21,10 @@ import {
   startingProblems,
   troubleProblems,
 } from "./daemon-problems.ts";
+import { deletionProblems, withholdRemedies } from "./deletion-problems.ts";
 import { driverProblems } from "./driver-problems.ts";
 import { missingOsdProblems } from "./missing-osds.ts";
-import { addressProblems, storeProblems } from "./mon-problems.ts";
+import { addressProblems, emptyMapProblems, storeProblems } from "./mon-problems.ts";
 import { formatTitles, objectProblems } from "./object-problems.ts";
 import { type ObjectState, objectStates } from "./object-states.ts";
 import { isUnready, type Observed } from "./observe.ts";
@@ -112,10 +113,12 @@ function problemsOf(seen: Observed, operator: OperatorState, states: readonly Ob
   const { own = [], hindered = [] } = Object.groupBy(away, ({ needsCeph }) => (needsCeph && follows.length > 0 ? "hindered" : "own"));
   const ofObjects = objectProblems(seen, states, isOperatorDown);
   return [
+    ...deletionProblems(seen.deletions, seen.namespace),
     ...clusterProblems(seen),
     ...recoveryProblems(seen),
     ...nodeProblems(seen, away),
     ...storeProblems(seen, away),
+    ...emptyMapProblems(seen),
     ...addressProblems(seen),
     ...troubleProblems(seen, own),
     ...outProblems(seen),
@@ -141,7 +144,7 @@ function problemsOf(seen: Observed, operator: OperatorState, states: readonly Ob
 export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): Status {
   const [operator, states] = [operatorState(seen), objectStates(seen)];
   const isOperatorDown = operator.type === "down";
-  const problems = groupProblems(problemsOf(seen, operator, states))
+  const problems = groupProblems(withholdRemedies(problemsOf(seen, operator, states), seen.deletions))
     .map((group) => tell(group, { ...access, namespace: seen.namespace }))
     .filter((problem) => concernsSubject(seen, problem));
   const worst = problems[0]?.severity ?? "note";
@@ -184,6 +187,7 @@ function clusterProblems({ cluster, clusters, namespace }: Observed): Problem[] 
       help,
       fallback,
       explains: ["cluster"],
+      follows: ["namespace"],
     },
   ];
 }

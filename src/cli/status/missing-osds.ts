@@ -100,7 +100,7 @@ export function missingOsdProblems({
       evidence: [...pods.flatMap((pod) => failureOf(pod, now)), ...skipped].slice(0, mostShown),
       help: [unborn.length > 0 ? advise(ofUnborn, logs) : help],
       explains: count - unborn.length < 3 ? ["placement", "devices", ...(count === unborn.length ? ["osd", "inactive"] : [])] : [],
-      follows: ["recovery"],
+      follows: ["recovery", "stores"],
     },
   ];
 }

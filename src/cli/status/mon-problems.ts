@@ -36,6 +36,15 @@ export function storeProblems({ ceph, deployments }: Observed, away: readonly { 
   });
 }
 
+/** Rook's mons form an empty cluster with the old fsid if all have lost their stores. */
+export function emptyMapProblems({ ceph, deployments }: Observed): Problem[] {
+  const count = labelled(deployments, "app", apps.osd).filter(({ spec }) => spec?.replicas !== 0).length;
+  if (ceph.type !== "answered" || ceph.health.status.osdmap.num_osds > 0 || count === 0) return [];
+  const summary = `The mons know no OSD, although Kubernetes has ${count}: they may have started without their stores`;
+  const help = [advise("wipe nothing, and see how to get the cluster back", command`jackdaw recover --dry-run`)];
+  return [{ severity: "outage", code: "OSDsUnknown", summary, help, explains: ["osd", "stores", "placement"], follows: ["recovery"] }];
+}
+
 /** Mons on the host network listen on their nodes' addresses, which the monmap contains. */
 export function addressProblems({ ceph, deployments, nodes }: Observed): Problem[] {
   const moved = deployments.filter(isMonDeployment).flatMap((deployment) => {

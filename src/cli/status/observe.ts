@@ -9,6 +9,7 @@ import type { KindDefinition, ManagedObject } from "../../reconcile/kind-definit
 import { type Applications, observeApplications } from "./applications/observe.ts";
 import { observeSnapshots, type VolumeSnapshot } from "./applications/snapshots.ts";
 import { askCeph, type CephAnswer } from "./ask-ceph.ts";
+import { type Deletions, observeDeletions } from "./deletion-problems.ts";
 import { type Gap, type Look, read, type Sources } from "./look.ts";
 import { type MissingOsds, observeMissingOsds } from "./missing-osds.ts";
 import { type Causes, observeCauses } from "./observe-causes.ts";
@@ -32,6 +33,7 @@ export interface Observed extends Seen {
   readonly recovery: Stored<ConfigMap> | undefined;
   readonly csi: CsiObjects;
   readonly causes: Causes;
+  readonly deletions: Deletions;
   readonly applications: Applications;
   readonly missingOsds: MissingOsds | undefined;
   /** Those that are overdue. */
@@ -97,6 +99,7 @@ export async function observe(sources: Sources): Promise<Observed> {
     csi,
     applications,
     ...{ causes, missingOsds, snapshots },
+    deletions: await observeDeletions(look, cluster, daemons.deployments),
     gaps: look.gaps,
   };
 }

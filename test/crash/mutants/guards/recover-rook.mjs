@@ -1,3 +1,5 @@
+import { inFile } from "../in-file.mjs";
+
 const inScene = (file, named) => ({ file: `src/cli/recover/${file}.ts`, test: "src/cli/recover/rook.test.ts", named });
 const rules = { file: "src/cli/recover/decide.ts", test: "src/cli/recover/decide.test.ts" };
 
@@ -157,4 +159,9 @@ export const mutants = [
     find: "|| isStale",
     put: "",
   },
+  ...inFile("src/cli/recover/recover.ts", "src/cli/recover/rook.test.ts", [
+    ["recover-lets-rook-delete-former-claims", "lose the label", "await hideFormerClaims(kube, site.context.namespace);", ";"],
+    ["recover-leaves-rook-without-endpoints", "Rook gets the mons", "await mendEndpoints(run, plan.store);", ";"],
+    ["recover-overlooks-rooks-endpoints", "Rook gets the mons", " && !isUnlisted", ""],
+  ]),
 ];

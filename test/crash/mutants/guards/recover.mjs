@@ -163,8 +163,8 @@ export const mutants = [
   {
     name: "recover-takes-deleted-claim",
     what: "the recovery stops the mon that keeps a deleted claim",
-    ...inScene("places", "still keeps it"),
-    find: "metadata.deletionTimestamp !== undefined",
+    ...inScene("deleted", "still keeps it"),
+    find: "claims.length > 0",
     put: "false",
   },
   {

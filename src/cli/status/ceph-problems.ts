@@ -8,8 +8,8 @@ import { visible } from "../../ceph/quote.ts";
 import { parseStamp } from "../../ceph/stamp.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
 import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
-import { labelled } from "../../daemons/lookups.ts";
-import { timeOf } from "../../daemons/pod/pods.ts";
+import { labelled, withHostname } from "../../daemons/lookups.ts";
+import { boundTo, timeOf } from "../../daemons/pod/pods.ts";
 import { apps, osdOfDeployment } from "../../kinds/ceph-cluster/for-commands.ts";
 import { explainFault } from "../../reconcile/health/explain.ts";
 import { type Fault, healthFaults } from "../../reconcile/health/faults.ts";
@@ -240,7 +240,7 @@ function faultProblem(seen: Observed, around: Surroundings, status: CephStatus, 
   // no OSD can say why it has no such PG
   const lacksOsds = fault.code === "inactive" && fault.osds.length === 0 && /undersized|unknown/.test(fault.first.state);
   const hasTooFewCopies = fault.code === "inactive" && hasDownOsds && fault.first.state.includes("peered");
-  const lastResort = hasTooFewCopies ? serveFromLastCopy(fault.pools) : undefined;
+  const lastResort = hasTooFewCopies && fault.osds.some((id) => isGone(seen, id)) ? serveFromLastCopy(fault.pools) : undefined;
   const helpWithoutOsds = () =>
     status.osdmap.num_osds === 0 ? (rowOf("TOO_FEW_OSDS")?.remedy(namedBy(seen, around)) ?? []) : [addDomains];
   return {
@@ -261,6 +261,13 @@ function faultProblem(seen: Observed, around: Surroundings, status: CephStatus, 
       ...(hasDownOsds ? ["osd"] : []),
     ],
   };
+}
+
+/** Whether the user has given an OSD up, by deleting its Deployment or its Node. */
+function isGone({ deployments, nodes }: Observed, id: number): boolean {
+  const [deployment] = labelled(deployments, "ceph-osd-id", String(id));
+  const hostname = boundTo(deployment);
+  return deployment === undefined || (hostname !== undefined && nodes.length > 0 && withHostname(nodes, hostname).length === 0);
 }
 
 /** A PG that is `peered` has all its data, in fewer copies than `min_size`. */

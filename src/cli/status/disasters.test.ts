@@ -54,7 +54,7 @@ describe("with Rook's operator, jackdaw status", () => {
 
 test("with one copy left, jackdaw status says how a pool can serve again", async () => {
   const { world } = await createRecoveryScene();
-  for (const id of [0, 1]) await world.kube.mergePatch(Deployment, keyOf(`rook-ceph-osd-${id}`), { spec: { replicas: 0 } });
+  for (const id of [0, 1]) await world.kube.delete(Deployment, keyOf(`rook-ceph-osd-${id}`));
   for (let minutes = 0; minutes < 3; minutes++) {
     await world.clock.advance(60_000);
     await see(world);

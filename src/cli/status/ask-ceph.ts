@@ -11,7 +11,7 @@ import { type Look, read } from "./look.ts";
 export type CephAnswer =
   | { readonly type: "answered"; readonly health: HealthFacts; readonly checks: CheckFacts }
   | { readonly type: "silent"; readonly hasMajority: boolean; readonly words: string }
-  | { readonly type: "notAsked" };
+  | { readonly type: "notAsked"; readonly lacksIdentity?: boolean };
 
 /** Milliseconds for each attempt to reach Ceph. The second one uses another mon's Pod: the first may be on a node that has just died. */
 const attemptsMs = { withMajority: [3000, 4000], withoutMajority: [1500] } as const;
@@ -20,8 +20,13 @@ const attemptsMs = { withMajority: [3000, 4000], withoutMajority: [1500] } as co
 export async function askCeph(look: Look, mons: readonly Stored<Deployment>[], unready: number): Promise<CephAnswer> {
   if (mons.length === 0) return { type: "notAsked" };
   const hasMajority = unready * 2 < mons.length;
-  const identity = await read(look, cephIdentity(look.kube, look.namespace, mons));
-  if (identity === undefined) return hasMajority ? { type: "notAsked" } : { type: "silent", hasMajority, words: "" };
+  const answer = await read(
+    look,
+    cephIdentity(look.kube, look.namespace, mons).then((found) => ({ found })),
+  );
+  const identity = answer?.found;
+  if (identity === undefined)
+    return hasMajority ? { type: "notAsked", lacksIdentity: answer !== undefined } : { type: "silent", hasMajority, words: "" };
   let words = "";
   for (const timeoutMs of hasMajority ? attemptsMs.withMajority : attemptsMs.withoutMajority) {
     const connection = look.connector.connect(identity);

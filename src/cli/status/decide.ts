@@ -24,7 +24,7 @@ import {
 import { deletionProblems, withholdRemedies } from "./deletion-problems.ts";
 import { driverProblems } from "./driver-problems.ts";
 import { missingOsdProblems } from "./missing-osds.ts";
-import { addressProblems, emptyMapProblems, storeProblems } from "./mon-problems.ts";
+import { addressProblems, emptyMapProblems, identityProblems, storeProblems } from "./mon-problems.ts";
 import { formatTitles, objectProblems } from "./object-problems.ts";
 import { type ObjectState, objectStates } from "./object-states.ts";
 import { isUnready, type Observed } from "./observe.ts";
@@ -119,6 +119,7 @@ function problemsOf(seen: Observed, operator: OperatorState, states: readonly Ob
     ...nodeProblems(seen, away),
     ...storeProblems(seen, away),
     ...emptyMapProblems(seen),
+    ...identityProblems(seen),
     ...addressProblems(seen),
     ...troubleProblems(seen, own),
     ...outProblems(seen),

@@ -3,7 +3,7 @@ import { createRecoveryScene } from "../../../test/support/recovery-scene.ts";
 import { commandsOf, namespace, operatorDeployment, screen } from "../../../test/support/status-scene.ts";
 import { keyOf } from "../../../test/support/store-objects.ts";
 import type { TestWorld } from "../../../test/support/test-world.ts";
-import { ConfigMap, Deployment, Pod } from "../../kube/index.ts";
+import { ConfigMap, Deployment, Pod, Secret } from "../../kube/index.ts";
 import { decide } from "./decide.ts";
 import { type Observed, observe } from "./observe.ts";
 
@@ -37,6 +37,14 @@ describe("with Rook's operator, jackdaw status", () => {
     const status = decide({ ...seen, deployments, ceph: { type: "silent", hasMajority, words: "" } } satisfies Observed);
 
     expect([status.state, commandsOf(status)]).toEqual(["fault", expect.arrayContaining(["jackdaw recover --dry-run"])]);
+  });
+
+  test("leads to recover if the mons run on without their Secret", async () => {
+    const { world } = await underRook();
+    await world.kube.mergePatch(Secret, keyOf("rook-ceph-mon"), { metadata: { finalizers: null } });
+    await world.kube.delete(Secret, keyOf("rook-ceph-mon"));
+
+    expect(commandsOf(decide(await see(world)))).toEqual(["jackdaw recover"]);
   });
 
   test("leads to recover if the mons know none of the OSDs", async () => {

@@ -7,6 +7,7 @@ import { labelled, withHostname } from "../../daemons/lookups.ts";
 import { boundTo } from "../../daemons/pod/pods.ts";
 import { apps, explainMonExit, nodeAddresses, storeAnswerOf } from "../../kinds/ceph-cluster/for-commands.ts";
 import type { Observed } from "./observe.ts";
+import { isRook } from "./operator.ts";
 import type { Problem } from "./problems.ts";
 
 /** For a new cluster that does not get beyond its mons, although they run. */
@@ -43,6 +44,14 @@ export function emptyMapProblems({ ceph, deployments }: Observed): Problem[] {
   const summary = `The mons know no OSD, although Kubernetes has ${count}: they may have started without their stores`;
   const help = [advise("wipe nothing, and see how to get the cluster back", command`jackdaw recover --dry-run`)];
   return [{ severity: "outage", code: "OSDsUnknown", summary, help, explains: ["osd", "stores", "placement"], follows: ["recovery"] }];
+}
+
+/** Mons run on without their Secret, but the next pass of Rook takes its absence for a new cluster. */
+export function identityProblems(seen: Observed): Problem[] {
+  if (seen.ceph.type !== "notAsked" || seen.ceph.lacksIdentity !== true || !isRook(seen)) return [];
+  const summary = "Mons run, but Secret rook-ceph-mon lacks the cluster's keys, so Rook may begin a new cluster";
+  const help = [advise("restart nothing, and get the keys back from the mons", command`jackdaw recover`)];
+  return [{ severity: "fault", code: "IdentityLost", summary, help, follows: ["recovery"] }];
 }
 
 /** Mons on the host network listen on their nodes' addresses, which the monmap contains. */

@@ -2,6 +2,7 @@ import { describe, expect, jest, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import type { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { ConfigMap, Deployment } from "../../../src/kube/index.ts";
+import { eventually } from "../support/eventually.ts";
 import { chart, helm as helmAlone, helmVersions } from "../support/helm.ts";
 import { type HelmBench, withHelmBench } from "../support/helm-bench.ts";
 import { namespace } from "../support/operator.ts";
@@ -117,7 +118,8 @@ describe.each(helmVersions)("with Helm %i, a move from a newer Rook", (version) 
   test("keeps the protocols of its cluster, and the parameters of its classes", () =>
     withHelmBench(version, async ({ helm, kubectl, chartOf, list }) => {
       await helm(["install", ...operatorRelease, "--create-namespace", "--set", "csi.installCsiOperator=false"]);
-      await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=60s"]);
+      // kubectl fails at once for a CRD that has no conditions yet
+      await eventually("the kinds are served", () => kubectl(["wait", "crd", "--all", "--for=condition=Established"]), { seconds: 120 });
       const spec = { metadataPool: { replicated: { size: 3 } }, dataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } } };
       const coded = { name: "coded", spec, parameters: { clusterID: namespace }, storageClass: { enabled: true, name: "coded" } };
       const values = { cephFileSystems: [], cephObjectStores: [], cephECBlockPools: [coded] };
